@@ -1,5 +1,6 @@
 /** The registry of nemeses, keyed by the names that `--nemesis` accepts. */
 import type { Nemesis } from '../src/nemesis/nemesis.ts';
+import { admin } from './admin.ts';
 import { clock } from './clock.ts';
 import { disk } from './disk.ts';
 import { kill } from './kill.ts';
@@ -11,6 +12,7 @@ import { pause } from './pause.ts';
 import { power } from './power.ts';
 
 export const nemeses: {
+  readonly admin: Nemesis;
   readonly clock: Nemesis;
   readonly disk: Nemesis;
   readonly kill: Nemesis;
@@ -21,6 +23,7 @@ export const nemeses: {
   readonly pause: Nemesis;
   readonly power: Nemesis;
 } = {
+  admin,
   clock,
   disk,
   kill,

@@ -228,9 +228,18 @@ const errorLines = (run: RunReport): readonly string[] =>
     run,
   );
 
+function adminLines(calls: RunReport['faults']): readonly string[] {
+  if (calls.length === 0) return [];
+  const names = calls.flatMap(({ proof, variant }) => (proof.held ? [variant] : []));
+  const sum = `${formatCount(names.length)} of ${pluralize(calls.length, 'admin call')} succeeded`;
+  return [names.length === 0 ? sum : `${sum}: ${sanitize(tally(names))}`];
+}
+
 function faultLines(run: RunReport, paint: Paint): readonly string[] {
-  const { faults } = run;
-  if (faults.length === 0) return ['none'];
+  // Admin calls have their own line, because some of them are expected to fail.
+  const faults = run.faults.filter(({ kind }) => kind !== 'admin');
+  const calls = adminLines(run.faults.filter(({ kind }) => kind === 'admin'));
+  if (faults.length === 0) return calls.length === 0 ? ['none'] : calls;
   const confirmed = faults.filter(({ proof }) => proof.held).length;
   const healed = faults.filter((fault) => fault.healed.held).length;
   const status =
@@ -241,6 +250,7 @@ function faultLines(run: RunReport, paint: Paint): readonly string[] {
   const unconfirmed = faults.filter(({ proof }) => !proof.held);
   return [
     sum,
+    ...calls,
     ...listFirst(
       unconfirmed,
       2,

@@ -34,6 +34,11 @@ export type Fault =
   | { readonly kind: 'packets'; readonly links: readonly Link[]; readonly weather: PacketInterference }
   | { readonly kind: 'disk'; readonly nodes: readonly NodeId[]; readonly trouble: DiskProblem }
   /**
+   * Calls one of a store's `admin` functions on the nodes. The fault is confirmed if the call succeeds, and healing does
+   * nothing.
+   */
+  | { readonly kind: 'admin'; readonly nodes: readonly NodeId[]; readonly name: string }
+  /**
    * Removes the node from the cluster's configuration; healing adds it back. With `leads`, the fault transfers
    * leadership to the node instead, and healing does nothing. Both are requests to the system itself.
    *

@@ -24,6 +24,8 @@ export interface Nemesis {
   readonly ofRole?: (role: string) => NemesisVariant;
   /** Returns the variant for a node, a replication group or a fixed role, as in `kill:n1`. */
   readonly ofTarget?: (target: NamedTarget) => NemesisVariant;
+  /** Returns the variant that calls one of a store's admin functions, as in `admin:snapshot`. */
+  readonly ofAdmin?: (name: string) => NemesisVariant;
   /**
    * Returns a short fault aimed at `node`, or null if none is possible now. Used by fault bursts and quorum churn. If
    * omitted, the nemesis injects only its periodic faults.

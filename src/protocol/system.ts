@@ -355,6 +355,8 @@ export interface ServiceSystem extends SystemBase {
   isAbstention?(error: unknown): boolean;
   /** Returns the node's wall clock in milliseconds since 1970. Only needed for services whose clock can be changed. */
   clock?(connection: ServiceConnection): Promise<number>;
+  /** The maintenance tasks that `--nemesis admin` runs, by name. */
+  readonly admin?: ReadonlyMap<string, (connection: ServiceConnection) => Promise<void>>;
   /** Present if the service supports membership changes. `all` lists every node, including non-members. */
   readonly membership?: {
     /** Returns this node's view of the membership. */
@@ -445,3 +447,6 @@ export const plainClaim = (model: AnyConsistencyModel, operations: readonly stri
   assumes: {},
   live: () => [],
 });
+
+export const adminFunctions = (system: System): readonly string[] =>
+  system.kind === 'service' ? [...(system.admin?.keys() ?? [])] : [];

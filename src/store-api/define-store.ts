@@ -25,7 +25,7 @@ import { reach } from './reach.ts';
 import { adaptRoles, checkNodeCount, locateNode, roleFields } from './roles.ts';
 import { RoutingClient } from './routing-client.ts';
 import { toInspection } from './status.ts';
-import { StoreConnection, functionNames, listFunctions, WrittenNumbers } from './store-connection.ts';
+import { StoreConnection, checkHttpStatus, functionNames, listFunctions, WrittenNumbers } from './store-connection.ts';
 import { validateDefinition } from './validate-definition.ts';
 
 /**
@@ -86,6 +86,7 @@ function adaptStore<C extends StoreClient>(store: StoreDefinition<C> & ComposeFi
     answeredBy: (opened, type) => store.answeredBy?.(asConnection(opened).client, type),
     isReady: (opened) => isReady(store, asConnection(opened)),
     ...adaptRestart(store),
+    ...adaptAdmin(store),
     ...adaptPeek(store),
     ...adaptClock(store),
     ...adaptMembership(store),
@@ -136,9 +137,21 @@ function adaptRestart<C extends StoreClient>(store: StoreDefinition<C>): Pick<Se
       const connection = opened as StoreConnection<C>;
       const { client, address } = connection;
       await reach(address);
-      await connection.runHook('afterRestart', async () => await store.afterRestart?.(client, address));
+      await connection.runHook('afterRestart', async () =>
+        checkHttpStatus(await store.afterRestart?.(client, address)),
+      );
     },
   };
+}
+
+function adaptAdmin<C extends StoreClient>({ admin }: StoreDefinition<C>): Pick<ServiceSystem, 'admin'> {
+  if (admin === undefined) return {};
+  const adapt = (name: string) => async (opened: unknown) => {
+    const connection = opened as StoreConnection<C>;
+    const { client, address } = connection;
+    await connection.runHook(name, async () => checkHttpStatus(await admin[name]?.(client, address)));
+  };
+  return { admin: new Map(Object.keys(admin).map((name) => [name, adapt(name)])) };
 }
 
 function adaptMembership<C extends StoreClient>(store: StoreDefinition<C>): Pick<ServiceSystem, 'membership'> {

@@ -276,6 +276,11 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
    */
   setMembers?(client: C, members: readonly StoreNode[], all: readonly StoreNode[]): Promise<unknown>;
   /**
+   * Maintenance tasks by name, such as `snapshot` or `compact`, which `--nemesis admin` runs on random nodes. A task must
+   * not change the data that clients see. It has 10 s, and must throw if it did nothing.
+   */
+  readonly admin?: { readonly [name: string]: (client: C, address: StoreAddress) => Promise<unknown> };
+  /**
    * Returns the wall-clock time that the node's program sees, in milliseconds since 1970. It enables `--nemesis clock`
    * for local processes if the program works with libfaketime, which Go programs do not.
    */

@@ -84,7 +84,7 @@ const functions: {
 const stringComparisonHint =
   'cas returned false, and the store has not returned any value as a number yet. If it stores strings, compare with String(from).';
 
-function checkHttpStatus(result: unknown): void {
+export function checkHttpStatus(result: unknown): void {
   const failure = httpFailure(result);
   if (failure !== null) throw new Error(failure);
 }

@@ -42,6 +42,7 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   clock: 'function',
   members: 'function',
   setMembers: 'function',
+  admin: 'object',
   options: 'object',
   transactions: 'list',
   claim: 'string or list or function',
@@ -103,6 +104,7 @@ export function validateDefinition(given: object): void {
   if (!word.test(name))
     throw new UsageError(`The name of a store must be a word such as my-store; got ${formatValue(name)}.`);
   validatePorts(ports, title);
+  validateAdmin(store.admin ?? {}, title);
   validateOrigin(store, store.compose !== undefined, title);
   validateCount(store.nodeCount, `nodeCount of ${title}`);
   if (store.roles !== undefined) validateRoles(given as StoreDefinition, title);
@@ -174,6 +176,15 @@ function validatePorts(ports: StoreDefinition['ports'], title: string): void {
   }
   if (ports !== undefined && ports.client === undefined)
     throw new UsageError(`The ports of ${title} must include a client port: { client: 8080 }.`);
+}
+
+function validateAdmin(admin: object, title: string): void {
+  for (const [name, task] of Object.entries(admin)) {
+    if (!word.test(name))
+      throw new UsageError(`The name of an admin function must be a word such as snapshot; got ${formatValue(name)}.`);
+    if (typeof task !== 'function')
+      throw new UsageError(`The field admin.${name} of ${title} must be a function; got ${formatValue(task)}.`);
+  }
 }
 
 function validateCount(count: number | undefined, field: string): void {

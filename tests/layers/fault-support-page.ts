@@ -42,8 +42,8 @@ const listSupport = (nemesis: string): readonly string[] =>
   });
 
 export function faultSupportPage(): string {
-  const rows = Object.values(catalogue.nemeses).flatMap(({ name, variants }) => {
-    if (variants.length === 0) return [];
+  const rows = Object.values(catalogue.nemeses).flatMap(({ name, variants, needs }) => {
+    if (needs.length === 0) return [];
     const usual = listSupport(name);
     const exceptions = variants
       .map((variant) => [`\`${name}:${variant.name}\``, ...listSupport(`${name}:${variant.name}`)])
@@ -59,9 +59,10 @@ export function faultSupportPage(): string {
     '`harness doctor` checks these on your machine.',
     [
       '- `sim`: node programs and stores need Linux on x86-64 and a C compiler, but not root.',
-      '- `local`: for a store, every fault but `kill`, `pause` and `membership` needs root on Linux.',
+      '- `local`: for a store, every fault but `kill`, `pause`, `admin` and `membership` needs root on Linux.',
       '- `clock` on real nodes needs libfaketime. A store must also define `clock`, and its server must get the time from the C library, which Go programs do not.',
       '- In containers, and for a store on local processes, `packets:delay` needs netem in the kernel, and `packets:rate` needs htb.',
+      '- `admin` needs [admin functions](../store-faults.md#admin-calls).',
       '- `membership` needs a system that supports it; for a store, `members` and `setMembers`. `zone` variants need a system with zones, and `clock:within-bound` one with a bound on the clock error.',
     ].join('\n'),
   ]

@@ -11,6 +11,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import { maxDelay } from '../../run/plan/network.ts';
 import { longestTimeout } from '../../run/plan/options.ts';
 import { type Test, claimsOf } from '../../run/plan/plan.ts';
+import { type NemesisSelection, callsAdmin } from '../../run/schedule/selection.ts';
 import { drawBurstNemeses } from './draw-fault-bursts.ts';
 import { drawWorkload, logUniform, rounded, userSettings } from './draw-options.ts';
 import { drawChurnKeys, drawChurnNemeses } from './draw-quorum-churn.ts';
@@ -115,6 +116,7 @@ export function drawProgramRun(
   return {
     ...base,
     ...faults,
+    nemesis: addOperatorNemeses(faults, drawing, random.fork('operator')),
     seed,
     nodeCount,
     rate: base.rate ?? (style === store ? Math.min(maxStoreRate, rate) : rate),
@@ -154,12 +156,44 @@ function drawFaults(drawing: Drawing, policy: SearchPolicy, random: Random): Fau
     base.nemesis?.includes(':') !== true &&
     widest.selections.some(({ nemesis }) => nemesis.shortFault !== undefined);
   if (!allowsShortFaults) return drawLongFaults(drawing, random);
-  const churn = policy.churn !== null && random.chance(style.churn) ? drawChurn(drawing, random) : null;
+  // Quorum churn leaves no spare node to remove.
+  const prefersMembership = widest.selections.some(changesMembers) && random.fork('membership').chance(0.75);
+  const churn =
+    policy.churn !== null && !prefersMembership && random.chance(style.churn) ? drawChurn(drawing, random) : null;
   if (churn !== null) return churn;
   return base.faultBursts !== undefined || random.chance(style.bursts)
     ? drawBursts(drawing, random)
     : drawLongFaults(drawing, random);
 }
+
+const changesMembers = ({ nemesis }: NemesisSelection): boolean => nemesis.needs.includes('membership');
+
+/**
+ * Adds admin calls and membership changes to most runs, because the user has named them. Most runs with admin calls also
+ * get a nemesis that can interrupt the calls.
+ */
+function addOperatorNemeses(
+  { nemesis = '', quorumChurn }: Faults,
+  { widest, nodeCount }: Drawing,
+  random: Random,
+): string {
+  const drawn = nemesis.split(',');
+  const addOneOf = (selections: readonly NemesisSelection[]): void => {
+    const names = selections
+      .filter(({ variants }) => variants.every(({ minimumNodes }) => minimumNodes <= nodeCount))
+      .map((selection) => selection.nemesis.name);
+    if (names.length === 0 || drawn.some((one) => names.includes(withoutVariant(one))) || !random.chance(0.8)) return;
+    const name = random.pick(names);
+    drawn.push(...widest.plan.nemeses.filter((one) => withoutVariant(one) === name));
+  };
+  const { selections } = widest;
+  if (quorumChurn === undefined) addOneOf(selections.filter(changesMembers));
+  addOneOf(selections.filter(callsAdmin));
+  if (selections.some(callsAdmin)) addOneOf(selections.filter((one) => one.nemesis.needs.includes('kill')));
+  return drawn.join(',');
+}
+
+const withoutVariant = (name: string): string => name.replace(/:.*/s, '');
 
 /** Returns null if the request does not allow quorum churn. */
 function drawChurn({ base, widest, style, nodeCount, pace }: Drawing, random: Random): Faults | null {

@@ -1,4 +1,5 @@
 /** `harness explore`: runs many simulated seeds in parallel, each with randomly drawn options. */
+import { callsAdmin } from '../../run/schedule/selection.ts';
 import { availableParallelism } from 'node:os';
 import { outputLines } from '../../../reports/index.ts';
 import { stores } from '../../../systems/stores/index.ts';
@@ -259,7 +260,7 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
     );
   }
   for (const warning of result.saved.flatMap(formatSaveWarnings)) terminal.note(warning);
-  if (report.outcome.exitCode === 0) noteUnusedNemeses(command, totals.nemeses);
+  if (report.outcome.exitCode === 0) noteUnusedNemeses(command, totals);
   rows.add(summarize(command, options, { ...result, shrunk: shrunk?.summary }, fullCommand));
   if (shard !== null) saveShardResult(command, options, { seconds, totals, isOutOfTime }, fullCommand);
   const record = await rows.end(report.outcome.exitCode, (whole) => (shard === null ? whole : { ...whole, shard }));
@@ -366,10 +367,14 @@ const savedFailures = (saved: readonly SavedRun[], shrunk?: SavedShrunkRun): Rea
     }),
   );
 
-function noteUnusedNemeses(command: TestCommand, used: readonly string[]): void {
-  const unused = faultNemesisNames(planTest(command, command.request.seed)).filter((name) => !used.includes(name));
+function noteUnusedNemeses(command: TestCommand, { nemeses: used, provenVariants }: SeedTotals): void {
+  const test = planTest(command, command.request.seed);
+  const unused = faultNemesisNames(test).filter((name) => !used.includes(name));
   if (unused.length > 0)
     command.terminal.note(`No seed used ${unused.join(', ')}. Run more seeds, or select fewer nemeses with --nemesis.`);
+  const functions = test.selections.find(callsAdmin)?.variants.map(({ name }) => `admin:${name}`) ?? [];
+  for (const name of functions.filter((one) => provenVariants[one] === undefined))
+    command.terminal.note(`${name} succeeded in no seed. To see why, run harness test with --nemesis ${name}.`);
 }
 
 /** Returns the row that represents the exploration in the command record. */

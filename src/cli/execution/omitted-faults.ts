@@ -1,7 +1,7 @@
 /** Names the nemeses that `--nemesis all` omits from a search, so that users do not assume that a pass covers them. */
 import { UnsupportedError } from '../../core/errors.ts';
 import { expandWidest } from '../../campaigns/explore/swarm.ts';
-import type { PlanRequest } from '../../run/plan/expand.ts';
+import { type PlanRequest, nemesesFor, optInFaults } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { type RunCommand, planTest } from './run-test.ts';
 
@@ -19,15 +19,19 @@ export function describeOmittedFaults(command: Pick<RunCommand, 'request' | 'cho
       return !(error instanceof UnsupportedError);
     }
   };
-  const omitted = Object.values(catalogue.nemeses).flatMap(({ name, variants }) =>
+  const omitted = Object.values(nemesesFor(system, catalogue)).flatMap(({ name, variants }) =>
     variants.length === 0 || plan.nemeses.includes(name) ? [] : [name],
   );
   const unsupported = omitted.filter((name) => !isSupported(name));
   const optional = omitted.filter((name) => !unsupported.includes(name));
+  const optIn: ReadonlySet<string> = optInFaults(system, plan.environment);
   const groups = [
-    system.kind === 'program'
-      ? { names: [...optional, 'packets:duplicate'], why: 'a node program need not tolerate them; add them by name' }
-      : { names: optional, why: "beyond the claims' assumptions" },
+    ...(system.kind === 'program'
+      ? [{ names: [...optional, 'packets:duplicate'], why: 'a node program need not tolerate them; add them by name' }]
+      : [
+          { names: optional.filter((name) => !optIn.has(name)), why: "beyond the claims' assumptions" },
+          { names: optional.filter((name) => optIn.has(name)), why: 'used only if named' },
+        ]),
     { names: unsupported, why: 'not supported for this cluster in simulation' },
   ].flatMap(({ names, why }) => (names.length === 0 ? [] : [`${names.join(', ')} (${why})`]));
   return groups.length === 0 ? null : `--nemesis all leaves out ${groups.join(' and ')}.`;

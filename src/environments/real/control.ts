@@ -88,6 +88,11 @@ export class Control {
     await this.#request(node, { type: 'harness/after-restart' }, hookTimeoutMs);
   }
 
+  /** Calls one of a service's admin functions. */
+  async admin(node: NodeId, name: string): Promise<void> {
+    await this.#request(node, { type: 'harness/admin', name }, hookTimeoutMs);
+  }
+
   /** Returns the version of a service node's program. */
   async version(node: NodeId): Promise<string> {
     return (await this.#request(node, { type: 'harness/version' }, changeTimeoutMs))['version'] as string;
@@ -99,10 +104,14 @@ export class Control {
     return members as readonly NodeId[];
   }
 
-  /** Asks a service node to replace the cluster's members with `members`. */
+  /**
+   * Asks a service node to replace the cluster's members with `members`. The request has its own connection, which is
+   * closed at the timeout, so that the client does not resume the change later and revert a newer one.
+   */
   async setMembers(node: NodeId, members: readonly ServiceNode[], all: readonly ServiceNode[]): Promise<void> {
     const lists = { nodes: members as unknown as Json, all: all as unknown as Json };
-    await this.#request(node, { type: 'harness/set-members', ...lists }, changeTimeoutMs);
+    const own = new Control(this.#world, { purpose: `members-${++this.#attempts}` });
+    await own.#request(node, { type: 'harness/set-members', ...lists }, changeTimeoutMs).finally(() => own.close());
   }
 
   /** Reads the node's local value of the key. Resolves to undefined if the node declines to report a value. */

@@ -13,6 +13,7 @@ import { exitCodes } from './node/exit-codes.ts';
 import type { Cluster, Deployment, Finding, PendingRestart, StoreVersion, Suspicion } from '../environment.ts';
 import type { FaultKind, Link } from '../faults.ts';
 import { Membership } from '../membership.ts';
+import { AdminCalls } from './admin-calls.ts';
 import { ClientConnections } from './client-connections.ts';
 import { Control } from './control.ts';
 import { explainExit } from './exit.ts';
@@ -83,6 +84,7 @@ export class RealCluster implements Cluster {
   /** The system under test, if it is a service. Null for protocol systems. */
   readonly #service: ServiceSystem | null;
   readonly #control: Control;
+  readonly #admin: AdminCalls;
   readonly #restartHook: RestartHook;
   /** Handles the membership faults of a service. Null for protocol systems, which use `Membership` instead. */
   readonly #members: ServiceMembership | null;
@@ -134,19 +136,21 @@ export class RealCluster implements Cluster {
         : frameChannels(addressOf);
     this.world = new RealWorld(realClock(platform.epoch), open);
     this.#control = new Control(this.world, { inspected: (node, seen) => this.#nodes.get(node)?.logRole(seen) });
+    this.#admin = new AdminCalls(this.world);
     this.#restartHook = new RestartHook(this.world, (node) => this.#nodes.get(node)?.isAlive === true);
     const folders = new Map(this.nodes.map((name) => [name, join(deployment.directory ?? platform.folder, name)]));
     this.#suspicions = deployment.watchesSuspicions === true ? this.#watchSuspicions(folders) : null;
     this.#nodes = new Map([...folders].map(([name, folder]) => [name, this.#node(name, folder, system)]));
     const parts = { nodes: this.#nodes, links: platform.links, control: this.#control };
     const { members } = platform;
-    this.#members = members === undefined ? null : new ServiceMembership({ ...parts, members });
+    this.#members = members === undefined ? null : new ServiceMembership({ ...parts, members, world: this.world });
     const { nodes, world } = this;
     const extraHandlers =
       platform.extraHandlers?.({ ...parts, isCut: (link) => this.faults.isCut(link) }) ??
       new Map<FaultKind, FaultHandler>();
     this.faults = new RealFaults({
       ...parts,
+      admin: this.#admin,
       takesProbes: capabilitiesOf(system).takesProbes,
       ...(platform.power === undefined ? {} : { power: platform.power }),
       onSilent: (node) => void this.#detectExternalPause(node),
@@ -272,6 +276,7 @@ export class RealCluster implements Cluster {
       () => this.#restartHook.close(),
       () => Promise.all([...this.#nodes.values()].map((node) => node.close())),
       () => this.#control.close(),
+      () => this.#admin.close(),
       () => this.world.close(),
       this.#restoreProxy,
       ...this.#platform.cleanupSteps,

@@ -18,6 +18,7 @@ import {
 import { ActiveFaults } from '../active-faults.ts';
 import { linkName, openLinks } from '../link-evidence.ts';
 import { reportWithTimeout } from './timeouts.ts';
+import type { AdminCalls } from './admin-calls.ts';
 import type { Control } from './control.ts';
 import { type LinkObserver, LinkChecker } from './link-checker.ts';
 import type { RealNode, NodeState } from './real-node.ts';
@@ -65,6 +66,7 @@ export interface RealParts {
   /** Whether nodes send and receive probes themselves, as the built-in node program does. */
   readonly takesProbes: boolean;
   readonly membership: (faults: Faults) => MembershipFaults;
+  readonly admin: Pick<AdminCalls, 'inject' | 'heal'>;
   /** Called whenever an inspection of the node fails. */
   readonly onSilent?: (node: NodeId) => void;
   /** Cuts and restores the power to the nodes' disks. The nodes must be down. */
@@ -116,7 +118,8 @@ export class RealFaults implements Faults {
     if (!this.#parts.takesProbes && isOneWay(fault)) return done(failure(noOneWay));
     const added = this.#active.add(id, fault);
     if (!added.ok) return done(added);
-    // Membership faults enforce their own deadline.
+    // Membership faults and admin calls enforce their own deadlines.
+    if (fault.kind === 'admin') return this.#parts.admin.inject(fault, done);
     if (fault.kind === 'membership') return this.#members.inject(fault, done);
     reportWithTimeout(this.#inject(id, fault), timeoutMs, done);
   }
@@ -131,9 +134,11 @@ export class RealFaults implements Faults {
       this.#ending.delete(id);
       done(healed);
     };
-    if (fault.kind !== 'membership') return reportWithTimeout(this.#checkAndHeal(id, fault), timeoutMs, ended);
+    if (fault.kind !== 'membership' && fault.kind !== 'admin')
+      return reportWithTimeout(this.#checkAndHeal(id, fault), timeoutMs, ended);
     this.#active.remove(id);
-    this.#members.heal(fault, ended);
+    if (fault.kind === 'admin') this.#parts.admin.heal(ended);
+    else this.#members.heal(fault, ended);
   }
 
   inspect(node: NodeId, done: Done<Inspection>): void {

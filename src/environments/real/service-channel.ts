@@ -194,6 +194,8 @@ class ServiceChannel implements Channel {
       );
     if (body.type === 'harness/clock' && this.#system.clock !== undefined)
       return { type: 'harness/clock_ok', wall: (await this.#system.clock(connection)) * 1e6 };
+    const task = body.type === 'harness/admin' ? this.#system.admin?.get(body['name'] as string) : undefined;
+    if (task !== undefined) return await task(connection).then(() => ({ type: 'harness/admin_ok' }));
     const { membership } = this.#system;
     const nodes = body['nodes'] as unknown as readonly ServiceNode[];
     if (body.type === 'harness/members' && membership !== undefined)

@@ -1,17 +1,19 @@
 import { expect, it } from 'vitest';
 import { type NodeId, nodeNames } from '../../core/ids.ts';
 import type { Result } from '../faults.ts';
+import { realClock } from './node/clock.ts';
 import type { MembershipFault } from './real-faults.ts';
 import { Roster, ServiceMembership } from './service-membership.ts';
 
+const clock = realClock(Date.now());
 const names = nodeNames(3);
-const [, n2, n3] = names as [NodeId, NodeId, NodeId];
+const [n1, n2, n3] = names as [NodeId, NodeId, NodeId];
 
 /**
  * Sets up three nodes that agree on their members. The first `refuses` changes fail, and n3 exits `exits` times while
- * it rejoins.
+ * it rejoins. With `isLagging`, n1 has missed the last addition of n3.
  */
-function setUp({ refuses = 0, exits = 0, timeoutMs = 5_000 } = {}) {
+function setUp({ refuses = 0, exits = 0, timeoutMs = 5_000, isLagging = false } = {}) {
   const running = new Set<NodeId>(names);
   const log: string[] = [];
   const roster = new Roster(names);
@@ -25,6 +27,7 @@ function setUp({ refuses = 0, exits = 0, timeoutMs = 5_000 } = {}) {
   };
   const membership: ServiceMembership = new ServiceMembership({
     timeoutMs,
+    world: { now: () => clock.monotonic(), after: (delay, fire) => clock.after(delay, fire) },
     nodes: new Map(
       names.map((node) => [
         node,
@@ -40,9 +43,10 @@ function setUp({ refuses = 0, exits = 0, timeoutMs = 5_000 } = {}) {
       async members(node) {
         if (node === n3 && exits-- > 0) running.delete(n3);
         if (!running.has(node)) throw new Error(`${node} is not there`);
-        return members;
+        return isLagging && node === n1 ? [n1, n2] : members;
       },
       async setMembers(node, wanted) {
+        if (isLagging && node === n1) return;
         if (refuses-- > 0) throw new Error('there is no majority');
         members = wanted.map(({ name }) => name);
         log.push(`${node} is asked for ${members.join(' ')}`);
@@ -114,6 +118,12 @@ it('completes a removal that timed out before discarding the data of the node', 
       "n3 starts",
     ]
   `);
+});
+
+it('does not take the outdated members of a lagging node for a removal', async () => {
+  const { ask, log } = setUp({ isLagging: true });
+  await ask('inject', without(n3));
+  expect(log).toEqual(['n2 is asked for n1 n2', 'n3 stops']);
 });
 
 it('removes no other node until the first has rejoined', async () => {

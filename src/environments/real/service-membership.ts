@@ -1,18 +1,18 @@
 /**
  * Removes a service node from its cluster and adds it back, the way an operator replaces a machine. The other nodes are
  * asked to remove the node, its program is stopped, and it rejoins with an empty data folder. A change is confirmed
- * when another node reports the new members. Only one change runs at a time.
+ * when another node reports the new members. Only one change runs at a time. Real and simulated nodes share this code.
  */
 import { posix } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
+import { milliseconds } from '../../core/time.ts';
 import type { ServiceNode, LaunchContext } from '../../protocol/service.ts';
+import type { World } from '../environment.ts';
 import { failure, success, type Result, type Done } from '../faults.ts';
 import type { Control } from './control.ts';
 import type { MembershipFault, MembershipFaults } from './real-faults.ts';
 import type { RealNode } from './real-node.ts';
-import { reportWithTimeout } from './timeouts.ts';
 
 export interface ServiceMembers {
   /** Returns all nodes, with the addresses at which they reach each other. */
@@ -24,6 +24,7 @@ export interface ServiceMembershipParts {
   readonly nodes: ReadonlyMap<NodeId, Pick<RealNode, 'settle' | 'isAlive'>>;
   readonly control: Pick<Control, 'members' | 'setMembers'>;
   readonly members: ServiceMembers;
+  readonly world: Pick<World, 'now' | 'after'>;
   /** The deadline for confirming a change. */
   readonly timeoutMs?: number;
 }
@@ -40,8 +41,7 @@ interface Change {
  * scheduler's own timeout is slightly longer.
  */
 const defaultTimeoutMs = 20_000;
-/** Milliseconds between two attempts. */
-const retryEvery = 200;
+const retryInterval = milliseconds(200);
 
 const never = (): boolean => false;
 
@@ -52,6 +52,8 @@ export class ServiceMembership implements MembershipFaults {
   /** Why the last attempt failed. */
   #lastError: string | null = null;
   #isClosed = false;
+  /** Resolves when the last removal has succeeded or given up, which may be after its timeout was reported. */
+  #removal: Promise<unknown> = Promise.resolve();
 
   constructor(parts: ServiceMembershipParts) {
     this.#parts = parts;
@@ -74,11 +76,11 @@ export class ServiceMembership implements MembershipFaults {
     if (this.#change !== null) return done(failure(`${this.#change.fault.node} has not rejoined the cluster yet`));
     const change: Change = { fault, stage: 'leaving' };
     this.#change = change;
-    const until = performance.now() + this.#timeoutMs;
-    this.#answer(
-      this.#remove(change, () => performance.now() >= until),
-      done,
-    );
+    const { world } = this.#parts;
+    const until = world.now() + milliseconds(this.#timeoutMs);
+    const removal = this.#remove(change, () => world.now() >= until);
+    this.#removal = removal.catch(() => null);
+    this.#answer(removal, done);
   }
 
   /**
@@ -97,10 +99,16 @@ export class ServiceMembership implements MembershipFaults {
 
   #answer(change: Promise<Result<string>>, done: Done<string>): void {
     this.#lastError = null;
-    reportWithTimeout(change, this.#timeoutMs, (result) => {
-      const why = result.ok || result.error === this.#lastError ? null : this.#lastError;
-      done(result.ok || why === null ? result : failure(`${result.error}: ${why}`));
-    });
+    void new Promise<Result<string>>((resolve) => {
+      const timeOut = (): void =>
+        resolve(
+          failure(
+            `timed out after ${this.#timeoutMs / 1000} s${this.#lastError === null ? '' : `: ${this.#lastError}`}`,
+          ),
+        );
+      const cancel = this.#parts.world.after(milliseconds(this.#timeoutMs), timeOut, true);
+      void change.then(resolve, (error: unknown) => resolve(failure(messageOf(error)))).finally(cancel);
+    }).then(done);
   }
 
   async #remove(change: Change, isExpired: () => boolean): Promise<Result<string>> {
@@ -114,6 +122,7 @@ export class ServiceMembership implements MembershipFaults {
   async #add(change: Change): Promise<Result<string>> {
     const { node } = change.fault;
     const { members } = this.#parts;
+    await this.#removal;
     // A node may only restart without its data once its removal is confirmed.
     if (change.stage === 'leaving') await this.#remove(change, never);
     members.roster.renew(
@@ -132,7 +141,11 @@ export class ServiceMembership implements MembershipFaults {
     return success(`${added.value}; ${joined.value}`);
   }
 
-  /** Sends the change to the other nodes in turn, until one of them reports the new members. */
+  /**
+   * Sends the change to the other nodes in turn, until one of them reports the new members. A lagging node may report the
+   * same members from before the previous change, so a report counts only if the node's view has changed, or if all
+   * other nodes agree. Otherwise a node could lose its data while it is still a member.
+   */
   async #changeMembers(
     { fault: { node } }: Change,
     isMember: boolean,
@@ -142,11 +155,16 @@ export class ServiceMembership implements MembershipFaults {
     const all = members.all();
     const others = all.filter(({ name }) => name !== node);
     let turn = 0;
+    const [sawOld, sawNew] = [new Set<NodeId>(), new Set<NodeId>()];
     return await this.#retry(isExpired, async () => {
       const asked = others[turn++ % others.length]?.name ?? node;
+      const before = await control.members(asked, all).catch(() => null);
+      if (before?.includes(node) === !isMember) sawOld.add(asked);
       await control.setMembers(asked, isMember ? all : others, all);
       const shown = await control.members(asked, all);
       if (shown.includes(node) !== isMember) throw new Error(`${asked} still reports members ${shown.join(' ')}`);
+      if (sawNew.add(asked).size < others.length && !sawOld.has(asked))
+        throw new Error(`only ${[...sawNew].join(' ')} confirmed the members ${shown.join(' ')}`);
       return `${asked} reports members ${shown.join(' ')}`;
     });
   }
@@ -172,7 +190,7 @@ export class ServiceMembership implements MembershipFaults {
         return success(await attempt());
       } catch (error) {
         this.#lastError = messageOf(error);
-        await sleep(retryEvery);
+        await new Promise<void>((resume) => void this.#parts.world.after(retryInterval, resume, true));
       }
     }
     return failure(this.#lastError ?? 'the cluster was shut down');

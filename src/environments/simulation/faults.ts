@@ -8,9 +8,20 @@ import type { Random } from '../../core/random.ts';
 import { milliseconds, nanoseconds } from '../../core/time.ts';
 import type { Json } from '../../core/json.ts';
 import type { SimulatedNode } from './runtime/node.ts';
-import type { Countdown, Trigger, Done, Fault, FaultId, FaultKind, Faults } from '../faults.ts';
+import {
+  type Countdown,
+  type Trigger,
+  type Done,
+  type Fault,
+  type FaultId,
+  type FaultKind,
+  type Faults,
+  failure,
+} from '../faults.ts';
 import { ActiveFaults } from '../active-faults.ts';
 import type { Membership } from '../membership.ts';
+import { AdminCalls } from '../real/admin-calls.ts';
+import type { ServiceMembership } from '../real/service-membership.ts';
 import { ClockFaults } from './clock-faults.ts';
 import { DiskFaults } from './disk-faults.ts';
 import { LinkFaults } from './link-faults.ts';
@@ -18,6 +29,7 @@ import { NodeFaults } from './node-faults.ts';
 import { PacketFaults } from './packet-faults.ts';
 import type { FaultHandler, SimulatedParts } from './parts.ts';
 import { ServerDiskFaults } from './server/server-disk-faults.ts';
+import { createServerMembership } from './server/server-membership.ts';
 
 type Handlers = { readonly [K in FaultKind]: FaultHandler<Extract<Fault, { kind: K }>> };
 
@@ -36,6 +48,9 @@ export const simulatedFaultKinds: ReadonlySet<FaultKind> = new Set([
  */
 const maxWriteLag = milliseconds(500);
 
+const refuse = (_id: FaultId, _fault: Fault, done: Done<string>): void => done(failure('only stores have this fault'));
+const onlyForStores: FaultHandler<Fault> = { inject: refuse, heal: refuse };
+
 export class SimulatedFaults implements Faults {
   readonly kinds: ReadonlySet<FaultKind> = simulatedFaultKinds;
   readonly #parts: SimulatedParts;
@@ -43,6 +58,7 @@ export class SimulatedFaults implements Faults {
   readonly #nodes: NodeFaults;
   /** Undefined unless the nodes are servers. */
   readonly #serverDisks: ServerDiskFaults | undefined;
+  readonly #serverMembers: ServiceMembership | undefined;
   readonly #handlers: Handlers;
 
   constructor(parts: SimulatedParts, membership: (faults: Pick<Faults, 'inspect'>) => Membership) {
@@ -50,7 +66,11 @@ export class SimulatedFaults implements Faults {
     this.#active = new ActiveFaults(parts.nodes);
     this.#nodes = new NodeFaults(parts);
     this.#serverDisks = parts.servers && new ServerDiskFaults(parts, parts.servers, this.#nodes);
-    const members = membership({ inspect: (node, done) => this.#nodes.query(node, (it) => it.inspect(), done) });
+    this.#serverMembers = parts.servers && createServerMembership(parts, parts.servers, this.#nodes);
+    const admin = parts.servers && new AdminCalls(parts.servers.world);
+    const members =
+      this.#serverMembers ??
+      membership({ inspect: (node, done) => this.#nodes.query(node, (it) => it.inspect(), done) });
     this.#handlers = {
       partition: new LinkFaults(parts),
       kill: this.#nodes,
@@ -58,6 +78,10 @@ export class SimulatedFaults implements Faults {
       clock: new ClockFaults(parts),
       packets: new PacketFaults(parts),
       disk: this.#serverDisks ?? new DiskFaults(parts, this.#nodes),
+      admin:
+        admin === undefined
+          ? onlyForStores
+          : { inject: (_id, fault, done) => admin.inject(fault, done), heal: (_id, _fault, done) => admin.heal(done) },
       membership: {
         inject: (_id, fault, done) => members.inject(fault, done),
         heal: (_id, fault, done) => members.heal(fault, done),
@@ -82,6 +106,7 @@ export class SimulatedFaults implements Faults {
    * the exit or a restart policy covers it.
    */
   excuseExit(node: NodeId): boolean {
+    if (this.#serverMembers?.mayExit(node) === true) return true;
     if (this.#serverDisks?.excuseExit(node) === true) return true;
     const delay = this.#parts.servers?.restartDelay(node, this.#active.size > 0) ?? null;
     if (delay !== null) this.#nodes.restartAfter(delay, node);

@@ -10,6 +10,7 @@ import type { CoverageItem } from '../../report/run-report.ts';
 import type { PlannedSchedule } from '../plan/plan.ts';
 import { scheduledFaults, timeLimitFor } from '../plan/scheduled-faults.ts';
 import { type MarkEvent, mainPhaseStart } from '../results/marks.ts';
+import { checkAdminCoverage, isAdminCall } from './admin-coverage.ts';
 import { type LoggedFault, withinAnyFault } from './fault-log.ts';
 import { GroupHistory } from './group-history.ts';
 import { joinNames } from '../explain/incidents/circumstances.ts';
@@ -40,9 +41,10 @@ export function checkFaultCoverage(input: FaultCoverageInput): readonly Coverage
   return [
     ...gaps,
     ...(input.schedule === undefined ? [] : [scheduleFollowed(input, input.schedule)]),
+    ...checkAdminCoverage(input.faults, input.namedTargets ?? []),
     faultsInjected(input),
     ...targetsHit(input),
-    faultsConfirmed(input),
+    faultsConfirmed(input.faults.filter((fault) => !isAdminCall(fault))),
     faultsHealed(input),
     servedDuringFaults(input),
   ];
@@ -109,7 +111,7 @@ function targetsHit({ faults, namedTargets = [] }: FaultCoverageInput): readonly
   return [{ name: 'targets hit', met, text }];
 }
 
-function faultsConfirmed({ faults }: FaultCoverageInput): CoverageItem {
+function faultsConfirmed(faults: readonly LoggedFault[]): CoverageItem {
   const name = 'faults proven';
   const bad = faults.find(({ proof }) => !proof.held);
   if (bad === undefined)
@@ -159,7 +161,8 @@ const failoverAdvice = ({ isStore }: FaultCoverageInput): string =>
 
 /** Returns a remark if no operation succeeded during any fault, but the coverage check did not require it. */
 export function unservedRemarks(input: FaultCoverageInput): readonly string[] {
-  if (!input.faults.some(({ proof }) => proof.held) || isServed(input) || missedLeaders(input).length > 0) return [];
+  const hadFault = input.faults.some((fault) => fault.proof.held && !isAdminCall(fault));
+  if (!hadFault || isServed(input) || missedLeaders(input).length > 0) return [];
   return [
     `No operation succeeded during any fault, so only recovery was tested. If the system should stay available during faults, make the faults longer.${failoverAdvice(input)}`,
   ];

@@ -4,6 +4,7 @@ import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { capitalize, formatCount } from '../../core/format.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { isNamedTarget } from '../schedule/named-targets.ts';
+import { callsAdmin } from '../schedule/selection.ts';
 import { anyConsistencyModels } from '../../protocol/system.ts';
 import type { Incident } from '../../report/incident.ts';
 import type { MessageCounters } from '../../protocol/wire.ts';
@@ -24,6 +25,7 @@ import {
 } from '../plan/plan.ts';
 import { type MarkEvent, type MarkOf, mainPhaseStart, marksOf, warningsIn } from '../results/marks.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
+import { adminRemarks } from './admin-coverage.ts';
 import { type RunConditions, excuseFindings } from './assumptions.ts';
 import { checkAvailability, okFraction } from './availability-target.ts';
 import { readClocks, withClockOffsets } from './clock-error.ts';
@@ -242,6 +244,11 @@ function namedTargets({ plan, system, selections }: Test): readonly string[] {
     .filter((name) => plan.nemeses.includes(name));
 }
 
+const adminVariants = ({ plan, selections }: Test): readonly string[] =>
+  (plan.schedule ?? plan.script) === undefined
+    ? (selections.find(callsAdmin)?.variants.map(({ name }) => name) ?? [])
+    : [];
+
 const servingNodes = ({ plan, system }: Test): readonly string[] =>
   plan.nodes.filter((node) => system.servesClients?.(node) !== false);
 
@@ -338,6 +345,7 @@ function collectNotes({ test, torn }: Recording, injected: FaultCoverageInput, f
           `The time limit ended quorum churn before all ${plan.quorumChurn} quorum changes were made. Raise --time-limit.`,
         ]
       : []),
+    ...adminRemarks(faults, adminVariants(test), namedTargets(test)),
     ...idleGroupRemarks(injected, servingNodes(test)),
     ...unreachedRemarks(injected, plan.nodes),
     ...(failover === null ? [] : [failover]),

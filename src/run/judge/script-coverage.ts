@@ -10,6 +10,7 @@ import type { Test } from '../plan/plan.ts';
 import type { MarkOf } from '../results/marks.ts';
 import { findTimingChanges, hasFailedBefore, neededFailovers } from '../script/recorded-failure.ts';
 import { type Script, callsIn, faultsIn } from '../script/script.ts';
+import { isAdminCall, wasInterrupted } from './admin-coverage.ts';
 import type { LoggedFault } from './fault-log.ts';
 
 /** The name of the coverage item that is unmet if the recorded run had a failover and the replay does not. */
@@ -31,7 +32,8 @@ export function checkScriptCoverage(
     return unmet(`Only ${operations.length} of the script's ${pluralize(calls, 'call')} could be made.`);
   if (script.needsSuccess === true && !operations.some(({ type }) => type === 'ok'))
     return unmet('No call of the script succeeded, so consistency was not tested. Check the node logs.');
-  const failed = faults.find(({ proof }) => !proof.held);
+  const hasTestedAdmin = faults.some((one) => isAdminCall(one) && (one.proof.held || wasInterrupted(one, faults)));
+  const failed = faults.find((one) => !one.proof.held && !(isAdminCall(one) && hasTestedAdmin));
   if (failed !== undefined) {
     const { fault, targets } = failed.begin;
     return unmet(`The script's ${fault.kind} fault (${targets}) did not take effect: ${failed.proof.text}`);

@@ -6,13 +6,21 @@ import type { EnvironmentName, Limitations } from '../../environments/environmen
 import { type FaultKind, type FaultVariant, affectedNodes } from '../../environments/faults.ts';
 import { churnPresets } from '../schedule/churn/profile.ts';
 import { hasRealShortFaults } from '../schedule/real/pattern.ts';
-import { type NemesisContext, nemesisNames, parseSelection, readSelection, withRoles } from '../schedule/selection.ts';
+import {
+  type NemesisContext,
+  forStore,
+  nemesisNames,
+  parseSelection,
+  readSelection,
+  withRoles,
+} from '../schedule/selection.ts';
 import {
   type AnyConsistencyModel,
   type Bug,
   type Claim,
   type System,
   anyConsistencyModels,
+  adminFunctions,
 } from '../../protocol/system.ts';
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { areClaimsDecidable } from '../judge/model-reports.ts';
@@ -189,11 +197,21 @@ function findParts(request: PlanRequest, catalogue: Catalogue): Pick<Test, 'syst
   return { system: systemFor(system, workload), bug, workload };
 }
 
-/** Maelstrom injects none of these faults by default, so a node program need not tolerate them. */
-const notExpectedByPrograms: ReadonlySet<FaultKind | FaultVariant> = new Set(['kill', 'clock', 'packets:duplicate']);
+/** Returns the faults that are injected only if the user names them. */
+export function optInFaults(system: System, environment: EnvironmentName): ReadonlySet<FaultKind | FaultVariant> {
+  // Maelstrom injects none of these faults by default, so a node program need not tolerate them.
+  if (system.kind === 'program') return new Set(['kill', 'clock', 'packets:duplicate']);
+  // Adding these to `all` would change the plans of released searches.
+  if (system.kind !== 'service' || environment !== 'sim') return new Set(['admin']);
+  // Duplicates affect only a store that uses UDP.
+  return new Set(['admin', 'membership', 'packets:duplicate']);
+}
 
-/** The faults that affect only a store that uses UDP. */
-const hiddenByTcp: ReadonlySet<FaultKind | FaultVariant> = new Set(['packets:duplicate']);
+/** Returns the nemeses with the variants that depend on the system. */
+export function nemesesFor(system: System, { nemeses }: Catalogue): Catalogue['nemeses'] {
+  const known = withRoles(nemeses, system.roles, system.roleOf?.bind(system));
+  return system.kind === 'service' ? forStore(known, adminFunctions(system)) : known;
+}
 
 const nemesesInSchedule = (schedule: PlannedSchedule | undefined): string | undefined =>
   schedule && [...new Set(schedule.faults.map(({ nemesis }) => nemesis))].join(',');
@@ -217,24 +235,28 @@ const select = (
   environment: EnvironmentChoice,
   catalogue: Catalogue,
 ): Test['selections'] =>
-  parseSelection(nemesis, withRoles(catalogue.nemeses, system.roles, system.roleOf?.bind(system)), {
+  parseSelection(nemesis, nemesesFor(system, catalogue), {
     nodeCount: nodes.length,
-    environment: faultSupport(system, environment),
+    environment: withAdminSupport(system, faultSupport(system, environment)),
     system: {
       name: system.name,
       hasMembership: system.membership !== undefined,
       hidesLeader: system.leadership === 'unreported',
       zones: system.zones?.(nodes),
       hasClockBound: system.clockBound !== undefined || strictestAssumptions(own).maxClockError !== undefined,
-      onlyByName:
-        system.kind === 'program'
-          ? notExpectedByPrograms
-          : system.kind === 'service' && environment.name === 'sim'
-            ? hiddenByTcp
-            : undefined,
+      onlyByName: optInFaults(system, environment.name),
     },
     assumes: strictestAssumptions(claims),
   });
+
+function withAdminSupport(system: System, support: NemesisContext['environment']): NemesisContext['environment'] {
+  const hasFunctions = adminFunctions(system).length > 0;
+  if (hasFunctions && support.name !== 'attached') return { ...support, faults: new Set([...support.faults, 'admin']) };
+  const reason = hasFunctions
+    ? 'Admin functions are not called on a running cluster. Remove admin from --nemesis.'
+    : `The system ${system.name} has no admin functions. Remove admin from --nemesis${system.kind === 'service' ? ", or add them to the store's definition" : ''}.`;
+  return { ...support, limitations: new Map([...(support.limitations ?? []), ['admin', reason]]) };
+}
 
 /** Returns the faults that the environment supports for this system, and the reason for each unsupported one. */
 function faultSupport(system: System, environment: EnvironmentChoice): NemesisContext['environment'] {
@@ -285,7 +307,7 @@ const noOneWayPartitions =
 function simulatedStoreFaultSupport({ name, faults, limitations }: EnvironmentChoice): NemesisContext['environment'] {
   const all = new Map<FaultKind | FaultVariant, string>([
     ...(limitations ?? []),
-    ['membership', 'The membership of a store can be changed only on real nodes. Use --env local or --env docker.'],
+    ['membership:transfer', 'Stores transfer leadership through an admin function. Use --nemesis admin.'],
   ]);
   return { name, faults: new Set([...faults].filter((kind) => !all.has(kind))), limitations: all };
 }
@@ -307,7 +329,7 @@ function programFaultSupport(name: EnvironmentName): NemesisContext['environment
 /** Looks up the names in a stored plan. Throws a UsageError if one is unknown to this version. */
 export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
   const system = find('system', plan.system, catalogue.systems);
-  const nemeses = withRoles(catalogue.nemeses, system.roles, system.roleOf?.bind(system));
+  const nemeses = nemesesFor(system, catalogue);
   const workload = find('workload', plan.workload, catalogue.workloads);
   return {
     plan: {

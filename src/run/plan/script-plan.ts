@@ -1,6 +1,7 @@
 /** Resolves the plan of a script file, which may have been edited or may be older than the system. */
 import { UsageError } from '../../core/errors.ts';
 import type { OptionValues } from '../../generators/workload.ts';
+import { adminFunctions } from '../../protocol/system.ts';
 import type { Script } from '../script/script.ts';
 import type { Catalogue } from './catalogue.ts';
 import { resolve } from './expand.ts';
@@ -15,7 +16,7 @@ export function resolveScript(plan: RunPlan, script: Script, catalogue: Catalogu
   try {
     const test = withCheckedOptions(resolve(plan, catalogue));
     checkCalls(test, script);
-    checkMembership(test, script);
+    checkFaults(test, script);
     return test;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
@@ -59,9 +60,12 @@ function checkCalls({ plan, system, workload }: Test, { actions }: Script): void
   }
 }
 
-function checkMembership({ system }: Test, { actions }: Script): void {
+function checkFaults({ system }: Test, { actions }: Script): void {
   for (const [index, action] of actions.entries()) {
-    if (action.type !== 'inject' || action.fault.kind !== 'membership') continue;
+    if (action.type !== 'inject') continue;
+    if (action.fault.kind === 'admin' && !adminFunctions(system).includes(action.fault.name))
+      throw new UsageError(`script.actions.${index} calls an admin function that ${system.name} does not define.`);
+    if (action.fault.kind !== 'membership') continue;
     if ((action.fault.leads === true ? system.membership?.transfer : system.membership) === undefined)
       throw new UsageError(`script.actions.${index} is a membership fault that ${system.name} does not support.`);
   }

@@ -17,12 +17,12 @@ type TrackedFault = { readonly fault: FaultRecord; readonly until: Instant } & (
 
 export class FaultTracker {
   readonly #context: SchedulerContext;
-  readonly #afterEnd: (now: Instant) => void;
+  readonly #afterEnd: (now: Instant, fault: FaultRecord) => void;
   #tracked: readonly TrackedFault[] = [];
   #stopping = false;
 
   /** `afterEnd` is called when the healing of a fault completes or times out. */
-  constructor(context: SchedulerContext, afterEnd: (now: Instant) => void = () => {}) {
+  constructor(context: SchedulerContext, afterEnd: (now: Instant, fault: FaultRecord) => void = () => {}) {
     this.#context = context;
     this.#afterEnd = afterEnd;
   }
@@ -113,7 +113,7 @@ export class FaultTracker {
     const entry = this.#tracked.find(({ fault }) => fault.id === id);
     if (entry?.stage !== 'ending') return;
     this.#replace(entry, null);
-    this.#afterEnd(now);
+    this.#afterEnd(now, entry.fault);
     effects.record('ended', { ...entry.fault, endedAt: now, healed });
   }
 

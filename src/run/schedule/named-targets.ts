@@ -8,9 +8,10 @@ import type { Nemesis, NemesisVariant } from '../../nemesis/nemesis.ts';
 const groupPrefix = 'group=';
 const nodePattern = /^n\d+$/;
 
-/** Whether a variant of the nemesis names a node, a group or one of the fixed `roles`. */
-export const isNamedTarget = ({ ofTarget }: Nemesis, name: string, roles: readonly string[]): boolean =>
-  ofTarget !== undefined && (nodePattern.test(name) || name.startsWith(groupPrefix) || roles.includes(name));
+/** Whether a variant of the nemesis names an admin function, a node, a group or one of the fixed `roles`. */
+export const isNamedTarget = ({ ofTarget, ofAdmin }: Nemesis, name: string, roles: readonly string[]): boolean =>
+  ofAdmin !== undefined ||
+  (ofTarget !== undefined && (nodePattern.test(name) || name.startsWith(groupPrefix) || roles.includes(name)));
 
 /**
  * Returns the variant that targets a fixed role, which nodes keep for the whole run. It picks a random node with that

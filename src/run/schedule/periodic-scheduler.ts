@@ -37,6 +37,13 @@ const targetsRemovedNode = (faults: readonly Fault[]): boolean =>
       ),
   );
 
+/** Whether the fault can join the active faults. With `isBounded`, they must together stay within the assumptions. */
+export function fitsActiveFaults(fault: Fault, context: SchedulerContext, isBounded: boolean): boolean {
+  const together = [...Array.from(context.active.values(), (one) => one.fault), fault];
+  if (context.stopsRemoved === true && targetsRemovedNode(together)) return false;
+  return !isBounded || explainExcess(context.assumes, together, context.nodes) === null;
+}
+
 export class PeriodicScheduler extends FaultScheduler<Stage> {
   readonly tracker: FaultTracker;
   override readonly isExtendable = true;
@@ -110,10 +117,7 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
   #planWithin(variant: NemesisVariant, view: NemesisView): PlannedFault | null {
     if (this.#lacksLeader(variant, view)) return null;
     const planned = variant.plan(view);
-    if (planned === null) return null;
-    const together = [...view.active.map(({ fault }) => fault), planned.fault];
-    if (this.context.stopsRemoved === true && targetsRemovedNode(together)) return null;
-    return !this.#isBounded || explainExcess(view.assumes, together, view.nodes) === null ? planned : null;
+    return planned !== null && fitsActiveFaults(planned.fault, this.context, this.#isBounded) ? planned : null;
   }
 
   /**

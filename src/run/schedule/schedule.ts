@@ -2,7 +2,8 @@
  * Decides when each fault is injected and healed, and records the results. By default, each selected nemesis has its
  * own scheduler (periodic-scheduler.ts). These start one after another so that their faults overlap, and faults on the
  * same nodes are extended to end together. With fault bursts (burst-scheduler.ts, broadcast-scheduler.ts, or triggered-scheduler.ts for a store)
- * or quorum churn (churn/), the nemeses that support short faults share one scheduler instead.
+ * or quorum churn (churn/), the nemeses that support short faults share one scheduler instead. Admin calls always have
+ * their own (admin-scheduler.ts).
  *
  * The schedule is a synchronous state machine that only requests effects, so the same code runs in simulation and
  * against real processes. After `stop`, it ends every fault before it reports `done`.
@@ -15,6 +16,7 @@ import { Serial } from '../../core/serial.ts';
 import { milliseconds, nanoseconds, plus, seconds, type Duration, type Instant } from '../../core/time.ts';
 import type { Result, Trigger, FaultId } from '../../environments/faults.ts';
 import { noLimits } from '../../nemesis/bounds.ts';
+import { AdminScheduler } from './admin-scheduler.ts';
 import { BroadcastScheduler } from './broadcast-scheduler.ts';
 import { BurstScheduler } from './burst-scheduler.ts';
 import { ChurnScheduler, type ChurnOptions } from './churn/scheduler.ts';
@@ -25,7 +27,7 @@ import { QuietPeriods } from './quiet-periods.ts';
 import { type FaultOrder, type FaultScheduler, type CompletedOperation, earlier } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 import { type ScriptedFault, ScriptedScheduler } from './scripted-scheduler.ts';
-import type { NemesisSelection } from './selection.ts';
+import { type NemesisSelection, callsAdmin } from './selection.ts';
 import { overlap } from '../../nemesis/targets.ts';
 import { TriggeredScheduler } from './triggered-scheduler.ts';
 
@@ -175,7 +177,14 @@ export class Schedule {
     const periodic = selections.filter(
       (selection) => selection.variants.length > 0 && !withShortFaults.includes(selection),
     );
+    const awaitsFault = shortFaults?.churn !== undefined;
     const schedulers = periodic.map((selection, index) => {
+      if (callsAdmin(selection))
+        return new AdminScheduler(
+          { admin: selection, selections, start: now, awaitsFault },
+          this.#context,
+          random.fork('admin'),
+        );
       const first = nanoseconds(Math.ceil(interval / 3 + (interval * index) / periodic.length));
       return new PeriodicScheduler(selection, this.#context, random.fork(selection.nemesis.name), plus(now, first));
     });

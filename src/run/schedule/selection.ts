@@ -63,6 +63,21 @@ export function withRoles(known: Registry, roles: readonly string[] = [], roleOf
   return Object.fromEntries(Object.entries(known).map(([name, nemesis]) => [name, extend(nemesis)]));
 }
 
+/**
+ * Adapts the nemeses to a store. Each admin function becomes a variant. Membership changes have no short faults, because
+ * they replace a node, which takes seconds.
+ */
+export function forStore(known: Registry, adminFunctions: readonly string[]): Registry {
+  const adapt = (nemesis: Nemesis): Nemesis => {
+    const { shortFault: _shortFault, churn: _churn, ...periodic } = nemesis;
+    if (nemesis.ofAdmin !== undefined) return { ...nemesis, variants: adminFunctions.map(nemesis.ofAdmin) };
+    return nemesis.needs.includes('membership') ? periodic : nemesis;
+  };
+  return Object.fromEntries(Object.entries(known).map(([name, nemesis]) => [name, adapt(nemesis)]));
+}
+
+export const callsAdmin = ({ nemesis }: Pick<NemesisSelection, 'nemesis'>): boolean => nemesis.ofAdmin !== undefined;
+
 /** The name that selects every nemesis that the environment, the cluster size and the claims allow. */
 const everything = 'all';
 
@@ -112,7 +127,7 @@ export function readSelection(text: string, known: Registry, nodeCount: number):
     wanted.set(nemesis, [...(wanted.get(nemesis) ?? []), ...resolveVariants(nemesis, variant, nodeCount)]);
   }
   const selections = [...wanted].map(([nemesis, variants]) => ({ nemesis, variants: [...new Set(variants)] }));
-  const faultless = selections.find(({ nemesis }) => nemesis.variants.length === 0);
+  const faultless = selections.find((one) => one.nemesis.variants.length === 0 && !callsAdmin(one));
   if (faultless !== undefined && selections.length > 1)
     throw new UsageError(
       `The nemesis ${faultless.nemesis.name} injects no faults, so it cannot be combined with others.`,
@@ -279,6 +294,8 @@ function resolveVariants(nemesis: Nemesis, name: string | undefined, nodeCount: 
   );
   const target = name === undefined || named.length > 0 ? undefined : parseTarget(nemesis, name, nodeCount);
   if (target !== undefined) named.push(target);
+  // Without admin functions, `checkNemesis` gives the better message.
+  if (callsAdmin({ nemesis }) && nemesis.variants.length === 0) return [];
   if (name !== undefined && named.length === 0) {
     const names = nemesis.variants.map((variant) => variant.name);
     if (names.length === 0) throw new UsageError(`The nemesis ${nemesis.name} has no variants.`);

@@ -3,6 +3,7 @@ import type { Json } from '../../../src/core/json.ts';
 import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
 import { Refused } from '../../../src/store-api/failures.ts';
+import { compact, snapshot, transferLeadership } from './admin.ts';
 import { acquire, release } from './locks.ts';
 
 const encode = (value: Json): string => JSON.stringify(value);
@@ -59,7 +60,7 @@ export const etcd: ServiceSystem = defineStore({
   async client({ url, options }) {
     const [{ Etcd3 }, { noop }] = await Promise.all([import('etcd3'), import('cockatiel')]);
     // Disable retries. By default, the client retries indeterminate writes, which may then be applied twice.
-    const open = () => new Etcd3({ hosts: url, faultHandling: { host: () => noop, global: noop } });
+    const open = (hosts = url) => new Etcd3({ hosts, faultHandling: { host: () => noop, global: noop } });
     const connection = open();
     // Check the connection now, so that a down node causes a definite failure. An operation that later fails to connect
     // would count as indeterminate.
@@ -69,6 +70,7 @@ export const etcd: ServiceSystem = defineStore({
     const lastChange = async (key: string) => (await connection.get(key).exec()).kvs[0];
     return {
       connection,
+      open,
       read: async (key) => decode(await get(key)),
       write: async (key, value) => await connection.put(key).value(encode(value)),
       delete: async (key) => await connection.delete().key(key),
@@ -134,6 +136,12 @@ export const etcd: ServiceSystem = defineStore({
     for (const { peer } of wanted)
       if (!members.some(({ peerURLs }) => isAt(peer, peerURLs)))
         await cluster.memberAdd({ peerURLs: [`http://${peer}`] });
+  },
+  admin: {
+    compact: ({ connection }) => compact(connection),
+    defragment: ({ connection }) => connection.maintenance.defragment(),
+    snapshot: ({ connection }) => snapshot(connection),
+    transferLeadership: (client, address) => transferLeadership(client, address),
   },
   peek: async ({ connection }, key) => decode(await connection.get(key).serializable(true)),
 });

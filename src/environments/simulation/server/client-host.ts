@@ -16,7 +16,7 @@ import type { ClientConnection, Deployment } from '../../environment.ts';
 import { RealWorld } from '../../real/real-world.ts';
 import { serviceChannels } from '../../real/service-channel.ts';
 import { locateNodes } from '../../real/service-start.ts';
-import { assignAddresses } from './server-addresses.ts';
+import { assignAddresses, describeServer } from './server-addresses.ts';
 
 export interface HostSettings {
   readonly system: string;
@@ -30,10 +30,19 @@ export interface HostSettings {
   readonly variables: NodeJS.ProcessEnv;
 }
 
+export interface LaunchRequest {
+  readonly node: NodeId;
+  readonly life: number;
+  /** Replaces the usual path of `me.folder`. */
+  readonly folder: string | undefined;
+  /** The members that the node has rejoined, if it has been removed before. */
+  readonly joined?: readonly NodeId[] | undefined;
+}
+
 export type HostRequest =
   /** Must be the first request. */
   | { readonly kind: 'load'; readonly settings: HostSettings }
-  | { readonly kind: 'launch'; readonly node: NodeId; readonly life: number; readonly folder: string | undefined }
+  | ({ readonly kind: 'launch' } & LaunchRequest)
   | {
       readonly kind: 'request';
       readonly client: ClientId;
@@ -137,20 +146,20 @@ class ClientHost {
   }
 
   handle(request: Exclude<HostRequest, { kind: 'load' }>): void {
-    if (request.kind === 'launch') return emit(this.#launch(request.node, request.life, request.folder));
+    if (request.kind === 'launch') return emit(this.#launch(request));
     if (request.kind === 'request')
       return this.#connection(request.client).request(request.attempt, request.node, request.body);
     this.#connections.get(request.client)?.close();
     this.#connections.delete(request.client);
   }
 
-  #launch(self: NodeId, life: number, directory = nodeFolder): HostAnswer {
+  #launch({ node: self, life, folder: directory = nodeFolder, joined }: LaunchRequest): HostAnswer {
     try {
       const launch = this.#system.launch({
         self,
         life,
-        nodes: this.#nodes,
-        joins: false,
+        nodes: joined ?? this.#nodes,
+        joins: joined !== undefined,
         options: this.#settings.options,
         directory,
         addressOf: (node) => this.#ip(node),
@@ -181,8 +190,7 @@ class ClientHost {
   }
 
   #describe(name: NodeId): ServiceNode {
-    const { clients, peers } = portsOf(this.#system, name);
-    return { name, client: `${this.#ip(name)}:${clients}`, peer: `${this.#ip(name)}:${peers[0] ?? clients + 1}` };
+    return describeServer(this.#system, name, this.#ip(name));
   }
 
   #ip(node: NodeId): string {

@@ -1,5 +1,8 @@
 /** The IPv4 addresses of a simulated store's servers and clients. */
+import type { NodeId } from '../../../core/ids.ts';
 import type { ComposeProject } from '../../../protocol/compose-project.ts';
+import type { ServiceNode } from '../../../protocol/service.ts';
+import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
 
 export interface ServerAddresses {
   /** The addresses of the nodes, followed by those of a project's other services. */
@@ -25,4 +28,9 @@ export function assignAddresses(nodeCount: number, project: ComposeProject | und
   };
   const clients = takeFree();
   return { servers: fixed.map((address) => address ?? takeFree()), clients };
+}
+
+export function describeServer(system: ServiceSystem, name: NodeId, address: string): ServiceNode {
+  const { clients, peers } = portsOf(system, name);
+  return { name, client: `${address}:${clients}`, peer: `${address}:${peers[0] ?? clients + 1}` };
 }

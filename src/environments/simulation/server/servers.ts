@@ -1,5 +1,5 @@
 /** Runs the nodes of a simulated cluster as the supervised servers of a store, together with its clients. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { chosenStream } from '../../../core/choices.ts';
 import { HarnessError, StartupError, messageOf } from '../../../core/errors.ts';
@@ -9,11 +9,13 @@ import { type Json, sameJson } from '../../../core/json.ts';
 import type { Random } from '../../../core/random.ts';
 import { type Duration, inSeconds, milliseconds } from '../../../core/time.ts';
 import type { NodeContext, Protocol, ProtocolTypes } from '../../../protocol/protocol.ts';
+import type { ServiceNode } from '../../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
 import { ProgramLog } from '../program/program-log.ts';
 import { wakeTimer } from '../program/program-node.ts';
 import { supervise } from '../../supervisor/supervised-process.ts';
 import { eventKinds } from '../../supervisor/supervisor-channel.ts';
+import { unlockDirectories } from './power-loss.ts';
 import { ServerDisk, findDiskGaps } from './server-disk.ts';
 import { ServerNode } from './server-node.ts';
 import type { StreamHost } from './host-links.ts';
@@ -39,7 +41,7 @@ import { type Container, type ServerLaunch, createContainers, toContainerSetting
 import { isUnchangedCopy } from './container/container-root.ts';
 import { SimulatedProject } from './container/simulated-project.ts';
 import { type StoreImages, imageFolder, listImageFiles } from './container/store-images.ts';
-import { assignAddresses } from './server-addresses.ts';
+import { assignAddresses, describeServer } from './server-addresses.ts';
 import { explainServerEnd } from './server-end.ts';
 import { ScratchFolder } from './scratch-folder.ts';
 import { listBinaries, scriptName, toProgramLaunch } from './server-command.ts';
@@ -73,6 +75,10 @@ interface Server {
   readonly container: Container | undefined;
   readonly folder: string;
   readonly disk: ServerDisk;
+  /** The members that the node has rejoined, if it has been removed before. */
+  readonly joined?: readonly NodeId[];
+  /** Whether the node has not been launched with this folder yet. */
+  isFresh: boolean;
   /** The output of the latest incarnation. */
   log: ProgramLog;
   /** Null while the node is down. */
@@ -99,6 +105,7 @@ const preemptionPeriods = [0, 0, 200, 20];
 export class Servers {
   readonly protocol: Protocol<ProtocolTypes>;
   readonly world: World;
+  readonly control: Control;
   /** The real paths of the executables that the servers have started. */
   readonly #executed = new Set<string>();
   /** The arguments of all commands. */
@@ -107,10 +114,11 @@ export class Servers {
   readonly #scripts = new Map<string, Executable>();
   readonly #options: ServersOptions;
   readonly scratch: ScratchFolder = new ScratchFolder();
-  readonly #servers: ReadonlyMap<NodeId, Server>;
+  readonly #servers: Map<NodeId, Server>;
+  /** All disks of the run, including those of nodes that were replaced. */
+  readonly #disks: ServerDisk[] = [];
   readonly #streams: Streams;
   readonly #clients: StoreClients;
-  readonly #control: Control;
   readonly #restartHook: RestartHook;
   readonly #poller: StatusPoller;
   readonly #project: SimulatedProject | undefined;
@@ -129,7 +137,7 @@ export class Servers {
     }));
     const containers = createContainers(hosts, project, options.images, this.scratch);
     this.#servers = new Map(
-      nodes.map((node, index) => [node, this.#createServer(hosts[index] as StreamHost, index, containers[index])]),
+      nodes.map((node, index) => [node, this.#createServer(hosts[index] as StreamHost, containers[index])]),
     );
     this.#streams = new Streams({
       hosts: [clientHost, ...hosts],
@@ -161,9 +169,9 @@ export class Servers {
       onFailure: options.onFailure,
     });
     this.world = { ...clock, connect: (client, receiver) => this.#clients.connect(client, receiver) };
-    this.#control = new Control(this.world);
+    this.control = new Control(this.world);
     this.#restartHook = new RestartHook(this.world, (node) => this.#server(node).machine !== null);
-    this.#poller = new StatusPoller(timeline, this.#control, (node) => this.#onStatus(node));
+    this.#poller = new StatusPoller(timeline, this.control, (node) => this.#onStatus(node));
     this.protocol = { name: system.name, start: (_now, context) => this.#startIncarnation(context) };
   }
 
@@ -179,13 +187,13 @@ export class Servers {
     const startNode = (node: NodeId): Promise<void> =>
       this.#project?.startNode(node, () => this.#startNode(node)) ?? this.#startNode(node);
     const first = system.startFirst ?? [];
-    await startService({ system, nodes, first, world: this.world, control: this.#control, startNode }, signal).catch(
+    await startService({ system, nodes, first, world: this.world, control: this.control, startNode }, signal).catch(
       (error: unknown) => {
         const explained = this.#explainFailedSetup(error);
         throw this.#project?.explainFailedStart(explained) ?? explained;
       },
     );
-    const version = await queryVersion(system, this.#control, nodes, signal);
+    const version = await queryVersion(system, this.control, nodes, signal);
     // Flush the disks. A store must tolerate losing its own unsynced writes, but need not tolerate losing the files of
     // its installation.
     for (const { disk } of this.#servers.values()) disk.flush();
@@ -214,6 +222,19 @@ export class Servers {
     this.#streams.powerOff(this.#server(node).host);
   }
 
+  describeNodes(): readonly ServiceNode[] {
+    return [...this.#servers].map(([node, { host }]) => describeServer(this.#options.system, node, host.address));
+  }
+
+  /** Gives a removed node an empty disk, with which it will join `members`. The node must be down. */
+  renew(node: NodeId, members: readonly NodeId[]): void {
+    const { host, container, folder, log } = this.#server(node);
+    unlockDirectories(folder);
+    rmSync(folder, { recursive: true, force: true });
+    const replacement = container?.replace(this.scratch.subfolder(`root-${this.#disks.length}`));
+    this.#servers.set(node, { ...this.#createServer(host, replacement), log, joined: members });
+  }
+
   resetConnections(one: NodeId, other: NodeId): void {
     this.#streams.resetBetween(this.#server(one).host, this.#server(other).host);
   }
@@ -228,7 +249,7 @@ export class Servers {
   }
 
   peek(node: NodeId, key: string, done: Done<Json | undefined>): void {
-    this.#control.peek(node, key).then(
+    this.control.peek(node, key).then(
       (value) => done(success(value)),
       (error: unknown) => done(failure(messageOf(error))),
     );
@@ -245,7 +266,7 @@ export class Servers {
 
   warnings(): readonly string[] {
     // Warnings of the same kind differ only in their example, so keep only the first node's.
-    const all = [...this.#servers.values()].toReversed().flatMap(({ disk }) => [...disk.warnings()]);
+    const all = this.#disks.toReversed().flatMap((disk) => [...disk.warnings()]);
     return [...new Map(all).values(), ...(this.#project?.warnings() ?? [])];
   }
 
@@ -265,7 +286,7 @@ export class Servers {
   }
 
   coverageGaps(): readonly string[] {
-    const disks = this.#options.images.size === 0 ? [] : [...this.#servers.values()].map(({ disk }) => disk);
+    const disks = this.#options.images.size === 0 ? [] : this.#disks;
     return [...findDiskGaps(disks), ...(this.#project?.coverageGaps() ?? [])];
   }
 
@@ -295,10 +316,10 @@ export class Servers {
     return this.#servers.get(node) as Server;
   }
 
-  #createServer(host: StreamHost, index: number, container: Container | undefined): Server {
+  #createServer(host: StreamHost, container: Container | undefined): Server {
     const node = host.name as NodeId;
     const { timeline, random, deployment } = this.#options;
-    const folder = container?.root.disk ?? this.scratch.subfolder(`node-${index}`);
+    const folder = container?.root.disk ?? this.scratch.subfolder(`node-${this.#disks.length}`);
     const disk = new ServerDisk({
       node,
       folder,
@@ -308,9 +329,11 @@ export class Servers {
       send: (event) => this.#server(node).machine?.send(event),
       onActivity: (kind) => this.#announce(node, kind),
     });
+    this.#disks.push(disk);
     return {
       host,
       container,
+      isFresh: true,
       folder,
       disk,
       log: new ProgramLog(),
@@ -330,7 +353,7 @@ export class Servers {
     // Build the command before the node starts, so that a mistake in the definition is not reported as a crash of the
     // node.
     if (this.#project === undefined) {
-      const launch = this.#clients.launch(node, 1, server.container && imageFolder);
+      const launch = this.#clients.launch({ node, life: 1, folder: server.container && imageFolder });
       server.container?.create(toContainerSettings(launch));
     }
     this.#options.node(node).start();
@@ -338,7 +361,7 @@ export class Servers {
     let why: string | null = '';
     while (why !== null && isAlive() && timeline.now() < deadline) {
       await new Promise<void>((resume) => void timeline.after(readinessInterval, resume));
-      why = await this.#control.ready(node).then(() => null, messageOf);
+      why = await this.control.ready(node).then(() => null, messageOf);
       if (this.#clients.mistake !== null) throw this.#clients.mistake;
     }
     if (why === null && isAlive()) return;
@@ -366,10 +389,13 @@ export class Servers {
   }
 
   #prepareLaunch(node: NodeId, life: number): ServerLaunch {
-    const { container, folder } = this.#server(node);
+    const server = this.#server(node);
+    const { container, folder, joined, isFresh } = server;
+    server.isFresh = false;
     if (container !== undefined && this.#project !== undefined) return container.launch(this.#project.service(node));
-    const launch = this.#clients.launch(node, life, container && imageFolder);
-    const files = life === 1 ? Object.entries(launch.files ?? {}) : [];
+    const launch = this.#clients.launch({ node, life, folder: container && imageFolder, joined });
+    if (isFresh && joined !== undefined) container?.create(toContainerSettings(launch));
+    const files = isFresh ? Object.entries(launch.files ?? {}) : [];
     for (const [path, text] of files) if (scriptName.test(path)) this.#scripts.set(path, { path, text });
     if (container !== undefined) return container.launch(toContainerSettings(launch));
     for (const [path, text] of files) {

@@ -6,7 +6,6 @@
  */
 import { StringDecoder } from 'node:string_decoder';
 import { UnsupportedError, UsageError } from '../../../core/errors.ts';
-import type { NodeId } from '../../../core/ids.ts';
 import { type Cancel, instant, nanoseconds, seconds } from '../../../core/time.ts';
 import type { ServiceLaunch } from '../../../protocol/service.ts';
 import { type ClientId, encodeFrame, withField } from '../../../protocol/wire.ts';
@@ -28,6 +27,7 @@ import {
   type HostOutcome,
   type HostRequest,
   type HostSettings,
+  type LaunchRequest,
   messageMarker,
 } from './client-host.ts';
 
@@ -117,9 +117,9 @@ export class StoreClients {
     this.#schedule();
   }
 
-  /** Returns the command of an incarnation. `folder` replaces the usual path of `me.folder`. */
-  launch(node: NodeId, life: number, folder?: string): ServiceLaunch {
-    return (this.#ask({ kind: 'launch', node, life, folder }) as HostAnswer & { kind: 'launched' }).launch;
+  /** Returns the command of an incarnation. */
+  launch(request: LaunchRequest): ServiceLaunch {
+    return (this.#ask({ kind: 'launch', ...request }) as HostAnswer & { kind: 'launched' }).launch;
   }
 
   connect(client: ClientId, receiver: ClientReceiver): ClientConnection {

@@ -140,6 +140,8 @@ function describe(fault: Fault, nodes: readonly string[], isConfirmed: boolean, 
         start: describeProblem(fault.trouble, isStore),
         end: 'worked again',
       };
+    case 'admin':
+      return { subject: 'An operator', start: `called ${fault.name} on ${names}`, end: null };
     case 'membership':
       break;
   }

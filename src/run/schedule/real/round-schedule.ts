@@ -10,6 +10,7 @@ import type { ChurnOptions } from '../churn/scheduler.ts';
 import type { ScheduleEffects } from '../fault-record.ts';
 import { type FaultSchedule, Schedule, type ScheduleInput, type SchedulePlan } from '../schedule.ts';
 import { earlier } from '../scheduler.ts';
+import { type NemesisSelection, callsAdmin } from '../selection.ts';
 import { type FaultPattern, canChurn, hasRealShortFaults } from './pattern.ts';
 import { RolePoller, pollingRound } from './role-poller.ts';
 import { ShortRound } from './short-round.ts';
@@ -42,6 +43,9 @@ const minPollInterval = milliseconds(50);
 const transitionsPerRound = 6;
 /** The fraction of a run that its round of long faults takes. */
 const longFraction = 1 / 3;
+
+const joinsShortRounds = (selection: NemesisSelection): boolean =>
+  hasRealShortFaults(selection) || callsAdmin(selection);
 
 export class RoundSchedule implements FaultSchedule {
   readonly observesOperations = true;
@@ -116,7 +120,7 @@ export class RoundSchedule implements FaultSchedule {
 
   #firstStage(now: Instant): Stage {
     const isMixed = this.#options.pattern === 'mixed';
-    const selections = this.#plan.selections.filter((selection) => isMixed || !hasRealShortFaults(selection));
+    const selections = this.#plan.selections.filter((selection) => isMixed || !joinsShortRounds(selection));
     if (selections.length === 0) return this.#recover(now);
     // Reserve two intervals for the last pause and the last fault of each nemesis.
     const lastTurn = nanoseconds(2 * this.#plan.interval);
@@ -142,7 +146,7 @@ export class RoundSchedule implements FaultSchedule {
     const turns = Math.max(1, groups.length);
     const [group, members] = groups[index % turns] ?? [];
     const scale = turns === 1 ? 1 : 0.5;
-    const selections = this.#plan.selections.filter(hasRealShortFaults);
+    const selections = this.#plan.selections.filter(joinsShortRounds);
     const isChurnsTurn = Math.floor(index / turns) % 2 === 0 && canChurn(selections, this.#plan.nodes.length);
     const churn = {
       transitions: scale * transitionsPerRound,

@@ -78,6 +78,11 @@ export class Container {
     this.hostname = options.hostname;
   }
 
+  /** Returns a container of the same image and name, without this one's files. `folder` must be empty. */
+  replace(folder: string): Container {
+    return new Container({ ...this.#options, folder });
+  }
+
   /** Sets up the mounts before the first start. Throws a UsageError if the container could not start. */
   create(settings: ContainerSettings, findUse: (mount: ComposeMount) => MountUse = () => ({ isShared: false })): void {
     try {

@@ -1,0 +1,37 @@
+/** Connects the membership changes of a store to its simulated nodes. */
+import type { NodeId } from '../../../core/ids.ts';
+import { ServiceMembership } from '../../real/service-membership.ts';
+import type { NodeFaults } from '../node-faults.ts';
+import type { SimulatedParts } from '../parts.ts';
+import type { Servers } from './servers.ts';
+
+/** Keeps a removed node down. A change can outlast its fault, so it has an id that no fault has. */
+const removal = -1;
+
+export function createServerMembership(parts: SimulatedParts, servers: Servers, faults: NodeFaults): ServiceMembership {
+  const settle = async (name: NodeId): Promise<string> => {
+    if (!membership.isDown(name))
+      return await new Promise((resolve) => faults.release(removal, [name], () => resolve('was started')));
+    faults.kill(removal, name);
+    return 'was stopped';
+  };
+  const nodes = new Map(
+    [...parts.nodes].map(([name, node]) => [
+      name,
+      {
+        settle: () => settle(name),
+        get isAlive() {
+          return node.running;
+        },
+      },
+    ]),
+  );
+  const { world, control } = servers;
+  const membership = new ServiceMembership({
+    nodes,
+    world,
+    control,
+    members: { all: () => servers.describeNodes(), roster: servers },
+  });
+  return membership;
+}
