@@ -83,9 +83,25 @@ const slow: NemesisVariant = {
   },
 };
 
+const corrupt: NemesisVariant = {
+  name: 'corrupt',
+  kind: 'corrupt',
+  summary:
+    "Flips a bit or truncates a file in the data of a minority of a store's nodes. Used only if selected by name.",
+  minimumNodes: 3,
+  byNameOnly: true,
+  plan(view) {
+    const { random, unresponsive = [] } = view;
+    const available = untouchedBy(['kill', 'pause', 'disk'], view).filter((node) => !unresponsive.includes(node));
+    const nodes = choose('one', view, available);
+    const corruption = { damage: random.pick(['flip', 'truncate'] as const), draw: random.below(2 ** 32) };
+    return nodes && { fault: { kind: 'corrupt', nodes, ...corruption }, targets: describeNodes(nodes, view), nodes };
+  },
+};
+
 export const disk: Nemesis = {
   name: 'disk',
   summary: 'Tears writes, fails syncs, fills disks or slows them down.',
   needs: ['disk'],
-  variants: [torn, syncError, full, slow],
+  variants: [torn, syncError, full, slow, corrupt],
 };

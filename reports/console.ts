@@ -252,6 +252,12 @@ function faultLines(run: RunReport, paint: Paint): readonly string[] {
     sum,
     ...calls,
     ...listFirst(
+      faults.filter(({ kind, proof }) => kind === 'corrupt' && proof.held),
+      3,
+      ({ proof }) => sanitize(proof.text),
+      run,
+    ),
+    ...listFirst(
       unconfirmed,
       2,
       ({ nemesis, targets, proof }) =>

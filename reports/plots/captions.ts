@@ -108,6 +108,7 @@ const faultPhrases: { readonly [kind: string]: string | undefined } = {
   clock: 'during clock faults',
   packets: 'during packet faults',
   disk: 'during disk faults',
+  corrupt: 'while data was corrupted',
   admin: 'during admin calls',
   membership: 'during membership changes',
 };

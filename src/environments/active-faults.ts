@@ -46,9 +46,9 @@ export class ActiveFaults {
    * pause.
    */
   stateOf(node: NodeId): 'down' | 'stopped' | 'running' {
-    const isUnder = (kind: 'kill' | 'pause'): boolean =>
+    const isUnder = (kind: 'kill' | 'corrupt' | 'pause'): boolean =>
       [...this.#faults.values()].some((fault) => fault.kind === kind && fault.nodes.includes(node));
-    if (isUnder('kill')) return 'down';
+    if (isUnder('kill') || isUnder('corrupt')) return 'down';
     return isUnder('pause') ? 'stopped' : 'running';
   }
 

@@ -33,6 +33,8 @@ export type Fault =
    */
   | { readonly kind: 'packets'; readonly links: readonly Link[]; readonly weather: PacketInterference }
   | { readonly kind: 'disk'; readonly nodes: readonly NodeId[]; readonly trouble: DiskProblem }
+  /** Kills the nodes of a store, and damages one file of each. Healing restarts them, but repairs nothing. */
+  | ({ readonly kind: 'corrupt'; readonly nodes: readonly NodeId[] } & Corruption)
   /**
    * Calls one of a store's `admin` functions on the nodes. The fault is confirmed if the call succeeds, and healing does
    * nothing.
@@ -109,6 +111,13 @@ export type DiskProblem =
   | { readonly type: 'slow'; readonly sync: Duration }
   | { readonly type: 'sync-error' }
   | { readonly type: 'full' };
+
+export interface Corruption {
+  /** Whether one bit is flipped, or the file is truncated. */
+  readonly damage: 'flip' | 'truncate';
+  /** Seeds the choice of the file and the offset. */
+  readonly draw: number;
+}
 
 export type FaultKind = Fault['kind'];
 

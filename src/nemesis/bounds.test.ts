@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { type NodeId, nodeNames } from '../core/ids.ts';
 import { milliseconds } from '../core/time.ts';
 import type { Fault, Link, PacketInterference } from '../environments/faults.ts';
-import { explainExcess, largestConnectedGroup, noLimits } from './bounds.ts';
+import { explainExcess, isMinorityOfEach, largestConnectedGroup, noLimits } from './bounds.ts';
 
 const nodes = nodeNames(5);
 const [n1, n2, n3] = nodes as [NodeId, NodeId, NodeId];
@@ -70,4 +70,11 @@ test('if no faults are assumed, every fault exceeds the assumptions', () => {
 
 test('no fault exceeds noLimits', () => {
   expect(explainExcess(noLimits, [kill(...nodes), drift(5, n1)], nodes)).toBe(null);
+});
+
+test('corrupted nodes must be a minority of every replica set, also while a node is removed', () => {
+  const sets = [['a', 'b', 'c'], ['d', 'e', 'f', 'g'], ['h']];
+  const allowed = (changesMembers: boolean): readonly string[] =>
+    ['a', 'd', 'h', 'a d', 'a b', 'd e'].filter((names) => isMinorityOfEach(names.split(' '), sets, changesMembers));
+  expect([allowed(false), allowed(true)]).toEqual([['a', 'd', 'a d'], ['d']]);
 });

@@ -47,9 +47,23 @@ export function largestConnectedGroup(active: readonly Fault[], nodes: readonly 
   return largest;
 }
 
+/**
+ * Whether the corrupted nodes are a minority of each set of replicas that has one of them. With `changesMembers`, that
+ * must also hold while an intact node is removed.
+ */
+export const isMinorityOfEach = (
+  corrupted: readonly string[],
+  replicaSets: readonly (readonly string[])[],
+  changesMembers: boolean,
+): boolean =>
+  replicaSets.every((members) => {
+    const count = members.filter((node) => corrupted.includes(node)).length;
+    return count === 0 || 2 * count < members.length - Number(changesMembers);
+  });
+
 /** Returns the nodes that this fault makes unavailable on its own. */
 function unavailableNodes(fault: Fault): readonly NodeId[] {
-  if (fault.kind === 'kill' || fault.kind === 'pause') return fault.nodes;
+  if (fault.kind === 'kill' || fault.kind === 'pause' || fault.kind === 'corrupt') return fault.nodes;
   if (fault.kind === 'disk') return fault.trouble.type === 'slow' ? [] : fault.nodes;
   return fault.kind === 'membership' && fault.leads !== true ? [fault.node] : [];
 }

@@ -96,6 +96,8 @@ export interface NemesisVariant {
   readonly minimumNodes: number;
   /** The fault variant that the environment must support, in addition to the nemesis's fault kinds. */
   readonly needs?: FaultVariant;
+  /** Replaces the fault kinds of the nemesis. Such a variant is selected and scheduled apart from the others. */
+  readonly kind?: FaultKind;
   /**
    * Marks a variant that finds many bugs relative to its cost. The scheduler cycles through the variants in rounds, and
    * uses such a variant twice per round, once at the start.

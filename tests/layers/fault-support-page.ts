@@ -59,7 +59,7 @@ export function faultSupportPage(): string {
     '`harness doctor` checks these on your machine.',
     [
       '- `sim`: node programs and stores need Linux on x86-64 and a C compiler, but not root.',
-      '- `local`: for a store, every fault but `kill`, `pause`, `admin` and `membership` needs root on Linux.',
+      '- `local`: for a store, every fault but `kill`, `pause`, `admin`, `membership` and `disk:corrupt` needs root on Linux.',
       '- `clock` on real nodes needs libfaketime. A store must also define `clock`, and its server must get the time from the C library, which Go programs do not.',
       '- In containers, and for a store on local processes, `packets:delay` needs netem in the kernel, and `packets:rate` needs htb.',
       '- `admin` needs [admin functions](../store-faults.md#admin-calls).',

@@ -11,7 +11,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import { maxDelay } from '../../run/plan/network.ts';
 import { longestTimeout } from '../../run/plan/options.ts';
 import { type Test, claimsOf } from '../../run/plan/plan.ts';
-import { type NemesisSelection, callsAdmin } from '../../run/schedule/selection.ts';
+import { type NemesisSelection, callsAdmin, changesMembers, corruptsData } from '../../run/schedule/selection.ts';
 import { drawBurstNemeses } from './draw-fault-bursts.ts';
 import { drawWorkload, logUniform, rounded, userSettings } from './draw-options.ts';
 import { drawChurnKeys, drawChurnNemeses } from './draw-quorum-churn.ts';
@@ -106,7 +106,9 @@ export function drawProgramRun(
   const style = styleOf(widest);
   const timeout = style === store ? storeTimeout : longestTimeout(widest.system.options, widest.plan.systemOptions);
   const pace = base.faultBursts ?? Math.min(style.maxPace, Math.max(minPace, (timeout || defaultTimeout) / 1000));
-  const nodeCount = base.nodeCount ?? random.fork('nodes').pick(style.nodeCounts);
+  // A corrupted node must stay a minority while another node is removed.
+  const needsSpare = widest.selections.some(corruptsData) && widest.selections.some(changesMembers);
+  const nodeCount = base.nodeCount ?? (needsSpare ? 5 : random.fork('nodes').pick(style.nodeCounts));
   const drawing = { base, widest, style, nodeCount, pace };
   const faults = drawFaults(drawing, searches[search], random.fork('faults'));
   const rate = rounded(logUniform(6, 15, random.fork('rate')) / Math.min(pace, 2));
@@ -116,7 +118,7 @@ export function drawProgramRun(
   return {
     ...base,
     ...faults,
-    nemesis: addOperatorNemeses(faults, drawing, random.fork('operator')),
+    nemesis: addOptInNemeses(faults, drawing, random.fork('operator')),
     seed,
     nodeCount,
     rate: base.rate ?? (style === store ? Math.min(maxStoreRate, rate) : rate),
@@ -166,13 +168,11 @@ function drawFaults(drawing: Drawing, policy: SearchPolicy, random: Random): Fau
     : drawLongFaults(drawing, random);
 }
 
-const changesMembers = ({ nemesis }: NemesisSelection): boolean => nemesis.needs.includes('membership');
-
 /**
- * Adds admin calls and membership changes to most runs, because the user has named them. Most runs with admin calls also
- * get a nemesis that can interrupt the calls.
+ * Adds admin calls, membership changes and corruption to most runs, because the user has named them. Most runs with
+ * admin calls also get a nemesis that can interrupt the calls.
  */
-function addOperatorNemeses(
+function addOptInNemeses(
   { nemesis = '', quorumChurn }: Faults,
   { widest, nodeCount }: Drawing,
   random: Random,
@@ -189,6 +189,7 @@ function addOperatorNemeses(
   const { selections } = widest;
   if (quorumChurn === undefined) addOneOf(selections.filter(changesMembers));
   addOneOf(selections.filter(callsAdmin));
+  addOneOf(selections.filter(corruptsData));
   if (selections.some(callsAdmin)) addOneOf(selections.filter((one) => one.nemesis.needs.includes('kill')));
   return drawn.join(',');
 }

@@ -61,6 +61,10 @@ export class ContainerFactory implements NodeContainers {
     });
   }
 
+  isData(node: NodeId, path: string): boolean {
+    return this.#launch.isData?.(node, path) ?? true;
+  }
+
   async dataFolders(node: NodeId, { id }: Sidecar): Promise<readonly DataFolder[]> {
     const { parts, deployment } = this.#context;
     const shared = { node, container: parts.engine.docker.getContainer(id), savedAs: '.' };

@@ -15,7 +15,7 @@ import type { NodeLauncher } from '../real/real-node.ts';
 import { requireTcp } from '../real/service-channel.ts';
 import type { Address } from '../real/node/address.ts';
 import type { Deployment } from '../environment.ts';
-import type { FaultKind } from '../faults.ts';
+import type { Corruption, FaultKind } from '../faults.ts';
 import { ClockFaults } from '../real/clock-faults.ts';
 import { FirewalledLinks } from '../real/firewalled-links.ts';
 import { type CommonParts, type NodePlatform, RealCluster } from '../real/real-cluster.ts';
@@ -23,6 +23,7 @@ import type { FaultHandler } from '../real/real-faults.ts';
 import { Janitor } from '../janitor/janitor.ts';
 import { withTimeout } from '../real/timeouts.ts';
 import { ContainerFactory } from './container-factory.ts';
+import { corruptVolumes } from './corrupt-volumes.ts';
 import { ComposeContainers } from './compose/compose-containers.ts';
 import { serviceAddress } from './compose/run-model.ts';
 import type { NodeContainers, RunContext } from './node-containers.ts';
@@ -31,7 +32,7 @@ import { type Labels, runLabels, currentOwner, removeRun, temporaryFolder } from
 import { type RunNetwork, createNetwork, isOwnAddress } from './network.ts';
 import { PacketFaults } from '../real/packet-faults.ts';
 import type { DockerParts, Reach } from './parts.ts';
-import { saveData } from './save-data.ts';
+import { type DataFolder, saveData } from './save-data.ts';
 import type { Sidecar } from './sidecar/sidecar.ts';
 import { TunnelListener } from './sidecar/tunnel-listener.ts';
 
@@ -98,7 +99,8 @@ export class ContainerPlatform implements NodePlatform {
       // Set the flag first, so that no more sidecars start while the nodes' data is saved.
       () => (this.#closing = true),
       () => this.#containers.stop?.(),
-      () => (deployment.directory === null ? null : this.#saveData(deployment.directory)),
+      async () =>
+        deployment.directory === null ? null : await saveData(await this.#dataFolders(), deployment.directory),
       () => this.#disconnect(),
       () => this.#remove(),
       () => this.#closed.abort(),
@@ -164,6 +166,14 @@ export class ContainerPlatform implements NodePlatform {
       ['packets', new PacketFaults({ ...common, port: this.#containers.linkPorts?.[0] ?? null })],
     ]);
     return new Map([...all].filter(([kind]) => this.#parts.faults.has(kind)));
+  }
+
+  async corrupt(node: NodeId, corruption: Corruption): Promise<string> {
+    const all = await this.#dataFolders();
+    // A shared volume may hold the data of every node.
+    const shared = new Set(all.flatMap((one) => (one.node === node ? [] : (one.volume ?? []))));
+    const own = all.filter((one) => one.node === node && !shared.has(one.volume ?? ''));
+    return await corruptVolumes(own, corruption, (path) => this.#containers.isData?.(node, path) ?? true, this);
   }
 
   /** Creates the network, and starts creating the sidecars and node containers in the background. */
@@ -301,9 +311,9 @@ export class ContainerPlatform implements NodePlatform {
     this.#failures.push(texts[seen]);
   }
 
-  async #saveData(directory: string): Promise<void> {
+  async #dataFolders(): Promise<readonly DataFolder[]> {
     const folders = [...this.#sidecars].map(([node, sidecar]) => this.#containers.dataFolders(node, sidecar));
-    await saveData((await Promise.all(folders)).flat(), directory);
+    return (await Promise.all(folders)).flat();
   }
 
   /** Closes all tunnel listeners and all connections to sidecars. */

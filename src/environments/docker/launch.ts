@@ -29,6 +29,8 @@ export interface Launch {
   readonly linkPorts: readonly number[] | null;
   /** The Linux capabilities of the network sidecar. */
   readonly sidecarCapabilities: readonly string[];
+  /** Whether a file in the node's volumes is its current data, and not a file of the harness. Default: true. */
+  isData?(node: NodeId, path: string): boolean;
   /** Ensures that the images exist. */
   prepare(signal: AbortSignal): Promise<void>;
   containerSettings(
@@ -143,6 +145,7 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchContext, system: 
           : {}),
       };
     },
+    isData: (node, path) => isDataFile(path, roster.placement(node, volume).directory, launchNode(node)),
     async provide(node, incarnation, sidecar) {
       if (!roster.takeFresh(node)) return '';
       const { directory } = roster.placement(node, volume);
@@ -152,6 +155,13 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchContext, system: 
       return '';
     },
   };
+}
+
+/** `directory` is the node's current folder. The rest of its volume is from before the node rejoined. */
+function isDataFile(path: string, directory: string, { files = {}, data = [] }: ServiceLaunch): boolean {
+  const isIn = (folder: string): boolean => path.startsWith(`${folder}/`);
+  if (path === clockFile || Object.keys(files).some((file) => posix.join(directory, file) === path)) return false;
+  return !isIn(volume) || [directory, ...data].some(isIn);
 }
 
 /**

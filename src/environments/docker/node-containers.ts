@@ -46,7 +46,7 @@ export interface LauncherOptions extends Omit<ContainerOptions, 'container' | 'p
 
 export interface NodeContainers
   extends
-    Pick<Launch, 'portsOf' | 'members' | 'linkPorts'>,
+    Pick<Launch, 'portsOf' | 'members' | 'linkPorts' | 'isData'>,
     Pick<NodePlatform, 'startInOrder' | 'findCrashLoop' | 'failures' | 'warnings'> {
   /** Ensures that the images exist, and returns the network that the nodes need. */
   prepare(signal: AbortSignal): Promise<Pick<NetworkOptions, 'internal' | 'subnet'>>;

@@ -13,9 +13,11 @@ interface Container {
   getArchive(options: { path: string }): Promise<NodeJS.ReadableStream>;
 }
 
-export interface DataFolder {
+export interface DataFolder<C = Docker.Container> {
   readonly node: NodeId;
-  readonly container: Container;
+  readonly container: C;
+  /** The name of the volume, if other containers may mount it too. */
+  readonly volume?: string | undefined;
   /** The path in the container. */
   readonly path: string;
   /** The path of the copy, within the node's `data` folder. */
@@ -30,11 +32,17 @@ export async function listVolumes(node: NodeId, container: Docker.Container): Pr
   const paths = mounts.filter(({ Type, RW }) => Type === 'volume' && RW).map(({ Destination }) => Destination);
   return paths
     .filter((path) => !paths.some((outer) => path.startsWith(`${outer}/`)))
-    .map((path) => ({ node, container, path, savedAs: path }));
+    .map((path) => ({
+      node,
+      container,
+      path,
+      savedAs: path,
+      volume: mounts.find(({ Destination }) => Destination === path)?.Name,
+    }));
 }
 
 /** Copies the folders out of their containers. If one copy fails, finishes the others before rejecting. */
-export async function saveData(folders: readonly DataFolder[], directory: string): Promise<void> {
+export async function saveData(folders: readonly DataFolder<Container>[], directory: string): Promise<void> {
   const failures: string[] = [];
   const saving = folders.map(({ node, container, path, savedAs }) =>
     saveNodeData(container, path, resolve(directory, node, 'data', `.${join('/', savedAs)}`)).catch(
@@ -50,7 +58,7 @@ export async function saveData(folders: readonly DataFolder[], directory: string
   if (failures.length > 0) throw new HarnessError(failures.join('; '));
 }
 
-async function saveNodeData(container: Container, path: string, folder: string): Promise<void> {
+export async function saveNodeData(container: Container, path: string, folder: string): Promise<void> {
   const archive = await container.getArchive({ path });
   mkdirSync(folder, { recursive: true });
   const files = extract({

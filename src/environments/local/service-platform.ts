@@ -6,14 +6,15 @@ import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, normalize, relative, resolve } from 'node:path';
 import { HarnessError, UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { peerPort } from '../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../protocol/system.ts';
 import type { Address } from '../real/node/address.ts';
+import { corruptFolder } from '../corruption.ts';
 import type { Deployment } from '../environment.ts';
-import type { FaultKind } from '../faults.ts';
+import type { Corruption, FaultKind } from '../faults.ts';
 import { ClockFaults } from '../real/clock-faults.ts';
 import { FirewalledLinks } from '../real/firewalled-links.ts';
 import { PacketFaults } from '../real/packet-faults.ts';
@@ -50,6 +51,8 @@ export class ServicePlatform extends LocalPlatform {
       return lost.every(Boolean) ? null : 'unflushed writes survived the power failure';
     },
   };
+  /** Each node's current folder, and the paths in it that were written from `files`. */
+  readonly #folders = new Map<NodeId, { readonly content: string; readonly provided: readonly string[] }>();
   readonly #roster: Roster;
   readonly members: NonNullable<NodePlatform['members']>;
   readonly #failures: string[] = [];
@@ -101,6 +104,7 @@ export class ServicePlatform extends LocalPlatform {
         );
       if (this.#roster.takeFresh(self)) {
         const content = join(this.#disks.get(self)?.content ?? root, relative(root, placement.directory));
+        this.#folders.set(self, { content, provided: Object.keys(files ?? {}).map((path) => normalize(`./${path}`)) });
         mkdirSync(content, { recursive: true });
         for (const [path, text] of Object.entries(files ?? {})) writeDurably(join(content, path), text);
         if (placement.joins) this.#disks.get(self)?.flushSync();
@@ -113,6 +117,12 @@ export class ServicePlatform extends LocalPlatform {
         ...(environment === undefined ? {} : { environment }),
       };
     });
+  }
+
+  async corrupt(node: NodeId, corruption: Corruption): Promise<string> {
+    const folder = this.#folders.get(node);
+    if (folder === undefined) throw new HarnessError(`${node} has never started`);
+    return corruptFolder(folder.content, corruption, (path) => !folder.provided.includes(path)).evidence;
   }
 
   /** Returns the node's clock, or null if the run injects no clock faults. */

@@ -11,7 +11,7 @@ import type { Address } from './node/address.ts';
 import { realClock } from './node/clock.ts';
 import { exitCodes } from './node/exit-codes.ts';
 import type { Cluster, Deployment, Finding, PendingRestart, StoreVersion, Suspicion } from '../environment.ts';
-import type { FaultKind, Link } from '../faults.ts';
+import type { Corruption, FaultKind, Link } from '../faults.ts';
 import { Membership } from '../membership.ts';
 import { AdminCalls } from './admin-calls.ts';
 import { ClientConnections } from './client-connections.ts';
@@ -54,6 +54,8 @@ export interface NodePlatform {
   readonly members?: ServiceMembers | undefined;
   /** Cuts and restores the power of the nodes' disks. Set only if the disks support that. */
   readonly power?: RealParts['power'];
+  /** Damages a file of a service node that is down, and returns the evidence. */
+  corrupt?(node: NodeId, corruption: Corruption): Promise<string>;
   /** Called before any node is started. */
   prepare(signal: AbortSignal): Promise<void>;
   /** Resolves when the node can be started. If absent, all nodes can be started once `prepare` has resolved. */
@@ -151,6 +153,7 @@ export class RealCluster implements Cluster {
     this.faults = new RealFaults({
       ...parts,
       admin: this.#admin,
+      corrupt: platform.corrupt?.bind(platform),
       takesProbes: capabilitiesOf(system).takesProbes,
       ...(platform.power === undefined ? {} : { power: platform.power }),
       onSilent: (node) => void this.#detectExternalPause(node),

@@ -5,6 +5,7 @@ import type { Inspection } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
 import {
   type Result,
+  type Corruption,
   type Done,
   type Fault,
   type FaultId,
@@ -12,6 +13,7 @@ import {
   type Faults,
   type Link,
   isOneWay,
+  combineResults,
   failure,
   success,
 } from '../faults.ts';
@@ -67,6 +69,8 @@ export interface RealParts {
   readonly takesProbes: boolean;
   readonly membership: (faults: Faults) => MembershipFaults;
   readonly admin: Pick<AdminCalls, 'inject' | 'heal'>;
+  /** Damages a file of a node that is down, and returns the evidence. */
+  readonly corrupt?: ((node: NodeId, corruption: Corruption) => Promise<string>) | undefined;
   /** Called whenever an inspection of the node fails. */
   readonly onSilent?: (node: NodeId) => void;
   /** Cuts and restores the power to the nodes' disks. The nodes must be down. */
@@ -83,6 +87,7 @@ export class RealFaults implements Faults {
   readonly #parts: RealParts;
   readonly #active: ActiveFaults;
   readonly #ending = new Set<FaultId>();
+  readonly #corrupted = new Set<NodeId>();
   readonly #checker: LinkChecker;
   readonly #members: MembershipFaults;
 
@@ -158,6 +163,7 @@ export class RealFaults implements Faults {
       const open = openLinks([...this.#parts.nodes.keys()], (from, to) => cut.has(linkName([from, to])));
       return await this.#checker.checkCut(fault.cut, open);
     }
+    if (fault.kind === 'corrupt') return await this.#corrupt(fault);
     if (fault.kind !== 'kill' && fault.kind !== 'pause')
       return (await this.#extraHandler(fault)?.inject(id, fault)) ?? unknown(fault);
     const settled = await this.#settle(fault.nodes);
@@ -182,7 +188,7 @@ export class RealFaults implements Faults {
 
   async #checkActive(id: FaultId, fault: Fault): Promise<Result<string>> {
     if (fault.kind === 'partition') return await this.#checker.checkCut(fault.cut, []);
-    if (fault.kind !== 'kill' && fault.kind !== 'pause')
+    if (fault.kind !== 'kill' && fault.kind !== 'pause' && fault.kind !== 'corrupt')
       return (await this.#extraHandler(fault)?.checkActive(id, fault)) ?? unknown(fault);
     const seen = await Promise.all(
       fault.nodes.map(async (name) => (await this.#parts.nodes.get(name)?.observe()) ?? 'down'),
@@ -197,10 +203,23 @@ export class RealFaults implements Faults {
       const settled = await this.#settle(fault.nodes);
       return kept === null ? settled : failure(kept);
     }
-    if (fault.kind === 'kill' || fault.kind === 'pause') return await this.#settle(fault.nodes);
+    if (fault.kind === 'kill' || fault.kind === 'pause' || fault.kind === 'corrupt')
+      return await this.#settle(fault.nodes);
     if (fault.kind !== 'partition') return (await this.#extraHandler(fault)?.heal(id, fault)) ?? unknown(fault);
     await this.#applyCuts();
     return await this.#checker.checkHealed(fault.cut);
+  }
+
+  async #corrupt(fault: Extract<Fault, { kind: 'corrupt' }>): Promise<Result<string>> {
+    const { corrupt } = this.#parts;
+    if (corrupt === undefined) return unknown(fault);
+    const killed = await this.#settle(fault.nodes);
+    if (!killed.ok) return killed;
+    const results = fault.nodes.map(async (node) => {
+      this.#corrupted.add(node);
+      return success(`${node}: ${await corrupt(node, fault)}`);
+    });
+    return combineResults(await Promise.all(results));
   }
 
   async #losePower(nodes: readonly NodeId[], killed: Result<string> & { readonly ok: true }): Promise<Result<string>> {
@@ -212,7 +231,7 @@ export class RealFaults implements Faults {
   /** Brings the nodes into their desired state. Describes the outcome, grouping nodes with the same result. */
   async #settle(names: readonly NodeId[]): Promise<Result<string>> {
     const nodes = names.map((name) => this.#parts.nodes.get(name) as RealNode);
-    const results = await Promise.allSettled(nodes.map((node) => node.settle()));
+    const results = await Promise.allSettled(nodes.map((node) => this.#settleNode(node)));
     const failed = results.filter((result) => result.status === 'rejected');
     if (failed.length > 0) return failure(failed.map(({ reason }) => messageOf(reason)).join('; '));
     const seen = new Map<string, NodeId[]>();
@@ -221,6 +240,13 @@ export class RealFaults implements Faults {
       seen.set(text, [...(seen.get(text) ?? []), names[index] as NodeId]);
     }
     return success([...seen].map(([text, same]) => `${same.join(', ')}: ${text}`).join('; '));
+  }
+
+  async #settleNode(node: RealNode): Promise<string> {
+    return await node.settle().catch((error: unknown) => {
+      if (!this.#corrupted.has(node.name) || node.isAlive || this.wanted(node.name) === 'down') throw error;
+      return 'has exited since its data was corrupted';
+    });
   }
 
   get #downtimes(): readonly Downtime[] {

@@ -75,6 +75,7 @@ export class SimulatedFaults implements Faults {
       partition: new LinkFaults(parts),
       kill: this.#nodes,
       pause: this.#nodes,
+      corrupt: this.#nodes,
       clock: new ClockFaults(parts),
       packets: new PacketFaults(parts),
       disk: this.#serverDisks ?? new DiskFaults(parts, this.#nodes),

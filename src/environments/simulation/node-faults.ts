@@ -1,5 +1,6 @@
 /**
- * Kills and pauses. A node stays down or paused until the last fault that affects it is healed. A fault is confirmed
+ * Kills, pauses, and the corruption of killed servers.
+ * A node stays down or paused until the last fault that affects it is healed. A fault is confirmed
  * when the node neither responds to a request nor receives a frame from a peer. The check is repeated before healing.
  */
 import type { NodeId } from '../../core/ids.ts';
@@ -7,11 +8,11 @@ import type { Duration } from '../../core/time.ts';
 import { inMilliseconds, microseconds, milliseconds } from '../../core/time.ts';
 import { describePowerLosses } from './server/power-loss.ts';
 import type { SimulatedNode } from './runtime/node.ts';
-import { type Done, type Fault, type FaultId, combineResults, success } from '../faults.ts';
+import { type Done, type Fault, type FaultId, combineResults, failure, success } from '../faults.ts';
 import { encodeFrame } from '../../protocol/wire.ts';
 import { endedEarly, type FaultHandler, getNode, type SimulatedParts } from './parts.ts';
 
-type NodeFault = Extract<Fault, { kind: 'kill' | 'pause' }>;
+type NodeFault = Extract<Fault, { kind: 'kill' | 'pause' | 'corrupt' }>;
 
 const normalTiming = { startDelay: milliseconds(30), timeout: milliseconds(100) };
 /**
@@ -43,6 +44,8 @@ export class NodeFaults implements FaultHandler<NodeFault> {
   readonly #timing: typeof normalTiming;
   readonly #down = new FaultsByNode();
   readonly #paused = new FaultsByNode();
+  /** The nodes whose data was corrupted. They may exit at any time. */
+  readonly #corrupted = new Set<NodeId>();
   /** The nonce of the latest probe. It counts down, so that it never collides with the nonce of a link probe. */
   #nonce = 0;
 
@@ -53,6 +56,14 @@ export class NodeFaults implements FaultHandler<NodeFault> {
 
   inject(id: FaultId, fault: NodeFault, done: Done<string>): void {
     const { nodes } = fault;
+    if (fault.kind === 'corrupt') {
+      const results = nodes.map((node) => {
+        this.kill(id, node);
+        this.#corrupted.add(node);
+        return this.#parts.servers?.corrupt(node, fault) ?? failure('only stores have this fault');
+      });
+      return done(combineResults(results));
+    }
     if (fault.kind === 'kill') {
       const { servers } = this.#parts;
       if (fault.power === true) for (const node of nodes) servers?.powerOff(node);
@@ -76,7 +87,7 @@ export class NodeFaults implements FaultHandler<NodeFault> {
 
   #undo(id: FaultId, fault: NodeFault, done: Done<string>): void {
     const { nodes } = fault;
-    if (fault.kind === 'kill')
+    if (fault.kind !== 'pause')
       return this.release(id, nodes, () => this.confirmResponding(nodes, this.#describeRunning('restarted'), done));
     for (const node of nodes) {
       this.#paused.remove(node, id);
@@ -163,7 +174,7 @@ export class NodeFaults implements FaultHandler<NodeFault> {
     const expected = ids.filter(free);
     if (expected.length === 0) return done({ ok: true, value: `${ids.join(', ')} still affected by another fault` });
     this.#inspectAll(expected, (responded) => {
-      const silent = expected.filter((id) => !responded.includes(id) && free(id));
+      const silent = expected.filter((id) => !responded.includes(id) && free(id) && !this.#corrupted.has(id));
       if (silent.length === 0) done({ ok: true, value: `${expected.join(', ')} ${words}` });
       else if (left > 1) this.confirmResponding(ids, words, done, left - 1);
       else done({ ok: false, error: `${silent.join(', ')} did not respond` });

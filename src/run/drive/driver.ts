@@ -12,7 +12,7 @@ import type { Choices } from '../../core/choices.ts';
 import { Interruption } from '../../core/errors.ts';
 import { isLeading } from '../../core/inspection.ts';
 import { type Cancel, type Duration, type Instant, inSeconds, plus, seconds, since } from '../../core/time.ts';
-import type { Cluster, World } from '../../environments/environment.ts';
+import type { Cluster, PendingRestart, World } from '../../environments/environment.ts';
 import type { Faults, Done } from '../../environments/faults.ts';
 import { checkGroupTargets } from '../schedule/named-targets.ts';
 import { findKeptKeys } from '../judge/replicas.ts';
@@ -174,7 +174,7 @@ class Driver {
     if (this.#phase !== 'end') this.#interrupted ||= this.#events.reportInterruption(this.#signal);
     this.#events.report();
     if (this.#hasLateRestart)
-      for (const restart of this.#cluster.pendingRestarts?.() ?? []) this.#mark({ mark: 'failed-restart', ...restart });
+      for (const restart of this.#pendingRestarts()) this.#mark({ mark: 'failed-restart', ...restart });
     for (const warning of this.#terms.warnings) this.#mark({ mark: 'warning', warning });
     const counters = this.#cluster.counters?.() ?? this.#watch.counters;
     if (counters !== null) this.#mark({ mark: 'counters', counters });
@@ -331,14 +331,18 @@ class Driver {
     }
   }
 
+  #pendingRestarts(): readonly PendingRestart[] {
+    return (this.#cluster.pendingRestarts?.() ?? []).filter(({ node }) => !this.#injector.corrupted.has(node));
+  }
+
   #awaitsRestart(late: boolean): boolean {
-    const isPending = (this.#cluster.pendingRestarts?.() ?? []).length > 0;
+    const isPending = this.#pendingRestarts().length > 0;
     this.#hasLateRestart = isPending && late;
     return isPending && !late;
   }
 
   #isReady(late: boolean, message: string, isFinding = false): boolean {
-    const state = this.#watch.atRest(this.#test);
+    const state = this.#watch.atRest(this.#test, this.#injector.corrupted);
     if (state.ready || !late) return state.ready;
     const { unsettled } = state;
     const mayHaveShards =
@@ -426,7 +430,15 @@ class Driver {
     if (this.#hasStalled && this.#player !== null && this.#test.plan.stopsEarly === true) return this.#end();
     const [test, cluster, world, operations] = [this.#test, this.#cluster, this.#world, this.#operations];
     const requirement = serviceRequirement(test, cluster, this.#injector);
-    this.#final = new FinalPhase({ test, cluster, world, operations, requirement, done: () => this.#converge() });
+    this.#final = new FinalPhase({
+      test,
+      cluster,
+      world,
+      operations,
+      requirement,
+      corrupted: this.#injector.corrupted,
+      done: () => this.#converge(),
+    });
     this.#enter('final', this.#final.limit);
     this.#final.start();
   }
@@ -435,7 +447,10 @@ class Driver {
     if (this.#interrupted || !canPeek(this.#test.system)) return this.#end();
     const [test, world, faults, { keys }] = [this.#test, this.#world, this.#faults, this.#operations];
     this.#enter('converge', agreementLimit(test, keys.length));
-    const [nodes, mustAgree] = [honestNodes(test), this.#mustRecover];
+    const [nodes, mustAgree] = [
+      honestNodes(test).filter((node) => !this.#injector.corrupted.has(node)),
+      this.#mustRecover,
+    ];
     const kept = keepsKeys(test) ? findKeptKeys(operationsIn(this.#journal.events)) : [];
     const [mark, done] = [(entry: Mark) => this.#mark(entry), () => this.#end()];
     this.#convergence = new ConvergenceCheck({ test, nodes, keys, kept, world, faults, mustAgree, mark, done });

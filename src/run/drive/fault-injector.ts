@@ -24,7 +24,14 @@ import { isReadOnly } from '../../protocol/key-value.ts';
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { boundedClocks } from '../plan/clocks.ts';
 import { activePattern, realPace } from '../plan/fault-pattern.ts';
-import { type Test, canFollowBroadcasts, claimsOf, faultNemesisNames, primaryTargets } from '../plan/plan.ts';
+import {
+  type Test,
+  canFollowBroadcasts,
+  claimsOf,
+  faultNemesisNames,
+  nodesByRole,
+  primaryTargets,
+} from '../plan/plan.ts';
 import { injectedFaults } from '../plan/scheduled-faults.ts';
 import type { Mark } from '../results/marks.ts';
 import type { EndedOperation } from './operations.ts';
@@ -38,6 +45,8 @@ export interface FaultInjectorOptions extends Pick<ScheduleEffects, 'finished'> 
 }
 
 export class FaultInjector {
+  /** The nodes whose data has been corrupted. They need not recover. */
+  readonly corrupted: Set<string> = new Set();
   readonly #options: FaultInjectorOptions;
   readonly #effects: ScheduleEffects;
   readonly #active = new Map<number, FaultRecord>();
@@ -147,6 +156,7 @@ export class FaultInjector {
     this.#active.set(id, record);
     if (change === 'begin') return this.#options.mark({ mark: 'begin', id, nemesis, variant, targets, nodes, fault });
     const { kind } = fault;
+    if (kind === 'corrupt') for (const node of fault.nodes) this.corrupted.add(node);
     if (change === 'end') return this.#options.mark({ mark: 'end', id, kind });
     if (change === 'ended') this.#active.delete(id);
     if (change === 'ended' && record.healed?.ok !== true) this.#unhealed.push(kind);
@@ -159,12 +169,14 @@ export class FaultInjector {
   }
 }
 
-function toCompletedOperation({ call, outcome, node }: EndedOperation): CompletedOperation {
+function toCompletedOperation({ call, outcome, node, invokedAt }: EndedOperation): CompletedOperation {
   const { f, key } = call;
-  const isDone =
-    outcome.type === 'ok' && !effectsOf({ f, key, input: call.value, type: 'ok', output: outcome.value }).refused;
+  const effects =
+    outcome.type === 'ok' ? effectsOf({ f, key, input: call.value, type: 'ok', output: outcome.value }) : null;
+  const isDone = effects !== null && !effects.refused;
   if (isReadOnly(call)) return { f, key, node, result: isDone ? 'read-ok' : 'read-not-ok' };
-  return { f, key, node, result: isDone ? 'write-ok' : 'write-not-ok' };
+  const wroteAfter = isDone && !effects.readOnly ? invokedAt : undefined;
+  return { f, key, node, wroteAfter, result: isDone ? 'write-ok' : 'write-not-ok' };
 }
 
 const toMarkFields = (answer: Result<string> | null): { readonly held: boolean; readonly text: string } =>
@@ -193,6 +205,7 @@ export function createSchedule(test: Test, nodes: readonly NodeId[]): FaultSched
 const schedulePlan = (test: Test, nodes: readonly NodeId[]): SchedulePlan => ({
   selections: test.selections,
   nodes,
+  roles: nodesByRole(test),
   interval: test.plan.nemesisInterval,
   random: seeded(test.plan.seed).fork('nemesis'),
   assumes: strictestAssumptions(claimsOf(test)),

@@ -23,6 +23,8 @@ export interface FinalPhaseOptions {
   readonly world: Pick<World, 'after'>;
   readonly operations: Pick<Operations, 'final' | 'runGenerator' | 'stop' | 'keys'>;
   readonly requirement: ServiceRequirement;
+  /** The nodes whose failed reads are retried on another node. Default: none. */
+  readonly corrupted?: ReadonlySet<string>;
   readonly done: () => void;
 }
 
@@ -68,7 +70,7 @@ export class FinalPhase {
   }
 
   /** Must be called whenever an operation of this phase completes. */
-  ended({ home, call, outcome }: Pick<EndedOperation, 'home' | 'call' | 'outcome'>): void {
+  ended({ home, call, outcome, node = home }: Pick<EndedOperation, 'home' | 'call' | 'outcome' | 'node'>): void {
     const { f, key, value: input } = call;
     const id = finalReadId(this.#options.test.plan, { home, f, key, input });
     // Never retry an indeterminate write: it could take effect twice.
@@ -77,7 +79,12 @@ export class FinalPhase {
     if (outcome.type === 'ok' || mayHaveWritten) {
       this.#finished.add(id);
       this.#toRetry.delete(id);
-    } else if (!this.#finished.has(id)) this.#toRetry.set(id, { node: home, call });
+    } else if (!this.#finished.has(id)) {
+      const next = this.#findSubstitute(node) ?? home;
+      if (next !== home) this.#toRetry.delete(id);
+      const retry = finalReadId(this.#options.test.plan, { home: next, f, key, input });
+      if (!this.#finished.has(retry)) this.#toRetry.set(retry, { node: next, call });
+    }
     if (outcome.type === 'ok') {
       this.#servedKeys.add(key);
       this.#failedKeys.delete(key);
@@ -112,6 +119,13 @@ export class FinalPhase {
   close(): void {
     this.#cancelPause?.();
     this.#cancelPause = null;
+  }
+
+  /** Returns an intact node that serves clients, if this node is corrupted. */
+  #findSubstitute(node: NodeId): NodeId | undefined {
+    const { corrupted, test } = this.#options;
+    if (corrupted?.has(node) !== true) return undefined;
+    return test.plan.nodes.find((other) => !corrupted.has(other) && test.system.servesClients?.(other) !== false);
   }
 
   #retry(): void {

@@ -89,11 +89,14 @@ export class LeaderWatch {
    * Reports whether the cluster is ready, or why not. Every node must have responded. With terms, all nodes must be in
    * the same term, and that term must have a leader. Without terms, there must be at most one leader, and exactly one
    * if the cluster has ever had one. With replication groups, this applies to each group, and each needs a leader.
+   * A `corrupted` node counts only while it leads.
    */
-  ready(): Readiness {
-    const responded = this.#haveResponded(this.#nodes);
+  ready(corrupted?: ReadonlySet<string>): Readiness {
+    const leaders = new Set([...this.#inspections].flatMap(([node, seen]) => (isLeading(seen) ? [node] : [])));
+    const nodes = this.#nodes.filter((node) => corrupted?.has(node) !== true || leaders.has(node));
+    const responded = this.#haveResponded(nodes);
     if (!responded.ready) return responded;
-    const inspections = new Map(this.#nodes.map((node) => [node, this.#inspections.get(node) as Inspection]));
+    const inspections = new Map(nodes.map((node) => [node, this.#inspections.get(node) as Inspection]));
     const groups = splitByGroup(inspections);
     for (const [name, members] of groups) {
       const why = explainUnready(members, true);
@@ -107,9 +110,9 @@ export class LeaderWatch {
    * Like `ready`, but ignores Byzantine nodes and uses `System.atRest` if the system has it. A Byzantine node may be
    * the leader, so without `System.atRest` the honest nodes only have to respond.
    */
-  atRest(test: Pick<Test, 'system' | 'plan'>): Readiness {
+  atRest(test: Pick<Test, 'system' | 'plan'>, corrupted?: ReadonlySet<string>): Readiness {
     const options = optionsWithByzantine(test);
-    if (test.system.atRest === undefined && options.byzantine === undefined) return this.ready();
+    if (test.system.atRest === undefined && options.byzantine === undefined) return this.ready(corrupted);
     const honest = this.#nodes.filter((node) => options.byzantine?.includes(node) !== true);
     const responded = this.#haveResponded(honest);
     if (!responded.ready) return responded;

@@ -60,6 +60,8 @@ export class TermWatch {
     const fault = mark.mark === 'end' ? this.#faults.get(mark.id) : undefined;
     // A removed node rejoins with an empty folder.
     if (fault?.kind === 'membership') this.#nodes.get(fault.node)?.replicas.clear();
+    // A corrupted node may have lost its term.
+    if (fault?.kind === 'corrupt') for (const node of fault.nodes) this.#nodes.get(node)?.replicas.clear();
     if (fault?.kind !== 'kill') return;
     for (const node of fault.nodes) {
       for (const replica of this.#nodes.get(node)?.replicas.values() ?? []) {

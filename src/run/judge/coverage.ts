@@ -11,7 +11,7 @@ import { codes } from '../../protocol/outcomes.ts';
 import type { CoverageItem } from '../../report/run-report.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { type FaultCoverageInput, checkFaultCoverage } from './fault-coverage.ts';
-import { overlapsAnyFault } from './fault-log.ts';
+import { corruptedIn, overlapsAnyFault } from './fault-log.ts';
 import { GroupHistory } from './group-history.ts';
 import { joinNames } from '../explain/incidents/circumstances.ts';
 import { recoveryTime } from './outage-coverage.ts';
@@ -36,6 +36,8 @@ export interface CoverageInput extends FaultCoverageInput {
    * operation.
    */
   readonly imported?: { readonly hasFinalPhase: boolean } | undefined;
+  /** The nodes whose data was corrupted. Default: none. */
+  readonly corrupted?: readonly string[];
   /** Whether the history has its end mark. */
   readonly ended: boolean;
   readonly interrupted: boolean;
@@ -381,7 +383,10 @@ const emptyTally = (): { -readonly [name in keyof FunctionTally]: number } => ({
  * started.
  */
 function tallyOperations({ operations, events, faults, finalFrom }: OperationsInput): (f: string) => FunctionTally {
-  const overlapsFault = overlapsAnyFault(faults);
+  const [overlaps, corrupted] = [overlapsAnyFault(faults), corruptedIn(faults)];
+  // Corruption is never repaired, so it explains the failures of its node.
+  const overlapsFault = (one: Operation): boolean =>
+    overlaps(one) || (one.type !== 'ok' && corrupted.includes(one.node ?? ''));
   const functions = new Map<string, ReturnType<typeof emptyTally>>();
   for (const operation of operations) {
     const { f, type, called, output } = operation;
@@ -425,13 +430,22 @@ export function finalReadId(
   return JSON.stringify([isPinned(clients, f) ? home : null, f, key === null || key === noKey ? input : key]);
 }
 
-type FinalReadsInput = Pick<CoverageInput, 'operations' | 'finalFrom' | 'clients' | 'servers' | 'mayFailOften'>;
+type FinalReadsInput = Pick<
+  CoverageInput,
+  'operations' | 'finalFrom' | 'clients' | 'servers' | 'mayFailOften' | 'corrupted'
+>;
 
 /**
  * Counts the planned final reads, and how many of them eventually succeeded. `nodes` lists the nodes on which the
  * remaining reads kept failing.
  */
-function tallyFinalReads({ operations, finalFrom, clients, servers = clients.nodes }: FinalReadsInput): {
+function tallyFinalReads({
+  operations,
+  finalFrom,
+  clients,
+  servers = clients.nodes,
+  corrupted = [],
+}: FinalReadsInput): {
   readonly planned: number;
   readonly ok: number;
   readonly nodes: string;
@@ -445,6 +459,16 @@ function tallyFinalReads({ operations, finalFrom, clients, servers = clients.nod
     if (operation.type === 'ok') reads.set(id, null);
     else if (!reads.has(id)) reads.set(id, operation);
   }
+  // A corrupted node need not serve a read, provided that another node has served it.
+  const anywhere = (read: Operation): string => finalReadId(clients, { ...read, home: '' });
+  const served = new Set(
+    corrupted.length === 0
+      ? []
+      : operations.filter(({ called, type }) => called > finalFrom && type === 'ok').map(anywhere),
+  );
+  for (const [id, read] of reads)
+    if (read !== null && corrupted.includes(read.node ?? homeOfOperation(read)) && served.has(anywhere(read)))
+      reads.delete(id);
   const failed = [...reads.values()].filter((read) => read !== null);
   // A client whose home node does not serve clients connects to one of the servers instead.
   const contacted = failed.flatMap((read) =>

@@ -84,3 +84,8 @@ export function overlapsAnyFault(faults: readonly LoggedFault[]): (operation: Op
   const spans = new Spans(faults.map((fault) => ({ from: fault.requested, to: fault.healConfirmed })));
   return ({ called, returned }) => spans.has(returned, called);
 }
+
+/** Returns the nodes whose data these faults have corrupted. */
+export const corruptedIn = (faults: readonly LoggedFault[]): readonly string[] => [
+  ...new Set(faults.flatMap(({ begin: { fault } }) => (fault.kind === 'corrupt' ? fault.nodes : []))),
+];

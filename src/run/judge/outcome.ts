@@ -5,6 +5,7 @@
 import { capitalize, formatCount, pluralize } from '../../core/format.ts';
 import { modelNoun } from '../../report/labels.ts';
 import type { CoverageItem, FindingReport, ModelReport, RunOutcome } from '../../report/run-report.ts';
+import { toleranceItem } from './corruption.ts';
 import { restartItem } from './failed-restarts.ts';
 import { type Repeats, failedNodes, firstLine, groupFindings } from './findings.ts';
 import { refusalReason } from './refusals.ts';
@@ -91,10 +92,8 @@ export function judge({
     const reasons = [refusalReason(refusedCalls, needsDocker), ...notes];
     return { kind: 'inconclusive', exitCode: 2, headline, reasons };
   }
-  if (coverage.some(({ name }) => name === restartItem)) {
-    const headline = `Inconclusive: the afterRestart function of ${subject} kept failing.`;
-    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [...unmet, ...notes] };
-  }
+  const excuse = findExcuse(subject, coverage);
+  if (excuse !== null) return { kind: 'inconclusive', exitCode: 2, headline: excuse, reasons: [...unmet, ...notes] };
   if (undecided.some(({ model }) => decidable.includes(model))) {
     const headline = `Undecided: the checker could not determine whether ${subject} satisfies ${listModels(undecided)}.`;
     const reasons = [...undecided.map(({ model, summary }) => `${model}: ${summary}.`), ...unmet, ...notes];
@@ -118,6 +117,13 @@ export function judge({
     return { kind: 'inconclusive', exitCode: 2, headline, reasons: [...gaps, ...notes] };
   }
   return passedOutcome({ subject, bug, isScript, notes }, judged);
+}
+
+/** Returns the headline of a run whose failures cannot count against the store, or null for any other run. */
+function findExcuse(subject: string, coverage: readonly CoverageItem[]): string | null {
+  const has = (item: string): boolean => coverage.some(({ name }) => name === item);
+  if (has(restartItem)) return `Inconclusive: the afterRestart function of ${subject} kept failing.`;
+  return has(toleranceItem) ? `Inconclusive: ${subject} need not tolerate this corruption.` : null;
 }
 
 function passedOutcome(

@@ -30,11 +30,12 @@ import { type RunConditions, excuseFindings } from './assumptions.ts';
 import { checkAvailability, okFraction } from './availability-target.ts';
 import { readClocks, withClockOffsets } from './clock-error.ts';
 import { findBoundaryModels, hasTraceableReads, keyType, reportDataType } from './consistency.ts';
+import { judgeCorruption } from './corruption.ts';
 import { checkByzantineCoverage, checkCoverage, finalReadRemarks, idleGroupRemarks } from './coverage.ts';
 import { excuseFailedRestarts } from './failed-restarts.ts';
 import { describeSuspicion, findFalseSuspicions } from './false-suspicions.ts';
 import { failoverRemark, type FaultCoverageInput, unreachedRemarks, unservedRemarks } from './fault-coverage.ts';
-import { type LoggedFault, faultLog, withinAnyFault } from './fault-log.ts';
+import { type LoggedFault, corruptedIn, faultLog, withinAnyFault } from './fault-log.ts';
 import { faultReports } from './fault-reports.ts';
 import { GroupHistory } from './group-history.ts';
 import { findIncidents } from '../explain/incidents/incidents.ts';
@@ -44,7 +45,7 @@ import { operationErrors } from './operation-errors.ts';
 import { checkOutages } from './outage-coverage.ts';
 import { type OutcomeInput, judge, memoryItem } from './outcome.ts';
 import { checkProperty, checkSettlement } from './property.ts';
-import { excuseAfterRefusals } from './refusals.ts';
+import { type AfterRefusals, excuseAfterRefusals } from './refusals.ts';
 import { checkConvergence, checkReplicaCoverage, stalenessReport } from './replicas.ts';
 import { checkFixCoverage, checkScriptCoverage, scriptRemarks } from './script-coverage.ts';
 import { findDecider } from './transactions.ts';
@@ -98,7 +99,7 @@ export async function analyze(
   const end = marks.findLast(({ mark }) => isEnd(mark))?.mark as MarkOf<'phase'> | undefined;
   const isComplete = end !== undefined && end.interrupted !== true && findMemoryStop(marks) === undefined;
   const finalFrom = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity;
-  const { replicas, ...eventual } = checkEventual(test, operations, marks, { isComplete, finalFrom });
+  const { replicas, ...eventual } = checkEventual(test, operations, marks, faults, { isComplete, finalFrom });
   const judgedFrom = isComplete ? finite(finalFrom) : null;
   const { property, ...figures } = checkProperty(test.workload, operations, judgedFrom, end?.fellBehind === true);
   // Drop the convergence result if the script stops after its last call, because the replicas had no time to converge.
@@ -106,27 +107,24 @@ export async function analyze(
     ({ model }) => model !== 'eventual' || plan.script?.ending.kind !== 'stop',
   );
   const { findings: recorded, excused } = extractFindings(test, marks, conditions);
-  // Check availability only if there is no other finding. A finding may end the run early and abort the calls in
-  // progress.
-  const failed = isComplete && recorded.length === 0 ? checkAvailability(operations, plan.availability) : recorded;
-  const { refusedCalls, notes: refusals, ...counted } = excuseAfterRefusals(marks, checked, failed);
-  const { models, findings, coverage: restarts } = excuseFailedRestarts(marks, counted);
   const injected = { nemeses: faultNemesisNames(test), operations, faults, marks, schedule: plan.schedule };
+  const counted = countFailures(test, injected, { models: checked, findings: recorded }, isComplete);
+  const { models, findings, refusedCalls } = counted;
   const compared = checkReplicaCoverage(replicas, models, plan.nodes.length);
-  const coverage = [...restarts, ...findCoverage(recording, injected, end, finalFrom, counted), ...compared];
+  const coverage = [...counted.coverage, ...findCoverage(recording, injected, end, finalFrom, counted), ...compared];
   const remarks = collectNotes(recording, injected, finalFrom);
   const shrunk = findShrinkage(plan, end?.trace?.hash);
   const found = { ...conditions, models, operations, marks, shrunk, readLogs, peeks: replicas?.divergent ?? [] };
   const { incidents, roles } = await findIncidents({
     ...found,
-    findings: recorded.length === 0 ? [] : findings,
+    findings: findings.filter(({ kind }) => kind !== 'availability'),
     onlyClaims: findings.some(({ kind }) => kind === 'availability'),
     divergence: replicas?.found.refutation?.sentence,
     byzantine: byzantineNodes(test),
     likelyCause: (violation) => test.system.likelyCause?.(violation, optionsWithByzantine(test), plan.nodes),
     dataType: keyType(test.workload),
   });
-  const notes = [...refusals, ...assumptionNotes(test, conditions, incidents, excused), ...remarks];
+  const notes = [...counted.notes, ...assumptionNotes(test, conditions, incidents, excused), ...remarks];
   const subject = describeTest(test, operations, replicas !== null);
   return {
     schema: 1,
@@ -155,6 +153,33 @@ export async function analyze(
   };
 }
 
+/** Keeps the failures that count against the system, and explains the others. */
+function countFailures(
+  test: Test,
+  run: FaultCoverageInput,
+  { models, findings }: Pick<RunReport, 'models' | 'findings'>,
+  isComplete: boolean,
+): AfterRefusals & Pick<RunReport, 'coverage'> {
+  // Check availability only if there is no other finding. A finding may end the run early and abort the calls in
+  // progress. Corrupted nodes need not be available.
+  const corruption = judgeCorruption(test, run, { models, findings });
+  const corrupted = corruptedIn(run.faults);
+  const operations =
+    corrupted.length === 0 ? run.operations : run.operations.filter(({ node = '' }) => !corrupted.includes(node));
+  const failed =
+    isComplete && corruption.findings.length === 0
+      ? checkAvailability(operations, test.plan.availability)
+      : corruption.findings;
+  const refusals = excuseAfterRefusals(run.marks, corruption.models, failed);
+  const restarts = excuseFailedRestarts(run.marks, refusals);
+  return {
+    ...refusals,
+    ...restarts,
+    coverage: [...restarts.coverage, ...corruption.coverage],
+    notes: [...refusals.notes, ...corruption.notes],
+  };
+}
+
 /** Returns the name of the first anomaly that violates a claim. */
 export const findAnomaly = (incidents: readonly Incident[]): string | undefined =>
   incidents.find((one) => one.promised && one.models.length > 0)?.anomaly;
@@ -164,6 +189,7 @@ function checkEventual(
   test: Test,
   operations: readonly Operation[],
   marks: readonly MarkEvent[],
+  faults: readonly LoggedFault[],
   { isComplete, finalFrom }: { readonly isComplete: boolean; readonly finalFrom: number },
 ): { readonly replicas: ReturnType<typeof checkConvergence> } & ReturnType<typeof checkSettlement> {
   const { workload } = test;
@@ -171,7 +197,9 @@ function checkEventual(
   // Do not enforce `keepsKeys` if the cluster missed a deadline without violating a claim. A missing key may then still
   // be in transit.
   const options = { isComplete, onlyCompare, keepsKeys: keepsKeys(test) && missedDeadlines(marks).length === 0 };
-  const replicas = checkConvergence(operations, marks, honestNodes(test), options);
+  const corrupted = corruptedIn(faults);
+  const intact = honestNodes(test).filter((node) => !corrupted.includes(node));
+  const replicas = checkConvergence(operations, marks, intact, options);
   // Agreement proves nothing if no node held a value, for example because all nodes abstained.
   const isVacuous =
     onlyCompare &&
@@ -212,6 +240,7 @@ function findCoverage(
     namedTargets: namedTargets(test),
     events,
     clients: plan,
+    corrupted: corruptedIn(faults),
     servers: servingNodes(test),
     isStore: system.kind === 'service',
     mayFailOften: workload.mayFailOften === true,
@@ -227,7 +256,8 @@ function findCoverage(
   const main = imported === undefined ? mainPhase(marks) : null;
   // Quorum churn leaves a working majority, so it excuses no outage. Protocol systems are exempt: they may need all
   // their nodes, and the liveness phase checks their claimed availability.
-  const keepsMajority = plan.quorumChurn !== undefined && system.kind !== 'protocol';
+  const keepsMajority =
+    plan.quorumChurn !== undefined && system.kind !== 'protocol' && corruptedIn(faults).length === 0;
   const failover = system.failoverWithin ?? 0;
   const outages = main === null ? [] : [checkOutages({ operations, faults, main, keepsMajority, failover })];
   return [...common, ...outages, ...checkByzantineCoverage(byzantineNodes(test), findCounters(marks)?.counters)];

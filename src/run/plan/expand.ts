@@ -214,7 +214,14 @@ export function nemesesFor(system: System, { nemeses }: Catalogue): Catalogue['n
 }
 
 const nemesesInSchedule = (schedule: PlannedSchedule | undefined): string | undefined =>
-  schedule && [...new Set(schedule.faults.map(({ nemesis }) => nemesis))].join(',');
+  schedule &&
+  [
+    ...new Set(
+      schedule.faults.map(({ nemesis, variant }) =>
+        `${nemesis}:${variant}` === 'disk:corrupt' ? 'disk:corrupt' : nemesis,
+      ),
+    ),
+  ].join(',');
 
 interface Subject {
   readonly system: System;
@@ -237,7 +244,7 @@ const select = (
 ): Test['selections'] =>
   parseSelection(nemesis, nemesesFor(system, catalogue), {
     nodeCount: nodes.length,
-    environment: withAdminSupport(system, faultSupport(system, environment)),
+    environment: withStoreFaults(system, faultSupport(system, environment)),
     system: {
       name: system.name,
       hasMembership: system.membership !== undefined,
@@ -249,13 +256,21 @@ const select = (
     assumes: strictestAssumptions(claims),
   });
 
-function withAdminSupport(system: System, support: NemesisContext['environment']): NemesisContext['environment'] {
-  const hasFunctions = adminFunctions(system).length > 0;
-  if (hasFunctions && support.name !== 'attached') return { ...support, faults: new Set([...support.faults, 'admin']) };
-  const reason = hasFunctions
-    ? 'Admin functions are not called on a running cluster. Remove admin from --nemesis.'
-    : `The system ${system.name} has no admin functions. Remove admin from --nemesis${system.kind === 'service' ? ", or add them to the store's definition" : ''}.`;
-  return { ...support, limitations: new Map([...(support.limitations ?? []), ['admin', reason]]) };
+/** Adds the faults that work for stores wherever harness starts the nodes. */
+function withStoreFaults(system: System, support: NemesisContext['environment']): NemesisContext['environment'] {
+  const limitations = new Map(support.limitations);
+  const [isStore, isAttached] = [system.kind === 'service', support.name === 'attached'];
+  if (isAttached)
+    limitations.set('admin', 'Admin functions are not called on a running cluster. Remove admin from --nemesis.');
+  else if (adminFunctions(system).length === 0)
+    limitations.set(
+      'admin',
+      `The system ${system.name} has no admin functions. Remove admin from --nemesis${isStore ? ", or add them to the store's definition" : ''}.`,
+    );
+  if (isAttached || !isStore)
+    limitations.set('corrupt', 'disk:corrupt works only for stores that harness starts. Choose another fault.');
+  const kinds = (['admin', 'corrupt'] as const).filter((kind) => !limitations.has(kind));
+  return { ...support, faults: new Set([...support.faults, ...kinds]), limitations };
 }
 
 /** Returns the faults that the environment supports for this system, and the reason for each unsupported one. */
@@ -273,7 +288,10 @@ function faultSupport(system: System, environment: EnvironmentChoice): NemesisCo
       'Power loss is supported only for stores, with --env local or --env sim. For other systems in simulation, kill already discards unsynced writes.',
     );
   if (system.kind === 'service' && !all.has('disk') && environment.serviceFaults?.has('disk') !== true)
-    all.set('disk', 'Disk faults of stores are supported only with --env local or --env sim.');
+    all.set(
+      'disk',
+      'Disk faults of stores, except for disk:corrupt, are supported only with --env local or --env sim.',
+    );
   if (system.kind === 'service' && system.clock === undefined)
     all.set(
       'clock',

@@ -2,6 +2,7 @@
  * The plan of a run: everything that determines the run, as plain data. It is saved in test.json, so that the run can
  * be analyzed and repeated. A `Test` is a plan whose names have been resolved.
  */
+import { groupBy } from '../../core/group-by.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Duration, inSeconds, milliseconds } from '../../core/time.ts';
 import type { EnvironmentName } from '../../environments/environment.ts';
@@ -299,3 +300,8 @@ export const randomPrimaryRemarks = (system: string, targets: readonly string[])
   targets.length === 0
     ? []
     : [`The system ${system} has no leader, so a random node is chosen for ${targets.join(' and ')}.`];
+
+/** Returns the nodes of each fixed role, or all nodes as one list if the system has no such roles. */
+export const nodesByRole = ({ system, plan }: Pick<Test, 'system' | 'plan'>): readonly RunPlan['nodes'][] => [
+  ...groupBy(plan.nodes, (node) => system.roleOf?.(node) ?? '').values(),
+];

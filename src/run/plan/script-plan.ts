@@ -65,6 +65,8 @@ function checkFaults({ system }: Test, { actions }: Script): void {
     if (action.type !== 'inject') continue;
     if (action.fault.kind === 'admin' && !adminFunctions(system).includes(action.fault.name))
       throw new UsageError(`script.actions.${index} calls an admin function that ${system.name} does not define.`);
+    if (action.fault.kind === 'corrupt' && system.kind !== 'service')
+      throw new UsageError(`script.actions.${index} corrupts a file, which works only for stores.`);
     if (action.fault.kind !== 'membership') continue;
     if ((action.fault.leads === true ? system.membership?.transfer : system.membership) === undefined)
       throw new UsageError(`script.actions.${index} is a membership fault that ${system.name} does not support.`);

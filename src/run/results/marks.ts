@@ -132,6 +132,12 @@ const faultSchema = v.variant('kind', [
   v.object({ kind: v.literal('clock'), nodes: nodeNames, skew }),
   v.object({ kind: v.literal('packets'), links, weather: packetEffect }),
   v.object({ kind: v.literal('disk'), nodes: nodeNames, trouble: diskFault }),
+  v.object({
+    kind: v.literal('corrupt'),
+    nodes: nodeNames,
+    damage: v.picklist(['flip', 'truncate']),
+    draw: v.pipe(number, v.safeInteger(), v.minValue(0)),
+  }),
   v.object({ kind: v.literal('admin'), nodes: nodeNames, name: text }),
   v.object({ kind: v.literal('membership'), node: text, leads: flag, hasty: flag, adds: flag }),
 ]);

@@ -13,6 +13,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../core/errors.ts';
+import { logName, sampleLength, startsWithText } from '../../core/log-files.ts';
 
 export const keepDataPolicies = ['failed', 'always', 'never'] as const;
 
@@ -71,9 +72,6 @@ export function deleteNodeData(
   return deletion;
 }
 
-/** Matches names such as `mongod.log.1`, `LOG.old`, `n1.err` and `logs`. */
-const logName = /(?:^|[._-])(?:logs?|logfile|(?:std)?(?:err|out))(?:$|[._-])/i;
-
 /**
  * Whether a file starts with text or was compressed by log rotation. This distinguishes log files from write-ahead
  * logs, which have similar names but are binary.
@@ -82,15 +80,12 @@ function isText(path: string): boolean {
   if (path.endsWith('.gz')) return true;
   const file = openSync(path, 'r');
   try {
-    const start = Buffer.alloc(256);
-    return start.subarray(0, readSync(file, start)).every((byte) => byte >= bell);
+    const start = Buffer.alloc(sampleLength);
+    return startsWithText(start.subarray(0, readSync(file, start)));
   } finally {
     closeSync(file);
   }
 }
-
-/** The lowest control character that occurs in text. */
-const bell = 7;
 
 /**
  * Reads the mount points from the mount table; see proc(5). Comparing devices is not enough, because a bind mount may

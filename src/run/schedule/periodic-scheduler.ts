@@ -39,6 +39,9 @@ const targetsRemovedNode = (faults: readonly Fault[]): boolean =>
 
 /** Whether the fault can join the active faults. With `isBounded`, they must together stay within the assumptions. */
 export function fitsActiveFaults(fault: Fault, context: SchedulerContext, isBounded: boolean): boolean {
+  // These faults cannot be confirmed without a running process, and a corrupted node may have exited.
+  const needsProcess = fault.kind === 'pause' || fault.kind === 'clock' || fault.kind === 'disk';
+  if (needsProcess && fault.nodes.some((node) => context.corrupted.has(node))) return false;
   const together = [...Array.from(context.active.values(), (one) => one.fault), fault];
   if (context.stopsRemoved === true && targetsRemovedNode(together)) return false;
   return !isBounded || explainExcess(context.assumes, together, context.nodes) === null;

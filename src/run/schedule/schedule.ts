@@ -2,8 +2,8 @@
  * Decides when each fault is injected and healed, and records the results. By default, each selected nemesis has its
  * own scheduler (periodic-scheduler.ts). These start one after another so that their faults overlap, and faults on the
  * same nodes are extended to end together. With fault bursts (burst-scheduler.ts, broadcast-scheduler.ts, or triggered-scheduler.ts for a store)
- * or quorum churn (churn/), the nemeses that support short faults share one scheduler instead. Admin calls always have
- * their own (admin-scheduler.ts).
+ * or quorum churn (churn/), the nemeses that support short faults share one scheduler instead. Admin calls and
+ * corruption always have their own (admin-scheduler.ts, corruption-scheduler.ts).
  *
  * The schedule is a synchronous state machine that only requests effects, so the same code runs in simulation and
  * against real processes. After `stop`, it ends every fault before it reports `done`.
@@ -20,6 +20,7 @@ import { AdminScheduler } from './admin-scheduler.ts';
 import { BroadcastScheduler } from './broadcast-scheduler.ts';
 import { BurstScheduler } from './burst-scheduler.ts';
 import { ChurnScheduler, type ChurnOptions } from './churn/scheduler.ts';
+import { CorruptionScheduler } from './corruption-scheduler.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import type { Assumptions, BoundedClocks } from '../../nemesis/nemesis.ts';
 import { PeriodicScheduler } from './periodic-scheduler.ts';
@@ -27,13 +28,15 @@ import { QuietPeriods } from './quiet-periods.ts';
 import { type FaultOrder, type FaultScheduler, type CompletedOperation, earlier } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 import { type ScriptedFault, ScriptedScheduler } from './scripted-scheduler.ts';
-import { type NemesisSelection, callsAdmin } from './selection.ts';
+import { type NemesisSelection, callsAdmin, changesMembers, corruptsData } from './selection.ts';
 import { overlap } from '../../nemesis/targets.ts';
 import { TriggeredScheduler } from './triggered-scheduler.ts';
 
 export interface SchedulePlan {
   readonly selections: readonly NemesisSelection[];
   readonly nodes: readonly NodeId[];
+  /** The nodes of each fixed role (default: all nodes have the same role). */
+  readonly roles?: readonly (readonly NodeId[])[];
   /** The mean duration of a fault, and of the pause between two faults. */
   readonly interval: Duration;
   readonly random: Random;
@@ -126,6 +129,7 @@ export class Schedule {
       stopsRemoved,
       awaitsLeader,
       active: new Map(),
+      corrupted: new Set(),
       isQuiet: (now) => this.#quiet?.isQuiet(now) === true,
       nextRound: () => ++rounds,
       nextFault: () => ++faults,
@@ -140,8 +144,13 @@ export class Schedule {
 
   /** Whether the schedule needs a `completed` input for every client operation. */
   get observesOperations(): boolean {
-    const { shortFaults } = this.#plan;
-    return this.#quiet !== undefined || shortFaults?.churn !== undefined || shortFaults?.isStore === true;
+    const { shortFaults, selections } = this.#plan;
+    return (
+      selections.some(corruptsData) ||
+      this.#quiet !== undefined ||
+      shortFaults?.churn !== undefined ||
+      shortFaults?.isStore === true
+    );
   }
 
   step(now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
@@ -170,7 +179,7 @@ export class Schedule {
 
   /** The first periodic fault starts a third of an interval into the run, so that short runs have faults too. */
   #createSchedulers(now: Instant): readonly FaultScheduler[] {
-    const { selections, interval, random, shortFaults, script, matchesRoles } = this.#plan;
+    const { selections, interval, random, shortFaults, script, matchesRoles, nodes, roles = [nodes] } = this.#plan;
     if (script !== undefined) return [new ScriptedScheduler(script(now), this.#context, matchesRoles)];
     const withShortFaults =
       shortFaults === undefined ? [] : selections.filter(({ nemesis }) => nemesis.shortFault !== undefined);
@@ -184,6 +193,12 @@ export class Schedule {
           { admin: selection, selections, start: now, awaitsFault },
           this.#context,
           random.fork('admin'),
+        );
+      if (corruptsData(selection))
+        return new CorruptionScheduler(
+          { selection, roles, changesMembers: selections.some(changesMembers), start: now },
+          this.#context,
+          random.fork('corrupt'),
         );
       const first = nanoseconds(Math.ceil(interval / 3 + (interval * index) / periodic.length));
       return new PeriodicScheduler(selection, this.#context, random.fork(selection.nemesis.name), plus(now, first));

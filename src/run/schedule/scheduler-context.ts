@@ -16,6 +16,8 @@ export interface SchedulerContext {
   readonly awaitsLeader?: readonly string[];
   /** The faults of all schedulers that have been requested and not yet confirmed as healed. */
   readonly active: Map<FaultId, ActiveFault>;
+  /** The nodes whose data has been corrupted. */
+  readonly corrupted: Set<NodeId>;
   /** Whether new periodic faults must wait. Default: never. */
   isQuiet?(now: Instant): boolean;
   nextRound(): number;

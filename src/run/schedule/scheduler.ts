@@ -81,6 +81,8 @@ export interface FaultOrder {
 export interface CompletedOperation {
   readonly f: string;
   readonly key: string;
+  /** When the operation was invoked. Set only if it has changed data. */
+  readonly wroteAfter?: Instant | undefined;
   /** The node that responded, if any. */
   readonly node?: NodeId | undefined;
   /** `not-ok` means that the operation failed, was refused or has an unknown outcome. */

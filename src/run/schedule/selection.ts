@@ -78,6 +78,10 @@ export function forStore(known: Registry, adminFunctions: readonly string[]): Re
 
 export const callsAdmin = ({ nemesis }: Pick<NemesisSelection, 'nemesis'>): boolean => nemesis.ofAdmin !== undefined;
 
+export const changesMembers = ({ nemesis }: NemesisSelection): boolean => nemesis.needs.includes('membership');
+
+export const corruptsData = ({ nemesis }: NemesisSelection): boolean => nemesis.needs.includes('corrupt');
+
 /** The name that selects every nemesis that the environment, the cluster size and the claims allow. */
 const everything = 'all';
 
@@ -99,6 +103,10 @@ export function parseSelection(text: string, known: Registry, context: NemesisCo
       checkAnyVariant(variants, context);
     if (reason !== null) throw new UnsupportedError(reason);
   }
+  if (requested.some(corruptsData) && requested.some(changesMembers) && context.nodeCount < 4)
+    throw new UnsupportedError(
+      'disk:corrupt with membership needs at least 4 nodes, so that a corrupted node is always a minority. Raise --node-count.',
+    );
   const isWanted = (nemesis: Nemesis, { name, needs }: NemesisVariant): boolean =>
     needs === undefined || context.system.onlyByName?.has(needs) !== true || names.includes(`${nemesis.name}:${name}`);
   return requested.map(({ nemesis, variants }) => {
@@ -124,7 +132,10 @@ export function readSelection(text: string, known: Registry, nodeCount: number):
     const [name = '', variant] = entry.split(/:(.*)/s);
     const nemesis = Object.hasOwn(known, name) ? known[name] : undefined;
     if (nemesis === undefined) throw unknownName('nemesis', name, [everything, ...Object.keys(known)]);
-    wanted.set(nemesis, [...(wanted.get(nemesis) ?? []), ...resolveVariants(nemesis, variant, nodeCount)]);
+    const variants = resolveVariants(nemesis, variant, nodeCount);
+    const kind = variants[0]?.kind;
+    const owner = kind === undefined ? nemesis : { ...nemesis, needs: [kind], variants };
+    wanted.set(owner, [...(wanted.get(owner) ?? []), ...variants]);
   }
   const selections = [...wanted].map(([nemesis, variants]) => ({ nemesis, variants: [...new Set(variants)] }));
   const faultless = selections.find((one) => one.nemesis.variants.length === 0 && !callsAdmin(one));
@@ -151,7 +162,10 @@ function selectAll(names: readonly string[], known: Registry, context: NemesisCo
     if (nemesis.needs.some((kind) => context.system.onlyByName?.has(kind) === true)) return false;
     if (risksClockError(nemesis, context)) return findBoundedVariants(nemesis, context).length > 0;
     const eligible = nemesis.variants.filter(
-      (variant) => variant.minimumNodes <= context.nodeCount && checkVariants([variant], context) === null,
+      (variant) =>
+        variant.kind === undefined &&
+        variant.minimumNodes <= context.nodeCount &&
+        checkVariants([variant], context) === null,
     );
     return eligible.some((variant) => canStayWithin(variant, context) && !risksSuspicion(nemesis, variant, context));
   });

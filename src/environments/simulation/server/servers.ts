@@ -25,7 +25,8 @@ import type { SimulatedNetwork } from '../runtime/network.ts';
 import type { NodeState, SimulatedNode } from '../runtime/node.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import type { Deployment, Executable, PendingRestart, StoreVersion, World } from '../../environment.ts';
-import { type Done, type Result, failure, success } from '../../faults.ts';
+import { type Corruption, type Done, type Result, failure, success } from '../../faults.ts';
+import { corruptFolder } from '../../corruption.ts';
 import { Control } from '../../real/control.ts';
 import { withOutput } from '../../real/node-log.ts';
 import { RestartHook } from '../../real/restart-hook.ts';
@@ -79,6 +80,8 @@ interface Server {
   readonly joined?: readonly NodeId[];
   /** Whether the node has not been launched with this folder yet. */
   isFresh: boolean;
+  /** The real paths of the files that were written from `files`. */
+  readonly provided: Set<string>;
   /** The output of the latest incarnation. */
   log: ProgramLog;
   /** Null while the node is down. */
@@ -235,6 +238,22 @@ export class Servers {
     this.#servers.set(node, { ...this.#createServer(host, replacement), log, joined: members });
   }
 
+  /** Damages a file of a node that is down. */
+  corrupt(node: NodeId, corruption: Corruption): Result<string> {
+    const { folder, disk, container, provided } = this.#server(node);
+    const isData = (path: string): boolean =>
+      !provided.has(path) && (container === undefined || !isUnchangedCopy(path));
+    // Flush first, so that no later power loss undoes writes to the damaged file.
+    disk.flush();
+    try {
+      const { evidence } = corruptFolder(folder, corruption, (path) => isData(join(folder, path)));
+      this.#options.timeline.trace(node, 'corrupt', evidence);
+      return success(`${node}: ${evidence}`);
+    } catch (error) {
+      return failure(messageOf(error));
+    }
+  }
+
   resetConnections(one: NodeId, other: NodeId): void {
     this.#streams.resetBetween(this.#server(one).host, this.#server(other).host);
   }
@@ -334,6 +353,7 @@ export class Servers {
       host,
       container,
       isFresh: true,
+      provided: new Set(),
       folder,
       disk,
       log: new ProgramLog(),
@@ -396,6 +416,8 @@ export class Servers {
     const launch = this.#clients.launch({ node, life, folder: container && imageFolder, joined });
     if (isFresh && joined !== undefined) container?.create(toContainerSettings(launch));
     const files = isFresh ? Object.entries(launch.files ?? {}) : [];
+    for (const [path] of files)
+      server.provided.add(container?.root.locate(`${imageFolder}/${path}`) ?? join(folder, path));
     for (const [path, text] of files) if (scriptName.test(path)) this.#scripts.set(path, { path, text });
     if (container !== undefined) return container.launch(toContainerSettings(launch));
     for (const [path, text] of files) {

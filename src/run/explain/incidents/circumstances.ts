@@ -75,6 +75,8 @@ export function describeFault(fault: LoggedFault, at: number): string | null {
     }
     case 'disk':
       return `while the ${isOne ? 'disk' : 'disks'} of ${nodes} ${was} failing`;
+    case 'corrupt':
+      return `while the data of ${nodes} was being corrupted`;
     case 'admin':
       return `during a call of ${begin.fault.name} on ${nodes}`;
     case 'membership':

@@ -91,6 +91,11 @@ function faultNeed(fault: Fault): Need {
       return { noun: 'packet fault', detail: `(${packetEffects[fault.weather.type]} ${describeLinks(fault.links)})` };
     case 'disk':
       return { noun: diskProblems[fault.trouble.type], detail: `on ${joinNames(fault.nodes)}` };
+    case 'corrupt':
+      return {
+        noun: fault.damage === 'flip' ? 'flipped bit' : 'truncated file',
+        detail: `on ${joinNames(fault.nodes)}`,
+      };
     case 'admin':
       return { noun: 'call', detail: `of ${fault.name} on ${joinNames(fault.nodes)}` };
     case 'membership':

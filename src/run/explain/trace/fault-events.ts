@@ -72,7 +72,7 @@ function startAndEnd(fault: LoggedFault, score: number, sources: StepSources): r
     at: Math.min(begunAt + 501, sources.focus.window.to),
     from: begunAt,
     score,
-    action: `${start}${describeLoss(proof.text)}`,
+    action: `${start}${kind === 'corrupt' ? ` (${shorten(proof.text, 300)})` : describeLoss(proof.text)}`,
   };
   const endedAt = findEnd(fault, sources);
   if (end === null || endedAt > sources.focus.window.to) return [started];
@@ -140,6 +140,8 @@ function describe(fault: Fault, nodes: readonly string[], isConfirmed: boolean, 
         start: describeProblem(fault.trouble, isStore),
         end: 'worked again',
       };
+    case 'corrupt':
+      return { subject: `The data of ${names}`, start: 'was corrupted', end: null };
     case 'admin':
       return { subject: 'An operator', start: `called ${fault.name} on ${names}`, end: null };
     case 'membership':

@@ -51,6 +51,7 @@ function makeController(seed: number, preset?: ChurnPreset) {
     nodes,
     assumes: noLimits,
     active: new Map(),
+    corrupted: new Set<never>(),
     nextRound: () => 0,
     nextFault: () => ++faults,
   };

@@ -1,0 +1,48 @@
+/** Corrupts the volumes of a stopped container through the engine's archives, because they may be on another machine. */
+import { mkdtempSync, rmSync, statSync } from 'node:fs';
+import { join, posix, sep } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import type Docker from 'dockerode';
+import { Parser, type ReadEntry, create } from 'tar';
+import { corruptFolder } from '../corruption.ts';
+import type { Corruption } from '../faults.ts';
+import type { RunContext } from './node-containers.ts';
+import { type DataFolder, saveNodeData } from './save-data.ts';
+
+const toContainerPath = (relative: string): string => `/${relative.replaceAll(sep, '/')}`;
+
+/** Returns the evidence. `isData` receives paths in the container. Files from before the run are never data. */
+export async function corruptVolumes(
+  volumes: readonly DataFolder[],
+  corruption: Corruption,
+  isData: (path: string) => boolean,
+  { folder, epoch }: Pick<RunContext, 'folder' | 'epoch'>,
+): Promise<string> {
+  const copy = mkdtempSync(join(folder, 'corrupt-'));
+  try {
+    for (const { container, path } of volumes) await saveNodeData(container, path, join(copy, path));
+    // An archive has times in whole seconds.
+    const isNew = (path: string): boolean => statSync(join(copy, path)).mtimeMs > epoch - 1000;
+    const damage = corruptFolder(copy, corruption, (path) => isNew(path) && isData(toContainerPath(path)));
+    const target = toContainerPath(damage.path);
+    const { container } = volumes.findLast(({ path }) => target.startsWith(`${path}/`)) as DataFolder;
+    await replaceFile(container, target, copy);
+    return damage.evidence;
+  } finally {
+    rmSync(copy, { recursive: true, force: true });
+  }
+}
+
+/** Replaces a file with its version under `copy`, and keeps its owner and mode. */
+async function replaceFile(container: Docker.Container, path: string, copy: string): Promise<void> {
+  const original = await buffer(await container.getArchive({ path }));
+  const { uid, gid, mode } = await new Promise<ReadEntry>((resolve, reject) => {
+    new Parser({ strict: true, onReadEntry: resolve }).on('error', reject).end(original);
+  });
+  const { dir, base } = posix.parse(path);
+  const archive = create(
+    { cwd: join(copy, dir), onWriteEntry: ({ stat }) => void Object.assign(stat ?? {}, { uid, gid, mode }) },
+    [`./${base}`],
+  );
+  await container.putArchive(await archive.concat(), { path: dir });
+}
