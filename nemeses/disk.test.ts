@@ -14,7 +14,8 @@ const plan = (name: string, seed: number, active: readonly Fault[] = [], nodeCou
 const targetsOf = (name: string, active: readonly Fault[] = [], nodeCount = 3): Set<string> =>
   new Set(Array.from({ length: 100 }, (_, seed) => plan(name, seed, active, nodeCount)?.nodes.join(' ') ?? 'nothing'));
 
-const names = disk.variants.map(({ name }) => name);
+const writeFaults = disk.variants.filter(({ kind }) => kind === undefined);
+const names = writeFaults.map(({ name }) => name);
 
 test('has the expected variants', () => {
   expect(names).toEqual(['torn', 'sync-error', 'full', 'slow']);
@@ -43,7 +44,7 @@ test.for(['torn', 'sync-error', 'full'])('%s skips nodes that may not write for 
   expect(targetsOf(name, [{ kind: 'kill', nodes: [n2, n3] }])).toEqual(new Set(['nothing']));
 });
 
-test.for(disk.variants)('$name skips diskless nodes', (variant) => {
+test.for(writeFaults)('$name skips diskless nodes', (variant) => {
   const inspections = new Map([n1, n3].map((node) => [node, { role: 'cache', diskless: true }]));
   const targets = Array.from({ length: 30 }, (_, seed) => variant.plan({ ...makeView(3, { seed }), inspections }));
   expect(new Set(targets.map((planned) => planned?.nodes.join()))).toEqual(new Set(['n2']));

@@ -17,6 +17,7 @@ const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
 
 test('every registry key matches the name of its nemesis', () => {
   expect(Object.entries(nemeses).map(([key, { name }]) => `${key} ${name}`)).toEqual([
+    'admin admin',
     'clock clock',
     'disk disk',
     'kill kill',

@@ -26,7 +26,7 @@ const cases: readonly (readonly [line: string, offers: readonly string[]])[] = [
   ['harness test --system=red', ['--system=redis', '--system=redis-cluster']],
   ['harness test --workload co', ['converge', 'counter']],
   ['harness test --nemesis pa', ['packets', 'partition', 'pause']],
-  ['harness test --nemesis a', ['all']],
+  ['harness test --nemesis a', ['all', 'admin']],
   ['harness test --nemesis partition:ri', ['partition:ring']],
   ['harness test --nemesis kill,pause:m', ['kill,pause:minority', 'kill,pause:majority']],
   ['harness test --nemesis kill,k', []],
