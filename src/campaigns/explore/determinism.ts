@@ -130,7 +130,7 @@ export function firstDifference(one: readonly Step[], other: readonly Step[]): n
   return null;
 }
 
-const maxInputLength = 120;
+const maxInputLength = 200;
 const contextLength = 40;
 
 /** Quotes the first differing bytes of two steps, unless `formatStep` shows the whole steps. */

@@ -15,7 +15,7 @@ import { outputLines } from '../../../reports/index.ts';
 import type { Environment } from '../../environments/environment.ts';
 import { reportersOfBatches } from '../reporters.ts';
 import type { RunReport } from '../../report/run-report.ts';
-import { requireSupervisor } from '../../environments/supervisor/supervised-process.ts';
+import { findMachineLimitation, requireSupervisor } from '../../environments/supervisor/supervised-process.ts';
 import { totalCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
 import { catalogue as own } from '../catalogue.ts';
 import { configure } from '../configuration.ts';
@@ -108,7 +108,7 @@ async function diagnose(
     const second = await runTrial(plan, signal);
     const difference = describeFirstDifference(first.steps, second.steps);
     if (difference !== null)
-      return conclude('differs', difference, {
+      return conclude('differs', withLimitation(difference), {
         ...first.facts,
         folders: [...first.facts.folders, ...second.facts.folders],
       });
@@ -119,6 +119,11 @@ async function diagnose(
     if (error instanceof UnsupportedError) return conclude('unsupported', error.message, null);
     throw error;
   }
+}
+
+function withLimitation(difference: string): string {
+  const limitation = findMachineLimitation();
+  return limitation === null ? difference : `A possible cause: on this machine, ${limitation}.\n${difference}`;
 }
 
 const maxReasons = 4;

@@ -54,6 +54,9 @@ export function requireSupervisor(): void {
 /** Returns the pid of this thread's launcher, which reaps the supervisors, or null if it has not been started. */
 export const launcherPid = (): number | null => launcher?.pid ?? null;
 
+/** Returns why supervised runs may not repeat on this machine. Null if no reason is known, or if none has run. */
+export const findMachineLimitation = (): string | null => launcher?.limitation ?? null;
+
 /** Describes whether programs can run on virtual time on this machine. */
 export function describeSupervisor(): string {
   try {
