@@ -13,6 +13,8 @@ enum {
   MAX_SPIN_DOUBLINGS = 11,
   // After this many delays, which take 4.5 s, the watchdog reports the thread.
   MAX_SPINS_IN_A_ROW = 32,
+  // It also reports a thread that keeps returning to its loop, because each detection takes real time.
+  MAX_SPINS = 100,
 };
 
 // The program's clock may run this far ahead of harness before the step ends.
@@ -105,7 +107,8 @@ static void delay_spinning(Thread *thread) {
 static int resume(Thread *thread, int signal) {
   for (;; signal = 0) {
     ptrace(PTRACE_CONT, thread->tid, 0, signal);
-    thread->may_be_interrupted = disk_is_enabled() && thread_count > 1 && thread->spins_in_a_row < MAX_SPINS_IN_A_ROW;
+    thread->may_be_interrupted = disk_is_enabled() && thread_count > 1 && thread->spins_in_a_row < MAX_SPINS_IN_A_ROW &&
+                                 thread->spins < MAX_SPINS;
     int status = thread_await(thread);
     thread->may_be_interrupted = false;
     if (!thread->is_interrupted || thread->state == GONE) return status;
