@@ -204,7 +204,7 @@ export function optInFaults(system: System, environment: EnvironmentName): Reado
   // Adding these to `all` would change the plans of released searches.
   if (system.kind !== 'service' || environment !== 'sim') return new Set(['admin']);
   // Duplicates affect only a store that uses UDP.
-  return new Set(['admin', 'membership', 'packets:duplicate']);
+  return new Set(['admin', 'membership', 'partition:one-way', 'packets:duplicate']);
 }
 
 /** Returns the nemeses with the variants that depend on the system. */
