@@ -11,7 +11,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import { maxDelay } from '../../run/plan/network.ts';
 import { longestTimeout } from '../../run/plan/options.ts';
 import { type Test, claimsOf } from '../../run/plan/plan.ts';
-import { type NemesisSelection, callsAdmin, changesMembers, corruptsData } from '../../run/schedule/selection.ts';
+import { groupSelections } from '../../run/plan/selection-groups.ts';
 import { drawBurstNemeses } from './draw-fault-bursts.ts';
 import { drawWorkload, logUniform, rounded, userSettings } from './draw-options.ts';
 import { drawChurnKeys, drawChurnNemeses } from './draw-quorum-churn.ts';
@@ -178,7 +178,7 @@ function addOptInNemeses(
   random: Random,
 ): string {
   const drawn = nemesis.split(',');
-  const addOneOf = (selections: readonly NemesisSelection[]): void => {
+  const addOneOf = (selections: Test['selections']): void => {
     const names = selections
       .filter(({ variants }) => variants.every(({ minimumNodes }) => minimumNodes <= nodeCount))
       .map((selection) => selection.nemesis.name);
@@ -186,11 +186,11 @@ function addOptInNemeses(
     const name = random.pick(names);
     drawn.push(...widest.plan.nemeses.filter((one) => withoutVariant(one) === name));
   };
-  const { selections } = widest;
-  if (quorumChurn === undefined) addOneOf(selections.filter(changesMembers));
-  addOneOf(selections.filter(callsAdmin));
-  addOneOf(selections.filter(corruptsData));
-  if (selections.some(callsAdmin)) addOneOf(selections.filter((one) => one.nemesis.needs.includes('kill')));
+  const { membership, admin, corruption, kills } = groupSelections(widest.selections);
+  if (quorumChurn === undefined) addOneOf(membership);
+  addOneOf(admin);
+  addOneOf(corruption);
+  if (admin.length > 0) addOneOf(kills);
   return drawn.join(',');
 }
 
