@@ -32,6 +32,14 @@ it('truncates a file within its data', () => {
   expect(readFileSync(join(folder, 'wal'))).toHaveLength(700);
 });
 
+it('prefers a text log to a PID file', () => {
+  const folder = createFolder();
+  writeFileSync(join(folder, 'server.pid'), '1');
+  expect(corruptFolder(folder, { damage: 'flip', draw: 1 }, (path) => path.startsWith('server')).path).toBe(
+    'server.log',
+  );
+});
+
 it('fails if the node has no data', () => {
   expect(() => corruptFolder(createFolder(), { damage: 'flip', draw: 1 }, (path) => path === 'preallocated')).toThrow(
     'it has written no data',

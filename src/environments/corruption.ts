@@ -32,6 +32,7 @@ interface DataFile {
   readonly sectors: readonly number[];
 }
 
+const pidOrLockName = /(?:^|[./])(?:pid|lock)$/i;
 const sectorSize = 512;
 const emptySector = Buffer.alloc(sectorSize);
 
@@ -39,7 +40,7 @@ const emptySector = Buffer.alloc(sectorSize);
 export function corruptFolder(folder: string, { damage, draw }: Corruption, isData: (path: string) => boolean): Damage {
   const random = seeded(draw);
   const files = listFiles(folder, '')
-    .filter(isData)
+    .filter((path) => isData(path) && !pidOrLockName.test(path))
     .toSorted()
     .map((path) => scan(folder, path));
   const { path, sectors } = chooseFile(

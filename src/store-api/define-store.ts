@@ -130,6 +130,11 @@ function describeStore<C extends StoreClient>(
   };
 }
 
+function checkSuccess(result: unknown): void {
+  if (result === false) throw new Error('it returned false');
+  checkHttpStatus(result);
+}
+
 function adaptRestart<C extends StoreClient>(store: StoreDefinition<C>): Pick<ServiceSystem, 'afterRestart'> {
   if (store.afterRestart === undefined) return {};
   return {
@@ -137,9 +142,7 @@ function adaptRestart<C extends StoreClient>(store: StoreDefinition<C>): Pick<Se
       const connection = opened as StoreConnection<C>;
       const { client, address } = connection;
       await reach(address);
-      await connection.runHook('afterRestart', async () =>
-        checkHttpStatus(await store.afterRestart?.(client, address)),
-      );
+      await connection.runHook('afterRestart', async () => checkSuccess(await store.afterRestart?.(client, address)));
     },
   };
 }
@@ -149,7 +152,7 @@ function adaptAdmin<C extends StoreClient>({ admin }: StoreDefinition<C>): Pick<
   const adapt = (name: string) => async (opened: unknown) => {
     const connection = opened as StoreConnection<C>;
     const { client, address } = connection;
-    await connection.runHook(name, async () => checkHttpStatus(await admin[name]?.(client, address)));
+    await connection.runHook(name, async () => checkSuccess(await admin[name]?.(client, address)));
   };
   return { admin: new Map(Object.keys(admin).map((name) => [name, adapt(name)])) };
 }

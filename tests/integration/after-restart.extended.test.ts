@@ -45,3 +45,12 @@ it('afterRestart repeats, also if the node is paused or killed again meanwhile',
   const { report } = await expectRepeats('Python', '--node-count 1 --nemesis kill,pause --time-limit 8', seal);
   expect(report.coverage.map(({ name }) => name)).not.toContain('restarts completed');
 });
+
+it('an afterRestart that returns false is named if a corrupted node serves clients', async () => {
+  using project = await projectWith('Python');
+  replaceText(project, 'store.py', '\nrecover()', '\nopen(folder + "/state", "wb", 0).write(b"state")');
+  addHook(project, 'async () => false');
+  const flags = '--env sim --node-count 3 --nemesis disk:corrupt --time-limit 10 --rate 10 --seed 1 --json';
+  const { coverage } = JSON.parse((await project.inProcess('test', ...flags.split(' '))).out) as RunReport;
+  expect(coverage.find(({ name }) => name === 'restarts completed')?.text).toContain('it returned false');
+});

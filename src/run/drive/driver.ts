@@ -173,8 +173,9 @@ class Driver {
     // An interrupted simulation may stop before its next tick, so check for an interruption here too.
     if (this.#phase !== 'end') this.#interrupted ||= this.#events.reportInterruption(this.#signal);
     this.#events.report();
-    if (this.#hasLateRestart)
-      for (const restart of this.#pendingRestarts()) this.#mark({ mark: 'failed-restart', ...restart });
+    for (const restart of this.#cluster.pendingRestarts?.() ?? [])
+      if (this.#hasLateRestart || this.#injector.corrupted.has(restart.node))
+        this.#mark({ mark: 'failed-restart', ...restart });
     for (const warning of this.#terms.warnings) this.#mark({ mark: 'warning', warning });
     const counters = this.#cluster.counters?.() ?? this.#watch.counters;
     if (counters !== null) this.#mark({ mark: 'counters', counters });

@@ -2,6 +2,7 @@
  * Excuses the violations that follow a restart whose `afterRestart` function never succeeded, because the node then ran
  * without a step that the store requires. Crashes still count: they may be the reason why the function failed.
  */
+import type { Operation } from 'knossos-ts';
 import { formatElapsed } from '../../core/time-format.ts';
 import { modelNoun } from '../../report/labels.ts';
 import type { RunReport } from '../../report/run-report.ts';
@@ -12,11 +13,18 @@ import { violatedSince } from './refusals.ts';
 export const restartItem = 'restarts completed';
 
 export function excuseFailedRestarts(
-  marks: readonly MarkEvent[],
+  { marks, operations }: { readonly marks: readonly MarkEvent[]; readonly operations: readonly Operation[] },
+  corrupted: readonly string[],
   { models, findings }: Pick<RunReport, 'models' | 'findings'>,
 ): Pick<RunReport, 'models' | 'findings' | 'coverage'> {
   const [first] = marks
     .flatMap(({ mark }) => (mark.mark === 'failed-restart' ? [mark] : []))
+    // A corrupted node may hang, which makes the function fail. That matters only if the node serves clients.
+    .filter(
+      ({ node, since }) =>
+        !corrupted.includes(node) ||
+        operations.some((one) => one.type === 'ok' && one.node === node && one.completedAt >= since),
+    )
     .toSorted((one, other) => one.since - other.since);
   if (first === undefined) return { models, findings, coverage: [] };
   const violated = violatedSince(models, first.since);

@@ -171,7 +171,7 @@ function countFailures(
       ? checkAvailability(operations, test.plan.availability)
       : corruption.findings;
   const refusals = excuseAfterRefusals(run.marks, corruption.models, failed);
-  const restarts = excuseFailedRestarts(run.marks, refusals);
+  const restarts = excuseFailedRestarts(run, corrupted, refusals);
   return {
     ...refusals,
     ...restarts,
