@@ -106,8 +106,9 @@ export function drawProgramRun(
   const style = styleOf(widest);
   const timeout = style === store ? storeTimeout : longestTimeout(widest.system.options, widest.plan.systemOptions);
   const pace = base.faultBursts ?? Math.min(style.maxPace, Math.max(minPace, (timeout || defaultTimeout) / 1000));
+  const { corruption, membership } = groupSelections(widest.selections);
   // A corrupted node must stay a minority while another node is removed.
-  const needsSpare = widest.selections.some(corruptsData) && widest.selections.some(changesMembers);
+  const needsSpare = corruption.length > 0 && membership.length > 0;
   const nodeCount = base.nodeCount ?? (needsSpare ? 5 : random.fork('nodes').pick(style.nodeCounts));
   const drawing = { base, widest, style, nodeCount, pace };
   const faults = drawFaults(drawing, searches[search], random.fork('faults'));
@@ -159,7 +160,8 @@ function drawFaults(drawing: Drawing, policy: SearchPolicy, random: Random): Fau
     widest.selections.some(({ nemesis }) => nemesis.shortFault !== undefined);
   if (!allowsShortFaults) return drawLongFaults(drawing, random);
   // Quorum churn leaves no spare node to remove.
-  const prefersMembership = widest.selections.some(changesMembers) && random.fork('membership').chance(0.75);
+  const prefersMembership =
+    groupSelections(widest.selections).membership.length > 0 && random.fork('membership').chance(0.75);
   const churn =
     policy.churn !== null && !prefersMembership && random.chance(style.churn) ? drawChurn(drawing, random) : null;
   if (churn !== null) return churn;
