@@ -20,7 +20,11 @@
 static const struct {
   const char *name;
   void (*run)(void);
-} kinds[] = {{"files", run_files}, {"polls", run_polls}, {"timers", run_timers}, {"futexes", run_futexes}, {"sockets", run_sockets}};
+} kinds[] = {{"files", run_files},
+             {"polls", run_polls},
+             {"timers", run_timers},
+             {"futexes", run_futexes},
+             {"sockets", run_sockets}};
 
 _Alignas(4096) char pattern[BUFFER_BYTES];
 _Alignas(4096) char received[BUFFER_BYTES];
