@@ -114,6 +114,8 @@ test("quotes Compose's error for a broken file in one line", async () => {
 
 test('says how to get Compose', async () => {
   vi.stubEnv('PATH', '/nonexistent');
+  // Vitest restores the variable only before the next test, which is after the next file has been loaded.
+  onTestFinished(() => void vi.unstubAllEnvs());
   expect(await describe(project)).toMatchInlineSnapshot(
     `"Docker Compose is not installed: neither "docker compose" nor "docker-compose" works. Install version 2 or newer: https://docs.docker.com/compose/install/"`,
   );

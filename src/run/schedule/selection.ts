@@ -107,14 +107,18 @@ export function parseSelection(text: string, known: Registry, context: NemesisCo
     throw new UnsupportedError(
       'disk:corrupt with membership needs at least 4 nodes, so that a corrupted node is always a minority. Raise --node-count.',
     );
-  const isWanted = (nemesis: Nemesis, { name, needs }: NemesisVariant): boolean =>
-    needs === undefined || context.system.onlyByName?.has(needs) !== true || names.includes(`${nemesis.name}:${name}`);
+  const { onlyByName } = context.system;
+  const isOptIn = (variant: NemesisVariant): boolean =>
+    (variant.needs !== undefined && onlyByName?.has(variant.needs) === true) ||
+    (onlyByName?.has('partition:one-way') === true && plansOneWay(variant, context));
+  const isWanted = (nemesis: Nemesis, variant: NemesisVariant): boolean =>
+    names.includes(`${nemesis.name}:${variant.name}`) || !isOptIn(variant);
   return requested.map(({ nemesis, variants }) => {
     const bounded = findBoundedVariants(nemesis, context);
     const isBare = !names.some((name) => name.startsWith(`${nemesis.name}:`));
     if (bounded.length > 0 && isBare) return { nemesis, variants: bounded };
     const usable = variants
-      .filter((variant) => isWanted(nemesis, variant) && checkVariants([variant], context) === null)
+      .filter((variant) => checkVariants([variant], context) === null && isWanted(nemesis, variant))
       .map((variant) => variant.ofZones?.(context.system.zones ?? []) ?? variant);
     const harmless = usable.filter(
       (variant) => names.includes(`${nemesis.name}:${variant.name}`) || !risksSuspicion(nemesis, variant, context),
