@@ -49,6 +49,7 @@ it.each([
 
 it('finds nothing in a log that contains only lines of the harness', () => {
   expect(lastError(`${incarnation}\n`)).toBeNull();
+  expect(lastError(`Error: early\n${incarnation}\n`)).toBe('Error: early');
 });
 
 it.each([
@@ -67,7 +68,7 @@ it.each([
 
 it.each([
   ['a report that the program has survived', '00:00:01 serving\n'.repeat(30)],
-  ['the crash of an earlier incarnation', `${incarnation}\n`],
+  ['the crash of an earlier incarnation', `${incarnation.replace('incarnation 1', 'incarnation 2')}\n`],
 ])('ignores %s', (_what, later) => {
   expect(findCrash(`panic: old\nError: old\n${later}bye`, 1)).toEqual({ cause: 'bye', lines: ['bye'], isEnd: true });
 });
