@@ -82,6 +82,8 @@ export interface StorySentence {
   readonly messages: readonly number[];
   readonly operations: readonly number[];
   readonly faults: readonly number[];
+  /** Set on the step that best explains the failure. A story has at most one, and it is never the last. */
+  readonly isDecisive?: true;
 }
 
 /**

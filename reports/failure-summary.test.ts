@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import type { Incident } from '../src/report/incident.ts';
+import type { StorySentence } from '../src/report/message-trace.ts';
+import { describeFailure, findCause } from './failure-summary.ts';
+import { violated } from './testing/runs.ts';
+
+const { run } = violated();
+const incident = run.incidents![0]!;
+const { window } = incident;
+const step = { text: 'n1 voted twice.', at: 0, during: window, actors: [], messages: [], operations: [], faults: [] };
+
+function explain(more: Partial<Incident>, story: readonly StorySentence[] = []): unknown {
+  const own = { ...incident, ...more };
+  return findCause(own, { ...run, incidents: [own], messageTrace: { window, messages: [], leftOut: 0, story } });
+}
+
+test('states the failure without its circumstances', () => {
+  expect(describeFailure(incident)).toMatchInlineSnapshot(
+    `"Process 7 read 41 from key 17 at node n1, 431 ms after process 3’s write of 42 was acknowledged."`,
+  );
+});
+
+test('prefers the decisive step to the needed faults', () => {
+  const cause = 'The failure needs a kill of n1.';
+  expect(explain({ cause }, [{ ...step, isDecisive: true }])).toEqual({ label: 'key step', text: step.text });
+  expect(explain({ cause }, [step])).toEqual({ label: 'cause', text: cause });
+});
+
+test('does not call a fault the cause merely because it was active', () => {
+  expect(explain({})).toMatchInlineSnapshot(`
+    {
+      "label": "context",
+      "text": "The fault “partition n1 (primary) n2 | n3 n4 n5” was active.",
+    }
+  `);
+  expect(explain({ faults: [] })).toBeNull();
+});

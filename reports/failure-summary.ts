@@ -1,0 +1,34 @@
+/** The two sentences with which every report of a failure starts: what happened, and why. Neither is escaped. */
+import { formatDuration } from '../src/core/time-format.ts';
+import type { Incident } from '../src/report/incident.ts';
+import type { RunReport } from '../src/report/run-report.ts';
+import { endedBefore, getIncidentFaults } from './incidents.ts';
+import { faultName } from './wording.ts';
+
+export const describeFailure = ({ evidence, sentence }: Incident): string =>
+  evidence.kind === 'key' ? evidence.counterexample.sentence : sentence;
+
+export interface Cause {
+  /**
+   * The heading of the text, which claims no more than the run showed.
+   *
+   * - `key step`: the decisive step of the story.
+   * - `cause`: the faults without which the failure disappeared.
+   * - `context`: the circumstances, which may be unrelated.
+   */
+  readonly label: 'key step' | 'cause' | 'context';
+  readonly text: string;
+}
+
+/** Returns the best available explanation of an incident, or null if there is none. */
+export function findCause(incident: Incident, run: RunReport): Cause | null {
+  const story = incident === run.incidents?.[0] ? run.messageTrace?.story : undefined;
+  const decisive = story?.find(({ isDecisive }) => isDecisive);
+  if (decisive !== undefined) return { label: 'key step', text: decisive.text };
+  if (incident.cause !== undefined) return { label: 'cause', text: incident.cause };
+  const [fault] = getIncidentFaults(incident, run);
+  if (fault === undefined) return null;
+  const gap = endedBefore(incident, fault);
+  const state = gap === null ? 'was active' : `had ended ${formatDuration(gap)} earlier`;
+  return { label: 'context', text: `The fault “${faultName(fault)}” ${state}.` };
+}
