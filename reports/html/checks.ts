@@ -1,4 +1,4 @@
-/** The sections on unmet coverage and on operation errors. Each is omitted if it is empty. */
+/** The folds on unmet coverage and on operation errors. Each is omitted if it is empty. */
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { coverageLabel } from '../../src/report/labels.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
@@ -8,28 +8,21 @@ import { mark } from './marks.ts';
 
 const maxEntries = 50;
 
-/** Renders a list. A long list starts out collapsed on narrow screens. */
-const list = (entries: readonly Markup[], summary: string): Content =>
-  fold(
-    entries.length > 4 ? 'narrow' : 'none',
-    summary,
-    html`<ul class="card list">
+const list = (introduction: string, entries: readonly Markup[]): Markup =>
+  html`<p class="introduction">${introduction}</p>
+    <ul class="list">
       ${entries.slice(0, maxEntries)}
-    </ul>`,
-  );
+    </ul>`;
 
-export function coverageSection(run: RunReport): Content {
+export function coverageFold(run: RunReport): Content {
   const unmet = run.coverage.filter(({ met }) => !met);
   if (unmet.length === 0) return null;
   const sorted = [...unmet, ...run.coverage.filter(({ met }) => met)];
-  return html`<section id="coverage" aria-labelledby="coverage-title">
-    <div class="section-head">
-      <div>
-        <h2 id="coverage-title">Coverage</h2>
-        <p>A run must meet these requirements for its verdict to count. Otherwise it is inconclusive.</p>
-      </div>
-    </div>
-    ${list(
+  return fold(
+    'Coverage',
+    `${formatCount(unmet.length)} of ${pluralize(sorted.length, 'requirement')} not met`,
+    list(
+      'A run must meet these requirements for its verdict to count. Otherwise it is inconclusive.',
       sorted.map(
         ({ name, met, text }) =>
           html`<li>
@@ -38,31 +31,23 @@ export function coverageSection(run: RunReport): Content {
             >
           </li>`,
       ),
-      `${formatCount(unmet.length)} of ${pluralize(sorted.length, 'requirement')} not met`,
-    )}
-  </section>`;
+    ),
+  );
 }
 
-export function errorsSection({ operationErrors = [] }: RunReport): Content {
+export function errorsFold({ operationErrors = [] }: RunReport): Content {
   if (operationErrors.length === 0) return null;
-  return html`<section id="errors" aria-labelledby="errors-title">
-    <div class="section-head">
-      <div>
-        <h2 id="errors-title">Operation errors</h2>
-        <p>
-          Errors of failed and indeterminate (info) operations. Some are expected during faults. An error that is
-          frequent without faults suggests a problem in the client or the store.
-        </p>
-      </div>
-    </div>
-    ${list(
+  return fold(
+    'Operation errors',
+    pluralize(operationErrors.length, 'distinct error'),
+    list(
+      'Errors of failed and indeterminate (info) operations. Some are expected during faults. An error that is frequent without faults suggests a problem in the client or the store.',
       operationErrors.map(
         ({ type, text, count: times }) =>
           html`<li>
             ${mark('open')}<span><b>${formatCount(times)} ${type}</b><span class="why">${text}</span></span>
           </li>`,
       ),
-      pluralize(operationErrors.length, 'distinct error'),
-    )}
-  </section>`;
+    ),
+  );
 }

@@ -3,14 +3,16 @@ import { type HistoryEvent, effectsOf } from 'knossos-ts';
 import { formatDuration } from '../../src/core/time-format.ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
+import { startsFinalPhase } from '../operations/run-operations.ts';
 import { tally } from '../wording.ts';
-import { type FoldOn, fold } from './fold.ts';
+import { fold } from './fold.ts';
 import { faultClass, mark, meter } from './marks.ts';
-import { type Markup, html } from './markup.ts';
+import { type Content, type Markup, html } from './markup.ts';
 
 const maxRows = 100;
 
-export function faultsSection({ faults: all, plan }: RunReport, history: readonly HistoryEvent[]): Markup {
+export function faultsFold({ faults: all }: RunReport, history: readonly HistoryEvent[]): Content {
+  if (all.length === 0) return null;
   const lastWriteAt = findLastWriteTime(history);
   const rows = all.slice(0, maxRows);
   const table = html`<table class="faults">
@@ -28,36 +30,23 @@ export function faultsSection({ faults: all, plan }: RunReport, history: readonl
       ${rows.map((fault) => row(fault, lastWriteAt))}
     </tbody>
   </table>`;
-  const emptyText =
-    plan.nemeses.length === 0
-      ? 'The run had no nemesis.'
-      : `The nemesis ${plan.nemeses.join(', ')} injected no faults.`;
-  return html`<section id="faults" aria-labelledby="faults-title">
-    <div class="section-head">
-      <div>
-        <h2 id="faults-title">Faults</h2>
-        <p>
-          ${all.length === 0 ? 'No fault was injected.' : 'Each fault was probed while it was active and again after healing. An unconfirmed fault makes the run inconclusive. An operation that blocks until the healing counts as unserved, even if it then succeeds.'}
-        </p>
-      </div>
-    </div>
-    ${fold(foldOn(all.length), summarize(all), [
-      html`<div class="card">${all.length === 0 ? html`<p class="empty">${emptyText}</p>` : table}</div>`,
-      all.length > rows.length &&
-        html`<p class="sub">${pluralize(all.length - rows.length, 'more fault')} in results.json.</p>`,
-    ])}
-  </section>`;
+  return fold('Faults', summarize(all), [
+    html`<p class="introduction">
+      Each fault was probed while it was active and again after healing. An unconfirmed fault makes the run
+      inconclusive. An operation that blocks until the healing counts as unserved, even if it then succeeds.
+    </p>`,
+    table,
+    all.length > rows.length &&
+      html`<p class="introduction">${pluralize(all.length - rows.length, 'more fault')} in results.json.</p>`,
+  ]);
 }
 
-/** Chooses the screens on which the table starts collapsed. On a phone, three rows already fill the screen. */
-const foldOn = (rows: number): FoldOn => (rows > 12 ? 'all' : rows > 2 ? 'narrow' : 'none');
-
-/** Returns a line such as `70 faults: 40 kill, 30 partition; 2 not confirmed`. */
+/** Returns a line such as `40 kill, 30 partition; 2 not confirmed`. */
 function summarize(all: readonly FaultReport[]): string {
   const unconfirmed = all.filter(({ proof }) => !proof.held).length;
   const unhealed = all.filter(({ healed }) => !healed.held).length;
   return [
-    `${pluralize(all.length, 'fault')}: ${tally(all.map(({ nemesis }) => nemesis))}`,
+    tally(all.map(({ nemesis }) => nemesis)),
     ...(unconfirmed === 0 ? [] : [`${formatCount(unconfirmed)} not confirmed`]),
     ...(unhealed === 0 ? [] : [`${formatCount(unhealed)} not healed`]),
   ].join('; ');
@@ -70,7 +59,7 @@ function summarize(all: readonly FaultReport[]): string {
 function findLastWriteTime(history: readonly HistoryEvent[]): number {
   let time = Infinity;
   for (const event of history) {
-    if (event.f === 'phase' && (event.value as { readonly phase?: string } | null)?.phase === 'final') break;
+    if (startsFinalPhase(event)) break;
     if (event.type !== 'invoke' || event.process === 'nemesis') continue;
     const { f, key, value: input } = event;
     if (!effectsOf({ f, key, input, type: 'info', output: null }).readOnly) time = event.time;
@@ -147,8 +136,8 @@ const interval = (from: number, to: number | null): Markup =>
   to === null
     ? html`from ${inSeconds(from)} s
         <div class="sub">until the end</div>`
-    : html`${inSeconds(from)} – ${inSeconds(to)} s
-        <div class="sub">${formatDuration(to - from)}</div>`;
+    : html`from ${inSeconds(from)} s
+        <div class="sub">for ${formatDuration(to - from)}</div>`;
 
 const confirmation = ({ held, text }: FaultReport['proof']): Markup =>
   html`<span class="proof ${held ? 'ok' : 'open'}"

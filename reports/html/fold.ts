@@ -1,13 +1,9 @@
-/** Collapsible content, which keeps the page of a long run short. */
-import { type Content, html } from './markup.ts';
+/** A row of a card that expands on request, which keeps the page short. */
+import { type Content, type Markup, html } from './markup.ts';
 
-/** The screens on which content starts collapsed. The page script detects narrow screens (client/folds.ts). */
-export type FoldOn = 'none' | 'narrow' | 'all';
-
-export const fold = (screens: FoldOn, summary: string, content: Content): Content =>
-  screens === 'none'
-    ? content
-    : html`<details class="fold" data-fold="${screens}" ${screens === 'narrow' && 'open'}>
-        <summary>${summary}</summary>
-        ${content}
-      </details>`;
+/** `summary` is shown next to the title, also while the row is collapsed. */
+export const fold = (title: string, summary: string, content: Content): Markup =>
+  html`<details class="fold" data-fold="${title}">
+    <summary><b>${title}</b> ${summary !== '' && html`<span>${summary}</span>`}</summary>
+    ${content}
+  </details>`;

@@ -1,4 +1,4 @@
-/** The models section: the verdict of each consistency model, followed by staleness and convergence. */
+/** The verdict of each consistency model, followed by staleness and convergence. */
 import { formatDuration } from '../../src/core/time-format.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { ConsistencyReport, Distribution, ModelReport, RunReport } from '../../src/report/run-report.ts';
@@ -10,38 +10,28 @@ import { fold } from './fold.ts';
 import { type Tone, mark, meter } from './marks.ts';
 import { type Content, type Markup, html } from './markup.ts';
 
-/** Returns null if only the claimed models were checked, since the top of the page already shows them. */
-export function modelsSection(run: RunReport): Content {
+/** Returns null if only the claimed models were checked, since the list of claims already shows them. */
+export function modelsFold(run: RunReport): Content {
   if (run.consistency === undefined) return null;
   const { shown, rest } = notableModels(run);
-  return html`<section id="models" aria-labelledby="models-title">
-    <div class="section-head">
-      <div>
-        <h2 id="models-title">Consistency models</h2>
-        <p>${introduction(run.consistency)}</p>
-      </div>
-    </div>
-    ${fold(
-      'narrow',
-      'Verdicts and measurements',
-      html`<ul class="card list">
-        ${shown.map((model) => entry(model, run))}
-        ${rest !== '' && html`<li>${mark('note')}<span class="why">${rest}</span></li>`}
-        ${numbers(run).map(
-          ([title, text, drawn = null]) =>
-            html`<li>
-              ${mark('note')}<span><b>${title}</b><span class="why">${text}</span>${drawn}</span>
-            </li>`,
-        )}
-      </ul>`,
-    )}
-  </section>`;
+  return fold(
+    'Consistency models',
+    summarize(run.consistency),
+    html`<ul class="list">
+      ${shown.map((model) => entry(model, run))}
+      ${rest !== '' && html`<li>${mark('note')}<span class="why">${rest}</span></li>`}
+      ${numbers(run).map(
+        ([title, text, drawn = null]) =>
+          html`<li>
+            ${mark('note')}<span><b>${title}</b><span class="why">${text}</span>${drawn}</span>
+          </li>`,
+      )}
+    </ul>`,
+  );
 }
 
-function introduction({ holds, breaks }: ConsistencyReport): string {
-  const strongest = `Strongest ${holds.length === 1 ? 'model that holds' : 'models that hold'}: ${holds.join(', ') || 'none'}.`;
-  return breaks.length === 0 ? strongest : `${strongest} Weakest violated: ${breaks.join(', ')}.`;
-}
+const summarize = ({ breaks }: ConsistencyReport): string =>
+  breaks.length === 0 ? '' : `weakest violated: ${breaks.join(', ')}`;
 
 function entry(report: ModelReport, run: RunReport): Markup {
   const { model, claimed, judged, valid, summary, refutation, impliedBy } = report;

@@ -23,10 +23,6 @@ const named = (root: StrictElement, name: string): readonly StrictElement[] =>
   elements(root).filter((element) => element.name === name);
 const sections = (root: StrictElement): readonly string[] =>
   named(root, 'section').map(({ attributes }) => attributes.get('id') ?? 'verdict');
-const pill = (root: StrictElement): readonly [string, string] => {
-  const [element] = elements(root).filter(({ attributes }) => (attributes.get('class') ?? '').startsWith('pill '));
-  return [element?.attributes.get('class') ?? '', element === undefined ? '' : textOf(element)];
-};
 const claims = (root: StrictElement): readonly string[] =>
   named(root, 'li')
     .filter(({ attributes }) => (attributes.get('class') ?? '').startsWith('claim '))
@@ -34,50 +30,33 @@ const claims = (root: StrictElement): readonly string[] =>
 
 describe('each outcome has its label, its tone and its non-empty sections', () => {
   test.each([
-    ['valid', valid, 'pill ok', 'Valid', ['verdict', 'plots', 'operations', 'faults', 'files']],
-    ['violated', violated, 'pill bad', 'Invalid', ['verdict', 'incidents', 'plots', 'operations', 'faults', 'files']],
-    [
-      'planted',
-      planted,
-      'pill found',
-      'Planted bug found',
-      ['verdict', 'incidents', 'plots', 'operations', 'faults', 'files'],
-    ],
-    ['missed', missed, 'pill open', 'Planted bug not found', ['verdict', 'plots', 'operations', 'faults', 'files']],
-    ['unknown', unknown, 'pill open', 'Undecided', ['verdict', 'plots', 'operations', 'faults', 'files']],
-    [
-      'inconclusive',
-      inconclusive,
-      'pill open',
-      'Inconclusive',
-      ['verdict', 'plots', 'operations', 'coverage', 'errors', 'faults', 'files'],
-    ],
-    ['finding', finding, 'pill finding', 'Finding', ['verdict', 'incidents', 'plots', 'operations', 'faults', 'files']],
-    [
-      'weaker claim',
-      weakerClaim,
-      'pill ok',
-      'Valid',
-      ['verdict', 'incidents', 'plots', 'operations', 'models', 'faults', 'files'],
-    ],
-    [
-      'weaker claim violated',
-      weakerClaimViolated,
-      'pill bad',
-      'Invalid',
-      ['verdict', 'incidents', 'plots', 'operations', 'models', 'faults', 'files'],
-    ],
-  ] as const)('%s', (_, make, tone, word, parts) => {
+    ['valid', valid, 'ok', 'Valid', [], []],
+    ['violated', violated, 'bad', 'Invalid', ['incidents'], []],
+    ['planted', planted, 'found', 'Planted bug found', ['incidents'], []],
+    ['missed', missed, 'open', 'Planted bug not found', [], []],
+    ['unknown', unknown, 'open', 'Undecided', [], []],
+    ['inconclusive', inconclusive, 'open', 'Inconclusive', [], ['Coverage', 'Operation errors']],
+    ['finding', finding, 'finding', 'Finding', [], []],
+    ['weaker claim', weakerClaim, 'ok', 'Valid', ['incidents'], ['Consistency models']],
+    ['weaker claim violated', weakerClaimViolated, 'bad', 'Invalid', [], ['Consistency models']],
+  ] as const)('%s', (_, make, tone, word, parts, folds) => {
     const root = read(make());
-    expect(pill(root)).toEqual([tone, word]);
-    expect(sections(root)).toEqual(parts);
+    expect(named(root, 'section')[0]!.children[0]!.attributes.get('class')?.split(' ').at(-1)).toBe(tone);
+    expect(named(root, 'title')[0]!.text.split(' · ')[0]).toBe(word);
+    expect(sections(root)).toEqual(['verdict', ...parts, 'run', 'plots', 'operations']);
+    const shown = byClass(root, 'div', 'folds')
+      .at(-1)!
+      .children.map(({ attributes }) => attributes.get('data-fold'));
+    expect(shown).toEqual(['Figures', 'Faults', ...folds, 'Files']);
     expect(textOf(named(root, 'h1')[0]!)).toBe(make().run.outcome.headline);
   });
 });
 
 test('models are listed with their verdicts, and implied verdicts share one line', () => {
   const models = (fixture: Fixture): readonly string[] => {
-    const [section] = named(read(fixture), 'section').filter(({ attributes }) => attributes.get('id') === 'models');
+    const [section] = named(read(fixture), 'details').filter(
+      ({ attributes }) => attributes.get('data-fold') === 'Consistency models',
+    );
     return named(section!, 'li').map(textOf);
   };
   expect(models(weakerClaim()).slice(0, 3)).toMatchInlineSnapshot(`
@@ -107,7 +86,7 @@ test('the navigation links to every section', () => {
       .slice(1)
       .map((id) => `#${id}`),
   );
-  expect(links.map(textOf)).toEqual(expect.arrayContaining(['Allowed anomalies', 'Models', 'Faults', 'Files']));
+  expect(links.map(textOf)).toEqual(['Incidents', 'Run', 'Plots', 'History']);
 });
 
 test('the page names the defaults that a planted bug changed', () => {
@@ -122,27 +101,24 @@ describe('the summary', () => {
   const order = (fixture: Fixture): readonly string[] =>
     named(read(fixture), 'section')[0]!.children.flatMap((child) => textOf(child).slice(0, 60));
 
-  test('shows the violation, its nodes and its faults before the command and the models', () => {
+  test('of a failure has only the headline, one sentence, the cause and the evidence', () => {
     expect(order(violated())).toMatchInlineSnapshot(`
       [
-        "Invalid",
         "Raft violated linearizability.",
-        "Process 7 read 41 from key 17 at node n1, which a partition ",
-        "Observed on n1 at 18.94 s after write 42 on n3 n3: leader, t",
-        "Reproduce this run harness test --system raft --nemesis part",
-        "Linearizable violated (claimed) 21 of 51 keys are not linear",
-        "21 of 51 keys have reads that no order can explain.",
+        "Process 7 read 41 from key 17 at node n1, 431 ms after proce",
+        "Context The fault “partition n1 (leader) n2 | n3 n4 n5” was ",
+        "Proof 1 more operation on the same keys cannot be explained ",
       ]
     `);
   });
 
-  test('has the same order in a run without incidents', () => {
+  test('of a pass says what was tested', () => {
     expect(order(faultFree()).slice(1, 5)).toMatchInlineSnapshot(`
       [
         "Raft passed: the history is linearizable.",
-        "All 51 keys have an order that explains them. 3,615 operatio",
-        "Nodes n1 n2 n3 n4 n5 environment local Faults none no faults",
-        "Reproduce this run harness test --system raft --nemesis part",
+        "All 51 keys have an order that explains them.",
+        "3,615 operations succeeded while a fault was active.",
+        "Nodes n1 n2 n3 n4 n5 9,787 operations, environment local Fau",
       ]
     `);
   });
@@ -179,9 +155,9 @@ describe('the faults', () => {
         .map((row) => textOf(row)),
     ).toMatchInlineSnapshot(`
       [
-        "partition halves n1 (primary) n2 | n3 n4 n5 18.06 – 28.10 s 10.0 s 12 of 12 cut links dropped the probe, 8 of 8 kept links passed it all 20 links pass 1,223 of 1,225 reads 310 of 364 writes Clients waited 48.2 s in total. First write 12.4 ms after healing.",
-        "kill minority n2 n5 33.12 – 38.13 s 5.01 s n2 and n5 left the process table; their sockets refuse both answer since 38.46 s 604 of 606 reads 98 of 224 writes Clients waited 31.9 s in total.",
-        "pause primary n3 (primary) 43.14 – 53.17 s 10.0 s n3 is stopped and answers no probe n3 answers since 53.19 s 1,380 of 1,384 reads 0 of 51 writes Clients waited 12.5 s in total. First write 1.20 s after healing.",
+        "partition halves n1 (primary) n2 | n3 n4 n5 from 18.06 s for 10.0 s 12 of 12 cut links dropped the probe, 8 of 8 kept links passed it all 20 links pass 1,223 of 1,225 reads 310 of 364 writes Clients waited 48.2 s in total. First write 12.4 ms after healing.",
+        "kill minority n2 n5 from 33.12 s for 5.01 s n2 and n5 left the process table; their sockets refuse both answer since 38.46 s 604 of 606 reads 98 of 224 writes Clients waited 31.9 s in total.",
+        "pause primary n3 (primary) from 43.14 s for 10.0 s n3 is stopped and answers no probe n3 answers since 53.19 s 1,380 of 1,384 reads 0 of 51 writes Clients waited 12.5 s in total. First write 1.20 s after healing.",
       ]
     `);
   });
@@ -204,13 +180,13 @@ describe('the faults', () => {
     );
   });
 
-  test('are collapsed under a summary if there are many', () => {
+  test('are collapsed under a summary', () => {
     const { run, history } = inconclusive();
     const faults = Array.from({ length: 10 }, () => run.faults).flat();
     const root = read({ run: { ...run, faults }, history });
-    const folded = named(root, 'details').filter(({ attributes }) => !attributes.has('open'));
+    const folded = named(root, 'details').filter(({ attributes }) => attributes.get('data-fold') === 'Faults');
     expect(folded.map((details) => textOf(named(details, 'summary')[0]!))).toEqual([
-      '20 faults: 10 partition, 10 kill; 10 not confirmed; 10 not healed',
+      'Faults 10 partition, 10 kill; 10 not confirmed; 10 not healed',
     ]);
   });
 

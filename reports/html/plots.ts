@@ -11,12 +11,13 @@ import { type Markup, dataElement, html } from './markup.ts';
 export function plotsSection(run: RunReport, all: RunOperations): Markup | false {
   if (all.operations.length === 0) return false;
   const plotted = plottedRun(run, all);
-  const { end, incidents, total } = plotted;
+  const { end, incidents, total, finalReadsAt } = plotted;
   const whole: TimeSpan = { from: 0, to: end };
   const outline: Outline = {
     end,
     incidents,
     total,
+    finalReadsAt,
     summary: { ...quantilesIn(plotted, whole), ...ratesIn(plotted, whole) },
   };
   return html`<section id="plots" aria-labelledby="plots-title">

@@ -17,6 +17,8 @@ export interface RunOperations {
   readonly leaders: readonly LeaderSpan[];
   /** Set for a history without usable timestamps. Its times are then positions in the order of events, not seconds. */
   readonly isUntimed?: true;
+  /** The start of the final reads in seconds, if the run had any. */
+  readonly finalReadsAt?: number | undefined;
 }
 
 export interface WholeRun extends RunOperations {
@@ -47,7 +49,9 @@ export interface LeaderSpan extends Span {
 
 export function runOperations(run: RunReport, history: readonly HistoryEvent[]): WholeRun {
   const operations = operationsIn(history);
+  const final = history.findLast(startsFinalPhase);
   return {
+    finalReadsAt: final && seconds(final.time),
     ...historyColumns(history, operations, findMarks(run, operations)),
     concurrency: run.plan.concurrency,
     faults: run.faults.map(faultSpan).toSorted((one, other) => one.from - other.from),
@@ -56,6 +60,9 @@ export function runOperations(run: RunReport, history: readonly HistoryEvent[]):
       .toSorted((one, other) => one.from - other.from),
   };
 }
+
+export const startsFinalPhase = ({ f, value }: HistoryEvent): boolean =>
+  f === 'phase' && (value as { readonly phase?: string } | null)?.phase === 'final';
 
 /** Converts `operations`, which must be all operations of `history`, to columns. */
 export function historyColumns(

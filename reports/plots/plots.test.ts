@@ -93,3 +93,11 @@ test('the rate plot has a line per operation type and outcome, and an availabili
   expect(Object.keys(plot.options?.scales ?? {})).toEqual(['x', 'rows', 'availability-0', 'availability-1', 'y']);
   expect(legend(plot)).toEqual(['read', 'write', 'ok', 'failed', 'indeterminate']);
 });
+
+test('final reads do not set the scale of the throughput', () => {
+  const steady = Array.from({ length: 180 }, (_, index) => write(index, index / 20, index / 20 + 0.01));
+  const burst = Array.from({ length: 200 }, (_, index) => read(200 + index, 9.6, 9.7));
+  const max = (finalReadsAt?: number) =>
+    ratePlot(plotted([...steady, ...burst], { finalReadsAt }), wholeRun).options?.scales?.['y']?.max;
+  expect([max(9.5), max()]).toEqual([25, undefined]);
+});

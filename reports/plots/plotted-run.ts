@@ -15,7 +15,7 @@ export interface TimeSpan {
 export interface PlottedRun extends RunOperations, Outline {}
 
 /** The data that the plots need in addition to the operations embedded in the page. */
-export interface Outline {
+export interface Outline extends Pick<RunOperations, 'finalReadsAt'> {
   /** A time just after the end of the last operation or fault. */
   readonly end: number;
   /** The incidents, sorted by start time. */

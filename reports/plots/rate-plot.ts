@@ -34,10 +34,24 @@ export function ratePlot(run: PlottedRun, view: View): Plot {
     axes: {
       // Reverse the order, because chart.js stacks axes from bottom to top.
       ...Object.fromEntries(shown.toReversed().map((one) => [availabilityAxisId(one), availabilityAxis(one, look)])),
-      y: rateAxis(look),
+      y: { ...rateAxis(look), ...limitAxis(summary, run.finalReadsAt) },
     },
     legend: buildLegend(summary, all, look),
   });
+}
+
+/**
+ * Final reads are not throttled, so their rate can dwarf the workload's. The axis then ends a little above the
+ * workload's peak, and their line leaves the plot.
+ */
+function limitAxis({ edges, completed }: Rates, finalReadsAt = Infinity): { readonly max?: number } {
+  const peaks = edges.slice(1).map((to, bucket) => ({
+    to,
+    rate: Math.max(0, ...completed.flat().map((counts) => counts[bucket] ?? 0)) / (to - (edges[bucket] as number)),
+  }));
+  const peak = Math.max(0, ...peaks.filter(({ to }) => to <= finalReadsAt).map(({ rate }) => rate));
+  const max = Number((peak * 1.25).toPrecision(2));
+  return max > 0 && peaks.some(({ rate }) => rate > max) ? { max } : {};
 }
 
 const availabilityAxisId = ({ index }: PlottedFunction): string => `availability-${index}`;

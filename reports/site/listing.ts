@@ -19,6 +19,8 @@ export interface ListedRow {
   readonly page: string | null;
   /** The URL of the page of the original, unshrunk run. Null if that page does not exist. */
   readonly original: string | null;
+  /** The command that replays the shrunk run if that run still exists, or else repeats the original. */
+  readonly command: string;
   /** The URLs of the other runs in this row. */
   readonly others: readonly string[];
 }
@@ -43,6 +45,7 @@ export function buildListing(
   records: readonly CommandRecord[],
   hasPage: (folder: string) => boolean,
   maxRows: number = Infinity,
+  replayCommand: (folder: string) => string = (folder) => `harness replay store/${folder}`,
 ): Listing {
   const changes = findChanges(records);
   const commands: ListedCommand[] = [];
@@ -52,14 +55,19 @@ export function buildListing(
     listed += record.rows.length;
     const rows = record.rows.flatMap((row) => {
       const change = changes.get(row);
-      return change === undefined ? [] : [listedRow(row, change, hasPage)];
+      return change === undefined ? [] : [listedRow(row, change, hasPage, replayCommand)];
     });
     if (rows.length + record.skipped.length + listNotRun(record).length > 0) commands.push({ record, rows });
   }
   return { commands, isTruncated: listed < records.reduce((sum, { rows }) => sum + rows.length, 0) };
 }
 
-function listedRow(row: RunSummary, change: Change, hasPage: (folder: string) => boolean): ListedRow {
+function listedRow(
+  row: RunSummary,
+  change: Change,
+  hasPage: (folder: string) => boolean,
+  replayCommand: (folder: string) => string,
+): ListedRow {
   const judged = { outcome: row, plan: row, planCommand: isScriptRow(row) ? row.plan : undefined };
   const pageUrl = (folder: string): readonly string[] =>
     isRun(folder) && hasPage(folder) ? [`${folder}/index.html`] : [];
@@ -72,6 +80,7 @@ function listedRow(row: RunSummary, change: Change, hasPage: (folder: string) =>
     verdict: verdictLabel(judged),
     page,
     original,
+    command: row.shrunk === undefined || page === original ? row.repeat : replayCommand(row.shrunk.folder),
     others: (row.others ?? []).flatMap(pageUrl),
   };
 }

@@ -89,16 +89,16 @@ test('new failures come first, then ongoing failures, recoveries and drifts', ()
     recordOf(10, [cells[0] ?? {}, { ...cells[1], exitCode: 1 }, { ...cells[2], exitCode: 2 }]),
     recordOf(11, [slow, cells[2] ?? {}, { ...cells[1], exitCode: 1 }, real]),
   ]);
-  expect(headline(root)).toBe('2 plans fail, 1 of them new.');
+  expect(headline(root)).toBe('2 tests fail, 1 of them new.');
   expect(byClass(root, 'ul', 'notable')[0]?.children.map((item) => textOf(item).replace(/ \.\/bin.*$/, ''))).toEqual([
-    'raft × partition linearizability violated new',
-    'raft × kill linearizability violated 2 times in a row since 10 Jan',
+    'raft × partition linearizability violated new sim · seed 1 · 11 Jan 2027, 02:00 UTC',
+    'raft × kill linearizability violated 2 times in a row since 10 Jan sim · seed 1 · 11 Jan 2027, 02:00 UTC',
     expect.stringMatching(/^craq × partition linearizability holds recovered Last failure /),
     'craq × kill linearizability holds throughput 9.5/s, usually 95.0/s',
   ]);
   expect(texts(root, 'small', 'worse')).toEqual(['▼ usually 95.0/s']);
   expect(headline(read([...steady, recordOf(10, [slow])]))).toMatchInlineSnapshot(
-    `"Everything passes, but 1 plan performed worse than usual."`,
+    `"Everything passes, but 1 test performed worse than usual."`,
   );
 });
 
@@ -142,7 +142,7 @@ test('all text is escaped', () => {
 test('a missed planted bug does not count as a success', () => {
   const missed = { ...broken, exitCode: 0, kind: 'valid' } as const;
   expect(headline(read([recordOf(1, [missed])]))).toMatchInlineSnapshot(
-    `"Nothing fails, but 1 plan did not find the planted bug."`,
+    `"Nothing fails, but 1 test did not find the planted bug."`,
   );
 });
 
@@ -215,11 +215,11 @@ test('a row with a shrunk run shows the context of that run only', () => {
 test('the headline counts the plans that fail with a planted bug', () => {
   const missed = { ...cells[1], bug: 'no-fsync', exitCode: 2, kind: 'valid' } as const;
   expect(headline(read([recordOf(1, [broken, missed])]))).toBe(
-    '1 plan fails with a planted bug, and 1 plan did not find the planted bug.',
+    '1 test fails with a planted bug, and 1 test did not find the planted bug.',
   );
   const matrix = { asked: {}, cells: ['raft × partition', 'raft × kill'], rows: [0], skipped: [], left: [1] };
   expect(headline(read([{ ...recordOf(1, [broken], 'matrix'), matrix }]))).toBe(
-    '1 plan fails with a planted bug, and 1 cell of the last matrix did not run.',
+    '1 test fails with a planted bug, and 1 cell of the last matrix did not run.',
   );
 });
 
@@ -227,3 +227,17 @@ test('a script that passes with its planted bug counts as a pass', () => {
   const script = { plan: 'replay --system raft --bug stale-read', bug: 'stale-read' };
   expect(headline(read([recordOf(1, [script])]))).toBe('Everything passes.');
 });
+
+test.each(['test', 'matrix'] as const)(
+  'a shrunk failure of %s is explained once, with its replay command',
+  (command) => {
+    const records = [recordOf(1, [{ ...broken, shrunk: shrunkOf('raft/20270101T020005.000Z') }], command)];
+    expect(textOf(read(records)).match(/The failure needs/g)).toHaveLength(1);
+    const commands = (root: StrictElement) =>
+      elements(root)
+        .filter(({ name }) => name === 'code')
+        .map(textOf);
+    expect(commands(read(records))).toEqual(['harness replay store/raft/20270101T020005.000Z']);
+    expect(commands(read(records, false))).toEqual([records[0]!.rows[0]!.repeat]);
+  },
+);

@@ -5,7 +5,7 @@ import { html } from '../html/markup.ts';
 import type { Listing } from './listing.ts';
 import { results } from './results.ts';
 import { running } from './running.ts';
-import { recentPlans, needingAttention, statusSection } from './status.ts';
+import { featuredFailures, recentPlans, needingAttention, statusSection } from './status.ts';
 import { stylesheet } from './style.ts';
 import { trends } from './trends.ts';
 
@@ -32,8 +32,7 @@ export function indexPage({ listing, store, version, isServed = false }: IndexPa
     isServed,
     skipLink: 'Skip to the results',
     breadcrumb: store,
-    main: html`${isServed && running} ${statusSection(listing)} ${history}
-    ${listing.commands.length > 0 && results(listing)}`,
+    main: html`${isServed && running} ${statusSection(listing)} ${history} ${results(listing, featuredFailures(latest))}`,
     footer: html`Times are in UTC.${!isServed && ' This page is self-contained and works offline.'}
       <span>harness ${version}</span>`,
   });

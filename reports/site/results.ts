@@ -12,22 +12,25 @@ import { groupGaps, listNotRun } from '../rows/gaps.ts';
 import { formatRunSize } from '../shrinkage.ts';
 import { formatDate, formatSeeds, formatVersion } from '../wording.ts';
 import { changeBadge } from './change-badge.ts';
-import { filterBar, filterAttributes } from './filter.ts';
+import { filterAttributes } from './filter.ts';
 import type { ListedCommand, ListedRow, Listing } from './listing.ts';
 
-export function results(listing: Listing): Markup {
-  const { commands, isTruncated } = listing;
+/** A `featured` failure is explained at the top of the page, and appears here only as a cell of its matrix. */
+export function results({ commands: all, isTruncated }: Listing, featured: ReadonlySet<ListedRow>): Content {
+  const commands = all.flatMap((command) => {
+    if (isMatrix(command.record)) return command;
+    const rows = command.rows.filter((one) => !featured.has(one));
+    return rows.length === 0 ? [] : { ...command, rows };
+  });
+  if (commands.length === 0) return null;
   const days = groupBy(commands, ({ record }) => datePart(record.startedAt));
   return html`<section id="results" aria-labelledby="results-title">
-    <div class="section-head">
-      <div><h2 id="results-title">Results</h2></div>
-      ${filterBar(listing)}
-    </div>
+    <h2 id="results-title">${featured.size === 0 ? 'Results' : 'Other results'}</h2>
     ${[...days].map(
       ([date, of]) =>
         html`<section class="day" data-group>
           <h3>${date}</h3>
-          ${groupByKind(of).map((group) => (isMatrix(group[0]?.record) ? group.map(matrix) : runsTable(group)))}
+          ${groupByKind(of).map((group) => (isMatrix(group[0]?.record) ? group.map((one) => matrix(one, featured)) : runsTable(group)))}
         </section>`,
     )}
     ${isTruncated && html`<p class="sub">Older results are not shown. Use <code>harness runs</code> to list them all.</p>`}
@@ -50,9 +53,9 @@ function groupByKind(commands: readonly ListedCommand[]): readonly (readonly Lis
   return all;
 }
 
-function matrix({ record, rows }: ListedCommand): Markup {
-  const failed = rows.filter(({ row }) => row.exitCode !== 0);
-  const passed = rows.length - failed.length;
+function matrix({ record, rows }: ListedCommand, featured: ReadonlySet<ListedRow>): Markup {
+  const failed = rows.filter((one) => one.row.exitCode !== 0 && !featured.has(one));
+  const passed = rows.filter(({ row }) => row.exitCode === 0).length;
   // Some cells have not run if the matrix was interrupted or is still running.
   const left = listNotRun(record);
   const title = `Matrix started at ${timePart(record.startedAt)}`;
@@ -109,17 +112,21 @@ const failure = (one: ListedRow): Markup =>
 const linkedTitle = ({ row, page }: ListedRow): Markup =>
   html`<b>${page === null ? row.title : html`<a href="${page}">${row.title}</a>`}</b>`;
 
-const explanation = ({ row, original }: ListedRow): Content =>
-  row.sentence !== null &&
-  html`<p>${formatSentence(row)}</p>
-    ${
-      row.shrunk !== undefined &&
-      html`<p class="sub">
-        Shrunk to
-        ${formatRunSize(row.shrunk.after)}${original !== null && html` from <a href="${original}">the original run</a>`}.
-      </p>`
-    }
-    ${row.exitCode !== 0 && html`<p class="sub"><code>${row.repeat}</code></p>`}`;
+const explanation = (one: ListedRow): Content =>
+  one.row.sentence !== null &&
+  html`<p>${formatSentence(one.row)}</p>
+    ${shrinkage(one)} ${one.row.exitCode !== 0 && html`<p class="sub"><code>${one.command}</code></p>`}`;
+
+export const shrinkage = ({ row, original }: ListedRow): Content =>
+  row.shrunk !== undefined &&
+  html`<p class="sub">
+    Shrunk to
+    ${formatRunSize(row.shrunk.after)}${original !== null && html` from <a href="${original}">the original run</a>`}.
+  </p>`;
+
+/** Formats the version, environment and seeds of a result. */
+export const describeRun = (row: RunSummary): string =>
+  [formatVersion(row), row.environment, formatSeeds(row.seeds)].filter(Boolean).join(' · ');
 
 const runsTable = (commands: readonly ListedCommand[]): Markup =>
   html`<div class="card" data-group>
@@ -141,7 +148,7 @@ const runsTable = (commands: readonly ListedCommand[]): Markup =>
   </div>`;
 
 /** Links to the remaining runs of a batch. The run that explains the batch's verdict is not among them. */
-const otherRuns = ({ others: pages }: ListedRow): Content =>
+export const otherRuns = ({ others: pages }: ListedRow): Content =>
   pages.length > 0 &&
   html`<details class="sub">
     <summary>${pluralize(pages.length, 'more run')}</summary>
@@ -155,10 +162,7 @@ function runRow(one: ListedRow): Markup {
     <td class="${tone}"><span class="verdict-word">${mark(tone)}${verdict}</span></td>
     <td>
       ${linkedTitle(one)} ${changeBadge(change)}
-      <small
-        >${[formatVersion(row), row.environment].filter(Boolean).join(' · ')} · ${formatSeeds(row.seeds)} ·
-        ${row.brief}</small
-      >
+      <small>${describeRun(row)} · ${row.brief}</small>
       ${explanation(one)} ${otherRuns(one)}
     </td>
     <td data-label="Operations">${formatCount(operations)}</td>

@@ -7,7 +7,9 @@ import { type Content, type Markup, html } from '../html/markup.ts';
 import { type Tone, mark } from '../html/marks.ts';
 import { formatDate } from '../wording.ts';
 import { changeBadge } from './change-badge.ts';
+import { filterAttributes, filterBar } from './filter.ts';
 import type { ListedRow, Listing } from './listing.ts';
+import { describeRun, otherRuns, shrinkage } from './results.ts';
 
 /** A plan is left out of the summary if it last ran more than this many days before the newest run. */
 const freshDays = 14;
@@ -61,24 +63,33 @@ export function statusSection(listing: Listing): Markup {
     <span class="pill ${tone}">${mark(tone)}${statusLabels[tone] ?? ''}</span>
     <h1 id="headline">${headline}</h1>
     <p class="lede">${summary(listing, latest)}</p>
+    ${listing.commands.length > 0 && filterBar(listing)}
     ${
       notable.length > 0 &&
-      html`<ul class="notable card" aria-label="Needs attention">
+      html`<ul class="notable card" data-group aria-label="Needs attention">
         ${notable.slice(0, maxNotable).map((one) => notableItem(one, lastFailure(one, listing), hasSameTitle(one)))}
       </ul>`
     }
-    ${notable.length > maxNotable && html`<p class="sub">${pluralize(notable.length - maxNotable, 'more plan')} not shown.</p>`}
+    ${notable.length > maxNotable && html`<p class="sub">${pluralize(notable.length - maxNotable, 'more test')} below.</p>`}
   </section>`;
 }
 
 const maxNotable = 25;
 
+/** Returns the results that did not pass and that the summary shows in full. The list of results omits them. */
+export const featuredFailures = (latest: readonly ListedRow[]): ReadonlySet<ListedRow> =>
+  new Set(
+    needingAttention(latest)
+      .slice(0, maxNotable)
+      .filter(({ row }) => row.exitCode !== 0),
+  );
+
 function summary({ commands: [newest] }: Listing, latest: readonly ListedRow[]): string {
   const planted = latest.filter(({ row }) => row.bug !== null);
   const found = planted.filter(({ row }) => row.exitCode === 1);
   const bugs = planted.length === 0 ? '' : ` ${found.length} of ${pluralize(planted.length, 'planted bug')} found.`;
-  const last = newest === undefined ? '' : ` The latest command started on ${formatDate(newest.record.startedAt)}.`;
-  return `${pluralize(latest.length, 'plan')} in the last ${freshDays} days.${bugs}${last}`;
+  const last = newest === undefined ? '' : ` Last run: ${formatDate(newest.record.startedAt)}.`;
+  return `${pluralize(latest.length, 'test')} in the last ${freshDays} days.${bugs}${last}`;
 }
 
 const statusLabels: { readonly [tone in Tone]?: string } = {
@@ -107,15 +118,15 @@ function buildHeadline(
         : fresh.length === failing.length
           ? 'all of them new'
           : `${fresh.length} of them new`;
-    return { tone: 'bad', headline: `${failing.length} plans fail, ${isNew}.` };
+    return { tone: 'bad', headline: `${failing.length} tests fail, ${isNew}.` };
   }
   const found = latest.filter(({ tone }) => tone === 'found').length;
-  const failures = found === 0 ? 'Nothing fails' : `${pluralize(found, 'plan fails', 'plans fail')} with a planted bug`;
+  const failures = found === 0 ? 'Nothing fails' : `${pluralize(found, 'test fails', 'tests fail')} with a planted bug`;
   const lead = `${failures}, ${found === 0 ? 'but' : 'and'}`;
   if (open.length > 0) {
     const isMissed = open.every(({ row }) => row.kind === 'valid');
     const problem = isMissed ? 'did not find the planted bug' : `${open.length === 1 ? 'is' : 'are'} inconclusive`;
-    return { tone: 'open', headline: `${lead} ${pluralize(open.length, 'plan')} ${problem}.` };
+    return { tone: 'open', headline: `${lead} ${pluralize(open.length, 'test')} ${problem}.` };
   }
   const [last] = commands;
   const left = last === undefined ? 0 : listNotRun(last.record).length;
@@ -134,10 +145,10 @@ function buildHeadline(
   }
   const worse = latest.filter(({ change }) => change.drifts.some(({ isWorse }) => isWorse)).length;
   if (worse > 0)
-    return { tone: 'ok', headline: `Everything passes, but ${pluralize(worse, 'plan')} performed worse than usual.` };
+    return { tone: 'ok', headline: `Everything passes, but ${pluralize(worse, 'test')} performed worse than usual.` };
   const [back] = recovered;
   if (back === undefined) return { tone: 'ok', headline: 'Everything passes.' };
-  const who = recovered.length === 1 ? `${back.row.title} has` : `${recovered.length} plans have`;
+  const who = recovered.length === 1 ? `${back.row.title} has` : `${recovered.length} tests have`;
   return { tone: 'ok', headline: `Everything passes: ${who} recovered.` };
 }
 
@@ -155,7 +166,7 @@ function lastFailure({ change }: ListedRow, { commands }: Listing): ListedRow | 
 function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle: boolean): Markup {
   const { row, tone, page } = one;
   const { during } = row.shrunk ?? row;
-  return html`<li class="${tone}">
+  return html`<li class="${tone}" ${filterAttributes(one)}>
     ${mark(tone)}
     <div>
       <p>
@@ -165,6 +176,11 @@ function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle
       ${row.sentence !== null && html`<p>${formatSentence(row)}</p>`}
       ${during !== null && html`<p class="sub">Context: ${during}</p>`}
       ${
+        row.exitCode !== 0 &&
+        html`<p class="sub">${describeRun(row)} · ${formatDate(row.startedAt)}</p>
+          ${shrinkage(one)} ${otherRuns(one)}`
+      }
+      ${
         before !== undefined &&
         html`<p class="sub">
           ${before.page === null ? 'Last failure' : html`<a href="${before.page}">Last failure</a>`} on
@@ -172,7 +188,7 @@ function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle
         </p>`
       }
       ${drifts(one)} ${row.exitCode === 0 && hasSameTitle && html`<p class="sub"><code>${row.plan}</code></p>`}
-      ${row.exitCode !== 0 && html`<p class="repeat"><code>${row.repeat}</code><button class="button noprint" type="button" data-copy>Copy</button></p>`}
+      ${row.exitCode !== 0 && html`<p class="repeat"><code>${one.command}</code><button class="button noprint" type="button" data-copy>Copy</button></p>`}
     </div>
   </li>`;
 }

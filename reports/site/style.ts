@@ -83,8 +83,14 @@ const statusStyle: string = css`
   .word {
     color: var(--c);
   }
+  .site h1 {
+    max-width: none;
+  }
+  #results {
+    margin-top: 32px;
+  }
   .notable {
-    margin-top: 28px;
+    margin-top: 16px;
   }
   .notable li,
   .site .list li {
@@ -183,15 +189,6 @@ const trendsStyle: string = css`
   }
   .trends .worse {
     color: var(--open);
-  }
-  .more {
-    margin-top: 12px;
-  }
-  .more summary {
-    cursor: pointer;
-    font-size: 13px;
-    color: var(--ink-2);
-    margin-bottom: 10px;
   }
 
   @media screen and (max-width: 720px) {
@@ -346,12 +343,12 @@ const resultsStyle: string = css`
     flex-wrap: wrap;
     align-items: center;
     gap: 8px;
-    flex: 0 1 auto !important;
+    margin-top: 16px;
     font-size: 13px;
     color: var(--ink-2);
   }
   .day {
-    margin-top: 28px;
+    margin-top: 16px;
   }
   .day > h3 {
     margin-bottom: 10px;
@@ -388,7 +385,7 @@ const resultsStyle: string = css`
     margin-top: 2px;
   }
   :is(tr, li)[data-off] {
-    display: none;
+    display: none !important;
   }
   .matrix .list {
     border-top: 1px solid var(--line);
@@ -407,9 +404,12 @@ const resultsStyle: string = css`
   }
 
   @media screen and (max-width: 720px) {
-    .filter,
     .filter .field {
-      width: 100%;
+      width: calc(50% - 4px);
+    }
+    .notable .repeat code {
+      overflow-x: auto;
+      white-space: nowrap;
     }
     .runs,
     .runs tbody,

@@ -1,6 +1,7 @@
 /** The trends section: verdicts, throughput, availability and recovery of each plan over time. */
 import { pluralize } from '../../src/core/format.ts';
 import { type FigureName, comparedFigures } from '../../src/report/drift.ts';
+import { fold } from '../html/fold.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
 import { figureFormatters } from '../rows/describe-changes.ts';
 import { formatDate } from '../wording.ts';
@@ -8,8 +9,6 @@ import type { ListedRow, Listing } from './listing.ts';
 
 /** The number of runs shown per plan. Older runs appear only in the results section. */
 const maxRuns = 30;
-/** Plans beyond this number are collapsed. */
-const maxExpanded = 12;
 const maxPlans = 200;
 
 /** For each plan that ran more than once, returns its rows from oldest to newest. Plans are in the order of `first`. */
@@ -30,45 +29,32 @@ function planHistories({ commands }: Listing, first: readonly ListedRow[]): read
 export function trends(listing: Listing, order: readonly ListedRow[]): Content {
   const lines = planHistories(listing, order).slice(0, maxPlans);
   if (lines.length === 0) return null;
-  const rest = lines.slice(maxExpanded);
-  return html`<section id="trends" aria-labelledby="trends-title">
-    <div class="section-head">
-      <div>
-        <h2 id="trends-title">Trends</h2>
-        <p>
-          Recent runs of each plan, newest on the right. A change is flagged if it exceeds the usual variation, which
-          requires at least eight earlier runs.
-        </p>
-      </div>
-    </div>
-    ${table(lines.slice(0, maxExpanded), 'trends-title')}
-    ${
-      rest.length > 0 &&
-      html`<details class="more">
-        <summary>${pluralize(rest.length, 'more plan')}</summary>
-        ${table(rest, 'trends-title')}
-      </details>`
-    }
-  </section>`;
+  return html`<div id="trends" class="card folds">
+    ${fold('Trends', pluralize(lines.length, 'test'), [
+      html`<p class="introduction">
+        Recent runs of each test, newest on the right. A change is flagged if it exceeds the usual variation, which
+        requires at least eight earlier runs.
+      </p>`,
+      table(lines),
+    ])}
+  </div>`;
 }
 
-const table = (lines: readonly (readonly ListedRow[])[], title: string): Markup =>
-  html`<div class="card">
-    <table class="trends" aria-labelledby="${title}">
-      <thead>
-        <tr>
-          <th scope="col">Plan</th>
-          <th scope="col">Verdicts</th>
-          <th scope="col">Throughput</th>
-          <th scope="col">Availability during faults</th>
-          <th scope="col">Recovery</th>
-        </tr>
-      </thead>
-      <tbody>
-        ${lines.map(trend)}
-      </tbody>
-    </table>
-  </div>`;
+const table = (lines: readonly (readonly ListedRow[])[]): Markup =>
+  html`<table class="trends" aria-label="Trends">
+    <thead>
+      <tr>
+        <th scope="col">Test</th>
+        <th scope="col">Verdicts</th>
+        <th scope="col">Throughput</th>
+        <th scope="col">Availability during faults</th>
+        <th scope="col">Recovery</th>
+      </tr>
+    </thead>
+    <tbody>
+      ${lines.map(trend)}
+    </tbody>
+  </table>`;
 
 function trend(line: readonly ListedRow[]): Content {
   const last = line.at(-1);

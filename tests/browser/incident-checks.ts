@@ -1,9 +1,10 @@
 /** Checks that must pass for the incidents of any page, at any window width. */
 import type { Page } from 'playwright-core';
+import { visibleWords } from './visible-words.ts';
 
 /** The width and height of a large screen, a small screen and a phone. */
 export const screens = [
-  [1440, 900],
+  [1280, 800],
   [1024, 768],
   [390, 844],
 ] as const;
@@ -34,22 +35,17 @@ export const overlappingLabels = (page: Page): Promise<string[]> =>
     ]);
   })`);
 
-/**
- * How far down the page each part of the first incident appears, in screen heights. The parts are the incident's nodes,
- * its fault, the preceding change and the marked item. A part that is not shown is null.
- */
-export type Depths = { readonly [what in 'nodes' | 'fault' | 'change' | 'mark']: number | null };
-
-export const measureDepths = (page: Page): Promise<Depths> =>
-  page.evaluate<Depths>(`(() => {
-    const depth = (selector) => {
-      const element = document.querySelector(selector);
-      return element === null ? null : (element.getBoundingClientRect().bottom + scrollY) / innerHeight;
-    };
-    return {
-      nodes: depth('[data-context=nodes] dd'),
-      fault: depth('[data-context=fault] dd'),
-      change: depth('[data-context=change]'),
-      mark: depth('[data-marked]'),
-    };
-  })()`);
+/** Returns what is wrong with the first screen of a failure: too many words, or a marked item that needs scrolling. */
+export async function firstScreenProblems(page: Page): Promise<string[]> {
+  await page.evaluate(
+    'scrollTo(0, 0), new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))',
+  );
+  const words = await page.evaluate<string[]>(visibleWords);
+  const isMarkSeen = await page.evaluate<boolean>(
+    `document.querySelector('[data-marked]').getBoundingClientRect().bottom <= innerHeight`,
+  );
+  return [
+    ...(words.length > 150 ? [`${words.length} words: ${words.join(' ')}`] : []),
+    ...(isMarkSeen ? [] : ['the marked item is below the first screen']),
+  ];
+}

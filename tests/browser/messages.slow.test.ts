@@ -26,11 +26,11 @@ describe.skipIf(executable === null)('the message diagram', () => {
     await pages?.[Symbol.asyncDispose]();
   });
 
-  test('opens at the failure, and filters by level of detail and by type', async () => {
+  test('opens at the first step, and filters by level of detail and by type', async () => {
     const { page, errors } = await pages.visit('traced');
     const arrows = page.locator('[data-canvas] .message');
-    expect(await page.locator('.lane-name').allTextContents()).toEqual(['c0', 'c1', 'n1', 'n2', 'n3']);
-    expect(await isInView(page, '.tag.is-failure')).toBe(true);
+    expect(await page.locator('.lane-name').allTextContents()).toEqual(['process 0', 'process 1', 'n1', 'n2', 'n3']);
+    expect(await isInView(page, '[data-badge="0"]')).toBe(true);
     await page.locator('#messages [data-detail="2"]').click();
     await page.locator('#messages [data-scale="f"]').click();
     expect(await arrows.count()).toBe(70);
@@ -47,8 +47,9 @@ describe.skipIf(executable === null)('the message diagram', () => {
     const { page } = await pages.visit('traced');
     await page.locator('[data-sentence="0"]').click();
     expect(await page.locator('.message.chosen').count()).toBe(5);
+    expect(await content(page)).toMatch(/^write from process 0 .*"value":5/s);
     expect(await isInView(page, '.period.chosen')).toBe(true);
-    const row = page.locator('.entry', { hasText: 'n2→n1(cut),n3 vote' });
+    const row = page.locator('.entry', { hasText: 'vote n2 → n1 (cut), n3' });
     await page.locator('[data-sentence="2"]').click();
     await row.hover({ position: { x: 700, y: 5 } });
     expect(await content(page)).toBe(
@@ -83,7 +84,7 @@ describe.skipIf(executable === null)('the message diagram', () => {
     await page.close();
   });
 
-  test('on a phone, the story is below the diagram, a tap shows content, and two fingers zoom', async () => {
+  test('on a phone, the story is above the diagram, a tap shows content, and two fingers zoom', async () => {
     const { page } = await pages.visit('traced');
     await page.setViewportSize({ width: 390, height: 800 });
     await expect.poll(() => page.locator('#messages .caption').count()).toBe(0);
@@ -92,7 +93,7 @@ describe.skipIf(executable === null)('the message diagram', () => {
       await page.locator('[data-viewport]').boundingBox(),
       await page.locator('.story').boundingBox(),
     ];
-    expect(story!.y).toBeGreaterThan(view!.y + view!.height);
+    expect(view!.y).toBeGreaterThan(story!.y + story!.height);
     const session = await page.context().newCDPSession(page);
     const touch = (type: 'touchStart' | 'touchMove' | 'touchEnd', ...ys: readonly number[]): Promise<unknown> =>
       session.send('Input.dispatchTouchEvent', { type, touchPoints: ys.map((y, id) => ({ x: 350, y, id })) });

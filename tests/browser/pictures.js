@@ -91,14 +91,6 @@ async function takePage(report, path, theme) {
 
 /** @param {string} report @param {string} path */
 async function takeParts(report, path) {
-  const page = await open(report, 'light');
-  // The sticky top bar would cover part of the screenshot.
-  await setStyle(page, 'header', 'display: none');
-  await page
-    .locator('#incidents article')
-    .first()
-    .screenshot({ path: `${path}-incident.png` });
-  await page.close();
   await takeSummary(report, `${path}-summary.png`);
   copyFileSync(join(report, 'latency-raw.png'), `${path}-latency.png`);
 }
@@ -111,18 +103,9 @@ async function takeParts(report, path) {
  */
 async function takeSummary(report, path) {
   const page = await open(report, 'light');
-  const hidden = [
-    'header',
-    'main > :not(.verdict, #incidents)',
-    '.verdict > :not(h1, .lede)',
-    '#incidents > :not(article:first-of-type)',
-    '#incidents article > :not([data-case])',
-    '[data-case] > :not(figure)',
-  ];
-  await setStyle(page, hidden.join(', '), 'display: none');
-  await setStyle(page, 'main', 'max-width: none; padding: 16px 24px 24px');
-  await setStyle(page, '.verdict, #incidents, h1', 'max-width: none; margin: 0; padding: 0');
-  await setStyle(page, '.lede', 'max-width: none; margin: 0 0 16px; font-size: 15px');
+  await setStyle(page, 'header, main > :not(.verdict), .fold, .key-choice', 'display: none');
+  await setStyle(page, 'main', 'max-width: none; padding: 20px 24px 24px');
+  await setStyle(page, '.verdict', 'min-height: 0; padding: 0');
   // The timeline is redrawn for the new width.
   await page.setViewportSize({ width: 1400, height: 900 });
   await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
@@ -145,7 +128,6 @@ async function takeDiagram(path) {
   const page = await open(shrunk, 'light');
   await setStyle(page, 'header, main > :not(#messages), .inspector, .listing', 'display: none');
   await page.setViewportSize({ width: 1520, height: 1400 });
-  await page.locator('#messages [data-detail="0"]').click();
   // Make the diagram exactly as tall as the part from the fault on.
   await page.evaluate(`(async () => {
     const box = (selector) => document.querySelector(selector).getBoundingClientRect();

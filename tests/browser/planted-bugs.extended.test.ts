@@ -1,6 +1,6 @@
 /**
- * Finds each planted bug with `harness explore`, and checks that its page shows the cause: the operation that made the
- * history invalid, its node, the fault, and the preceding change in the cluster.
+ * Finds each planted bug with `harness explore`, and checks that the first screen of its page shows the operation that
+ * made the history invalid, in at most 150 words.
  */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,12 +16,11 @@ import {
   transactionModels,
 } from 'knossos-ts';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Incident } from '../../src/report/incident.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { systems } from '../../systems/index.ts';
 import { TempProject } from '../integration/temp-project.ts';
 import { Browser, executable } from './chromium.ts';
-import { coveredMarks, measureDepths, overlappingLabels, screens } from './incident-checks.ts';
+import { coveredMarks, firstScreenProblems, overlappingLabels, screens } from './incident-checks.ts';
 
 interface Planted {
   readonly system: string;
@@ -87,10 +86,6 @@ async function isValid(
   return (await check(events, { models: [model], ties: 'ordered' })).verdicts.get(model)?.valid ?? 'unknown';
 }
 
-/** Whether the logs of an incident show that a node changed its role or state before the onset. */
-const hasChange = ({ log, onset = Infinity }: Incident): boolean =>
-  log.some(({ at, text }) => at <= onset && text.startsWith('['));
-
 describe.skipIf(executable === null)('the page of a planted bug shows the cause', () => {
   let browser: Browser;
   beforeAll(async () => {
@@ -117,24 +112,11 @@ describe.skipIf(executable === null)('the page of a planted bug shows the cause'
     const { page, errors } = await browser.visit(url);
     for (const [width, height] of screens) {
       await page.setViewportSize({ width, height });
+      expect(await firstScreenProblems(page)).toEqual([]);
       const shown = await page.locator('[data-marked]').first().getAttribute('data-operation');
       expect(shown).toBe(impossible === null ? shown : String(impossible));
       expect(await coveredMarks(page)).toEqual([]);
       expect(await overlappingLabels(page)).toEqual([]);
-      const depths = await measureDepths(page);
-      const due = {
-        nodes: incident.nodes.length > 0,
-        fault: incident.faults.length > 0,
-        change: incident.cause === undefined && hasChange(incident),
-      };
-      for (const [what, isDue] of Object.entries(due)) {
-        const depth = depths[what as keyof typeof depths];
-        expect({ what, width, isSeen: !isDue || (depth !== null && depth <= 1.5) }).toEqual({
-          what,
-          width,
-          isSeen: true,
-        });
-      }
     }
     expect(errors).toEqual([]);
     await page.close();

@@ -1,6 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { withIncident } from '../../reports/testing/incident-runs.ts';
 import { type Fixture, violated } from '../../reports/testing/runs.ts';
 import { type Visit, executable } from './chromium.ts';
+import { firstScreenProblems } from './incident-checks.ts';
 import { allPages, sampledPages, testLayout } from './layout-checks.ts';
 import { Pages } from './pages.ts';
 
@@ -27,13 +29,17 @@ function jsonLog(): Fixture {
   return { run: { ...run, incidents: [{ ...incident, log, logLeftOut: 7 }] }, history };
 }
 
+/** A failure whose texts alone would fill the first screen. */
+const wordy = (): Fixture =>
+  withIncident(violated(), { cause: 'a b c, '.repeat(40), likelyCause: 'd e f. '.repeat(40) });
+
 let pages: Pages;
 
 const open = (name: string, query = ''): Promise<Visit> => pages.visit(name, query);
 
 describe.skipIf(executable === null)('the page of a run, opened from disk', () => {
   beforeAll(async () => {
-    pages = await Pages.open({ ...allPages, crowded, jsonLog });
+    pages = await Pages.open({ ...allPages, crowded, jsonLog, wordy });
   });
   afterAll(async () => {
     await pages?.[Symbol.asyncDispose]();
@@ -42,7 +48,8 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
   test('hostile values do not execute on load, focus or click', async () => {
     const { page, errors } = await open('hostile');
     for (const element of await page.locator('[tabindex="0"], button, a').all()) await element.focus();
-    for (const summary of await page.locator('summary:visible').all()) await summary.click();
+    for (const summary of await page.locator('summary').all())
+      if (await summary.isVisible()) await summary.press('Enter');
     expect(await page.evaluate('globalThis.hostile')).toBeUndefined();
     expect(await page.locator('img, iframe, object, [onerror], [onload], [onfocus]').count()).toBe(0);
     expect(errors).toEqual([]);
@@ -61,7 +68,7 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
   });
 
   describe('an incident', () => {
-    const drawing = 'article[data-incident] [data-case]:not([hidden]) [data-drawing]';
+    const drawing = '.first-screen [data-case]:not([hidden]) [data-drawing]';
 
     test('is drawn with a lane per process and node, a cross on the impossible operation, arrows and the fault', async () => {
       const { page } = await open('violated');
@@ -70,7 +77,6 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
         'process 1',
         'process 3',
         'process 7',
-        'process 11',
         'n1',
         'n2',
         'n3',
@@ -79,9 +85,7 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
       ]);
       expect(await lanes.locator('.item.impossible .cross').count()).toBe(1);
       expect(await lanes.locator('.arrow').count()).toBe(3);
-      expect(await lanes.locator('text.fault').allTextContents()).toEqual([
-        'partition n1 (primary) n2 | n3 n4 n5 · until 28.10 s',
-      ]);
+      expect(await lanes.locator('text.fault').allTextContents()).toEqual(['partition n1 n2 | n3 n4 n5']);
       await page.close();
     });
 
@@ -101,6 +105,7 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
 
     test('filters its log by text and node from the keyboard, and names the omitted lines', async () => {
       const { page, errors } = await open('jsonLog');
+      await page.locator('[data-fold=Logs] summary').first().press('Enter');
       const log = page.locator('.node-log:visible');
       const shown = async (): Promise<string[]> => [
         await log.getByRole('status').innerText(),
@@ -130,11 +135,13 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
 
     test('scrolls its log to the failure', async () => {
       const { page } = await open('transactions');
-      const below = await page.evaluate<number>(`(() => {
+      await page.locator('[data-fold=Logs] summary').first().click();
+      const below = () =>
+        page.evaluate<number>(`(() => {
         const [log, failure] = ['.scroll', '[data-failure]'].map((one) => document.querySelector(one).getBoundingClientRect());
         return failure.bottom - log.bottom;
       })()`);
-      expect(below).toBeLessThanOrEqual(0);
+      await expect.poll(below).toBeLessThanOrEqual(0);
       await page.close();
     });
 
@@ -142,7 +149,7 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
       const { page } = await open('violated');
       const cards = (): Promise<string[]> => page.locator('article:visible [data-step].done').allInnerTexts();
       const description = (): Promise<string> => page.locator('article:visible [data-description]').first().innerText();
-      await page.locator('article:visible [data-proof] summary').first().click();
+      await page.locator('article:visible [data-fold=Proof] summary').first().click();
       expect(await description()).toBe('Rejected: the value is 42 here, and the read saw 41.');
       await page.locator('article:visible [data-move="-1"]').first().focus();
       await page.keyboard.press('ArrowLeft');
@@ -157,7 +164,7 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
 
     test('highlights the operation or arrow that a focused text refers to, and shows a tooltip', async () => {
       const { page } = await open('violated');
-      await page.locator('article:visible [data-proof] summary').first().click();
+      await page.locator('article:visible [data-fold=Proof] summary').first().click();
       await page.locator('article:visible .token').first().focus();
       expect(await page.locator(`${drawing} .item.highlighted`).getAttribute('class')).toContain('impossible');
       expect(await page.locator('#tooltip').innerText()).toContain('process 7 at n1: read 41');
@@ -171,18 +178,26 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
     test('shows the counterexample of another key when it is selected', async () => {
       const { page } = await open('older');
       await page.locator('[data-choose]').selectOption('1');
-      expect(await page.locator(`${drawing} .value.offending`).textContent()).toBe('read null impossible');
+      expect(await page.locator(`${drawing} .value.offending`).textContent()).toBe('read null: impossible');
       await page.close();
     });
 
     test('is drawn when it is expanded', async () => {
       const { page } = await open('violated');
-      const other = page.locator('details.other');
+      const other = page.locator('#incidents .folds > details');
       expect(await other.locator('.item').count()).toBe(0);
       await other.locator('summary').first().click();
       await expect.poll(() => other.locator('.item.impossible').count()).toBe(1);
       await page.close();
     });
+  });
+
+  test('long texts are folded, so that the first screen keeps its word limit', async () => {
+    const { page } = await open('wordy');
+    expect(await firstScreenProblems(page)).toEqual([]);
+    await page.locator('.rest summary').first().press('Enter');
+    expect(await firstScreenProblems(page)).toEqual([expect.stringMatching(/^\d+ words/)]);
+    await page.close();
   });
 
   testLayout(sampledPages, open);
@@ -191,11 +206,11 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
     const { page } = await open('crowded');
     await page.setViewportSize({ width: 390, height: 844 });
     await page.reload();
-    expect(await page.locator('details.other:visible, .faults:visible, .files:visible').count()).toBe(0);
+    expect(await page.locator('#incidents article:visible, .faults:visible, .files:visible').count()).toBe(0);
     expect(await page.evaluate<number>('document.documentElement.scrollHeight')).toBeLessThan(9 * 844);
     await page.locator('header nav a').last().click();
-    expect(page.url()).toMatch(/#files$/);
-    await page.locator('#faults summary').click();
+    expect(page.url()).toMatch(/#operations$/);
+    await page.locator('[data-fold=Faults] summary').click();
     expect(await page.locator('.faults').isVisible()).toBe(true);
     await page.close();
   });

@@ -79,22 +79,31 @@ describe.skipIf(executable === null)('the index page of a results folder', () =>
   test('shows only the results that match the filters', async () => {
     const { page } = await browser.visit(pathToFileURL(join(store, 'index.html')).href);
     const shown = page.locator('[data-result]:visible');
-    // The failure appears twice: in the grid and in the list below it.
-    expect(await shown.count()).toBe(14);
+    // The failure and the recovery each have a cell in a grid, and an explanation.
+    expect(await shown.count()).toBe(15);
     const nothing = page.getByText('1 cell skipped');
     expect(await nothing.isVisible()).toBe(true);
     await page.getByLabel('Verdict').selectOption('Failed');
     expect(await shown.count()).toBe(2);
     expect(await nothing.isVisible()).toBe(false);
-    expect(await page.locator('[data-shown]').innerText()).toBe('2 of 14');
+    expect(await page.locator('[data-shown]').innerText()).toBe('2 of 15');
     await page.getByLabel('Verdict').selectOption('');
     await page.getByLabel('Search').fill('pause');
     expect(await shown.allInnerTexts()).toEqual([expect.stringContaining('quorum × pause')]);
     await page.close();
   });
 
+  test('has a result on the first screen of a phone', async () => {
+    const { page } = await browser.visit(pathToFileURL(join(store, 'index.html')).href);
+    await page.setViewportSize({ width: 390, height: 844 });
+    const { y, height } = (await page.locator('[data-result]').first().boundingBox())!;
+    expect(y + height).toBeLessThan(600);
+    await page.close();
+  });
+
   test.each(['light', 'dark'])('is readable in the %s theme on a phone and on a desktop', async (theme) => {
     const { page } = await browser.visit(`${pathToFileURL(join(store, 'index.html')).href}?theme=${theme}`);
+    await page.locator('#trends summary').click();
     for (const width of [390, 1280]) {
       await page.setViewportSize({ width, height: 900 });
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width);

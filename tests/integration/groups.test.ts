@@ -7,7 +7,7 @@ import { kill } from '../../nemeses/kill.ts';
 import { partition } from '../../nemeses/partition.ts';
 import { pause } from '../../nemeses/pause.ts';
 import { summaryText } from '../../reports/console.ts';
-import { verdictSection } from '../../reports/html/verdict-section.ts';
+import { runSection } from '../../reports/html/run-section.ts';
 import { runOperations } from '../../reports/operations/run-operations.ts';
 import { annotationRows } from '../../reports/plots/annotations.ts';
 import type { Inspection } from '../../src/core/inspection.ts';
@@ -144,7 +144,7 @@ test('a node that moves to another group and leads an old term causes a warning,
   );
   const summary = summaryText(report, { folder: null, colour: false });
   const rows = annotationRows({ ...runOperations(report, []), faults: [], incidents: [], end: 60 });
-  const page = String(verdictSection(report));
+  const page = String(runSection(report, []));
 
   expect(report.outcome.exitCode).toBe(0);
   expect(/ {2}groups {2}[^]*term 1 of <c>\./.exec(summary)?.[0]).toMatchInlineSnapshot(`

@@ -14,7 +14,7 @@ test('a report from version 0.1.0 renders with the violation, its node and its f
     JSON.parse(stored('results.json')) as RunReport,
     lines.map((line) => JSON.parse(line) as HistoryEvent),
   );
-  expect(text).toContain('<p class="lede">Process 5 read 2 from key k2 at node n1, 716 ms after');
-  expect(text).toMatch(/<h3>Linearizability violation on n1 at 2\.58 s \(2 keys\)<\/h3>/);
+  expect(text).toContain('<div class="lede">Process 5 read 2 from key k2 at node n1, 716 ms after');
+  expect(text).toMatch(/n1<small\s*>at 2\.58 s</);
   expect(text).toContain('partition n1 (primary) | n2 n3 n4 n5');
 });

@@ -22,14 +22,15 @@ export class IncidentView {
     // Show the selected case now. The browser may have restored the selection of an earlier visit, which fires no
     // change event.
     if (select !== null) this.#show(select.value);
-    root.addEventListener('toggle', () => this.draw());
+    root.closest('details')?.addEventListener('toggle', () => this.draw());
+    for (const log of root.querySelectorAll('.node-log'))
+      log.closest('details')?.addEventListener('toggle', () => this.#scrollToFailure());
   }
 
   /** Draws the incident, unless it is collapsed. */
   draw(): void {
-    if (this.#root.open === false) return;
+    if (this.#root.closest('details')?.open === false) return;
     for (const { view } of this.#cases) view.draw();
-    this.#scrollToFailure();
   }
 
   #scrollToFailure(): void {

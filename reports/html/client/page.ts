@@ -1,7 +1,6 @@
 import { enableCopyButtons } from './copy-buttons.ts';
 import type { PageElement, PageWindow } from './dom.ts';
 import type { Tooltip } from './drawing/drawing.ts';
-import { foldOnNarrowScreens } from './folds.ts';
 import { followLinks } from './go-to.ts';
 import { showHistory } from './history.ts';
 import { IncidentView } from './incident-view.ts';
@@ -22,7 +21,6 @@ export class Page {
     const page = this.#page;
     applyTheme(page);
     enableCopyButtons(page);
-    foldOnNarrowScreens(page);
     const tooltip: Tooltip = (element, lines) => this.#addTooltip(element, lines);
     const roots = [...page.document.querySelectorAll('[data-incident]')];
     const views = roots.map((root) => new IncidentView(page, root, tooltip));

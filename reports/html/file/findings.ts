@@ -21,6 +21,8 @@ import { formatKey, formatValue } from '../../wording.ts';
 
 export interface Violation {
   readonly title: string;
+  /** Whether the title names a known anomaly. */
+  readonly isNamed: boolean;
   readonly sentence: string;
   readonly evidence: Extract<Evidence, { readonly kind: 'key' | 'cycle' }>;
 }
@@ -72,7 +74,7 @@ function ofModel(analysis: FileAnalysis, isInvariant: boolean): Findings {
         ? ({ kind: 'cycle', operations, impossible, alsoImpossible: [], reasons: [], verified } as const)
         : (keyEvidence(counterexample) as Violation['evidence']);
       const title = `${capitalize(anomaly?.name ?? 'violation')}${key === null ? '' : ` on key ${formatKey(key, 40)}`}`;
-      return { title, sentence, evidence };
+      return { title, isNamed: anomaly !== undefined, sentence, evidence };
     }),
     isConfirmed: keyVerdicts(analysis),
   };
@@ -146,6 +148,7 @@ function cycleViolation(refuted: Refuted): Violation {
       : `${capitalize(refuted.anomaly ?? 'violation')}, which rules out ${modelNoun(refuted.level)}`;
   return {
     title,
+    isNamed: !('model' in refuted),
     sentence,
     evidence: { kind: 'cycle', operations, impossible, alsoImpossible: [], reasons, verified },
   };

@@ -5,6 +5,7 @@ import type { OrderSource } from '../../operations/find-orders.ts';
 import { type WholeRun, historyColumns } from '../../operations/run-operations.ts';
 import { clip } from '../../wording.ts';
 import { renderDocument } from '../document.ts';
+import { firstScreen } from '../first-screen.ts';
 import { type Tone, mark } from '../marks.ts';
 import { type Markup, html } from '../markup.ts';
 import { historySection } from '../operations.ts';
@@ -13,7 +14,7 @@ import { stylesheet } from '../style/stylesheet.ts';
 import { type Findings, readFindings } from './findings.ts';
 import { nemesisSpans } from './nemesis-spans.ts';
 import { type TimeAxis, chooseTimeAxis } from './time-axis.ts';
-import { violationsSection } from './violations.ts';
+import { otherViolations, violationBody } from './violations.ts';
 
 export interface CheckedFile {
   /** The file as the user named it. */
@@ -38,6 +39,22 @@ export function filePage(file: CheckedFile): string {
   const operations = pairOperations(axis.events);
   const timed = new Map(findings.violations.length === 0 ? [] : operations.map((one) => [one.id, one]));
   const [tone, label] = verdicts[`${findings.valid}`];
+  const { headline, summary, violations } = findings;
+  const [first, ...others] = violations;
+  const verdict =
+    first === undefined
+      ? html`<section class="verdict" aria-labelledby="headline">
+          <span class="pill ${tone}">${mark(tone)}${label}</span>
+          <h1 id="headline">${headline}</h1>
+          <p class="lede">${summary}</p>
+        </section>`
+      : firstScreen({
+          tone,
+          headline,
+          sentence: summary,
+          notes: first.isNamed ? [{ label: 'anomaly', text: `${first.title}.` }] : [],
+          evidence: violationBody(first, timed, axis),
+        });
   return renderDocument({
     title: `${label} · ${clip(name, 200)}`,
     bodyClass: `outcome-${tone}`,
@@ -45,14 +62,12 @@ export function filePage(file: CheckedFile): string {
     script: pageScript,
     skipLink: 'Skip to the verdict',
     breadcrumb: clip(name, 200),
-    main: html`<section class="verdict" aria-labelledby="headline">
-        <span class="pill ${tone}">${mark(tone)}${label}</span>
-        <h1 id="headline">${findings.headline}</h1>
-        <p class="lede">${findings.summary}</p>
+    main: html`${verdict} ${otherViolations(others, timed, axis)}
+      <section id="file" aria-labelledby="file-title">
+        <h2 id="file-title">File</h2>
         ${notesList(file, axis)}
       </section>
-      ${violationsSection(findings.violations, timed, axis)} ${modelsSection(history)}
-      ${fileHistory(file, findings, axis, operations)}`,
+      ${modelsSection(history)} ${fileHistory(file, findings, axis, operations)}`,
     footer: html`This page is self-contained and works offline. <span>harness ${version}</span>`,
   });
 }

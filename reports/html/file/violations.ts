@@ -1,46 +1,42 @@
 /** The violations section of a history file's page, which reuses the components of a run's incidents. */
 import type { Operation } from 'knossos-ts';
 import { pluralize } from '../../../src/core/format.ts';
-import { clip } from '../../wording.ts';
 import type { SceneWithNotes } from '../incidents/build-scene.ts';
 import { renderEvidence } from '../incidents/case.ts';
 import { buildArrows, drawnOperations, operationLanes } from '../incidents/operation-lanes.ts';
+import { foldedIncident } from '../incidents/section.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import type { Violation } from './findings.ts';
 import type { TimeAxis } from './time-axis.ts';
 
-const maxViolations = 12;
+const maxViolations = 11;
 
 /**
- * Renders the section. `timed` maps ids to operations whose times are on the page's axis. A counterexample is drawn
- * only if the page includes all its operations.
+ * Renders the drawing and the proof. `timed` maps ids to operations whose times are on the page's axis. A counterexample
+ * is drawn only if the page includes all its operations.
  */
-export function violationsSection(
-  violations: readonly Violation[],
+export function violationBody(
+  { evidence }: Violation,
   timed: ReadonlyMap<number, Operation>,
   { isUntimed, isAsWritten }: TimeAxis,
+): Markup {
+  const shown = onAxis(evidence, timed, isAsWritten);
+  const isComplete = evidence.operations.every(({ id }) => timed.has(Math.floor(id)));
+  return renderEvidence(shown, draw(isComplete ? shown : { ...shown, operations: [] }, isUntimed || !isComplete));
+}
+
+export function otherViolations(
+  violations: readonly Violation[],
+  timed: ReadonlyMap<number, Operation>,
+  axis: TimeAxis,
 ): Content {
-  const [first, ...others] = violations.slice(0, maxViolations);
-  if (first === undefined) return null;
+  if (violations.length === 0) return null;
   const left = violations.length - maxViolations;
-  const body = ({ title, evidence }: Violation): Markup => {
-    const shown = onAxis(evidence, timed, isAsWritten);
-    const isComplete = evidence.operations.every(({ id }) => timed.has(Math.floor(id)));
-    return html`<div class="incident-head"><h3>${title}</h3></div>
-      ${renderEvidence(shown, draw(isComplete ? shown : { ...shown, operations: [] }, isUntimed || !isComplete))}`;
-  };
   return html`<section id="incidents" data-nav="Violations" aria-labelledby="incidents-title">
-    <div class="section-head">
-      <div><h2 id="incidents-title">Violations</h2></div>
+    <h2 id="incidents-title">Other violations</h2>
+    <div class="card folds">
+      ${violations.slice(0, maxViolations).map((one) => foldedIncident(one.title, '', one.sentence, violationBody(one, timed, axis)))}
     </div>
-    <article class="card" data-incident aria-label="${first.title}">${body(first)}</article>
-    ${others.map(
-      (violation) =>
-        html`<details class="card other" data-incident>
-          <summary><b>${violation.title}</b> <span>${clip(violation.sentence, 400)}</span></summary>
-          <article aria-label="${violation.title}">${body(violation)}</article>
-        </details>`,
-    )}
     ${left > 0 && html`<p class="sub">${pluralize(left, 'more violation')}. Use --json to list them.</p>`}
   </section>`;
 }
@@ -81,7 +77,7 @@ function draw(evidence: Evidence, isUntimed: boolean): SceneWithNotes {
   const arrows = buildArrows(evidence);
   const hidden = evidence.operations.length - drawn.length;
   const scene = { title: 'Timeline of the counterexample', lanes, faults: [], arrows, quiet: [] };
-  const notes = hidden > 0 ? [`${pluralize(hidden, 'more operation')} not shown.`] : [];
+  const notes = hidden > 0 ? [`The drawing omits ${pluralize(hidden, 'operation')} of the counterexample.`] : [];
   if (!isUntimed) return { scene, notes };
   // Keep only the first line of each tooltip, because the other lines show times.
   const plain = lanes.map((lane) => ({
@@ -89,7 +85,7 @@ function draw(evidence: Evidence, isUntimed: boolean): SceneWithNotes {
     items: lane.items.map((item) => ({ ...item, lines: item.lines.slice(0, 1) })),
   }));
   return {
-    scene: { ...scene, isUntimed, lanes: plain, arrows: arrows.map((arrow) => ({ ...arrow, gap: '' })) },
+    scene: { ...scene, isUntimed, lanes: plain },
     notes,
   };
 }

@@ -10,27 +10,20 @@ const sceneIn = ({ run, history }: Fixture): Scene => buildScene(run.incidents![
 const formatLane = ({ name, items }: Lane): string =>
   `${name}: ${items.map(({ look, label }) => (look === 'impossible' ? label.toUpperCase() : label)).join(' | ')}`;
 
-test('a key violation shows its processes, later impossible operations, and the roles of all nodes', () => {
+test('a key violation shows its processes and the roles of all nodes', () => {
   const { lanes, arrows, faults } = sceneIn(violated());
   expect(lanes.map(formatLane)).toEqual([
     'process 1: write 41',
     'process 3: write 42',
     'process 7: READ 41',
-    'process 11: read 41',
     'n1: leader, term 2',
     'n2: follower, term 1',
     'n3: follower, term 1 | candidate, term 3 | leader, term 3',
     'n4: follower, term 1',
     'n5: follower, term 1',
   ]);
-  expect(arrows.map(({ number, gap }) => [number, gap])).toEqual([
-    [1, '254 ms earlier'],
-    [2, '431 ms earlier'],
-    [3, ''],
-  ]);
-  expect(faults).toMatchObject([
-    { label: 'partition n1 (primary) n2 | n3 n4 n5 · until 28.10 s', starts: true, ends: false, from: 18.062 },
-  ]);
+  expect(arrows.map(({ label }) => label)).toEqual(['before', 'before', 'read by']);
+  expect(faults).toMatchObject([{ label: 'partition n1 n2 | n3 n4 n5', starts: true, ends: false, from: 18.062 }]);
 });
 
 test('a crashed node is marked at the time of the crash', () => {
@@ -43,7 +36,7 @@ test('a crashed node is marked at the time of the crash', () => {
 test('transactions are labeled by id, and their edges by dependency', () => {
   const { lanes, arrows } = sceneIn(transactions());
   expect(lanes.map(formatLane).slice(0, 3)).toEqual(['process 3: txn #0', 'process 6: TXN #2', 'process 8: txn #3']);
-  expect(arrows.map(({ before, after, dependency }) => [before, after, dependency])).toEqual([
+  expect(arrows.map(({ before, after, label }) => [before, after, label])).toEqual([
     [0, 3, 'wr'],
     [3, 2, 'rw'],
     [2, 0, 'rw'],
@@ -76,7 +69,7 @@ test('a lost write is marked instead of the replicas if they agree', () => {
     'process 8: WRITE 106',
     'n1: holds 105',
   ]);
-  expect(scene.lanes[1]?.items[0]?.verdict).toBe('lost');
+  expect(scene.lanes[1]?.items[0]?.note).toBe('lost');
 });
 
 test('a stall shows when operations last succeeded', () => {

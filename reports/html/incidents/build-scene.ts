@@ -7,7 +7,7 @@ import { formatTime, formatDuration } from '../../../src/core/time-format.ts';
 import { pluralize } from '../../../src/core/format.ts';
 import type { Incident, Interval } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
-import { getIncidentFaults } from '../../incidents.ts';
+import { getIncidentFaults, isNeeded } from '../../incidents.ts';
 import { clip } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
 import { faultBands, laneName, nodeLanes, addFinalValues, findWrites } from './node-lanes.ts';
@@ -45,9 +45,9 @@ export function buildScene(incident: Incident, run: RunReport, history: readonly
       quiet: incident.quiet.map(({ from, to }) => ({ from: from / 1e9, to: to / 1e9 })),
     },
     notes: [
-      ...(hidden ? [`${pluralize(hidden, 'more operation')} not shown.`] : []),
+      ...(hidden ? [`The drawing omits ${pluralize(hidden, 'operation')} of the counterexample.`] : []),
       ...(later ? [`${pluralize(later, 'more operation')} on the same keys cannot be explained either.`] : []),
-      ...(leftOut > 0 ? [`${pluralize(leftOut, 'more fault')} at that time: see the Faults section.`] : []),
+      ...(leftOut > 0 ? [`The drawing omits ${pluralize(leftOut, 'fault')} of that time.`] : []),
     ],
   };
 }
@@ -67,7 +67,7 @@ function evidenceToDraw({ evidence }: Incident, history: readonly HistoryEvent[]
  */
 const maxLeadFactor = 3;
 
-/** Returns the interval to draw. It covers the incident window, all drawn items, and at least the end of each fault. */
+/** Returns the interval to draw. It covers the end of the incident, all drawn items, and at least the end of each fault. */
 function drawnInterval(
   incident: Incident,
   operations: readonly Operation[],
@@ -78,11 +78,14 @@ function drawnInterval(
   const held = evidence.kind === 'replicas' ? evidence.held.map(({ at }) => at) : [];
   const ends = operations.flatMap(({ type, completedAt }) => (type === 'info' ? [] : [completedAt]));
   const served = evidence.kind === 'progress' ? beforeLastSuccess(history, window) : window.from;
-  const from = Math.min(window.from, served, ...operations.map(({ invokedAt }) => invokedAt));
+  // The window may start with operations that the drawing omits.
+  const from = Math.min(evidence.kind === 'key' ? window.to : served, ...operations.map(({ invokedAt }) => invokedAt));
   const to = Math.max(window.to, ...ends, ...held);
   const earliest = from - Math.max(1e9, (to - from) * maxLeadFactor);
-  const faultStarts = getIncidentFaults(incident, run).map(({ begunAt, endedAt }) =>
-    begunAt > earliest ? begunAt : (endedAt ?? from),
+  const faultStarts = getIncidentFaults(incident, run).map((fault) =>
+    fault.begunAt >= Math.min(earliest, window.from) || isNeeded(incident, fault)
+      ? fault.begunAt
+      : (fault.endedAt ?? from),
   );
   const start = Math.min(from, ...faultStarts);
   const margin = Math.max(1e6, (to - start) * 0.01);
@@ -123,7 +126,7 @@ const crashItem = (at: number): Item => ({
   open: false,
   colour: '',
   label: 'crashed',
-  verdict: '',
+  note: '',
   lines: ['Crashed', `at ${formatTime(at)}`],
 });
 
@@ -168,7 +171,7 @@ function progressLane(f: string, times: readonly number[], drawn: Interval, firs
   const served = streaks.map(({ from, to, count }): Item => {
     const text = pluralize(count, 'success', 'successes');
     const lines = [`${name}: ${text}`, `${formatTime(from)} to ${formatTime(to)}`];
-    const look = { look: 'operation', colour: functionClass(f), operation: null, open: false, verdict: '' } as const;
+    const look = { look: 'operation', colour: functionClass(f), operation: null, open: false, note: '' } as const;
     return { ...look, from: from / 1e9, to: to / 1e9, label: text, lines };
   });
   const since = times.at(-1) ?? drawn.from;
@@ -180,7 +183,7 @@ function progressLane(f: string, times: readonly number[], drawn: Interval, firs
     open: false,
     colour: '',
     label: `none in ${formatDuration(drawn.to - since)}`,
-    verdict: '',
+    note: '',
     lines: [`${name}: no success for ${formatDuration(drawn.to - since)}`, `since ${formatTime(since)}`],
   };
   const matters = first || drawn.to - since > (drawn.to - drawn.from) * gapFraction;
@@ -188,7 +191,7 @@ function progressLane(f: string, times: readonly number[], drawn: Interval, firs
     kind: 'operations',
     name,
     offending: false,
-    subtitle: 'all clients',
+    subtitle: '',
     items: matters ? [...served, stalled] : served,
   };
 }

@@ -7,12 +7,12 @@ import { formatExactTime } from '../../../src/core/time-format.ts';
 import { formatCount } from '../../../src/core/format.ts';
 import type { Evidence, Incident, OperationEvidence, Reason } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
-import { formatOperation } from '../../wording.ts';
+import { fold } from '../fold.ts';
 import { functionClass } from '../marks.ts';
 import { type Content, type Markup, dataElement, html } from '../markup.ts';
-import { orderCards, counterexampleDetails } from './counterexample.ts';
+import { type OrderCard, orderCards, counterexampleDetails } from './counterexample.ts';
 import { nodeLog } from './log.ts';
-import { drawnOperations, operationLabeler, nameDependency, numberReasons } from './operation-lanes.ts';
+import { drawnOperations, formatSteps, operationLabeler, nameDependency, mergeReasons } from './operation-lanes.ts';
 import { type SceneWithNotes, buildScene } from './build-scene.ts';
 
 const maxReasons = 24;
@@ -43,42 +43,35 @@ export function renderEvidence(
   return html`<div data-case ${hidden && html`hidden`}>
     <figure ${scene.lanes.length === 0 && html`hidden`}>
       <div class="drawing" data-drawing></div>
-      ${notes.length > 0 && html`<figcaption>${notes.map((note) => html`<span>${note} </span>`)}</figcaption>`}
     </figure>
-    ${explanation(evidence, scene.isUntimed !== true)}
-    ${evidence.kind === 'key' && counterexampleDetails(evidence.counterexample, cards)} ${log}
-    ${dataElement('data-scene', { scene, steps })}
+    ${proof(evidence, notes, cards, scene.isUntimed !== true)} ${log} ${dataElement('data-scene', { scene, steps })}
   </div>`;
 }
 
-function explanation(evidence: Evidence, hasTimes: boolean): Content {
-  if (evidence.kind === 'crash') return failure(evidence.text, evidence.line);
-  if (evidence.kind === 'progress') return failure(evidence.text, null);
-  if (evidence.kind === 'replicas') return null;
-  return [reasons(evidence), evidence.kind === 'cycle' && transactions(evidence, hasTimes)];
-}
-
-function failure(text: string, line: string | null): Markup {
-  const [first = '', ...rest] = text.split('\n');
-  return html`<div class="failure">
-    <p class="mono">${first}</p>
-    ${line !== null && html`<p>in <b class="mono">${line}</b></p>`}
-    ${
-      rest.length > 0 &&
-      html`<details>
-        <summary>Full message</summary>
+/** Renders the fold with the evidence in words, unless it would only repeat the incident's sentence. */
+function proof(evidence: Evidence, notes: readonly string[], cards: readonly OrderCard[], hasTimes: boolean): Content {
+  if (evidence.kind === 'replicas' || evidence.kind === 'progress') return null;
+  if (evidence.kind === 'crash') {
+    const { text, line } = evidence;
+    return fold(
+      'Error',
+      '',
+      html`<div class="failure">
         <pre>${text}</pre>
-      </details>`
-    }
-  </div>`;
+        ${line !== null && html`<p>in <b class="mono">${line}</b></p>`}
+      </div>`,
+    );
+  }
+  return fold('Proof', '', [
+    notes.length > 0 && html`<p class="introduction">${notes.join(' ')}</p>`,
+    reasons(evidence),
+    evidence.kind === 'key' ? counterexampleDetails(evidence.counterexample, cards) : transactions(evidence, hasTimes),
+  ]);
 }
 
-/**
- * Lists the ordering constraints, with the same numbers as their arrows. For a cycle, the checker's text does not name
- * the operations, so their names are added.
- */
+/** Lists the ordering constraints. For a cycle, the checker's text does not name the operations, so their names are added. */
 function reasons(evidence: OperationEvidence & { readonly kind: 'key' | 'cycle' }): Content {
-  const all = numberReasons(evidence.reasons);
+  const all = mergeReasons(evidence.reasons);
   if (all.length === 0) return null;
   const label = operationLabeler(drawnOperations(evidence));
   const names = new Map(evidence.operations.map((operation) => [operation.id, label(operation)]));
@@ -87,7 +80,7 @@ function reasons(evidence: OperationEvidence & { readonly kind: 'key' | 'cycle' 
   const heading = (reason: Reason): Markup =>
     html`<span class="dependency">${nameDependency(reason, evidence.reasons)}</span>
       <b>${labelById(reason.before)}, then ${labelById(reason.after)}:</b> `;
-  return html`<ol class="reasons">
+  return html`<ul class="reasons">
       ${all.slice(0, maxReasons).map(
         (reason) =>
           html`<li tabindex="0" data-before="${reason.before}" data-after="${reason.after}">
@@ -95,7 +88,7 @@ function reasons(evidence: OperationEvidence & { readonly kind: 'key' | 'cycle' 
           </li>`,
       )}
       ${all.length > maxReasons && html`<li>and ${formatCount(all.length - maxReasons)} more</li>`}
-    </ol>
+    </ul>
     ${evidence.kind === 'cycle' && dependencyLegend(evidence.reasons)}`;
 }
 
@@ -114,10 +107,9 @@ function dependencyLegend(edges: readonly Reason[]): Markup {
   return html`<p class="dependencies">${entries.map(([name, meaning]) => html`<b>${name}</b>: ${meaning}. `)}</p>`;
 }
 
-/** Lists the contents of the transactions in a cycle, which are too long for the drawing. */
+/** Lists the operations of a cycle in full, since transactions are too long for the drawing. */
 function transactions(evidence: OperationEvidence, hasTimes: boolean): Content {
-  const all = drawnOperations(evidence).filter(({ f }) => f === 'txn');
-  if (all.length === 0) return null;
+  const all = drawnOperations(evidence);
   const label = operationLabeler(all);
   return html`<ul class="transactions">
     ${all.map(
@@ -126,7 +118,7 @@ function transactions(evidence: OperationEvidence, hasTimes: boolean): Content {
           <b class="${operation.id === evidence.impossible ? 'offending' : functionClass(operation.f)}"
             >${label(operation)}</b
           >
-          <span class="mono">${formatOperation(operation, 300).replace(/^txn /, '')}</span>
+          ${operation.f === 'txn' && html`<span class="mono">${formatSteps(operation, 300)}</span>`}
           <small
             >process
             ${operation.process}${operation.node !== undefined && ` at ${operation.node}`}${hasTimes && `, ${formatExactTime(operation.invokedAt)}`}</small

@@ -21,7 +21,7 @@ import { type Content, type Markup, html } from '../markup.ts';
 
 const limits = { faults: 3, nodes: 9, lostWrites: 4 } as const;
 
-export function incidentContext(incident: Incident, run: RunReport): Markup {
+export function incidentContext(incident: Incident, run: RunReport, hint: string | undefined): Markup {
   const { nodes, group } = incident;
   const change = describeLastChange(incident, rolesInGroup(run.roles ?? [], group));
   const other = describePrevious(incident);
@@ -37,11 +37,12 @@ export function incidentContext(incident: Incident, run: RunReport): Markup {
       ${other !== null && html`<dd class="more"><small>${other}</small></dd>`}
       ${change !== null && html`<dd class="more" data-context="change"><small>${change}</small></dd>`}`,
     html`<dt>${faultsTitle(incident, faults)}</dt>
-      ${faults.length === 0 && html`<dd>none<small>${describeNoFaults(incident, run)}</small></dd>`}
+      ${faults.length === 0 && html`<dd>${describeNoFaults(incident, run)}</dd>`}
       ${faults.slice(0, limits.faults).map((fault) => html`<dd>${faultLabel(fault)}<small>${formatFaultTime(fault, incident)}</small></dd>`)}
       ${others > 0 && html`<dd class="more"><small>and ${pluralize(others, 'more fault')}</small></dd>`}`,
     run,
     incident,
+    hint,
   );
 }
 
@@ -110,12 +111,14 @@ export function runContext(run: RunReport): Markup {
       : `${faults.length} injected, ${confirmed} confirmed, ${healed} healed`;
   return contextList(
     html`<dt>Nodes</dt>
-      <dd>${formatNodes(plan.nodes)}<small>environment ${plan.environment}</small></dd>`,
+      <dd>
+        ${formatNodes(plan.nodes)}<small
+          >${pluralize(run.counts.operations, 'operation')}, environment ${plan.environment}</small
+        >
+      </dd>`,
     html`<dt>Faults</dt>
       <dd>
-        ${faults.length === 0 ? 'none' : tally(faults.map(({ nemesis }) => nemesis))}<small
-          >${faults.length === 0 ? 'no faults were injected' : faultSummary}</small
-        >
+        ${faults.length === 0 ? 'No fault was injected.' : html`${tally(faults.map(({ nemesis }) => nemesis))}<small>${faultSummary}</small>`}
       </dd>`,
     run,
   );
@@ -125,7 +128,8 @@ const contextList = (
   nodes: Markup,
   fault: Markup,
   run: RunReport,
-  { falseSuspicion, clockOffsets, likelyCause: hint, ...incident }: Partial<Incident> = {},
+  { falseSuspicion, clockOffsets, ...incident }: Partial<Incident> = {},
+  hint?: string,
 ): Markup =>
   html`<dl class="context">
     <div data-context="nodes">${nodes}</div>
@@ -145,7 +149,7 @@ const contextList = (
     ${
       hint !== undefined &&
       html`<div class="hint" data-context="hint">
-        <dt>Hint, not verified by this run</dt>
+        <dt>Unverified hint</dt>
         <dd>${clip(printable(hint), 600)}</dd>
       </div>`
     }
@@ -191,7 +195,9 @@ const faultLabel = (fault: FaultReport): Markup =>
 function formatFaultTime(fault: FaultReport, incident: Incident): string {
   const { begunAt, endedAt } = fault;
   const period =
-    endedAt === null ? `since ${formatTime(begunAt)}, not healed` : `${formatTime(begunAt)} to ${formatTime(endedAt)}`;
+    endedAt === null
+      ? `since ${formatTime(begunAt)}, not healed`
+      : `at ${formatTime(begunAt)}${endedAt > begunAt ? ` for ${formatDuration(endedAt - begunAt)}` : ''}`;
   if (isNeeded(incident, fault)) return incident.faults.every(({ needed }) => needed) ? period : `${period}, needed`;
   const gap = endedBefore(incident, fault);
   return gap === null ? period : `${period}, ended ${formatDuration(gap)} earlier`;
@@ -207,7 +213,8 @@ export function describeLastChange(incident: Incident, roles: readonly RoleChang
   const time = incidentTime(incident);
   if (deposed !== undefined) {
     const [node, successor] = [deposed.node, deposed.successor].map((name) => clip(printable(name), 40));
-    return `${node} still served as leader after ${successor} had taken over at ${formatTime(deposed.since)}`;
+    const role = roles.find((change) => change.node === deposed.node && change.leads)?.role ?? 'leader';
+    return `${node} still served as ${clip(printable(role), 30)} after ${successor} had taken over at ${formatTime(deposed.since)}`;
   }
   const loss = log.findLast(({ node, text }) => nodes.includes(node) && reportsLostRecords(text));
   if (loss !== undefined) return formatLogLine(loss);

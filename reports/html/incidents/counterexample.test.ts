@@ -9,8 +9,8 @@ test('each step shows the process, its operation and the new state, and the last
   expect(
     orderCards(staleReadCounterexample()).map(({ who, what, state, description }) => [who, what, state, description]),
   ).toEqual([
-    ['1 · process 1', 'write 41', 'state 41', 'Process 1: write 41. Key 17 is now 41.'],
-    ['2 · process 3', 'write 42', 'state 42', 'Process 3: write 42. Key 17 is now 42.'],
+    ['process 1', 'write 41', 'state 41', 'Process 1: write 41. Key 17 is now 41.'],
+    ['process 3', 'write 42', 'state 42', 'Process 3: write 42. Key 17 is now 42.'],
     ['✗ process 7', 'read 41', 'state 42', 'Rejected: the value is 42 here, and the read saw 41.'],
   ]);
 });
@@ -33,8 +33,8 @@ const longOrder = (reads: number, output: (index: number) => number): Counterexa
 test('consecutive identical reads are one step', () => {
   const cards = orderCards(longOrder(5, (index) => (index < 4 ? 1 : 2)));
   expect(cards.map(({ who, what }) => `${who}: ${what}`)).toEqual([
-    '1 to 4: read 1 ×4',
-    '5 · process 4: read 2',
+    '4 operations: read 1 ×4',
+    'process 4: read 2',
     '✗: next operation',
   ]);
 });
@@ -42,7 +42,7 @@ test('consecutive identical reads are one step', () => {
 test('a long order shows its last steps and counts the omitted ones', () => {
   const cards = orderCards(longOrder(100, (index) => index));
   expect(cards).toHaveLength(41);
-  expect(cards[0]).toMatchObject({ who: '61 · process 60', skipped: 60 });
+  expect(cards[0]).toMatchObject({ who: 'process 60', skipped: 60 });
 });
 
 const counterexample = staleReadCounterexample();
@@ -101,6 +101,6 @@ test('a count of writes is shown instead of a legal order', () => {
 
   expect(orderCards(counted)).toEqual([]);
   expect(markup.replace(/(<[^>]*>|\s)+/g, ' ').trim()).toMatchInlineSnapshot(
-    `"Why no order of these operations is legal 1 change to 41 Each interval needs its own write. # is the index of the invocation. #10 write 42 (process 3), then #37 read 41 (process 7) 0 possible writes An independent check confirmed the count."`,
+    `"1 change to 41 Each interval needs its own write. # is the index of the invocation. #10 write 42 (process 3), then #37 read 41 (process 7) 0 possible writes An independent check confirmed the count."`,
   );
 });

@@ -9,13 +9,12 @@ import { functionClass, mark } from '../marks.ts';
 import { type Markup, html } from '../markup.ts';
 
 export const counterexampleDetails = (counterexample: Counterexample, cards: readonly OrderCard[]): Markup =>
-  html`<details class="counterexample" data-proof>
-    <summary>Why no order of these operations is legal</summary>
+  html`<div class="counterexample">
     ${linkedSentence(counterexample)}
     <div class="columns">
       ${counterexample.shortage === undefined ? html`${legalOrder(counterexample, cards)} ${alternatives(counterexample)}` : writeCount(counterexample, counterexample.shortage)}
     </div>
-  </details>`;
+  </div>`;
 
 /** Renders the checker's explanation, with each value linked to its operation. */
 const linkedSentence = (counterexample: Counterexample): Markup =>
@@ -128,17 +127,14 @@ export function orderCards(counterexample: Counterexample): readonly OrderCard[]
   const cards: OrderCard[] = [];
   const visible = steps.slice(-maxCards);
   const skipped = steps.slice(0, -maxCards).reduce((sum, { operations }) => sum + operations.length, 0);
-  let placed = skipped;
   for (const { operations, state } of visible) {
     const [first] = operations as readonly [Operation, ...Operation[]];
-    const from = placed + 1;
-    placed += operations.length;
     const several = operations.length > 1;
     const what = formatOperation(first, 24);
     const key = formatKey(counterexample.key, 24);
     cards.push({
       operations: operations.map(({ id }) => id),
-      who: several ? `${from} to ${placed}` : `${from} · process ${first.process}`,
+      who: several ? pluralize(operations.length, 'operation') : `process ${first.process}`,
       what: several ? `${what} ×${operations.length}` : what,
       state: `state ${clip(printable(state), 40)}`,
       colour: functionClass(first.f),

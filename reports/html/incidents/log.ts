@@ -8,6 +8,7 @@ import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
 import { getIncidentFaults } from '../../incidents.ts';
 import { formatOperation, clip, faultName } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
+import { fold } from '../fold.ts';
 import { faultClass } from '../marks.ts';
 import { reportsLostRecords } from './context.ts';
 
@@ -29,25 +30,28 @@ export function nodeLog(incident: Incident, run: RunReport, maxLines: number): C
   const rows = [...log.map(lineRow), ...faults.filter(({ at }) => at <= window.to), failureRow(incident)].toSorted(
     (one, other) => one.at - other.at,
   );
-  return html`<div class="node-log">
-    <h3>Node logs</h3>
-    ${filterControls(log)}
-    <div class="scroll" tabindex="0" role="region" aria-label="Node logs up to ${formatTime(window.to)}">
-      <table>
-        <thead class="sr">
-          <tr>
-            <th scope="col">Time</th>
-            <th scope="col">Node</th>
-            <th scope="col">Event</th>
-          </tr>
-        </thead>
-        <tbody>
-          ${rows.map(({ markup }) => markup)}
-        </tbody>
-      </table>
-    </div>
-    ${omissions(log, logLeftOut, run)}
-  </div>`;
+  return fold(
+    'Logs',
+    '',
+    html`<div class="node-log">
+      ${filterControls(log)}
+      <div class="scroll" tabindex="0" role="region" aria-label="Node logs up to ${formatTime(window.to)}">
+        <table>
+          <thead class="sr">
+            <tr>
+              <th scope="col">Time</th>
+              <th scope="col">Node</th>
+              <th scope="col">Event</th>
+            </tr>
+          </thead>
+          <tbody>
+            ${rows.map(({ markup }) => markup)}
+          </tbody>
+        </table>
+      </div>
+      ${omissions(log, logLeftOut, run)}
+    </div>`,
+  );
 }
 
 interface ShownLine extends LogLine {

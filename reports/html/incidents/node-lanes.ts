@@ -88,7 +88,7 @@ function roleItems(node: string, { roles = [], fixedRoles }: RunReport, drawn: I
       open: next === undefined,
       colour: '',
       label,
-      verdict: '',
+      note: '',
       lines: [`${laneName(node)}: ${label}`, `since ${formatTime(at)}`],
     };
   });
@@ -117,13 +117,13 @@ function faultBand(fault: FaultReport, drawn: Interval): FaultBand {
   const { kind, begunAt, endedAt } = fault;
   const starts = begunAt >= drawn.from;
   const ends = endedAt !== null && endedAt <= drawn.to;
-  const since = starts ? '' : ` · since ${formatTime(begunAt)}`;
-  const until = ends ? '' : endedAt === null ? ' · not healed' : ` · until ${formatTime(endedAt)}`;
+  // The lanes show the roles.
+  const name = faultName({ ...fault, targets: fault.targets.replaceAll(/(?<=\bn\d+) \([^()]+\)/g, '') });
   return {
     from: Math.max(begunAt, drawn.from) / 1e9,
     to: (ends ? endedAt : drawn.to) / 1e9,
     colour: faultClass(kind),
-    label: `${clip(printable(faultName(fault)), 84)}${since}${until}`,
+    label: clip(printable(name), 59),
     starts,
     ends,
     nodes: affectedNodes(fault).map(laneName),
@@ -169,7 +169,7 @@ export function addFinalValues(
         open: false,
         colour: 't-read',
         label: `holds ${formatValue(value, 18)}`,
-        verdict: '',
+        note: '',
         lines: [`${lane.name} holds ${formatValue(value, 200)} for key ${formatKey(key)}`, `at ${formatTime(at)}`],
       };
     });

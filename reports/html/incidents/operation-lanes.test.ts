@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { writtenHistory } from '../../testing/written-history.ts';
-import { operationLanes, numberReasons } from './operation-lanes.ts';
+import { operationLanes, mergeReasons } from './operation-lanes.ts';
 
 /** Returns the labels for one write per key, with a constraint from the first write to the last. */
 function labels(keys: string): readonly string[] {
@@ -22,14 +22,14 @@ test('a long counterexample omits keys that no constraint mentions', () => {
   expect(labels('x y y y x z z z x')).toEqual(['write 0', 'write 4', 'write 8']);
 });
 
-test('constraints on the same two operations share a number', () => {
+test('constraints on the same two operations are merged', () => {
   const reasons = [
     { before: 1, after: 2, rule: 'reads-from', why: 'Only #1 wrote it.' },
     { before: 2, after: 3, rule: 'reads-from', why: 'Only #2 wrote it.' },
     { before: 1, after: 2, rule: 'real-time', why: '#1 finished before #2 began.' },
   ];
-  expect(numberReasons(reasons)).toEqual([
-    { number: 1, before: 1, after: 2, rule: 'real-time', why: 'Only #1 wrote it. #1 finished before #2 began.' },
-    { number: 2, before: 2, after: 3, rule: 'reads-from', why: 'Only #2 wrote it.' },
+  expect(mergeReasons(reasons)).toEqual([
+    { before: 1, after: 2, rule: 'real-time', why: 'Only #1 wrote it. #1 finished before #2 began.' },
+    { before: 2, after: 3, rule: 'reads-from', why: 'Only #2 wrote it.' },
   ]);
 });

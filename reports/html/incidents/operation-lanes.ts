@@ -5,37 +5,21 @@ import type { OperationEvidence, Reason } from '../../../src/report/incident.ts'
 import { formatOperation, clip, formatKey } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
 import type { Arrow, Item, Lane } from './scene.ts';
+import { shortestChain } from './shortest-chain.ts';
 
 const maxOperations = 24;
 const maxWithOtherKeys = 8;
-/**
- * Limits the impossible operations that are drawn after the counterexample. At most `maxFollowers` are drawn, and each
- * must start soon after the counterexample ends: within `followerFraction` of its duration.
- */
-const maxFollowers = 4;
-const followerFraction = 0.5;
 
 export type DrawnEvidence = Pick<OperationEvidence, 'operations' | 'impossible' | 'alsoImpossible' | 'reasons'> & {
   readonly kind?: 'key' | 'cycle';
 };
 
-/**
- * Returns the operations to draw, in invocation order. Includes impossible operations that follow soon afterward, to
- * show that the violation persisted. Later operations served by a different node are omitted, since that node may be
- * correct.
- */
+/** Returns the operations to draw, in invocation order. */
 export function drawnOperations(evidence: DrawnEvidence): readonly Operation[] {
-  const { impossible, alsoImpossible } = evidence;
-  const core = dropUnrelatedKeys(evidence).filter(({ id }, index) => index < maxOperations || id === impossible);
-  const known = new Set(core.map(({ id }) => id));
-  const start = core.reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity);
-  const offending = core.find(({ id }) => id === impossible);
-  const end = offending?.completedAt ?? start;
-  const soon = alsoImpossible.filter(
-    ({ id, node, invokedAt }) =>
-      !known.has(id) && node === offending?.node && invokedAt <= end + (end - start) * followerFraction,
-  );
-  return [...core, ...soon.slice(0, maxFollowers)].toSorted((one, other) => one.invokedAt - other.invokedAt);
+  const chain = evidence.kind === 'key' ? shortestChain(evidence) : dropUnrelatedKeys(evidence);
+  return chain
+    .filter(({ id }, index) => index < maxOperations || id === evidence.impossible)
+    .toSorted((one, other) => one.invokedAt - other.invokedAt);
 }
 
 /**
@@ -68,20 +52,16 @@ export function operationLanes(evidence: DrawnEvidence, until: number, verdict: 
       offending: false,
       subtitle: nodes.length === 0 ? '' : `at ${nodes.slice(0, 2).join(', ')}${nodes.length > 2 ? '…' : ''}`,
       items: own.map((operation) => ({
-        ...operationItem(operation, operationLook(operation, evidence), until, verdict),
+        ...operationItem(operation, operation.id === evidence.impossible ? 'impossible' : 'operation', until, verdict),
         label: label(operation),
       })),
     };
   });
 }
 
-function operationLook(
-  { id }: Operation,
-  { impossible, alsoImpossible }: DrawnEvidence,
-): 'impossible' | 'also' | 'operation' {
-  if (id === impossible) return 'impossible';
-  return alsoImpossible.some((other) => other.id === id) ? 'also' : 'operation';
-}
+/** Formats the reads and writes of a transaction. */
+export const formatSteps = (transaction: Operation, limit: number): string =>
+  formatOperation(transaction, limit).replace(/^txn /, '');
 
 const outcomes = {
   ok: 'ok',
@@ -103,7 +83,16 @@ function operationItem(operation: Operation, look: Item['look'], until: number, 
     operation: id,
     open,
     colour: type === 'fail' ? 't-fail' : functionClass(f),
-    verdict: look === 'impossible' ? verdict : '',
+    note:
+      f === 'txn'
+        ? formatSteps(operation, 59)
+        : look === 'impossible'
+          ? verdict
+          : open
+            ? 'indeterminate'
+            : type === 'fail'
+              ? 'failed'
+              : '',
     lines: [
       `process ${process}${node === undefined ? '' : ` at ${clip(printable(node), 40)}`}: ${formatOperation(operation, 240)}${on}`,
       `${times}, ${outcomes[type]}`,
@@ -127,12 +116,17 @@ export function operationLabeler(operations: readonly Operation[]): (operation: 
 
 /** Returns an arrow for each constraint between two drawn operations. */
 export function buildArrows(evidence: DrawnEvidence): readonly Arrow[] {
-  const byId = new Map(drawnOperations(evidence).map((operation) => [operation.id, operation]));
-  return numberReasons(evidence.reasons).flatMap((reason): readonly Arrow[] => {
-    const { number, before, after, rule, why } = reason;
-    if (typeof before !== 'number' || typeof after !== 'number' || !byId.has(before) || !byId.has(after)) return [];
-    const dependency = evidence.kind === 'cycle' ? nameDependency(reason, evidence.reasons) : '';
-    return [{ number, before, after, rule, dependency, gap: formatGap(reason, byId), why }];
+  const drawn = new Set(drawnOperations(evidence).map(({ id }) => id));
+  return mergeReasons(evidence.reasons).flatMap((reason): readonly Arrow[] => {
+    const { before, after, rule, why } = reason;
+    if (before === 'initial' || after === 'initial' || !drawn.has(before) || !drawn.has(after)) return [];
+    const label =
+      evidence.kind === 'cycle'
+        ? nameDependency(reason, evidence.reasons)
+        : rule === 'reads-from'
+          ? 'read by'
+          : 'before';
+    return [{ before, after, rule, label, why }];
   });
 }
 
@@ -156,17 +150,8 @@ export function nameDependency(edge: Reason, reasons: readonly Reason[]): string
   return [...new Set(parallel.flatMap(({ rule }) => dependencies.get(rule) ?? []))].join(', ');
 }
 
-function formatGap({ before, after, rule }: Reason, byId: ReadonlyMap<number | 'initial', Operation>): string {
-  const gap = (byId.get(after)?.invokedAt ?? 0) - (byId.get(before)?.completedAt ?? Infinity);
-  return rule === 'real-time' && gap > 0 ? `${formatDuration(gap)} earlier` : '';
-}
-
-export interface NumberedReason extends Reason {
-  readonly number: number;
-}
-
-/** Numbers the ordering constraints of an incident. Constraints on the same two operations are merged into one. */
-export function numberReasons(reasons: readonly Reason[]): readonly NumberedReason[] {
+/** Merges the ordering constraints on the same two operations into one. */
+export function mergeReasons(reasons: readonly Reason[]): readonly Reason[] {
   const pairs = new Map<string, Reason>();
   for (const reason of reasons) {
     const pair = `${reason.before} ${reason.after}`;
@@ -176,5 +161,5 @@ export function numberReasons(reasons: readonly Reason[]): readonly NumberedReas
     const rule = known === undefined || known.rule === 'reads-from' ? reason.rule : known.rule;
     pairs.set(pair, { ...reason, rule, why: known === undefined ? why : `${known.why} ${why}` });
   }
-  return [...pairs.values()].map((reason, index) => ({ ...reason, number: index + 1 }));
+  return [...pairs.values()];
 }

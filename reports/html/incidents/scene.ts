@@ -31,10 +31,10 @@ export interface Lane {
 
 export interface Item extends Span {
   /**
-   * How the item is drawn. `impossible` is the violation, `also` a further violation, and `operation` an operation that
+   * How the item is drawn. `impossible` is the violation, and `operation` an operation that
    * the counterexample needs. A node has a `role`, is the leader (`leads`), or is `down`.
    */
-  readonly look: 'impossible' | 'also' | 'operation' | 'role' | 'leads' | 'down';
+  readonly look: 'impossible' | 'operation' | 'role' | 'leads' | 'down';
   /** The operation id, or null if the item is not an operation. */
   readonly operation: number | null;
   /** Whether the item extends past the drawing: an indeterminate operation, or a role that the node still holds. */
@@ -42,8 +42,8 @@ export interface Item extends Span {
   /** The CSS class of the operation type. */
   readonly colour: string;
   readonly label: string;
-  /** A word for the violation, appended to the label if there is space. */
-  readonly verdict: string;
+  /** The outcome, or the steps of a transaction. Appended to the label if there is space. */
+  readonly note: string;
   /** The tooltip. The first line is its title. */
   readonly lines: readonly string[];
 }
@@ -58,15 +58,12 @@ export interface FaultBand extends Span {
   readonly nodes: readonly string[];
 }
 
-/** An ordering constraint between two operations. Its number refers to the list below the drawing. */
+/** An ordering constraint between two operations. */
 export interface Arrow {
-  readonly number: number;
   readonly before: number;
   readonly after: number;
   readonly rule: string;
-  /** The kind of a cycle's edge, such as `rw` or `real time`. Empty if the constraints do not form a cycle. */
-  readonly dependency: string;
-  /** The time between the two operations for a real-time constraint; otherwise empty. */
-  readonly gap: string;
+  /** `before` or `read by`, or the kind of a cycle's edge, such as `rw` or `real time`. */
+  readonly label: string;
   readonly why: string;
 }

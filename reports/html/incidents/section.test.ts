@@ -6,14 +6,19 @@ import { type StrictElement, byClass, elements, parseStrictly, textOf } from '..
 import { page } from '../page.ts';
 
 const section = ({ run, history }: Fixture): StrictElement =>
+  byClass(parseStrictly(page(run, history)), 'section', 'verdict')[0]!;
+const others = ({ run, history }: Fixture): StrictElement =>
   elements(parseStrictly(page(run, history))).find(({ attributes }) => attributes.get('id') === 'incidents')!;
 const named = (root: StrictElement, name: string): readonly StrictElement[] =>
   elements(root).filter((element) => element.name === name);
 const texts = (root: StrictElement, name: string): readonly string[] => named(root, name).map(textOf);
+/** Returns the title that an incident has in the list of folded incidents. */
+const title = (fixture: Fixture, change: Partial<Incident> = {}) =>
+  texts(others(withIncident(fixture, { ...change, promised: false })), 'b')[0];
 
 describe('an incident', () => {
   test('has a title with its kind, nodes, time and number of keys', () => {
-    const titles = [violated, transactions, diverged, crashed, stuck].map((make) => texts(section(make()), 'h3')[0]);
+    const titles = [violated, transactions, diverged, crashed, stuck].map((make) => title(make()));
     expect(titles).toMatchInlineSnapshot(`
       [
         "Linearizability violation on n1 at 18.94 s (20 keys)",
@@ -32,8 +37,8 @@ describe('an incident', () => {
         "Process 1 finished write 41 before process 3 started write 42.",
         "Process 3 finished write 42 before process 7 started read 41.",
         "Only process 1 ever wrote 41.",
-        "1 · process 1 write 41 state 41",
-        "2 · process 3 write 42 state 42",
+        "process 1 write 41 state 41",
+        "process 3 write 42 state 42",
         "✗ process 7 read 41 state 42",
         "The read of 41 came before write 42 Write 42 had finished 431 ms before the read started.",
         "Write 41 came after write 42 Write 41 had finished 254 ms before write 42 started.",
@@ -55,9 +60,9 @@ describe('an incident', () => {
 
   test('names the source line of a crash', () => {
     const [failure] = byClass(section(crashed()), 'div', 'failure');
+    expect(texts(failure!, 'pre')[0]).toMatch(/^Invariant broken: entry 811 would be replaced/);
     expect(texts(failure!, 'p')).toMatchInlineSnapshot(`
       [
-        "Invariant broken: entry 811 would be replaced, but all up to 811 are committed",
         "in systems/raft/log.ts:88",
       ]
     `);
@@ -67,8 +72,8 @@ describe('an incident', () => {
     const root = section(older());
     expect(texts(named(root, 'select')[0]!, 'option')).toMatchInlineSnapshot(`
       [
-        "key 17 · 3 operations",
-        "key 23 · 4 operations",
+        "key 17",
+        "key 23",
         "and 19 more keys",
       ]
     `);
@@ -82,7 +87,7 @@ describe('the log', () => {
     const rows = texts(section(violated()), 'tr').slice(1, 12);
     expect([rows[0], rows[1], rows[7], rows.at(-2), rows.at(-1)]).toMatchInlineSnapshot(`
       [
-        "18.0620 partition n1 (primary) n2 | n3 n4 n5 starts",
+        "18.0620 partition n1 (leader) n2 | n3 n4 n5 starts",
         "18.0644 n1 hears from n2 only, and still leads term 2",
         "18.4531 n3 [leader, term 3, leads]",
         "18.9344 n1 answers a read of key 17 from its own state",
@@ -99,15 +104,13 @@ describe('the log', () => {
 });
 
 test('further incidents are collapsed to one line each', () => {
-  const [other] = byClass(section(violated()), 'details', 'other');
+  const [other] = named(others(violated()), 'details');
   expect(other!.attributes.has('open')).toBe(false);
-  expect(textOf(named(other!, 'summary')[0]!)).toMatch(
-    /^Linearizability violation on n4 at 38\.62 s \(key 23\) Process 9 read null/,
-  );
+  expect(textOf(named(other!, 'summary')[0]!)).toMatch(/^Linearizability violation on n4 at 38\.62 s \(key 23\)$/);
 });
 
 test('anomalies that the claim allows are not called violations, and an older report suggests harness check', () => {
-  const root = section(weakerClaim());
+  const root = others(weakerClaim());
   expect(texts(root, 'h2')).toMatchInlineSnapshot(`
     [
       "Allowed anomalies",
@@ -117,18 +120,25 @@ test('anomalies that the claim allows are not called violations, and an older re
   expect(textOf(section(violated()))).not.toContain('harness check');
 });
 
-test("the summary labels the store's likely cause as a hint, and escapes it", () => {
+test("the summary labels the store's likely cause as a hint, escapes it, and shows it once", () => {
   const { run, history } = violated();
   const incidents = run.incidents!.map((incident) => ({ ...incident, likelyCause: 'A <b>lease</b> ran out.' }));
-  const [hint] = byClass(parseStrictly(page({ ...run, incidents }, history)), 'div', 'hint');
-  expect([...texts(hint!, 'dt'), ...texts(hint!, 'dd')]).toEqual([
-    'Hint, not verified by this run',
+  const root = parseStrictly(page({ ...run, incidents }, history));
+  expect(byClass(root, 'dl', 'notes')[0]!.children.slice(-2).map(textOf)).toEqual([
+    'Unverified hint',
     'A <b>lease</b> ran out.',
   ]);
+  expect(textOf(root).match(/ran out/g)).toHaveLength(1);
+});
+
+test('a long sentence is folded after a clause, and loses no text', () => {
+  const [start, rest] = [`${'one '.repeat(29)}two,`, `${'three '.repeat(30)}four.`];
+  const { run, history } = withIncident(stuck(), { sentence: `${start} ${rest}` });
+  const [lede] = byClass(section({ run, history }), 'div', 'lede');
+  expect([lede!.text.trim(), lede!.children[0]!.text.trim()]).toEqual([start, rest]);
 });
 
 test('the title names the anomaly, the start of a stall and the repeats of a crash', () => {
-  const title = (fixture: Fixture, change: Partial<Incident>) => texts(section(withIncident(fixture, change)), 'h3')[0];
   expect([
     title(violated(), { anomaly: 'stale read' }),
     title(stuck(), { anomaly: 'stalled', onset: 33e9 }),
@@ -141,12 +151,8 @@ test('the title names the anomaly, the start of a stall and the repeats of a cra
 });
 
 test('the first screen calls a fault needed only if shrinking showed that', () => {
-  const firstScreen = ({ run, history }: Fixture) => {
-    const [verdict] = byClass(parseStrictly(page(run, history)), 'section', 'verdict');
-    return [...byClass(verdict!, 'p', 'needs').map(textOf), texts(verdict!, 'dt')[1]];
-  };
-  expect(firstScreen(violated())).toEqual(['During']);
-  expect(firstScreen(shrunkViolation())).toEqual([shrunkViolation().run.incidents![0]!.cause, 'Needed fault']);
+  expect(texts(section(violated()), 'dt')).toEqual(['Context', 'Observed on', 'During']);
+  expect(texts(section(shrunkViolation()), 'dt')).toEqual(['Cause', 'Observed on', 'Needed fault']);
 });
 
 test('the first screen shows diverged replicas that no claim forbids', () => {

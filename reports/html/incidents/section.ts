@@ -1,12 +1,11 @@
-/**
- * The incidents section. Each incident has a drawing, the node logs and a counterexample. Only the first is expanded.
- */
+/** Renders incidents. The first violation is at the top of the page, and the others are folded in their own section. */
 import type { HistoryEvent, Value } from 'knossos-ts';
 import { formatTime } from '../../../src/core/time-format.ts';
 import { capitalize, pluralize } from '../../../src/core/format.ts';
 import { type Incident, keyEvidence } from '../../../src/report/incident.ts';
 import { modelNoun } from '../../../src/report/labels.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
+import { describeFailure, findCause } from '../../failure-summary.ts';
 import { groupName } from '../../groups.ts';
 import { getIncidents, incidentTime } from '../../incidents.ts';
 import { clip, formatValue, formatKey } from '../../wording.ts';
@@ -15,45 +14,45 @@ import { type Content, type Markup, html } from '../markup.ts';
 import { renderCase } from './case.ts';
 import { incidentContext } from './context.ts';
 
-const sectionLimits = { incidents: 12, cases: 10, log: 200, logOfOthers: 40 } as const;
+const sectionLimits = { incidents: 11, cases: 10, log: 200, logOfOthers: 40 } as const;
 
-/** Returns the section title. A history that satisfies the claimed model may still violate a stronger one. */
-const incidentsTitle = (run: RunReport): string =>
-  getIncidents(run).some(({ promised }) => promised) ? 'Violations' : 'Allowed anomalies';
+export const findFirstViolation = (run: RunReport): Incident | undefined =>
+  getIncidents(run).find(({ promised }) => promised);
 
+/** A history that satisfies the claimed model may still violate a stronger one, so a pass may have this section too. */
 export function incidentsSection(run: RunReport, history: readonly HistoryEvent[]): Content {
   const all = getIncidents(run);
-  const [first, ...others] = all.slice(0, sectionLimits.incidents);
-  if (first === undefined) return null;
-  const left = all.length - sectionLimits.incidents;
-  return html`<section id="incidents" data-nav="${incidentsTitle(run)}" aria-labelledby="incidents-title">
-    <div class="section-head">
-      <div>
-        <h2 id="incidents-title">${incidentsTitle(run)}</h2>
-        ${run.incidents === undefined && html`<p>This report was written by an earlier version. Run harness check on the folder of this run to add the node logs and roles.</p>`}
-      </div>
+  const first = all.findIndex(({ promised }) => promised);
+  const others = all.filter((_, index) => index !== first);
+  if (others.length === 0) return null;
+  const left = others.length - sectionLimits.incidents;
+  return html`<section id="incidents" aria-labelledby="incidents-title">
+    <h2 id="incidents-title">${first === -1 ? 'Allowed anomalies' : 'Other incidents'}</h2>
+    <div class="card folds">
+      ${others
+        .slice(0, sectionLimits.incidents)
+        .map((incident, index) =>
+          foldedIncident(
+            formatTitle(incident),
+            first === -1 || incident.promised ? '' : 'violates no enforced claim',
+            describeFailure(incident),
+            incidentBody(incident, run, history, first === -1 && index === 0),
+          ),
+        )}
     </div>
-    <article class="card" data-incident aria-label="${formatTitle(first)}">
-      ${!first.promised && html`<p class="sentence">${first.sentence}</p>`}
-      ${!first.promised && (first.clockOffsets ?? first.lostWrites) !== undefined && incidentContext(first, run)}
-      ${body(first, run, history, sectionLimits.log)}
-    </article>
-    ${fold(
-      others.length > 1 ? 'narrow' : 'none',
-      pluralize(others.length, 'other incident'),
-      others.map(
-        (incident) =>
-          html`<details class="card other" data-incident>
-            <summary><b>${formatTitle(incident)}</b> <span>${clip(incident.sentence, 400)}</span></summary>
-            <article aria-label="${formatTitle(incident)}">
-              ${incidentContext(incident, run)} ${body(incident, run, history, sectionLimits.logOfOthers)}
-            </article>
-          </details>`,
-      ),
-    )}
     ${left > 0 && html`<p class="sub">${pluralize(left, 'more incident')} in results.json.</p>`}
   </section>`;
 }
+
+export const foldedIncident = (title: string, summary: string, sentence: string, body: Markup): Markup =>
+  fold(
+    title,
+    summary,
+    html`<article data-incident aria-label="${title}">
+      <p class="sentence">${clip(sentence, 1200)}</p>
+      ${body}
+    </article>`,
+  );
 
 /** Formats a title such as `Stale read on n1 at 18.94 s (5 keys)`. */
 function formatTitle(incident: Incident): string {
@@ -76,13 +75,28 @@ function formatTitle(incident: Incident): string {
   return `${anomaly === undefined ? kind : capitalize(anomaly)}${where && ` on ${where}`}${group} ${when}${extent && ` (${extent})`}`;
 }
 
-function body(incident: Incident, run: RunReport, history: readonly HistoryEvent[], lines: number): Markup {
+/** Renders the drawing of an incident and the folds below it. The page's first incident gets a longer log. */
+export function incidentBody(
+  incident: Incident,
+  run: RunReport,
+  history: readonly HistoryEvent[],
+  isFirst: boolean,
+): Markup {
   const cases = [incident, ...otherKeys(incident, run)];
-  return html`<div class="incident-head">
-      <h3>${formatTitle(incident)}</h3>
-      ${cases.length > 1 && keySelector(cases, incident.keyCount)}
-    </div>
-    ${cases.map((one, index) => renderCase(one, run, history, index > 0, lines))}`;
+  const lines = isFirst ? sectionLimits.log : sectionLimits.logOfOthers;
+  const { likelyCause, cause } = incident;
+  const isHintShown = likelyCause === findFirstViolation(run)?.likelyCause;
+  return html`${cases.length > 1 && keySelector(cases, incident.keyCount)}
+  ${cases.map((one, index) => renderCase(one, run, history, index > 0, lines))}
+  ${fold('Circumstances', '', [
+    cause !== undefined && cause !== findCause(incident, run)?.text && html`<p class="introduction">${cause}</p>`,
+    incidentContext(incident, run, isHintShown ? undefined : likelyCause),
+    run.incidents === undefined &&
+      html`<p class="introduction">
+        This report was written by an earlier version. Run harness check on the folder of this run to add the node logs
+        and roles.
+      </p>`,
+  ])}`;
 }
 
 const valueId = (value: Value): string => formatValue(value, 10_000);
@@ -113,15 +127,13 @@ function otherKeys(incident: Incident, { models }: RunReport): readonly Incident
 
 function keySelector(cases: readonly Incident[], keyCount: number): Markup {
   const more = keyCount - cases.length;
-  return html`<label class="noprint">
+  return html`<label class="key-choice noprint">
     <span class="sr">Key to show</span>
     <select class="field" data-choose>
       ${cases.map(
         ({ evidence }, index) =>
           evidence.kind === 'key' &&
-          html`<option value="${index}">
-            key ${formatKey(evidence.counterexample.key, 24)} · ${pluralize(evidence.operations.length, 'operation')}
-          </option>`,
+          html`<option value="${index}">key ${formatKey(evidence.counterexample.key, 24)}</option>`,
       )}
       ${more > 0 && html`<option disabled>and ${pluralize(more, 'more key')}</option>`}
     </select>

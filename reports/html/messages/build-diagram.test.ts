@@ -57,7 +57,14 @@ test('clients that the story does not name share a lane if there are many', () =
     from: `c${10 + index}`,
   }));
   const { lanes, messages } = buildDiagram(run, { ...trace, messages: [...more, ...trace.messages] }, history);
-  expect(lanes.map(({ name, clock }) => `${name}${clock}`)).toEqual(['others', 'c0', 'c1', 'n1', 'n2', 'n3−40.0 ms']);
+  expect(lanes.map(({ name, clock }) => `${name}${clock}`)).toEqual([
+    'others',
+    'process 0',
+    'process 1',
+    'n1',
+    'n2',
+    'n3−40.0 ms',
+  ]);
   expect(messages[8]?.lanes).toEqual([0, 3]);
 });
 
@@ -71,7 +78,7 @@ test('marks the failure of every kind of incident', () => {
   expect(runs.map((one) => failures(buildDiagram(one.run, whole, one.history)))).toMatchInlineSnapshot(`
     [
       [
-        "c0 k3: read 5",
+        "process 0 k3: read 5",
       ],
       [
         "n5 crashed",
@@ -102,4 +109,14 @@ test('marks the lanes of Byzantine nodes, and shows the clock offsets of the inc
   expect(lanes.flatMap(({ name, clock }) => (clock === '' ? [] : `${name} ${clock}`)).join()).toMatchInlineSnapshot(
     `"n1 −8.00 ms"`,
   );
+});
+
+test('opens at the first step with a fault or an operation, or at the key step if that comes first', () => {
+  const routine = { ...trace.story[0]!, operations: [], faults: [] };
+  const opening = (...start: typeof trace.story) => {
+    const { firstSentence, keySentence } = buildDiagram(run, { ...trace, story: [...start, ...trace.story] }, history);
+    return [firstSentence, keySentence];
+  };
+  expect(opening(routine, routine)[0]).toBe(2);
+  expect(opening(routine, { ...routine, isDecisive: true })).toEqual([1, 1]);
 });

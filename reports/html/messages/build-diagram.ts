@@ -3,7 +3,12 @@ import { type HistoryEvent, type Operation, operationsIn, printable } from 'knos
 import { groupBy } from '../../../src/core/group-by.ts';
 import { isLifecycleLine } from '../../../src/core/log-lines.ts';
 import type { Incident } from '../../../src/report/incident.ts';
-import { type MessageTrace, type TracedMessage, isDisturbed } from '../../../src/report/message-trace.ts';
+import {
+  type MessageTrace,
+  type StorySentence,
+  type TracedMessage,
+  isDisturbed,
+} from '../../../src/report/message-trace.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { formatOffset } from '../../clock-error.ts';
 import { getIncidents } from '../../incidents.ts';
@@ -16,11 +21,6 @@ import { Timeline, clientOf, findSentences } from './timeline.ts';
 
 /** The maximum number of clients with their own lane. The other clients share one lane. */
 const maxClientLanes = 4;
-/**
- * The diagram of a shrunk run opens with all messages except repeats, provided that there are at most this many. The
- * diagram of a store, or of any other run, opens with only the messages of the story.
- */
-const maxInitialMessages = 80;
 /**
  * The log lines that a node writes while sending or receiving a story message are shown with the story, unless there
  * are more than this many.
@@ -51,8 +51,8 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
     return {
       ...traced,
       ...(trace.isStore === true && segment === undefined ? asCall(message, run.plan.nodes, served.get(id)) : {}),
-      from: laneName(traced.from),
-      to: laneName(traced.to),
+      from: actorName(traced.from, run.plan.nodes),
+      to: actorName(traced.to, run.plan.nodes),
       type: clip(printable(traced.type), 40),
       body: printable(clip(traced.body, 2000)),
       lanes: [laneOf(traced.from), laneOf(traced.to)],
@@ -87,19 +87,25 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
   if (incident?.falseSuspicion !== undefined) timeline.addFalseSuspicion(incident.falseSuspicion);
   if (incident !== undefined) timeline.addFailure(incident, run.findings);
 
-  const isSmall =
-    run.shrunk !== undefined &&
-    trace.isStore !== true &&
-    messages.filter(({ detail }) => detail <= details.changes).length <= maxInitialMessages;
   return {
     lanes,
     messages,
     events: timeline.events,
     periods: timeline.periods,
+    firstSentence: Math.max(0, incident === undefined ? 0 : trace.story.findIndex(matters)),
+    keySentence: trace.story.findIndex(({ isDecisive }) => isDecisive === true),
     sentenceTimes: trace.story.map(({ at }) => at),
-    detail: isSmall || storyMessages.length === 0 ? details.changes : details.story,
+    detail: storyMessages.length === 0 ? details.changes : details.story,
   };
 }
+
+/** The steps before the first such step only set the scene, for example with the first election. */
+const matters = ({ faults, operations, isDecisive }: StorySentence): boolean =>
+  isDecisive === true || faults.length + operations.length > 0;
+
+/** A trace calls the client of process 2 `c2`. The page calls it `process 2` everywhere. */
+const actorName = (actor: string, nodes: readonly string[]): string =>
+  laneName(nodes.includes(actor) ? actor : actor.replace(/^c(?=\d+$)/, 'process '));
 
 /**
  * Classifies a message as a call to a store's client library or as the result of such a call. A result at the same
@@ -195,7 +201,7 @@ function chooseLanes(
   const lanes = actors.map((actor): DiagramLane => {
     const offset = offsets?.find(({ node, by }) => node === actor && by !== 0);
     return {
-      name: laneName(actor),
+      name: actorName(actor, plan.nodes),
       isNode: plan.nodes.includes(actor),
       isOffending: offenders.includes(actor),
       ...(byzantine.includes(actor) ? { isByzantine: true } : {}),

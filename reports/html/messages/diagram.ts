@@ -13,6 +13,10 @@ export interface Diagram {
   readonly periods: readonly Period[];
   /** The start of the period that each sentence of the story describes. */
   readonly sentenceTimes: readonly number[];
+  /** The index of the sentence at which the diagram opens. */
+  readonly firstSentence: number;
+  /** The index of the story's key step, or -1 if it has none. */
+  readonly keySentence: number;
   /** The level of detail that the page opens with. */
   readonly detail: Detail;
 }

@@ -17,14 +17,10 @@ export function messagesSection(run: RunReport, history: readonly HistoryEvent[]
   const trace = run.messageTrace;
   if (trace === undefined) return null;
   const diagram = buildDiagram(run, trace, history);
-  return html`<section id="messages" aria-labelledby="messages-title">
-    <div class="section-head">
-      <div>
-        <h2 id="messages-title">What happened</h2>
-        <p>${describeTrace(trace)}</p>
-      </div>
-    </div>
+  return html`<section id="messages" data-nav="Story" aria-labelledby="messages-title">
+    <h2 id="messages-title">Story</h2>
     <div class="card messages" data-messages>
+      <div class="story-pane">${story(trace)}</div>
       <div class="diagram" data-diagram hidden>
         ${toolbar(diagram)}
         <div
@@ -45,15 +41,13 @@ export function messagesSection(run: RunReport, history: readonly HistoryEvent[]
           role="group"
           aria-label="Content of the selected row"
         >
-          <span
-            >Point at a message, tap it, or step with ↑ and ↓ to see its content. Zoom with + and −, Ctrl and the wheel,
-            or two fingers.</span
-          >
+          <span>Select a step or a message to see its payload.</span>
         </div>
         ${legend(diagram)}
       </div>
-      ${story(trace)} ${listing(diagram)} ${dataElement('data-diagram-content', diagram)}
+      ${listing(diagram)} ${dataElement('data-diagram-content', diagram)}
     </div>
+    <p class="sub">${describeTrace(trace)}</p>
   </section>`;
 }
 
@@ -126,9 +120,10 @@ const boxSample = (name: string, look: string, height: number): Markup =>
 function legend({ messages, periods, events }: Diagram): Markup {
   const occurring = (Object.keys(fates) as MessageFate[]).filter((fate) => messages.some((one) => one.fate === fate));
   const has = (kind: Period['kind']): boolean => periods.some((period) => period.kind === kind);
+  const leader = periods.find(({ kind }) => kind === 'leads')?.label.replace(/(?:,| of ).*/, '');
   return html`<ul class="key" aria-label="Legend">
     ${occurring.map(arrowSample)} ${has('operation') && boxSample('operation', 'period t-read', 14)}
-    ${has('leads') && boxSample('leader', 'period is-leads', 14)}
+    ${leader !== undefined && boxSample(leader, 'period is-leads', 14)}
     ${has('fault') && boxSample('node under a fault', 'outage target k-partition chosen', 14)}
     ${events.some(({ kind }) => kind === 'log') && boxSample('log line', 'log-mark', 7)}
   </ul>`;
@@ -138,10 +133,11 @@ const story = (trace: MessageTrace): Content =>
   trace.story.length > 0 &&
   html`<ol class="story" aria-label="The story of the failure">
     ${trace.story.map(
-      ({ text }, index) =>
-        html`<li>
+      ({ text, isDecisive }, index) =>
+        html`<li ${isDecisive === true && html`class="key-step"`}>
           <a href="#messages" data-sentence="${index}" draggable="false">
-            <span class="number">${index + 1}</span><span>${text}</span></a
+            <span class="number">${index + 1}</span
+            ><span>${isDecisive === true && html`<b>Key step</b> `}${text}</span></a
           >
         </li>`,
     )}

@@ -83,7 +83,7 @@ export const baseStyle: string = css`
     color: inherit;
   }
   section {
-    margin-top: 72px;
+    margin-top: 56px;
   }
   :focus-visible {
     outline: 2px solid var(--focus);
@@ -92,7 +92,7 @@ export const baseStyle: string = css`
   }
 
   .wrap {
-    max-width: 1200px;
+    max-width: 1320px;
     margin: 0 auto;
     padding: 0 40px;
   }

@@ -51,7 +51,13 @@ export const drawingStyle: string = css`
   .drawing .role {
     font-size: ${sizes.role}px;
   }
-  .drawing .role.leads {
+  .drawing text.role {
+    fill: var(--ink-2);
+    stroke: none;
+  }
+  .drawing .leader {
+    font-size: ${sizes.leader}px;
+    stroke: none;
     font-weight: 600;
   }
   .drawing text.fault {
@@ -66,7 +72,6 @@ export const drawingStyle: string = css`
   }
   .drawing .badge {
     font-size: ${sizes.badge}px;
-    font-weight: 600;
   }
 
   .drawing .rule {
@@ -114,20 +119,13 @@ export const drawingStyle: string = css`
   .drawing .item.operation.open rect {
     fill: color-mix(in srgb, var(--c) 14%, var(--card));
   }
-  .drawing .item.impossible,
-  .drawing .item.also {
+  .drawing .item.impossible {
     --c: var(--bad);
-  }
-  .drawing .item.also rect {
-    fill: var(--bad-soft);
   }
   .drawing .cross {
     stroke: var(--card);
     stroke-width: 1.8;
     stroke-linecap: round;
-  }
-  .drawing .also .cross {
-    stroke: var(--bad);
   }
   .drawing .item.role rect {
     fill: color-mix(in srgb, var(--ink) 4%, transparent);
@@ -171,7 +169,7 @@ export const drawingStyle: string = css`
   }
   .drawing .arrow rect {
     fill: var(--card);
-    stroke: var(--ink);
+    stroke: var(--line);
   }
   .drawing .arrow:is(:hover, :focus, .highlighted) :is(.line, rect) {
     stroke: var(--focus);

@@ -2,22 +2,28 @@
 const css = String.raw;
 
 export const incidentsStyle: string = css`
-  .incident-head {
-    display: flex;
-    align-items: center;
-    justify-content: space-between;
-    gap: 8px 24px;
-    flex-wrap: wrap;
-    padding: 14px 28px;
+  [data-incident] {
+    position: relative;
+    overflow: clip;
+  }
+  [data-incident] figure {
+    padding-bottom: 6px;
+  }
+  .key-choice {
+    display: block;
+    padding: 6px 28px;
     border-bottom: 1px solid var(--hair);
   }
-  .incident-head > label {
-    max-width: 100%;
-  }
   article > .sentence,
-  article > .context {
+  .fold > :is(.context, .facts, .files) {
     margin: 0;
-    padding: 20px 28px 0;
+    padding: 4px 28px 16px;
+  }
+  .fold > article {
+    margin: 0 12px 12px;
+    padding-top: 12px;
+    border: 1px solid var(--line);
+    border-radius: 8px;
   }
   .sentence {
     font-size: 16px;
@@ -25,29 +31,15 @@ export const incidentsStyle: string = css`
     max-width: 76ch;
     text-wrap: pretty;
   }
-  figcaption {
-    padding: 6px 28px 0;
-    font-size: 12.5px;
-    color: var(--ink-2);
-  }
-  details.other {
-    margin-top: 12px;
-  }
   summary {
     cursor: pointer;
     border-radius: 7px;
-  }
-  details.other > summary {
-    padding: 14px 28px;
-  }
-  details.other[open] > summary {
-    border-bottom: 1px solid var(--hair);
   }
 
   .reasons,
   .transactions,
   .failure {
-    padding: 12px 28px 16px;
+    padding: 0 28px 16px;
     font-size: 13px;
   }
   .successors {
@@ -105,29 +97,12 @@ export const incidentsStyle: string = css`
     text-anchor: middle;
     dominant-baseline: central;
   }
-  .reasons {
-    counter-reset: reason;
-  }
   .reasons li {
-    counter-increment: reason;
-    display: grid;
-    grid-template-columns: 17px minmax(0, 1fr);
-    gap: 8px;
+    margin-left: 16px;
+    list-style: disc;
     padding: 2px 0;
     max-width: 100ch;
     border-radius: 4px;
-  }
-  .reasons li::before {
-    content: counter(reason);
-    width: 17px;
-    height: 17px;
-    margin-top: 1px;
-    border: 1px solid var(--ink);
-    border-radius: 50%;
-    font-size: 10px;
-    font-weight: 600;
-    line-height: 15px;
-    text-align: center;
   }
   .dependency {
     padding: 1px 5px;
@@ -168,10 +143,6 @@ export const incidentsStyle: string = css`
     font-size: 12px;
     white-space: pre-wrap;
   }
-  .failure summary {
-    margin-top: 6px;
-    color: var(--ink-2);
-  }
 
   .token {
     font: 500 0.9em/1 var(--mono);
@@ -192,12 +163,8 @@ export const incidentsStyle: string = css`
   .counterexample {
     border-top: 1px solid var(--hair);
   }
-  .counterexample > summary {
-    padding: 12px 28px;
-    font-weight: 500;
-  }
   .counterexample > .sentence {
-    padding: 6px 28px 18px;
+    padding: 16px 28px;
   }
 
   .columns {
@@ -317,17 +284,14 @@ export const incidentsStyle: string = css`
     }
   }
   @media screen and (max-width: 720px) {
-    .incident-head,
-    details.other > summary,
+    .key-choice,
     .reasons,
     .dependencies,
     .transactions,
     .failure,
-    figcaption,
-    .counterexample > summary,
     .counterexample > .sentence,
     article > .sentence,
-    article > .context {
+    .fold > :is(.context, .facts, .files) {
       padding-left: 16px;
       padding-right: 16px;
     }

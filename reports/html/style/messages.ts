@@ -19,18 +19,16 @@ const frame = css`
   .shrinkage a {
     text-decoration-color: currentColor;
   }
-  #messages {
-    margin-top: 44px;
-  }
   .messages {
     display: grid;
     grid-template-columns: minmax(0, 1fr);
+    margin-block: 16px 8px;
     overflow: clip;
   }
   .messages .diagram {
     display: flex;
     flex-direction: column;
-    height: clamp(520px, 100vh - 80px, 900px);
+    height: clamp(520px, 100vh - 130px, 900px);
     min-width: 0;
   }
   .messages .tools {
@@ -134,18 +132,31 @@ const frame = css`
   }
 
   .story {
-    padding: 8px 4px;
-    font-size: 12.5px;
+    padding: 8px;
+    font-size: 13.5px;
     line-height: 1.42;
   }
   .story a {
     display: grid;
     grid-template-columns: 18px minmax(0, 1fr);
     gap: 8px;
-    padding: 5px 8px;
+    padding: 7px 8px;
     border-radius: 7px;
     text-decoration: none;
     outline-offset: -2px;
+  }
+  .story .key-step {
+    border-radius: 7px;
+    background: var(--bad-soft);
+  }
+  .key-step b {
+    display: block;
+    color: color-mix(in srgb, var(--bad) 80%, var(--ink));
+  }
+  .story .key-step .number {
+    border-color: var(--bad);
+    background: var(--bad);
+    color: var(--card);
   }
   .story a:is(:hover, .pointed) {
     background: var(--sunk);
@@ -181,7 +192,7 @@ const frame = css`
   }
   .messages .listing li {
     display: grid;
-    grid-template-columns: 40px 24ch minmax(0, 1fr);
+    grid-template-columns: 40px 30ch minmax(0, 1fr);
     gap: 0 8px;
     padding: 3px 16px;
     border-top: 1px solid var(--hair);
@@ -196,28 +207,31 @@ const frame = css`
   }
 
   @media (min-width: 1001px) {
-    .messages:has(.diagram:not([hidden]) + .story) {
-      grid-template-columns: minmax(0, 1fr) clamp(280px, 27%, 400px);
+    .messages:has(.story):has(.diagram:not([hidden])) {
+      grid-template-columns: clamp(300px, 31%, 420px) minmax(0, 1fr);
     }
-    .messages .diagram:not([hidden]) + .story {
-      contain: size;
-      overflow-y: auto;
-      scrollbar-width: thin;
-      border-left: 1px solid var(--line);
+    .story-pane {
+      border-right: 1px solid var(--line);
     }
   }
-  /* The diagram needs more width than the text of the page. */
-  @media screen and (min-width: 1201px) {
-    .messages {
-      margin-inline: max(-200px, (1200px - 100vw) / 2);
+  /* A long story scrolls, so that the diagram and the payload stay in view. */
+  @media screen and (min-width: 1001px) {
+    .story-pane:has(+ .diagram:not([hidden])) {
+      display: flex;
+      flex-direction: column;
+      contain: size;
+    }
+    .story {
+      overflow-y: auto;
+      scrollbar-width: thin;
     }
   }
   @media (max-width: 1000px) {
     .messages .diagram {
       height: clamp(480px, 85vh, 760px);
     }
-    .messages .diagram:not([hidden]) + .story {
-      border-top: 1px solid var(--line);
+    .story-pane {
+      border-bottom: 1px solid var(--line);
     }
   }
   @media screen and (max-width: 720px) {
@@ -249,6 +263,13 @@ const drawing = css`
     font: 600 13px var(--sans);
     fill: var(--ink);
     text-anchor: middle;
+  }
+  .messages .lane-name.client {
+    font-size: 12px;
+    font-weight: 400;
+  }
+  .messages .lane-name.tight {
+    font-size: 10px;
   }
   .messages .lane-name.offending {
     fill: var(--bad);
@@ -467,11 +488,15 @@ const drawing = css`
     fill: var(--ink);
     text-anchor: middle;
   }
+  .messages .step.key-step circle {
+    fill: var(--bad);
+    stroke: var(--bad);
+  }
   .messages .step.chosen circle {
     fill: var(--focus);
     stroke: var(--focus);
   }
-  .messages .step.chosen text {
+  .messages .step:is(.chosen, .key-step) text {
     fill: var(--card);
   }
 `;

@@ -2,12 +2,6 @@
 const css = String.raw;
 
 export const nodeLogStyle: string = css`
-  .node-log {
-    border-top: 1px solid var(--hair);
-  }
-  .node-log h3 {
-    padding: 14px 28px 8px;
-  }
   .node-log .filters {
     padding: 0 28px 10px;
     border: 0;

@@ -99,23 +99,38 @@ export const tablesStyle: string = css`
     font-size: 12px;
     white-space: pre-wrap;
   }
-  .fold {
-    margin-top: 12px;
+  .folds {
+    margin-top: 20px;
+    overflow: clip;
+  }
+  .fold:not(:first-child) {
+    border-top: 1px solid var(--hair);
   }
   .fold > summary {
-    padding: 11px 16px;
-    border: 1px solid var(--line);
-    border-radius: 12px;
-    background: var(--card);
-    font-weight: 500;
+    padding: 9px clamp(16px, 3vw, 28px);
+    color: var(--ink-2);
+    font-size: 13px;
+    outline-offset: -2px;
+    cursor: pointer;
   }
-  .fold[open] > summary {
-    margin-bottom: 12px;
+  .fold > .introduction {
+    padding: 4px clamp(16px, 3vw, 28px) 14px;
+    font-size: 13px;
+    color: var(--ink-2);
   }
-  @media (min-width: 721px), print {
-    [data-fold='narrow'][open] > summary {
-      display: none;
+  @media (min-width: 721px) {
+    .fold > .list > li,
+    .fold > table tr > :first-child {
+      padding-left: 28px;
     }
+  }
+  .fold > summary:hover {
+    background: var(--sunk);
+  }
+  .fold > summary > b {
+    margin: 0 8px 0 4px;
+    color: var(--ink);
+    font-weight: 500;
   }
   .files {
     display: grid;

@@ -30,9 +30,70 @@ export const verdictStyle: string = css`
     max-width: 76ch;
     text-wrap: pretty;
   }
-  .lede.needs {
+
+  /* Only the heading of the next section shows below it, except on tall screens. */
+  .verdict.first-screen {
+    min-height: calc(min(100vh, 900px) - 116px);
+    padding-top: 26px;
+  }
+  .first-screen + section {
+    margin-top: 28px;
+  }
+  .first-screen h1 {
+    display: flex;
+    gap: 9px;
+    margin: 0;
+    max-width: none;
+    font-size: 15px;
+    line-height: 20px;
+    letter-spacing: 0;
+    color: var(--c);
+    text-wrap: pretty;
+  }
+  .first-screen h1 .mark {
+    margin-top: 2px;
+  }
+  .first-screen .lede {
+    margin-top: 8px;
+    max-width: none;
+    font-size: clamp(16px, 1.7vw, 21px);
+    line-height: 1.38;
+    letter-spacing: -0.01em;
+    color: var(--ink);
+  }
+  .first-screen > .card {
+    margin-top: 18px;
+  }
+  .notes {
+    margin-top: 10px;
+    font-size: clamp(13.5px, 1.2vw, 15px);
+    color: var(--ink-2);
+  }
+  .notes dd:not(:last-child) {
+    margin-bottom: 4px;
+  }
+  .notes dt {
+    float: left;
+    margin-right: 10px;
     font-weight: 600;
     color: var(--ink);
+  }
+  .rest,
+  .rest[open]::details-content {
+    display: inline;
+  }
+  .rest:not([open]) {
+    display: inline-block;
+  }
+  .rest summary {
+    display: inline;
+    padding: 1px 7px;
+    background: var(--sunk);
+    font-size: 13px;
+    color: var(--ink-2);
+  }
+  .check-notes {
+    margin-top: 16px;
   }
 
   .context {
@@ -48,9 +109,6 @@ export const verdictStyle: string = css`
   .context > .hint {
     flex-basis: 100%;
   }
-  .verdict > .sub {
-    margin-top: 12px;
-  }
   .context dt {
     font-size: 12px;
     color: var(--ink-3);
@@ -64,10 +122,7 @@ export const verdictStyle: string = css`
     color: var(--ink-2);
   }
   .context dd > small {
-    margin-left: 8px;
-  }
-  .context dd.more > small {
-    margin-left: 0;
+    display: block;
   }
 
   .claims {
@@ -102,7 +157,6 @@ export const verdictStyle: string = css`
   }
 
   .facts {
-    margin-top: 48px;
     display: grid;
     grid-template-columns: repeat(4, minmax(0, 1fr));
     gap: 18px 32px;
@@ -130,7 +184,7 @@ export const verdictStyle: string = css`
   }
 
   .command {
-    margin-top: 24px;
+    margin-top: 16px;
     display: grid;
     grid-template-columns: auto minmax(0, 1fr) auto;
     gap: 24px;
@@ -162,9 +216,6 @@ export const verdictStyle: string = css`
     .wrap {
       padding: 0 18px;
     }
-    section {
-      margin-top: 56px;
-    }
     h1 {
       font-size: 25px;
     }
@@ -189,7 +240,7 @@ export const verdictStyle: string = css`
     .command > span {
       grid-column: 1 / -1;
     }
-    /* Keep the command on one line, so that the first incident stays near the top. */
+    /* A wrapped command could fill the screen. */
     .command code {
       overflow-x: auto;
       white-space: nowrap;

@@ -2,9 +2,10 @@
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { buildListing, indexPage } from '../../../reports/index.ts';
+import { quote } from '../../run/plan/command.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
 import { type RecordSources, loadRecords, maxRecentRecords } from './load-records.ts';
-import { harnessVersion } from '../program.ts';
+import { harnessVersion, programName } from '../program.ts';
 
 /** The number of results that a browser can show without a noticeable delay. */
 const maxResults = 2_000;
@@ -17,8 +18,9 @@ export function writeIndexPage(sources: RecordSources): void {
 export function renderIndexPage(sources: RecordSources, isServed: boolean = false): string {
   const { store } = sources;
   const hasPage = (folder: string): boolean => existsSync(join(store, folder, 'index.html'));
+  const replayCommand = (folder: string): string => `${programName()} replay ${quote(join(store, folder))}`;
   return indexPage({
-    listing: buildListing(loadRecords(sources, maxRecentRecords), hasPage, maxResults),
+    listing: buildListing(loadRecords(sources, maxRecentRecords), hasPage, maxResults, replayCommand),
     store: basename(resolve(store)),
     version: harnessVersion(),
     isServed,

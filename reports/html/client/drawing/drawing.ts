@@ -29,7 +29,8 @@ export class Drawing {
     const ruler = this.#element('text', { visibility: 'hidden' });
     svg.append(ruler);
     this.#host.replaceChildren(svg);
-    const picture = layOut(this.#scene, width, (text, style) => this.#measure(ruler, text, style));
+    const maxWords = Number(this.#host.closest('[data-max-words]')?.dataset['maxWords'] ?? Infinity);
+    const picture = layOut(this.#scene, width, (text, style) => this.#measure(ruler, text, style), maxWords);
     svg.setAttribute('width', String(width));
     svg.setAttribute('height', String(picture.height));
     svg.setAttribute('viewBox', `0 0 ${width} ${picture.height}`);
@@ -117,7 +118,7 @@ export class Drawing {
     }
     if (look === 'impossible') group.setAttribute('data-marked', '');
     group.append(this.#element('rect', { x: left, y: top, width: right - left, height, rx: isRole(item) ? 2 : 4 }));
-    if (look === 'impossible' || look === 'also') {
+    if (look === 'impossible') {
       const [x, y] = [Math.min((left + right) / 2, left + 13), top + height / 2];
       group.append(this.#element('path', { class: 'cross', d: `M${x - 3.2} ${y - 3.2}l6.4 6.4m0-6.4l-6.4 6.4` }));
     }

@@ -1,7 +1,9 @@
 /**
  * Places the labels of a drawing. A label is truncated or dropped if it would cover anything. Its full text remains
- * available in the tooltip of the labeled element.
+ * available in the tooltip of the labeled element. Labels are also dropped once the drawing has used up its words, so
+ * callers place them in order of importance.
  */
+import { countWords } from '../../words.ts';
 
 /** A rectangle in pixels. */
 export interface Box {
@@ -29,7 +31,16 @@ export class Occupied {
 }
 
 /** The font size in pixels of each CSS class of labels. style/drawing.ts uses the same values. */
-export const sizes = { name: 13, more: 11.5, value: 12, role: 11, fault: 12, tick: 11, badge: 10 } as const;
+export const sizes = {
+  name: 13,
+  more: 11.5,
+  value: 13,
+  role: 11.5,
+  leader: 11.5,
+  fault: 12,
+  tick: 11,
+  badge: 10.5,
+} as const;
 
 export type TextStyle = keyof typeof sizes;
 
@@ -63,19 +74,35 @@ export const textBox = (x: number, y: number, width: number, style: TextStyle): 
 });
 
 const minLength = 4;
+/** The names of lanes and operations are placed even if no words are left. */
+const essential: ReadonlySet<TextStyle> = new Set(['name', 'value']);
 
 export class Labels {
   readonly placed: PlacedText[] = [];
   readonly #occupied: Occupied;
   readonly #measure: Measure;
+  #wordsLeft: number;
 
-  constructor(occupied: Occupied, measure: Measure) {
+  constructor(occupied: Occupied, measure: Measure, maxWords: number) {
+    this.#wordsLeft = maxWords;
     this.#occupied = occupied;
     this.#measure = measure;
   }
 
   width(text: string, style: TextStyle): number {
     return this.#measure(text, style);
+  }
+
+  /** Whether enough words are left for the text. */
+  canAfford(text: string): boolean {
+    return countWords(text) <= this.#wordsLeft;
+  }
+
+  /** Deducts the words of a text, if enough are left. */
+  spend(text: string): boolean {
+    if (!this.canAfford(text)) return false;
+    this.#wordsLeft -= countWords(text);
+    return true;
   }
 
   /** Places the text at the first spot where all of it fits. */
@@ -93,6 +120,7 @@ export class Labels {
 
   /** Places a text without checking for overlaps. This is for labels inside their own bar. */
   put(text: string, style: TextStyle, colour: string, x: number, y: number): void {
+    this.#wordsLeft -= countWords(text);
     this.placed.push({ text, style, x, y, colour });
   }
 
@@ -101,8 +129,9 @@ export class Labels {
     const left = side === 'start' ? x : x - width;
     const box = textBox(left, y, width, style);
     if (text === '' || width > maxWidth || !this.#occupied.isFree(box)) return false;
+    if (!essential.has(style) && !this.canAfford(text)) return false;
     this.#occupied.take(box);
-    this.placed.push({ text, style, x: left, y, colour });
+    this.put(text, style, colour, left, y);
     return true;
   }
 

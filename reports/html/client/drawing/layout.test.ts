@@ -62,9 +62,9 @@ describe.each(scenes.flatMap(([name, scene]) => widths.map((width) => [name, wid
   },
 );
 
-test('every constraint between two operations has a numbered arrow', () => {
+test('every constraint between two operations has a labeled arrow', () => {
   const [, scene] = scenes.find(([name]) => name.startsWith('transactions')) as [string, Scene];
   const { arrows } = layOut(scene, 1118, measure);
-  expect(arrows.map(({ arrow }) => arrow.number)).toEqual([1, 2, 3]);
+  expect(arrows.map(({ arrow }) => arrow.label)).toEqual(['wr', 'rw', 'rw']);
   for (const { path, tip } of arrows) expect(path + tip).toMatch(/^M[\d.MVQHlhz -]+$/);
 });

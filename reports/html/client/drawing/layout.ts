@@ -1,6 +1,7 @@
 /** Lays out the drawing of an incident, in pixels, so that nothing covers a label or a marked item. */
 import type { Arrow, FaultBand, Item, Lane, Scene, Span } from '../../incidents/scene.ts';
-import { type PlacedText, Occupied, type Measure, Labels, type Box } from './labels.ts';
+import { countWords } from '../../words.ts';
+import { type PlacedText, Occupied, type Measure, Labels, type Box, type Spot } from './labels.ts';
 import { type Break, TimeAxis } from './time-axis.ts';
 
 export interface Picture {
@@ -48,7 +49,7 @@ export interface PlacedArrow {
   readonly path: string;
   readonly tip: string;
   /**
-   * The badge with the arrow's number and dependency kind, centered at `x` and `y`. Null if there is no room for it.
+   * The badge with the arrow's label, centered at `x` and `y`. Null if there is no room for it.
    */
   readonly badge: { readonly text: string; readonly x: number; readonly y: number; readonly width: number } | null;
 }
@@ -57,10 +58,10 @@ const narrowBelow = 620;
 const minBarWidth = 14;
 const faultRow = 17;
 
-export function layOut(scene: Scene, width: number, measure: Measure): Picture {
+export function layOut(scene: Scene, width: number, measure: Measure, maxWords: number = Infinity): Picture {
   const narrow = width < narrowBelow;
   const occupied = new Occupied();
-  const labels = new Labels(occupied, measure);
+  const labels = new Labels(occupied, measure, maxWords);
   const edge = narrow ? 10 : 28;
   const names = scene.lanes.map(({ name, subtitle }) => Math.max(measure(name, 'name'), measure(subtitle, 'more')));
   const left = Math.min(width * 0.34, edge + Math.max(0, ...names) + (narrow ? 8 : 24));
@@ -73,39 +74,33 @@ export function layOut(scene: Scene, width: number, measure: Measure): Picture {
     left: axis.x(fault.from),
     right: fault.ends ? axis.x(fault.to) : width,
   }));
-  let rows = 0;
-  for (const band of faults) {
-    const { label: caption, colour } = band.fault;
-    const maxWidth = width - edge;
-    const length = Math.min(maxWidth, measure(caption, 'fault'));
-    const x = Math.max(edge / 2, Math.min(band.left + 6, width - 4 - length));
-    let row = 0;
-    while (row < faults.length && !labels.place(caption, 'fault', colour, [{ x, y: 15 + row * faultRow, maxWidth }]))
-      row++;
-    rows = Math.max(rows, row + 1);
-  }
-
-  const lanes = placeLanes(scene.lanes, 8 + faultRow * rows);
+  const lanes = placeLanes(scene.lanes, 6 + faultRow * placeFaultLabels(faults, labels, width, edge));
   const bars = lanes.flatMap((lane) => placeBars(lane, axis, right));
   for (const { top, height, left: start, right: end, item } of bars) {
     if (isSolid(item)) occupied.take({ left: start, right: end, top, bottom: top + height });
   }
-  for (const { lane, barTop, barHeight } of lanes) {
-    const middle = barTop + barHeight / 2;
-    const maxWidth = left - edge;
-    labels.place(lane.name, 'name', lane.offending ? 'offending' : '', [
-      { x: edge, y: middle + (lane.subtitle === '' ? 4.5 : -2), maxWidth },
-    ]);
-    labels.place(lane.subtitle, 'more', '', [{ x: edge, y: middle + 14, maxWidth }]);
-  }
+  const laneSpot = ({ barTop, barHeight }: PlacedLane, below: number): readonly Spot[] => [
+    { x: edge, y: barTop + barHeight / 2 + below, maxWidth: left - edge },
+  ];
   const plot = { left, right: width - 4 };
-  for (const bar of bars.toSorted((one, other) => importance(one.item) - importance(other.item))) {
-    placeLabel(bar, labels, plot);
+  // Later items come first, because they are closer to the failure.
+  const label = (...looks: readonly Item['look'][]): void => {
+    for (const bar of bars.toSorted((one, other) => other.right - one.right))
+      if (looks.includes(bar.item.look)) placeLabel(bar, labels, plot);
+  };
+  for (const placed of lanes) {
+    const { name, offending, subtitle } = placed.lane;
+    labels.place(name, 'name', offending ? 'offending' : '', laneSpot(placed, subtitle === '' ? 4.5 : -3));
   }
+  label('impossible');
+  label('operation');
+  for (const placed of lanes) labels.place(placed.lane.subtitle, 'more', '', laneSpot(placed, 13));
+  label('leads', 'down');
   const last = lanes.at(-1);
   const bottom = last === undefined ? 20 : last.top + last.height + 2;
   const arrows = routeArrows(scene.arrows, bars, lanes, occupied, labels, width);
   const ticks = scene.isUntimed === true ? [] : placeTicks(scene, items, axis, labels, bottom, width);
+  placeRoleLabels(bars, labels);
   return {
     width,
     height: bottom + 24,
@@ -120,6 +115,30 @@ export function layOut(scene: Scene, width: number, measure: Measure): Picture {
     faults: faults.map((band) => ({ ...band, lanes: lanes.filter(({ lane }) => isHit(lane, band.fault)) })),
     breaks: axis.breaks,
   };
+}
+
+/** The labels of the faults may use this many words. Beyond that, a label only names the kind of its fault. */
+const maxFaultWords = 10;
+
+/** Places the labels of the faults in rows above the lanes, and returns the number of rows. */
+function placeFaultLabels(
+  faults: readonly Omit<PlacedFault, 'lanes'>[],
+  labels: Labels,
+  width: number,
+  edge: number,
+): number {
+  const isBrief = countWords(faults.map(({ fault }) => fault.label).join(' ')) > maxFaultWords;
+  const maxWidth = width - edge;
+  let rows = 0;
+  for (const { fault, left } of faults) {
+    const text = isBrief ? fault.label.replace(/ .*/, '') : fault.label;
+    const x = Math.max(edge / 2, Math.min(left + 6, width - 4 - Math.min(maxWidth, labels.width(text, 'fault'))));
+    let row = 0;
+    while (row < faults.length && !labels.place(text, 'fault', fault.colour, [{ x, y: 17 + row * faultRow, maxWidth }]))
+      row++;
+    rows = Math.max(rows, row + 1);
+  }
+  return rows;
 }
 
 /** The width in pixels that the axis needs per instant. */
@@ -141,25 +160,28 @@ function axisInstants({ faults }: Scene, items: readonly Item[], maxWidth: numbe
 const isHit = ({ kind, name }: Lane, { nodes }: FaultBand): boolean => kind === 'node' && nodes.includes(name);
 
 /** Whether labels and arrows must avoid the item. Bars that show a node's role are background, and may be covered. */
-const isSolid = ({ look }: Item): boolean => look === 'impossible' || look === 'also' || look === 'operation';
-
-const order: readonly Item['look'][] = ['impossible', 'also', 'operation', 'leads', 'down', 'role'];
-const importance = ({ look }: Item): number => order.indexOf(look);
+const isSolid = ({ look }: Item): boolean => look === 'impossible' || look === 'operation';
 
 /**
  * The heights in pixels of the space above a lane's bars, the bars themselves, and the space below. Drawings with many
  * operation lanes use `low`.
  */
-const heights = { tall: [26, 18, 6], low: [20, 16, 4], node: [4, 15, 4] } as const;
-const maxTallLanes = 5;
+const heights = { tall: [24, 20, 10], low: [20, 17, 9], node: [4, 17, 4] } as const;
+const maxTallLanes = 4;
+/** A drawing with few lanes is stretched toward this height, by at most `maxScale`. */
+const preferredHeight = 290;
+const maxScale = 1.5;
 
 function placeLanes(lanes: readonly Lane[], from: number): readonly PlacedLane[] {
   const operationHeights =
     lanes.filter(({ kind }) => kind === 'operations').length > maxTallLanes ? heights.low : heights.tall;
+  const heightsOf = ({ kind }: Lane): readonly number[] => (kind === 'operations' ? operationHeights : heights.node);
+  const total = lanes.flatMap(heightsOf).reduce((sum, height) => sum + height, 0);
+  const scale = Math.max(1, Math.min(maxScale, preferredHeight / total));
   let top = from;
   return lanes.map((lane, index) => {
     if (lane.kind === 'node' && lanes[index - 1]?.kind === 'operations') top += 6;
-    const [above, barHeight, below] = lane.kind === 'operations' ? operationHeights : heights.node;
+    const [above = 0, barHeight = 0, below = 0] = heightsOf(lane).map((height) => Math.round(height * scale));
     const placed = { lane, top, height: above + barHeight + below, barTop: top + above, barHeight };
     top += placed.height;
     return placed;
@@ -187,15 +209,13 @@ function placeBars({ lane, barTop, barHeight }: PlacedLane, axis: TimeAxis, end:
   ];
 }
 
-function placeLabel(
-  { item, left, right, top, height }: PlacedBar,
-  labels: Labels,
-  plot: { readonly left: number; readonly right: number },
-): void {
+function placeLabel(bar: PlacedBar, labels: Labels, plot: { readonly left: number; readonly right: number }): void {
+  const { item, left, right, top, height } = bar;
   const y = top + height / 2 + 4;
   if (!isSolid(item)) {
-    const from = Math.max(left, plot.left);
-    labels.place(item.label, 'role', item.look, [{ x: from + 6, y, maxWidth: right - from - 10 }]);
+    const style = item.look === 'leads' ? 'leader' : 'role';
+    if (!labels.placeWhole(item.label, style, '', insideSpot(bar)))
+      labels.place(withoutTerm(item), style, '', insideSpot(bar));
     return;
   }
   const offending = item.look === 'impossible';
@@ -210,18 +230,30 @@ function placeLabel(
     { x: left - 6, y, side: 'end' as const, maxWidth: left - 6 - plot.left },
     above(text),
   ];
-  const crossed = offending || item.look === 'also';
-  const inside = right - left - (crossed ? 34 : 16);
-  if (labels.width(item.label, 'value') <= inside) {
-    const isLight = item.open || item.look === 'also';
-    labels.put(item.label, 'value', isLight ? 'inside light' : 'inside', left + (crossed ? 26 : 8), y);
-    return;
-  }
-  const full = `${item.label} ${item.verdict}`.trimEnd();
-  if (labels.width(full, 'value') > (plot.right - plot.left) / 2)
-    labels.place(item.label, 'value', colour, spots(item.label));
-  else labels.place(full, 'value', colour, spots(full));
+  const full = item.note === '' ? item.label : `${item.label}: ${item.note}`;
+  const text =
+    labels.canAfford(full) && labels.width(full, 'value') <= (plot.right - plot.left) / 2 ? full : item.label;
+  if (labels.width(text, 'value') <= right - left - (offending ? 34 : 16))
+    labels.put(text, 'value', item.open ? 'inside light' : 'inside', left + (offending ? 26 : 8), y);
+  else labels.place(text, 'value', colour, spots(text));
 }
+
+/** Names each ordinary role once per lane and without its term, on the first bar with enough room. */
+function placeRoleLabels(bars: readonly PlacedBar[], labels: Labels): void {
+  const named = new Set<string>();
+  for (const bar of bars.filter(({ item }) => item.look === 'role')) {
+    const id = `${bar.top} ${withoutTerm(bar.item)}`;
+    if (!named.has(id) && labels.placeWhole(withoutTerm(bar.item), 'role', '', insideSpot(bar))) named.add(id);
+  }
+}
+
+const withoutTerm = ({ label }: Item): string => label.replace(/, .*/, '');
+
+const insideSpot = ({ left, right, top, height }: PlacedBar): readonly Spot[] => [
+  { x: left + 6, y: top + height / 2 + 4, maxWidth: right - left - 10 },
+];
+
+const maxTicks = 4;
 
 /** Labels the most important instants below the axis, as far as space allows. */
 function placeTicks(
@@ -234,9 +266,11 @@ function placeTicks(
 ): readonly number[] {
   const offending = items.filter(({ look }) => look === 'impossible').map(({ from }) => from);
   const ofFaults = faults.flatMap(({ from, to, starts, ends }) => [...(starts ? [from] : []), ...(ends ? [to] : [])]);
-  const itemStarts = items.toSorted((one, other) => importance(one) - importance(other)).map(({ from }) => from);
-  const first = Math.min(...items.filter((item) => !isSolid(item)).map(({ from }) => from));
-  const candidates = [...new Set([...offending, ...ofFaults, ...itemStarts])].filter((at) => at !== first);
+  const starts = items
+    .filter(isSolid)
+    .map(({ from }) => from)
+    .toSorted((one, other) => one - other);
+  const candidates = [...new Set([...offending, ...starts.slice(0, 1), ...ofFaults, ...starts])].slice(0, maxTicks);
   return candidates.flatMap((seconds) => {
     const text = `${seconds.toFixed(3)} s`;
     const length = labels.width(text, 'tick');
@@ -248,7 +282,7 @@ function placeTicks(
 
 const radius = 8;
 /** The vertical offsets from the top of a lane at which an arrow may run horizontally, in order of preference. */
-const tracks = [10, 4, 16, 7, 13, 1, 19] as const;
+const tracks = [12, 4, 16, 8, -4, 19, -8] as const;
 
 /** Routes arrows between operations through the free space above the target lane, avoiding all labels. */
 function routeArrows(
@@ -269,22 +303,21 @@ function routeArrows(
     const startX = Math.max(from.left + 3, from.right - 5);
     const endX = Math.min(to.right - 3, to.left + 5 + 7 * incoming);
     const [low, high] = startX < endX ? [startX, endX] : [endX, startX];
-    const text = `${arrow.number} ${arrow.dependency}`.trim();
-    const width = arrow.dependency === '' ? 2 * radius : labels.width(text, 'badge') + radius + 2;
+    const text = arrow.label;
+    const width = labels.width(text, 'badge') + radius + 2;
     const { y, badge } = findTrack({ low, high, top: lane.top }, { width, maxX }, occupied);
     occupied.take({ left: low, right: high, top: y - 1, bottom: y + 1 });
-    if (badge !== null) {
-      occupied.take(badgeBox(badge, y, width));
-      const left = badge + width / 2 + 4;
-      labels.placeWhole(arrow.gap, 'more', '', [{ x: left, y: y - 5.5, maxWidth: high - left - 2 }]);
-    }
+    // A short arrow forward in time explains itself, and its badge would cover it.
+    const isObvious = text === 'before' && high - low < width + 2 * radius;
+    const hasBadge = badge !== null && !isObvious && text !== '' && labels.spend(text);
+    if (hasBadge) occupied.take(badgeBox(badge, y, width));
     const startY = from.top >= to.top ? from.top : from.top + from.height;
     return [
       {
         arrow,
         path: roundedPath(startX, startY, y, endX, to.top - 6),
         tip: `M${endX} ${to.top - 1}l-4-7h8z`,
-        badge: badge === null ? null : { text, x: badge, y, width },
+        badge: hasBadge ? { text, x: badge, y, width } : null,
       },
     ];
   });

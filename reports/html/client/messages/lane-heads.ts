@@ -7,6 +7,7 @@ import type { Picture } from './painter.ts';
 
 const lineHeight = 12;
 const charWidth = 5.6;
+const nameCharWidth = 7.6;
 
 export function paintLaneHeads(
   document: PageDocument,
@@ -36,9 +37,12 @@ export function paintLaneHeads(
     if (x === null) return [];
     const held =
       lane === 0 ? undefined : active.find((period) => period.kind !== 'fault' && period.lanes.includes(lane));
-    const notes = held?.label.split(isNode ? ', ' : ': ') ?? (isNode || lane === 0 ? [] : ['client']);
+    // In a narrow lane, the number of a process goes on the second line.
+    const title = !isNode && name.length * nameCharWidth > columns.laneWidth ? name.split(' ') : [name];
+    const notes = title.length > 1 ? [] : (held?.label.split(isNode ? ', ' : ': ') ?? []);
+    const look = `lane-name${isOffending ? ' offending' : ''}${title.length > 1 ? ' tight' : ''}${isNode ? '' : ' client'}`;
     return [
-      text(`lane-name${isOffending ? ' offending' : ''}`, x, 0, name, length),
+      ...title.map((part, line) => text(look, x, line, part, length)),
       ...notes
         .slice(0, 2)
         .map((note, line) => text(`lane-note${held?.kind === 'leads' ? ' leads' : ''}`, x, line + 1, note, length)),

@@ -45,10 +45,8 @@ class MessagesView {
     this.#find('[data-diagram]').hidden = false;
     const rows = arrangeRows(this.#diagram, this.#filter);
     this.#viewport = new Viewport(page.document, this.#find('[data-viewport]'), this.#diagram, rows);
-    this.#viewport.reveal(
-      rows.rows.findIndex((row) => row.kind === 'event' && row.event.kind === 'failure'),
-      60,
-    );
+    this.#viewport.startAt(this.#diagram.firstSentence);
+    this.#showState(this.#diagram.firstSentence);
     this.#listenToButtons();
     this.#listenToViewport();
     this.#showButtons();
@@ -86,7 +84,9 @@ class MessagesView {
     onClick('scale', (key) => this.#press(key));
     onClick('sentence', (index) => {
       this.#select(Number(index) === this.#selected ? null : Number(index), true);
-      if (this.#selected !== null) this.#viewport.element.scrollIntoView({ block: 'nearest' });
+      if (this.#selected === null) return;
+      this.#inspectSentence(this.#selected);
+      this.#find('[data-diagram]').scrollIntoView({ block: 'nearest' });
     });
   }
 
@@ -177,17 +177,30 @@ class MessagesView {
       this.#setFilter({ hiddenTypes: new Set([...this.#filter.hiddenTypes].filter((type) => !own.has(type))) });
     }
     this.#viewport.select(sentence, shouldMove);
-    // Scroll the sentence into view within the story pane. If the story is below the diagram, the pane does not scroll,
-    // and the page stays put.
-    const [story, button] = [
-      this.#root.querySelector('.story'),
-      this.#root.querySelector(`[data-sentence="${sentence}"]`),
-    ];
-    if (story !== null && button !== null) {
-      const [outer, inner] = [story.getBoundingClientRect(), button.getBoundingClientRect()];
+    if (sentence !== null) {
+      this.#showState(sentence);
+      // Scroll only the story's pane. On a narrow screen it does not scroll, and the page stays put.
+      const story = this.#find('.story');
+      const [outer, inner] = [
+        story.getBoundingClientRect(),
+        this.#find(`[data-sentence="${sentence}"]`).getBoundingClientRect(),
+      ];
       story.scrollTop += Math.min(inner.top - outer.top, Math.max(0, inner.bottom - outer.bottom));
     }
     this.#showButtons();
+  }
+
+  /** Shows the parts of the page that belong to one sentence, such as a picture of the system's state. */
+  #showState(sentence: number): void {
+    for (const element of this.#root.querySelectorAll('[data-for-step]'))
+      element.hidden = !(element.dataset['forStep'] ?? '').split(' ').includes(String(sentence));
+  }
+
+  /** Moves the cursor to the first message of a sentence, or else to its first row. */
+  #inspectSentence(sentence: number): void {
+    const own = [...this.#viewport.rows.entries()].filter(([, { row }]) => row.sentences.includes(sentence));
+    this.#cursor = (own.find(([, { row }]) => row.kind === 'send') ?? own[0])?.[0] ?? null;
+    this.#inspect(this.#cursor);
   }
 
   #setFilter(change: Partial<Filter>): void {

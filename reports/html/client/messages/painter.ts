@@ -13,6 +13,7 @@ export interface Picture extends Omit<Rows, 'rows'> {
   readonly zoom: number;
   /** The index of the selected sentence. */
   readonly selected: number | null;
+  readonly keySentence: number;
 }
 
 /** The start and end coordinates of an arrow. */
@@ -242,7 +243,10 @@ export class Painter {
         y = Math.max(Math.min(this.#y(row, 0), lowest), y + badgeSpacing);
         return this.#element(
           'g',
-          { class: `step ${this.#emphasis({ sentences: [sentence] })}`, 'data-badge': sentence },
+          {
+            class: `step ${sentence === this.#picture.keySentence ? 'key-step' : ''} ${this.#emphasis({ sentences: [sentence] })}`,
+            'data-badge': sentence,
+          },
           this.#element('circle', { cx: 14, cy: y, r: 8.5 }),
           this.#element('text', { x: 14, y: y + 3.5 }, String(sentence + 1)),
         );

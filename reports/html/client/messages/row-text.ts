@@ -1,7 +1,7 @@
 /** Describes the rows of the message diagram: briefly next to the lanes, and in full below the diagram. */
 import { formatDuration, formatExactTime } from '../../../../src/core/time-format.ts';
 import type { DiagramMessage } from '../../messages/diagram.ts';
-import { describeFate, summarizeBody } from '../../messages/message-text.ts';
+import { describeFate } from '../../messages/message-text.ts';
 import type { Row } from './rows.ts';
 
 export interface Caption {
@@ -15,16 +15,16 @@ export function captionOf(row: Row): Caption {
   if (row.kind === 'gap') return { lead: '', rest: row.text };
   if (row.kind === 'event') return { lead: '', rest: row.event.text };
   if (row.kind === 'send') {
-    const [{ from, type, body }] = row.messages;
-    return { lead: `${from}→${row.messages.map(formatRecipient).join(',')} ${type} `, rest: summarizeBody(body) };
+    const [{ from, type }] = row.messages;
+    return { lead: `${type} `, rest: `${from} → ${row.messages.map(formatRecipient).join(', ')}` };
   }
-  const { from, to, type, fate, sentAt, body } = row.message;
+  const { from, to, type, fate, sentAt } = row.message;
   if (fate === 'delivered') return { lead: '', rest: '' };
   const age = formatDuration(row.at - sentAt);
-  return { lead: `${to} receives ${from}'s ${fate} ${type} after ${age} `, rest: summarizeBody(body) };
+  return { lead: `${to} receives ${from}'s ${fate} ${type} after ${age}`, rest: '' };
 }
 
-const formatRecipient = ({ to, fate }: DiagramMessage): string => (fate === 'delivered' ? to : `${to}(${fate})`);
+const formatRecipient = ({ to, fate }: DiagramMessage): string => (fate === 'delivered' ? to : `${to} (${fate})`);
 
 /** Returns the title and the content of a row. */
 export function describeRow(row: Row): readonly [title: string, content: string] {

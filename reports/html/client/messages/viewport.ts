@@ -102,12 +102,19 @@ export class Viewport {
     );
   }
 
+  /** Scrolls the first row of a sentence to the top. */
+  startAt(sentence: number): void {
+    const anchor = this.rows[this.#layout.rows.sentenceRows[sentence] ?? 0]?.top ?? 0;
+    const first = this.rows.find(({ row }) => row.sentences.includes(sentence))?.top ?? anchor;
+    this.#scrollTo(Math.max(Math.min(first, anchor), anchor - this.#height / 2) - margin / 3);
+  }
+
   /** Scrolls a row into view, if it is not visible. */
-  reveal(index: number, padding: number = margin): void {
+  reveal(index: number): void {
     const row = this.rows[index];
     if (row === undefined) return;
     const { scrollTop } = this.element;
-    const top = Math.min(row.top - margin, Math.max(scrollTop, row.bottom + padding - this.#height));
+    const top = Math.min(row.top - margin, Math.max(scrollTop, row.bottom + margin - this.#height));
     if (top !== scrollTop) this.#scrollTo(top);
   }
 
@@ -148,6 +155,7 @@ export class Viewport {
       height: Math.floor(placed.at(-1)?.bottom ?? margin) + margin,
       zoom,
       selected,
+      keySentence: this.#diagram.keySentence,
     };
   }
 
