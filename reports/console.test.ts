@@ -16,12 +16,13 @@ import {
   violated,
 } from './testing/runs.ts';
 
-const plain = { folder: 'store/raft-register-partition+kill+pause/20261120T134502.123Z', colour: false };
+const brief = { folder: 'store/raft-register-partition+kill+pause/20261120T134502.123Z', colour: false };
+const plain = { ...brief, verbose: true };
 
 /** Matches all control characters except newline. */
 const controls = /(?!\n)[\p{Cc}\p{Cf}]/u;
 
-test('prints a violation, from the verdict to the repeat command', () => {
+test('with --verbose, prints a violation, from the verdict to the repeat command', () => {
   expect(summaryText(violated().run, plain)).toMatchInlineSnapshot(`
     "
     ✗ Raft violated linearizability.
@@ -198,4 +199,68 @@ test('stale reads of no measurable age are described by their missed writes only
   const { run } = weakerClaim();
   const staleness = { ...run.staleness!, age: { p50: 0, p99: 0, max: 0, histogram: [] } };
   expect(summaryText({ ...run, staleness }, plain)).toContain('were stale, by up to 9 writes\n');
+});
+
+describe('without --verbose', () => {
+  test('a failure gives the verdict, the incident, its cause, the report and the command', () => {
+    expect(summaryText(shrunkViolation().run, brief)).toMatchInlineSnapshot(`
+      "✗ Raft violated linearizability.
+        incident    Process 7 read 41 from key 17 at node n1, 431 ms after process 3’s write of 42 was acknowledged.
+        cause       The failure needs a partition that cuts n1 and n2 off from n3, n4 and n5.
+        note        21 of 51 keys have reads that no order can explain.
+        report      store/raft-register-partition+kill+pause/20261120T134502.123Z/index.html
+        repeat      harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42"
+    `);
+  });
+
+  test('a pass says what was tested, and which stronger model does not hold', () => {
+    expect(summaryText(weakerClaim().run, brief)).toMatchInlineSnapshot(`
+      "✓ Raft passed: the history is sequentially consistent.
+        tested      5 nodes, 8,182 of 9,787 operations ok; faults: 3 injected, all confirmed and healed: 1 partition, 1 kill, 1 pause
+        note        All 51 keys have an order that explains them. 3,615 operations succeeded while a fault was active. The history violates linearizability, which is not claimed.
+        report      store/raft-register-partition+kill+pause/20261120T134502.123Z/index.html"
+    `);
+  });
+
+  test('an inconclusive run says why, and what to do', () => {
+    const { run } = inconclusive();
+    const reasons = run.coverage.filter(({ met }) => !met).map(({ text }) => text);
+    expect(summaryText({ ...run, outcome: { ...run.outcome, reasons } }, brief)).toMatchInlineSnapshot(`
+      "? Inconclusive: the second fault was never confirmed.
+        why         no cas swapped; raise --time-limit or the fraction of cas
+                    kill n2 n5 was never confirmed: no probe answered within 2 s
+        tested      5 nodes, 8,182 of 9,787 operations ok; faults: 2 injected, 1 confirmed, 1 healed: 1 partition, 1 kill; ? kill n2 n5: no probe answered within 2 s
+        models      ✓ linearizable  holds (claimed): 51 of 51 keys are linearizable
+        errors      1,361 fail: connect ECONNREFUSED <address>
+        report      store/raft-register-partition+kill+pause/20261120T134502.123Z/index.html
+        repeat      harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42"
+    `);
+  });
+
+  test('a pass keeps every caveat', () => {
+    const { run } = faultFree();
+    const outcome = { ...run.outcome, reasons: ['One.', 'Two.', 'Three.', 'Four.', 'Five.'] };
+    const models = [{ ...run.models[0]!, judged: false, exceeded: 'a clock exceeded its bound' }];
+    const warnings = [
+      { kind: 'multiple-leaders', at: 1e9, term: 1, nodes: [], text: 'n1 and n2 both led term 1.' },
+    ] as const;
+    const brokenRing = { at: 0, summary: 'the nodes form 2 rings', nodes: [] };
+    expect(summaryText({ ...run, outcome, models, warnings, brokenRing }, brief)).toMatchInlineSnapshot(`
+      "✓ Raft passed: the history is linearizable.
+        tested      5 nodes, 8,182 of 9,787 operations ok; no faults
+        note        One. Two. Three. Four. Five. The claim of linearizability was not enforced: a clock exceeded its bound. The nodes form 2 rings.
+        warnings    ! at 1.00 s: n1 and n2 both led term 1.
+        report      store/raft-register-partition+kill+pause/20261120T134502.123Z/index.html"
+    `);
+  });
+
+  test.each(Object.entries({ ...fixtures, hostile }))(
+    '%s is printable, and leaves two lines to the command',
+    (_, make) => {
+      const { run } = make();
+      const text = summaryText(run, brief);
+      expect(text).not.toMatch(controls);
+      expect(text.split('\n').length + 2).toBeLessThanOrEqual(run.outcome.exitCode === 0 ? 6 : 10);
+    },
+  );
 });

@@ -1,20 +1,18 @@
-/**
- * Prints the summary at the end of `harness test`. It has about twenty lines, from the verdict to the command that
- * repeats the run.
- */
+/** Prints the summary at the end of a run: the answer in a few lines, or with `--verbose` all statistics. */
 import { printable } from 'knossos-ts';
 import { styleText } from 'node:util';
 import { formatDuration, formatTime } from '../src/core/time-format.ts';
-import { formatCount, pluralize } from '../src/core/format.ts';
+import { capitalize, formatCount, pluralize } from '../src/core/format.ts';
 import type { ReportFiles, Reporter } from '../src/report/reporter.ts';
 import type { Incident } from '../src/report/incident.ts';
 import { coverageLabel, modelNoun } from '../src/report/labels.ts';
 import type { ModelReport, RunReport } from '../src/report/run-report.ts';
 import { describeClockError, formatOffsets } from './clock-error.ts';
+import { describeFailure, findCause } from './failure-summary.ts';
 import { describeGroup, describeLosses, groupName, lostWriteLines } from './groups.ts';
 import { endedBefore, findDivergence, getIncidentFaults, getIncidents, incidentTime, isNeeded } from './incidents.ts';
 import { notableModels } from './notable-models.ts';
-import { shrinkageLines } from './shrinkage.ts';
+import { shrinkageLine, shrinkageLines } from './shrinkage.ts';
 import { type Verdict, getReasons, getVerdict } from './verdict.ts';
 import {
   clip,
@@ -42,9 +40,120 @@ type Paint = (tone: Tone, text: string) => string;
 const styles = { good: 'green', bad: 'red', open: 'yellow', quiet: 'dim', strong: 'bold' } as const;
 
 /** Returns the summary without a trailing newline. It contains escape sequences only if `colour` is true. */
-export function summaryText(run: RunReport, { folder, colour }: Pick<ReportFiles, 'folder' | 'colour'>): string {
+export function summaryText(
+  run: RunReport,
+  { folder, colour, verbose = false }: Pick<ReportFiles, 'folder' | 'colour' | 'verbose'>,
+): string {
   const paint: Paint = (tone, text) => (colour ? styleText(styles[tone], text, { validateStream: false }) : text);
-  const rows: readonly Row[] = [
+  const format = (rows: readonly Row[]): string[] => rows.flatMap(([name, lines]) => block(name, lines, paint));
+  const [tone, mark] = marks[getVerdict(run)];
+  const headline = `${paint(tone, mark)} ${paint('strong', sanitize(run.outcome.headline))}`;
+  const report: Row = ['report', folder === null ? [] : [`${sanitize(folder)}/index.html`]];
+  const repeat: Row = ['repeat', [paint('strong', printable(run.command))]];
+  if (verbose) {
+    const { trace } = run;
+    const steps: Row = [
+      'trace',
+      trace === null ? [] : [`${formatCount(trace.events)} events, hash ${sanitize(trace.hash)}`],
+    ];
+    const reasons = [...foundLines(run), ...reasonLines(run, maxVerboseReasons)].map((line) => `  ${line}`);
+    return ['', headline, ...reasons, '', ...format([...detailRows(run, paint), report, repeat, steps])].join('\n');
+  }
+  const { exitCode } = run.outcome;
+  const rows =
+    exitCode === 0
+      ? [...passRows(run, paint), report, repeat]
+      : [...(exitCode === 1 ? failureRows(run) : undecidedRows(run, paint)), report, repeat];
+  // In a pass, caveats take the place of the repeat command.
+  const isCrowded = exitCode === 0 && format(rows).length > 3;
+  return [headline, ...format(isCrowded ? rows.slice(0, -1) : rows)].join('\n');
+}
+
+const maxVerboseReasons = 12;
+
+/** With the verdict, the two links and the command's own lines, a failure takes at most ten lines. */
+const failureRows = (run: RunReport): readonly Row[] =>
+  run.shrunk === undefined
+    ? explanationRows(run, 5)
+    : [...explanationRows(run, 3), ['shrunk', [shrinkageLine(run.shrunk)]]];
+
+/** Says what happened in a failed run and why, in at most `maxLines` lines. The least important rows are dropped. */
+export function explanationRows(run: RunReport, maxLines: number): readonly Row[] {
+  const [first, ...others] = getIncidents(run);
+  const cause = first === undefined ? null : findCause(first, run);
+  const output = outputLines(run);
+  const notes: Row = ['note', paragraph(reasonLines(run, 3))];
+  const rows: readonly Row[] =
+    first === undefined
+      ? [notes, ['incident', incidentLines(run)]]
+      : [
+          ['incident', [sanitize(describeFailure(first))]],
+          [cause?.label ?? '', optionalLine(cause?.text)],
+          ['output', output.slice(Math.max(0, output.length - maxLines + (cause === null ? 1 : 2)))],
+          ['hint', optionalLine(first.likelyCause).map((hint) => `${hint} (not verified)`)],
+          ['cause', cause?.label === 'cause' ? [] : optionalLine(first.cause)],
+          notes,
+          ['lost', lostWriteLines(findLoss(run) ?? {}, 0).slice(0, 1)],
+          ['also', others.length === 0 ? [] : [pluralize(others.length, 'more incident')]],
+        ];
+  let left = maxLines;
+  return rows.flatMap(([name, lines]): Row[] => {
+    const shown = lines.slice(0, left);
+    left -= shown.length;
+    return shown.length === 0 ? [] : [[name, shown]];
+  });
+}
+
+/** Says what was tested, and everything that weakens the pass. Caveats share a line, and none is dropped. */
+function passRows(run: RunReport, paint: Paint): readonly Row[] {
+  const broken = run.models.find(({ claimed, valid }) => !claimed && valid === false);
+  const caveats = [
+    ...reasonLines(run, Infinity),
+    ...run.models.flatMap(({ model, claimed, judged, exceeded, summary }) =>
+      claimed && !judged ? sanitize(`The claim of ${modelNoun(model)} was not enforced: ${exceeded ?? summary}.`) : [],
+    ),
+    ...optionalLine(broken && `The history violates ${modelNoun(broken.model)}, which is ${claimStatus(broken, run)}.`),
+    ...[...replicaLines(run), ...optionalLine(run.brokenRing?.summary)].map(asSentence),
+  ];
+  return [
+    ['tested', [describeTested(run, paint)]],
+    ['note', paragraph(caveats)],
+    ['warnings', paragraph(warningLines(run, paint))],
+  ];
+}
+
+const undecidedRows = (run: RunReport, paint: Paint): readonly Row[] => [
+  ['why', reasonLines(run, 3)],
+  ['tested', [describeTested(run, paint)]],
+  [
+    'models',
+    run.models
+      .filter(({ claimed }) => claimed)
+      .slice(0, 1)
+      .map((model) => modelLine(model, run, 0, paint)),
+  ],
+  ['errors', errorLines(run).slice(0, 1)],
+  ['warnings', paragraph(warningLines(run, paint))],
+];
+
+const paragraph = (sentences: readonly string[]): readonly string[] =>
+  sentences.length === 0 ? [] : [sentences.join(' ')];
+
+const asSentence = (clause: string): string => (clause.endsWith('.') ? clause : `${capitalize(clause)}.`);
+
+function describeTested(run: RunReport, paint: Paint): string {
+  const { plan, counts, versions, byzantine, faults } = run;
+  const version = formatVersion({ system: plan.system, version: versions.store });
+  const nodes = `${pluralize(plan.nodes.length, 'node')}${byzantine === undefined ? '' : ` (${byzantine.length} Byzantine)`}`;
+  const operations = `${formatCount(counts.ok)} of ${pluralize(counts.operations, 'operation')} ok`;
+  const injected = faults.length === 0 ? 'no faults' : `faults: ${faultLines(run, paint).join('; ')}`;
+  return `${version && `${version}, `}${nodes}, ${operations}; ${injected}`;
+}
+
+function detailRows(run: RunReport, paint: Paint): readonly Row[] {
+  const [first] = getIncidents(run);
+  const cause = first && findCause(first, run);
+  return [
     ['tested', versionLines(run)],
     ['shrunk', run.shrunk === undefined ? [] : shrinkageLines(run.shrunk)],
     ['options', describeBugDefaults(run.plan).map((line) => sanitize(line))],
@@ -67,16 +176,13 @@ export function summaryText(run: RunReport, { folder, colour }: Pick<ReportFiles
     ['lost', lostWriteLines(findLoss(run) ?? {}, 2)],
     ['clocks', clockLines(run)],
     ['output', outputLines(run)],
-    ['cause', optionalLine(getIncidents(run)[0]?.cause)],
+    ['key step', cause?.label === 'key step' ? optionalLine(cause.text) : []],
+    ['cause', optionalLine(first?.cause)],
     ['hint', hintLines(run)],
-    ['report', folder === null ? [] : [`${sanitize(folder)}/index.html`]],
-    ['repeat', [paint('strong', printable(run.command))]],
   ];
-  const blocks = rows.filter(([, lines]) => lines.length > 0);
-  return ['', ...headLines(run, paint), '', ...blocks.flatMap(([name, lines]) => block(name, lines, paint))].join('\n');
 }
 
-type Row = readonly [name: string, lines: readonly string[]];
+export type Row = readonly [name: string, lines: readonly string[]];
 
 const nameWidth = 12;
 
@@ -117,14 +223,13 @@ const marks = {
   missed: ['open', '?'],
 } as const satisfies { readonly [verdict in Verdict]: readonly [Tone, string] };
 
-function headLines(run: RunReport, paint: Paint): readonly string[] {
-  const verdict = getVerdict(run);
-  const [tone, mark] = marks[verdict];
-  const reasons = getReasons(run);
-  const named = reasons.some((reason) => reason.includes(run.plan.bug ?? ''));
-  const found = verdict === 'found' && !named ? [`  The planted bug ${sanitize(run.plan.bug ?? '')} was found.`] : [];
-  const others = listFirst(reasons, 3, (reason) => sanitize(condense(reason)), run).map((line) => `  ${line}`);
-  return [paint(tone, mark) + ' ' + paint('strong', sanitize(run.outcome.headline)), ...found, ...others];
+const reasonLines = (run: RunReport, limit: number): readonly string[] =>
+  listFirst(getReasons(run), limit, (reason) => sanitize(condense(reason)), run);
+
+function foundLines(run: RunReport): readonly string[] {
+  const bug = run.plan.bug ?? '';
+  const isNamed = getReasons(run).some((reason) => reason.includes(bug));
+  return getVerdict(run) === 'found' && !isNamed ? [`The planted bug ${sanitize(bug)} was found.`] : [];
 }
 
 function versionLines({ plan: { system }, versions: { store: version } }: RunReport): readonly string[] {

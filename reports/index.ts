@@ -9,7 +9,9 @@ import { htmlReport } from './html/report.ts';
 import { jsonReport } from './json.ts';
 import { plotsReport } from './plots/report.ts';
 
-export { outputLines, summaryText } from './console.ts';
+export { type Row, explanationRows, outputLines, summaryText } from './console.ts';
+export { getIncidentFaults, getIncidents } from './incidents.ts';
+export { type LogEntry, mergeLog } from './merged-log.ts';
 export { resultsText } from './json.ts';
 export { readFindings } from './html/file/findings.ts';
 export { filePage } from './html/file/page.ts';
@@ -49,4 +51,4 @@ export const reports: {
   html: htmlReport,
   console: consoleReport,
 };
-export { formatRunSize, shrinkageLines } from './shrinkage.ts';
+export { formatRunSize, shrinkageLine } from './shrinkage.ts';

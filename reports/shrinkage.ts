@@ -30,3 +30,9 @@ export function shrinkageLines(shrinkage: Sizes): readonly string[] {
     ...(shrinkage.isComplete ? [] : ['shrinking is incomplete, so a smaller run may exist']),
   ];
 }
+
+/** Returns `shrinkageLines` as one line. */
+export const shrinkageLine = (shrinkage: Sizes): string =>
+  shrinkageLines(shrinkage)
+    .join('; ')
+    .replace(/; to +/, ' to ');

@@ -16,7 +16,7 @@ function renderReports(store: string | null): readonly string[] {
   const row = summarizeRun(run);
   const record = { command: 'test', rows: [row], skipped: [] } as unknown as CommandRecord;
   return [
-    summaryText(run, { folder: null, colour: false }),
+    summaryText(run, { folder: null, colour: false, verbose: true }),
     String(facts(run)),
     /<header[^]*?<\/header>/.exec(page(run, []))?.[0] ?? '',
     briefText(row, 'store'),

@@ -15,6 +15,7 @@ import {
   exploreFlags,
   imagesFlags,
   listFlags,
+  logsFlags,
   matrixFlags,
   mergeFlags,
   replayFlags,
@@ -217,6 +218,16 @@ const results: Commands = {
       ['shrink store/etcd-register-kill/latest --time-limit 30m', 'A run on real nodes, for up to half an hour'],
     ],
     run: async (flags, terminal) => (await import('./commands/shrink.ts')).shrinkCommand(flags, terminal),
+  },
+  logs: {
+    summary: "print the nodes' merged logs around an incident",
+    positional: { name: 'path', placeholder: 'PATH', description: 'run folder (default: the latest run)' },
+    flags: () => logsFlags,
+    examples: [
+      ['logs', 'The first incident of the latest run'],
+      ['logs --all', 'The whole run, with its faults and incidents'],
+    ],
+    run: async (flags, terminal) => (await import('./commands/logs.ts')).logsCommand(flags, terminal),
   },
   runs: {
     summary: 'list saved results, newest first',

@@ -487,6 +487,12 @@ const earlierResults = withValue(
   'also include the results that earlier commands saved in this folder with --past-results',
 );
 
+export const logsFlags: Flags = {
+  incident: withValue('N', 'show the lines that lead up to this incident (default 1)'),
+  all: toggle('show every line of the run (the default if it has no incident)'),
+  store,
+};
+
 export const runsFlags: Flags = {
   system: withValue('NAME', 'show only the results of this system'),
   verdict: withValue('NAME', 'show only the results with this verdict: passed, failed or undecided'),

@@ -9,7 +9,7 @@ import { resolveDocLinks } from './program.ts';
 const generalFlags: Section = {
   title: 'General:',
   rows: [
-    ['--verbose', 'show statistics for explore, and stack traces of internal errors'],
+    ['--verbose', 'show all statistics, and stack traces of internal errors'],
     ['-h, --help', 'show this help'],
     ['-v, --version', 'show the version'],
   ],

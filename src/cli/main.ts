@@ -78,7 +78,7 @@ async function dispatch(argv: readonly string[], screen: Terminal): Promise<numb
   const [, { flags, positional, run }] = found;
   const values = parseFlags(args, { name, flags: await flags(noChoices), positional });
   configureImages({ pull: readString(values, 'pull'), progress: screen.note });
-  return await run(values, screen);
+  return await run(values, { ...screen, verbose: values['verbose'] === true });
 }
 
 const formatErrorJson = (error: Error): string => JSON.stringify({ error: describeUserError(error) }, null, 2);

@@ -9,6 +9,8 @@ export interface Terminal {
   /** Writes progress, warnings and errors to standard error. */
   readonly note: (text: string) => void;
   readonly colour: boolean;
+  /** Whether the summary of a run includes all statistics. */
+  readonly verbose?: boolean;
   /** Interrupts the command. An API call sets it, because its thread receives no signals from the process. */
   readonly signal?: AbortSignal;
 }

@@ -22,4 +22,6 @@ export interface ReportFiles {
   print(text: string): void;
   /** Whether `print` writes to a terminal that supports color. Already takes NO_COLOR into account. */
   readonly colour: boolean;
+  /** Whether the user asked for details with `--verbose`. */
+  readonly verbose?: boolean | undefined;
 }

@@ -10,7 +10,7 @@ import { Interruption, StartupError, UnsupportedError, messageOf } from '../core
 import { MachineError, inResultsFolder } from '../core/machine-error.ts';
 import type { Deployment, Environment } from '../environments/environment.ts';
 import { setAssertionsEnabled } from '../protocol/assertion.ts';
-import type { Reporter } from '../report/reporter.ts';
+import type { ReportFiles, Reporter } from '../report/reporter.ts';
 import type { RunReport } from '../report/run-report.ts';
 import { drive } from './drive/driver.ts';
 import type { Progress } from './drive/phases.ts';
@@ -380,11 +380,6 @@ async function record(
   }
 }
 
-export interface Console {
-  readonly print: (text: string) => void;
-  readonly colour: boolean;
-}
-
 /**
  * Passes a finished run to each reporter. If one throws, the error is printed and the others still run. Returns the
  * report, extended by the files that the reporters wrote.
@@ -392,7 +387,7 @@ export interface Console {
 export async function writeReports(
   finished: Pick<FinishedRun, 'report' | 'history' | 'folder'>,
   reporters: Iterable<Reporter>,
-  { print, colour }: Console,
+  { print, colour, verbose }: Pick<ReportFiles, 'print' | 'colour' | 'verbose'>,
 ): Promise<RunReport> {
   const { history } = finished;
   let { folder, report } = finished;
@@ -409,6 +404,7 @@ export async function writeReports(
         },
         print,
         colour,
+        verbose,
       });
     } catch (error) {
       print(`The ${reporter.name} report failed: ${messageOf(error)}`);

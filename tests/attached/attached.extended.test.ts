@@ -25,6 +25,7 @@ const testArgs = (...more: readonly string[]): readonly string[] => [
 test('a correct store passes under kills and pauses, and all faults are healed at the end', async () => {
   const { code, out } = await running.place.harness(
     ...testArgs('--fault-script', './faults.sh', '--nemesis', 'all', '--time-limit', '8', '--nemesis-interval', '1'),
+    '--verbose',
   );
   expect(out).toContain('Faults in the environment attached: kill, pause. Skipped: clock, ');
   expect(out).toMatch(/faults +(\d+) injected, (?:all )?confirmed and healed: \d+ kill, \d+ pause/);

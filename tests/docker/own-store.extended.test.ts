@@ -40,7 +40,7 @@ describe.skipIf(engine === null)('a store in containers', () => {
     await project.harness('init');
     const run = 'test --env docker --nemesis packets --time-limit 8 --nemesis-interval 2 --seed 1';
     const { code, out } = await project.harness(...run.split(' '));
-    expect(out).toMatch(/faults +(\d+) injected, (?:all )?confirmed and healed/);
+    expect(out).toMatch(/faults: (\d+) injected, (?:all )?confirmed and healed/);
     expect(code).toBe(0);
   });
 });

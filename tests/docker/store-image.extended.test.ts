@@ -72,7 +72,7 @@ describe.skipIf(possibleEngine === null)('a store whose /data belongs to user 99
   ] as const)("runs as user %s, writes to its folders and sees the image's files", async (user, start) => {
     using project = new TempProject();
     const { out } = await run(project, start, { user });
-    expect(out).toMatch(/operations +[\d,]+ total: [1-9][\d,]* ok/);
+    expect(out).toMatch(/ [1-9][\d,]* of [\d,]+ operations ok/);
     const log = readFileSync(project.path('store/latest/nodes/n1/node.log'), 'utf8');
     expect(log).toContain(`user ${user} read from the image`);
   });

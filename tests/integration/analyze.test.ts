@@ -28,7 +28,7 @@ const torn = (history: string): string => history.slice(0, -20);
 
 describe('analyze', () => {
   it('reproduces the verdict and exit code of the run', async () => {
-    const good = await project.inProcess('analyze', '--store', 'good');
+    const good = await project.inProcess('analyze', '--store', 'good', '--verbose');
     expect(good.out).toContain('✓ Raft passed: the history is linearizable.');
     expect(good.out).toMatch(/per operation: [1-9][\d.]+ between servers/);
     expect(good.code).toBe(0);

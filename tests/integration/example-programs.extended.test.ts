@@ -59,6 +59,6 @@ it("the guide's fix passes the unshrunk run in which explore found the bug", asy
   );
   expect([found.code, found.out]).toEqual([1, expect.stringMatching(/^✗ Seed \d+: raft violated linearizability/m)]);
   // A drawn run may test too little for a pass, so only the checker's result is compared.
-  const { out } = await project.harness('replay', 'latest', '--bin', './fixed');
+  const { out } = await project.harness('replay', 'latest', '--bin', './fixed', '--verbose');
   expect(out).toMatch(/^[✓?] .*✓ linearizable +holds/ms);
 });

@@ -9,7 +9,7 @@ const mask = (output: string): string =>
     .replace(/\S*harness replay/, 'harness replay')
     .replace(/Seed \d+/, 'Seed N')
     .replace(/[\d.]+% of [\d,]+ operations/, 'N% of N operations')
-    .replace(/(?<=incident +)\S.*/, 'SENTENCE')
+    .replace(/(?<=^ {2}(?:incident|context|key step|also) +)\S.*/gm, 'SENTENCE')
     .replace(/Ran \d+ of 60 seeds in .*1 violated/, 'Ran N of 60 seeds in DURATION: 1 violated');
 
 it('prints the verdict once, then the incident and a replay command that reproduces the failure', async () => {
@@ -19,12 +19,12 @@ it('prints the verdict once, then the incident and a replay command that reprodu
   const { code, out } = await project.harness(...words.split(' '));
   expect(mask(out)).toMatchInlineSnapshot(`
     "Exploring raft in simulation: 60 seeds, starting at 1.
-
     ✗ Seed N: Raft with the bug stale-read violated linearizability: stale read.
       incident    SENTENCE
+      context     SENTENCE
+      also        SENTENCE
       replay      harness replay store/raft-register-partition/TIME
       report      store/raft-register-partition/TIME/index.html
-
     Ran N of 60 seeds in DURATION: 1 violated; N% of N operations succeeded. Add --verbose for statistics."
   `);
   expect(code).toBe(1);

@@ -46,9 +46,9 @@ describe('a full results folder', () => {
     using disk = new SmallDisk(256);
     disk.fill(32);
     const { code, out } = await simulated(disk.path);
-    expect(out.split('\n').slice(2, 4)).toEqual([
+    expect(out.split('\n').slice(1, 3)).toEqual([
       '? Inconclusive: this run did not test Raft thoroughly enough.',
-      `  The saved history is incomplete. ${noSpace(disk.path)}`,
+      `  why         The saved history is incomplete. ${noSpace(disk.path)}`,
     ]);
     expect(out).toMatch(/✓ linearizable {2}holds \(claimed\)/);
     expect(code).toBe(2);

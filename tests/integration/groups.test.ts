@@ -142,7 +142,7 @@ test('a node that moves to another group and leads an old term causes a warning,
   const report = await runSharded('kill:n3', (now) =>
     now < 30e9 ? {} : { n3: member('<c>', true), n6: member('<c>', false) },
   );
-  const summary = summaryText(report, { folder: null, colour: false });
+  const summary = summaryText(report, { folder: null, colour: false, verbose: true });
   const rows = annotationRows({ ...runOperations(report, []), faults: [], incidents: [], end: 60 });
   const page = String(runSection(report, []));
 

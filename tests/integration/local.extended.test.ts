@@ -7,7 +7,7 @@ const faults = '--nemesis partition --nemesis-interval 1 --time-limit 10';
 
 it('Raft with local reads is sequential but not linearizable, and its nodes converge', async () => {
   using project = new TempProject();
-  const { code, out } = await project.harness(...`${test} ${faults}`.split(' '));
+  const { code, out } = await project.harness(...`${test} ${faults} --verbose`.split(' '));
   expect(out).toContain('✓ Raft passed: the history satisfies sequential consistency.');
   expect(out).toMatch(/✗ linearizable +does not hold \(not claimed\)/);
   expect(out).toMatch(/✓ eventual .*3 nodes converged on 10 keys/);

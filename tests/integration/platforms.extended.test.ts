@@ -87,7 +87,10 @@ describe('the command line', () => {
     symlinkSync('older', project.path('store', 'latest'));
     expect(await project.harness(...simulated, '--seed', '7')).toMatchObject({ code: 0, err: '' });
     expect(readdirSync(project.path('store'))).not.toContain('latest');
-    expect(await project.harness('analyze')).toMatchObject({ code: 0, out: expect.stringContaining('--seed 7') });
+    expect(await project.harness('analyze', '--verbose')).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('--seed 7'),
+    });
     expect(await project.harness('replay')).toMatchObject({ code: 0, out: expect.stringMatching(/steps +the same/) });
   });
 

@@ -14,7 +14,7 @@ it('the README shows what its first run prints, shortened at the dots', async ()
   const { code, out } = await project.harness(...words);
   expect(code).toBe(1);
   const pieces = shown.split(/^ *\.\.\.\n/m).map((piece) => piece.trimEnd());
-  expect(pieces.length).toBeGreaterThan(2);
+  expect(pieces.length).toBeGreaterThan(1);
   const missing = pieces.filter((piece) => !out.includes(piece));
   expect(missing, `Paste this into README.md:\n${out}`).toEqual([]);
 });

@@ -11,7 +11,7 @@ it('a run with fault bursts replays exactly, and its schedule works with another
   using project = new TempProject();
   const first = await project.inProcess(
     'test',
-    ...`${short} --nemesis kill,partition --fault-pattern bursts,timeout=0.5 --seed 3`.split(' '),
+    ...`${short} --nemesis kill,partition --fault-pattern bursts,timeout=0.5 --seed 3 --verbose`.split(' '),
   );
   const events = /trace {7}([\d,]+) events/.exec(first.out)?.[1];
   const again = await project.inProcess('replay');
@@ -25,7 +25,7 @@ it('a run with fault bursts replays exactly, and its schedule works with another
     (JSON.parse(readFileSync(file, 'utf8')) as { faults: { fault: unknown; begunAt: number }[] }).faults.map(
       ({ fault, begunAt }) => [fault, begunAt],
     );
-  const other = await project.inProcess('test', ...`${short} --seed 4 --schedule ${schedule}`.split(' '));
+  const other = await project.inProcess('test', ...`${short} --verbose --seed 4 --schedule ${schedule}`.split(' '));
   expect(other.out).toContain(`--schedule ${schedule}`);
   const otherRun = /report {6}(\S+)\/index\.html/.exec(other.out)?.[1] ?? '';
   expect(readFaults(join(project.folder, otherRun, 'schedule.json'))).toEqual(readFaults(schedule));

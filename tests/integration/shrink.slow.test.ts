@@ -33,7 +33,7 @@ describe('a shrunk run', () => {
   });
 
   it('is printed with its cause, and with advice on how to keep it', () => {
-    expect(output.out).toMatch(/cause +The failure needs a partition.*cp store\S+script/s);
+    expect(output.out).toMatch(/cause +The failure needs a partition.*keep +store\S+script/s);
     expect(output.code).toBe(1);
   });
 

@@ -46,7 +46,7 @@ test('a node that is killed externally during setup is reported, and the run is 
     ({ nodes }) => process.kill(nodes[0] as number, 'SIGKILL'),
   );
   expect(out).toMatch(
-    /^ {2}The environment failed: n\d was killed by SIGKILL, which harness did not send \(\d+\.\d s into the run\)\.$/m,
+    /^ {2}why +The environment failed: n\d was killed by SIGKILL, which harness did not send \(\d+\.\d s into the run\)\.$/m,
   );
   expect({ code, left }).toEqual({ code: 2, left: [] });
 });

@@ -10,7 +10,7 @@ beforeAll(() => {
 afterAll(() => project[Symbol.dispose]());
 
 const simulated = (...more: readonly string[]) =>
-  project.inProcess('test', '--system', 'raft', '--env', 'sim', ...more);
+  project.inProcess('test', '--system', 'raft', '--env', 'sim', '--verbose', ...more);
 const history = (store: string): string => readFileSync(project.path(store, 'latest/history.jsonl'), 'utf8');
 const parseTraceHash = (out: string): string => /trace\s+.*hash (\w{16})/.exec(out)?.[1] ?? out;
 
@@ -56,7 +56,7 @@ describe('a simulated run', () => {
     const agreed = /✓ eventual .*5 nodes converged on 10 keys within [\d,]+ ms of healing$/m;
     expect(out).toMatch(agreed);
     expect(code).toBe(0);
-    const again = await project.inProcess('analyze', project.path('agreed', 'latest'));
+    const again = await project.inProcess('analyze', '--verbose', project.path('agreed', 'latest'));
     expect(again.out).toMatch(agreed);
     expect(again.out.match(agreed)?.[0]).toBe(out.match(agreed)?.[0]);
   });

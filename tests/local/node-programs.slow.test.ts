@@ -23,7 +23,7 @@ it('another node may answer a forwarded request, and no process outlives the run
   const { code, out } = await project.inProcess(
     ...command('--node-count 2 --time-limit 0.5', 'forwards', project.path('pids')),
   );
-  expect([code, out]).toEqual([0, expect.stringMatching(/ ok, 0 fail, 0 info/)]);
+  expect([code, out]).toEqual([0, expect.stringMatching(/ (\d+) of \1 operations ok/)]);
   expect(readPids(project)).toHaveLength(4);
   await expect.poll(() => running(readPids(project))).toEqual([]);
 });

@@ -68,6 +68,7 @@ afterAll(() => project[Symbol.dispose]());
 const run = (...more: readonly string[]) =>
   project.harness(
     ...'test --system ./store.mjs --env local --node-count 3 --concurrency 9 --time-limit 5 --seed 1'.split(' '),
+    '--verbose',
     ...more,
   );
 

@@ -4,9 +4,10 @@ import { pluralize } from '../../../src/core/format.ts';
 import { maxLineLength } from '../../../src/core/log-lines.ts';
 import { logMessage } from '../../../src/core/log-message.ts';
 import type { Incident, LogLine } from '../../../src/report/incident.ts';
-import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
+import type { RunReport } from '../../../src/report/run-report.ts';
 import { getIncidentFaults } from '../../incidents.ts';
-import { formatOperation, clip, faultName } from '../../wording.ts';
+import { type LogEntry, mergeLog } from '../../merged-log.ts';
+import { clip } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { fold } from '../fold.ts';
 import { faultClass } from '../marks.ts';
@@ -15,21 +16,13 @@ import { reportsLostRecords } from './context.ts';
 /** The size budget of a log on the page, as an average number of characters per line. */
 const lineBudget = 400;
 
-interface Row {
-  readonly at: number;
-  readonly markup: Markup;
-}
-
 /** Renders at most `maxLines` log lines, keeping the lines closest to the failure. */
 export function nodeLog(incident: Incident, run: RunReport, maxLines: number): Content {
   const { window } = incident;
   const log = fitLines(incident.log.slice(-maxLines), maxLines * lineBudget);
   const logLeftOut = incident.logLeftOut + incident.log.length - log.length;
   if (log.length === 0) return null;
-  const faults = getIncidentFaults(incident, run).flatMap(faultRows);
-  const rows = [...log.map(lineRow), ...faults.filter(({ at }) => at <= window.to), failureRow(incident)].toSorted(
-    (one, other) => one.at - other.at,
-  );
+  const rows = mergeLog(log, getIncidentFaults(incident, run), [incident], window.to);
   return fold(
     'Logs',
     '',
@@ -45,7 +38,7 @@ export function nodeLog(incident: Incident, run: RunReport, maxLines: number): C
             </tr>
           </thead>
           <tbody>
-            ${rows.map(({ markup }) => markup)}
+            ${rows.map(entryRow)}
           </tbody>
         </table>
       </div>
@@ -118,47 +111,22 @@ function omissions(log: readonly ShownLine[], leftOut: number, { files, plan }: 
 const seconds = (at: number): string => (at / 1e9).toFixed(4);
 
 /** Renders a log line. Lost records and role changes, which nodes log in brackets, are emphasized. */
-function lineRow({ at, node, text }: LogLine): Row {
+function lineRow({ at, node, text }: LogLine): Markup {
   const changes = /^\[.*\]$/u.test(text) || reportsLostRecords(text);
   const cells = [seconds(at), clip(node, 40), text].map((cell) => html`<td>${cell}</td> `);
-  return {
-    at,
-    markup: html`<tr data-line="${node}" ${changes && html`class="role"`}>
-      ${cells}
-    </tr>`,
-  };
+  return html`<tr data-line="${node}" ${changes && html`class="role"`}>
+    ${cells}
+  </tr>`;
 }
 
-const faultRows = (fault: FaultReport): readonly Row[] =>
-  [
-    { at: fault.begunAt, what: 'starts' },
-    { at: fault.endedAt, what: 'ends' },
-  ].flatMap(({ at, what }) =>
-    at === null
-      ? []
-      : {
-          at,
-          markup: html`<tr class="fault ${faultClass(fault.kind)}">
-            <td>${seconds(at)}</td>
-            <td colspan="2">${faultName(fault)} ${what}</td>
-          </tr>`,
-        },
-  );
-
-const failureRow = (incident: Incident): Row => ({
-  at: incident.window.to,
-  markup: html`<tr class="failure" data-failure="">
-    <td>${seconds(incident.window.to)}</td>
-    <td colspan="2">${describeFailure(incident)}</td>
-  </tr>`,
-});
-
-function describeFailure({ evidence, nodes, anomaly }: Incident): string {
-  if (evidence.kind === 'crash') return nodes[0] === undefined ? (anomaly ?? 'crash') : `${nodes[0]} crashed`;
-  if (evidence.kind === 'progress') return 'still no progress';
-  if (evidence.kind === 'replicas') return `${nodes.join(', ')} diverged from the other replicas`;
-  const operation = evidence.operations.find(({ id }) => id === evidence.impossible);
-  return operation === undefined
-    ? 'impossible'
-    : `process ${operation.process}: ${formatOperation(operation, 120)}, which is impossible`;
+function entryRow(entry: LogEntry): Markup {
+  if (entry.kind === 'line') return lineRow(entry);
+  const attributes =
+    entry.kind === 'fault'
+      ? html`class="fault ${faultClass(entry.fault.kind)}"`
+      : html`class="failure" data-failure=""`;
+  return html`<tr ${attributes}>
+    <td>${seconds(entry.at)}</td>
+    <td colspan="2">${entry.text}</td>
+  </tr>`;
 }

@@ -32,7 +32,7 @@ export async function checkMaelstrom(
     terminal.print(
       flags['json'] === true
         ? resultsText({ ...known, command }).trimEnd()
-        : summaryText({ ...found, command }, { folder: null, colour: terminal.colour }),
+        : summaryText({ ...found, command }, { folder: null, colour: terminal.colour, verbose: true }),
     );
     return runResult(found.outcome, { report: found, folder: null }, defaultResultsFolder);
   } catch (error) {

@@ -1,13 +1,14 @@
 /** `harness explore`: runs many simulated seeds in parallel, each with randomly drawn options. */
 import { callsAdmin } from '../../run/schedule/selection.ts';
 import { availableParallelism } from 'node:os';
-import { outputLines } from '../../../reports/index.ts';
+import { printable } from 'knossos-ts';
+import { type Row, explanationRows } from '../../../reports/index.ts';
 import { stores } from '../../../systems/stores/index.ts';
 import { pluralize } from '../../core/format.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { Measurements } from '../../campaigns/explore/calibration.ts';
 import { searches } from '../../campaigns/explore/searches.ts';
-import type { DeterminismCheck } from '../../campaigns/explore/determinism.ts';
+import { type DeterminismCheck, isNondeterministic } from '../../campaigns/explore/determinism.ts';
 import { type Exploration, judgeExploration } from '../../campaigns/explore/exploration.ts';
 import { type ShardResult, writeShardResult } from '../../campaigns/explore/shard-result.ts';
 import { representativeSeed } from '../../campaigns/batch.ts';
@@ -78,7 +79,9 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
   const store = readString(flags, 'store') ?? defaultResultsFolder;
   const keepData = readKeepData(flags);
   const rows = createCommandRows('explore', flags, terminal);
-  const command = { request, chosen: simulated(), catalogue, reports, store, keepData, json, terminal, rows };
+  const verbose = flags['verbose'] === true || rows.isQuiet;
+  const output = { json, terminal: { ...terminal, verbose }, rows };
+  const command = { request, chosen: simulated(), catalogue, reports, store, keepData, ...output };
   requireFolder(command.store, '--store');
   const system = catalogue.systems[request.system];
   const kind = system?.kind ?? 'protocol';
@@ -115,7 +118,7 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
     // Use the flags as typed, so that printed commands keep the path if `--system` names a file.
     workFlags: selectWorkFlags({ ...given, ...withoutAliases(given), env: undefined }),
     shrinks: flags['shrink'] !== false,
-    verbose: flags['verbose'] === true || rows.isQuiet,
+    verbose,
   };
   const work = async (signal: AbortSignal): Promise<Result> => {
     if (system === undefined || kind === 'protocol')
@@ -362,12 +365,15 @@ async function shrinkFirst(
   return await shrinkFailure(command, { name: `seed ${result.seed}`, result, run, plan, ...limits }, signal);
 }
 
-/** `shrunk` is the shrunk run of the first failure. */
-function findHint({ warnings, incidents }: RunReport, prefix = ''): string | undefined {
-  const hint = warnings && incidents?.[0]?.likelyCause;
-  return hint && prefix + hint;
+/** `shown` is the shrunk run, or else `original`. Shrinking may remove the step that caused a warning. */
+function explainFailure(original: RunReport, shown: RunReport): readonly Row[] {
+  if (shown === original) return explanationRows(shown, 4);
+  const warning = shown.warnings === undefined ? original.warnings?.[0] : undefined;
+  if (warning === undefined) return explanationRows(shown, 3);
+  return [...explanationRows(shown, 2), ['hint', [`In the original run: ${printable(warning.text)}`]]];
 }
 
+/** `shrunk` is the shrunk run of the first failure. */
 const savedFailures = (
   saved: readonly SavedRun[],
   shrunk?: SavedShrunkRun,
@@ -377,27 +383,18 @@ const savedFailures = (
     saved.flatMap(({ result, run, unfinished }, index): (readonly [number, SavedFailure])[] => {
       if (unfinished !== undefined) return [[result.seed, { path: unfinished.path, cause: null, isUnfinished: true }]];
       if (run?.folder == null) return [];
-      const cause = savedRunRow(run)?.sentence ?? null;
+      const { report, warnings, folder } = run;
+      const isStall = report.findings[0]?.kind === 'liveness';
       const details = isFailing(result)
-        ? run.report.findings[0]?.kind === 'liveness'
-          ? run.warnings
-          : outputLines(run.report)
-        : [...run.report.outcome.reasons.slice(0, 2), ...run.warnings];
-      return [
-        [
-          result.seed,
-          {
-            path: run.folder.path,
-            cause,
-            hint:
-              index === 0 && shrunkReport !== undefined
-                ? (findHint(shrunkReport) ?? findHint(run.report, 'In the original run: '))
-                : findHint(run.report),
-            details: index === 0 ? details : [],
-            shrunk: index === 0 ? shrunk : undefined,
-          },
-        ],
-      ];
+        ? isStall
+          ? warnings
+          : []
+        : [...report.outcome.reasons.slice(0, 2), ...warnings];
+      const shown = (index === 0 ? shrunkReport : undefined) ?? report;
+      // A seed also fails if it does not repeat, and its saved run then does not show why.
+      const showsFailure = shown.outcome.exitCode === 1 && !isNondeterministic(result);
+      const explanation = showsFailure ? explainFailure(report, shown) : undefined;
+      return [[result.seed, { path: folder.path, cause: null, explanation, ...(index === 0 && { details, shrunk }) }]];
     }),
   );
 

@@ -29,7 +29,12 @@ export async function maelstromCommand(flags: FlagValues, terminal: Terminal): P
   };
   const { testCommand } = await import('./test.ts');
   try {
-    const { exitCode } = await testCommand(toTestFlags({ ...flags, args }, terminal.note), terminal, [findDeadNodes]);
+    // Maelstrom always prints its statistics, and the challenges set targets for them.
+    const { exitCode } = await testCommand(
+      toTestFlags({ ...flags, args }, terminal.note),
+      { ...terminal, verbose: true },
+      [findDeadNodes],
+    );
     return hasDeadNode ? deadNodeCode : exitCode;
   } catch (error) {
     if (!(error instanceof StartupError)) throw error;

@@ -70,7 +70,7 @@ export async function replayOnRealNodes(
     }
   });
   const summary = summarizeReplay(runs, count, failure);
-  terminal.print(json ? JSON.stringify(summary, null, 2) : `\n${summary.headline}`);
+  terminal.print(json ? JSON.stringify(summary, null, 2) : summary.headline);
   if (summary.recurred > 0 && saved.plan.shrunk === undefined && !json)
     print(`To find the faults that it needs: ${formatRunCommand('shrink', displayPath(saved), saved)}`);
   const shown = firstByExitCode.get(summary.exitCode) ?? null;

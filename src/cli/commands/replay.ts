@@ -92,7 +92,8 @@ async function replaySimulation(
     const result = runResult(report.outcome, finished, saved.store);
     if (signal.aborted) return result;
     const changed = findChangedBinaries(saved.versions, report.versions);
-    for (const line of formatBinariesRow(changed?.length === 0 ? ['the same as before'] : (changed ?? []))) print(line);
+    const confirmsBinaries = changed?.length === 0 && terminal.verbose === true;
+    for (const line of formatBinariesRow(confirmsBinaries ? ['the same as before'] : (changed ?? []))) print(line);
     print(`  steps       ${compareSteps({ ...saved, plan: before }, report, test.system.kind, changed)}`);
     if (nearby !== null) print(`  nearby      ${describeSearch(nearby, substitute, report)}`);
     if (file !== undefined && recorder !== undefined) {

@@ -151,7 +151,8 @@ const verdicts = v.object({
   findings: v.array(v.object({ kind: v.string(), at: v.number(), text: v.string() })),
 });
 
-function readReport(folder: string): RunReport | null {
+/** Returns null if results.json is missing or damaged. */
+export function readReport(folder: string): RunReport | null {
   try {
     const content: unknown = JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8'));
     return v.is(verdicts, content) ? (content as unknown as RunReport) : null;

@@ -12,8 +12,8 @@ function advise(changes: Partial<Shrinkage>, environment = 'sim'): string {
 }
 
 test('an incomplete shrink shows how to continue', () => {
-  expect(advise({ isComplete: false })).toMatch(/^ {2}continue .* shrink out\/raft\/1 --store out\n\nTo keep it/);
-  expect(advise({})).toMatch(/^\nTo keep it/);
+  expect(advise({ isComplete: false })).toMatch(/^ {2}continue .* shrink out\/raft\/1 --store out\n {2}keep /);
+  expect(advise({})).toMatch(/^ {2}keep +out\/raft\/1\/script\.json /);
 });
 
 test('committing is advised only for a script that became smaller', () => {

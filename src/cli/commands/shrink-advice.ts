@@ -5,7 +5,6 @@ import { scriptFile } from '../../run/results/stored-plan.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
 import { formatRunCommand } from '../execution/run-test.ts';
-import { programName } from '../program.ts';
 
 interface ShrunkRun {
   /** Null if the run could not be saved. */
@@ -18,13 +17,10 @@ export function describeNextSteps({ folder, report: { plan, shrunk } }: ShrunkRu
   if (folder === null || shrunk === undefined) return [];
   const next = shrunk.isComplete ? [] : [`  continue    ${formatRunCommand('shrink', folder.path, { store })}`];
   if (plan.environment !== 'sim' || !isSmaller(shrunk)) return next;
-  const fix = plan.bug === null ? 'after the fix' : 'if you add --bug none';
+  const fix = plan.bug === null ? 'after the fix' : 'with --bug none';
   return [
     ...next,
-    '',
-    `To keep it as a regression test, commit the script. Its replay exits with 1 while the bug exists, and with 0 ${fix}:`,
-    `  cp ${quote(join(folder.path, scriptFile))} regression.json`,
-    `  ${programName()} replay regression.json`,
+    `  keep        ${quote(join(folder.path, scriptFile))} is a regression test: its replay passes ${fix}`,
   ];
 }
 

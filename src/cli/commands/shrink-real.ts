@@ -64,10 +64,10 @@ export async function shrinkOnRealNodes(
     await showRun({ terminal, reports: original.reports, json }, saved);
     linkShrunkRun(original.store, saved, note);
     const replay = `${formatRunCommand('replay', saved.folder?.path ?? '', original)} --repeat 10`;
+    const evidence = describeEvidence(shrunk);
     const lines = [
       ...describeNextSteps(saved, original.store),
-      '',
-      ...describeEvidence(shrunk),
+      ...(evidence.length === 0 ? [] : [evidence.join(terminal.verbose === true ? '\n' : ' ')]),
       `To measure how often the shrunk run fails: ${replay}`,
     ];
     (json ? note : terminal.print)(lines.join('\n'));

@@ -55,21 +55,17 @@ describe('the output of explore', () => {
 
   it('is short if all seeds pass', () => {
     expect(output([passed, fakeSeedResult(2)])).toMatchInlineSnapshot(`
-      "
-      ✓ All 2 seeds passed.
-
+      "✓ All 2 seeds passed.
       Ran 2 seeds in 2.50 s: 2 valid; 100.0% of 20 operations succeeded. Add --verbose for statistics."
     `);
   });
 
   it('shows the verdict, cause, replay command and report of a failure', () => {
     expect(output([passed, violated], { requested: 1000 })).toMatchInlineSnapshot(`
-      "
-      ✗ Seed 2: Raft violated linearizability.
+      "✗ Seed 2: Raft violated linearizability.
         incident    Process 0 read a stale value from n1.
         replay      harness replay store/raft/run
         report      store/raft/run/index.html
-
       Ran 2 of 1,000 seeds in 2.50 s: 1 valid, 1 violated; 100.0% of 20 operations succeeded. Add --verbose for statistics."
     `);
   });
@@ -78,24 +74,19 @@ describe('the output of explore', () => {
     const shrunk = { ...shrunkOf('raft/small'), path: 'store/raft/small' };
     const saved = new Map([[2, { path: 'store/raft/run', cause: 'Process 0 read a stale value from n1.', shrunk }]]);
     expect(output([passed, violated], { saved })).toMatchInlineSnapshot(`
-      "
-      ✗ Seed 2: Raft violated linearizability.
+      "✗ Seed 2: Raft violated linearizability.
         incident    Process 1 read null from key k1.
         cause       The failure needs a kill of n1.
-        shrunk      from 70 faults, 270 operations, 9 clients, 5 nodes, 20.0 s
-                    to   1 fault, 2 operations, 2 clients, 3 nodes, 1.50 s
+        shrunk      from 70 faults, 270 operations, 9 clients, 5 nodes, 20.0 s to 1 fault, 2 operations, 2 clients, 3 nodes, 1.50 s
         replay      harness replay store/raft/small
         report      store/raft/small/index.html
-        original    store/raft/run/index.html
-
       Ran 2 seeds in 2.50 s: 1 valid, 1 violated; 100.0% of 20 operations succeeded. Add --verbose for statistics."
     `);
   });
 
   it('shows a short explore command for a failure that was not saved', () => {
     expect(output([passed, violated, crashed])).toMatchInlineSnapshot(`
-      "
-      ✗ Seed 2: Raft violated linearizability.
+      "✗ Seed 2: Raft violated linearizability.
         incident    Process 0 read a stale value from n1.
         replay      harness replay store/raft/run
         report      store/raft/run/index.html
@@ -111,10 +102,8 @@ describe('the output of explore', () => {
 
   it('explains an inconclusive result', () => {
     expect(output([passed], { requested: 5 })).toMatchInlineSnapshot(`
-      "
-      ? The batch was inconclusive.
+      "? The batch was inconclusive.
         Only 1 of 5 seeds were run.
-
       Ran 1 of 5 seeds in 2.50 s: 1 valid; 100.0% of 10 operations succeeded. Add --verbose for statistics."
     `);
   });
@@ -127,8 +116,7 @@ describe('the output of explore', () => {
     });
     expect(output([passed, violated, crashed, inconclusive], { verbose: true, checksDeterminism: true }))
       .toMatchInlineSnapshot(`
-        "
-        ✗ Seed 2: Raft violated linearizability.
+        "✗ Seed 2: Raft violated linearizability.
           incident    Process 0 read a stale value from n1.
           replay      harness replay store/raft/run
           report      store/raft/run/index.html

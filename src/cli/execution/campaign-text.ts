@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { printable } from 'knossos-ts';
 import { formatDuration } from '../../core/time-format.ts';
-import { statusMark, formatVersion, shrinkageLines } from '../../../reports/index.ts';
+import { type Row, statusMark, formatVersion, shrinkageLine } from '../../../reports/index.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import type { Exploration } from '../../campaigns/explore/exploration.ts';
 import type { BatchReport } from '../../campaigns/batch.ts';
@@ -39,7 +39,7 @@ export function formatBatch(report: BatchReport, seconds: number, nemesis: strin
 /** The first lines of an exploration's result. They do not depend on saved runs, so they can be printed at once. */
 export function formatVerdict({ outcome, failures }: Exploration): string {
   const reasons = failures.length === 0 ? outcome.reasons.slice(0, maxReasons) : [];
-  return ['', `${statusMark(outcome)} ${outcome.headline}`, ...reasons.map(indent)].join('\n');
+  return [`${statusMark(outcome)} ${outcome.headline}`, ...reasons.map(indent)].join('\n');
 }
 
 /** A failed run in the results folder. */
@@ -47,10 +47,10 @@ export interface SavedFailure {
   readonly path: string;
   /** The description of its first incident, or null. */
   readonly cause: string | null;
-  /** The output that its finding quotes, or the reasons why it has no verdict. */
+  /** The warnings about a stall, or the reasons why it has no verdict. */
   readonly details?: readonly string[];
-  /** The likely cause of the incident, if the run has warnings. */
-  readonly hint?: string | undefined;
+  /** What happened and why, from the report of the shrunk run if there is one. Missing for merged shards. */
+  readonly explanation?: readonly Row[] | undefined;
   readonly shrunk?: SavedShrunkRun | undefined;
   /** Set if the folder has the plan of the run, but no report. */
   readonly isUnfinished?: true;
@@ -100,6 +100,9 @@ export function formatDetails(details: ExplorationDetails): string {
   const ran = countSeeds(exploration);
   const seeds = `${ran === requested ? '' : `${formatCount(ran)} of `}${pluralize(requested, 'seed')}`;
   const outcomes = ran === 0 ? '' : `: ${formatOutcomes(exploration)}; ${formatSuccessRate(exploration)}`;
+  // The totals say little if the search ended at its only failure, and the shrunk run needs their line.
+  const isShrunkOnly =
+    failures.length === 1 && ran < requested && [...details.saved.values()].some(({ shrunk }) => shrunk);
   return [
     ...failures.slice(0, maxFailures).flatMap((failure, index) => [
       // The headline of the first failure was already printed as the verdict.
@@ -110,10 +113,12 @@ export function formatDetails(details: ExplorationDetails): string {
       lines === undefined ? [] : field(`seed ${seed}`, [...lines, `The logs and files are in ${path}`].join('\n')),
     ),
     ...(hidden > 0 ? ['', `${pluralize(hidden, 'more seed')} failed. Add --json to list all failures.`] : []),
-    '',
+    ...(verbose || failures.length > 1 ? [''] : []),
     ...(verbose
       ? formatExplorationStatistics(details)
-      : [`Ran ${seeds} in ${formatDuration(seconds * 1e9)}${outcomes}. Add --verbose for statistics.`]),
+      : isShrunkOnly
+        ? []
+        : [`Ran ${seeds} in ${formatDuration(seconds * 1e9)}${outcomes}. Add --verbose for statistics.`]),
     ...(summary === '' ? [] : [summary]),
   ].join('\n');
 }
@@ -126,20 +131,18 @@ function formatFailure(
   const { verbose, runCommand, shortCommand, fullCommand } = details;
   const saved = details.saved.get(seed);
   const output = hasSummary || !saved?.details?.length ? [] : [field('output', saved.details.join('\n'))];
-  const hint = hasSummary || saved?.hint === undefined ? [] : [field('hint', printable(saved.hint))];
+  const explanation = saved?.explanation?.map(([label, lines]) => field(label, lines.join('\n')));
   if (saved?.shrunk !== undefined)
     return [
-      ...formatShrunkRun(saved.shrunk, hint, runCommand),
-      field('original', `${saved.path}/index.html`),
+      ...formatShrunkRun(saved.shrunk, explanation, runCommand),
       ...output,
-      ...(verbose ? [field('repeat', fullCommand(seed))] : []),
+      ...(verbose ? [field('original', `${saved.path}/index.html`), field('repeat', fullCommand(seed))] : []),
     ];
   // `reasons` lists only findings, so take the explanation of a violation from the saved run.
   const violation = kind === 'violated' && saved?.cause != null ? [printable(saved.cause)] : [];
   const causes = [...new Set([...violation, ...reasons])].slice(0, verbose ? maxReasons : 2);
   return [
-    ...(causes.length === 0 ? [] : [field('incident', causes.join('\n'))]),
-    ...hint,
+    ...(explanation ?? (causes.length === 0 ? [] : [field('incident', causes.join('\n'))])),
     ...output,
     ...(saved === undefined ? [] : formatLinks(saved.path, runCommand, saved.isUnfinished)),
     ...(verbose && !hasSummary ? [field('repeat', fullCommand(seed))] : []),
@@ -149,13 +152,14 @@ function formatFailure(
 
 const formatShrunkRun = (
   shrunk: SavedShrunkRun,
-  hint: readonly string[],
+  explanation: readonly string[] | undefined,
   runCommand: RunCommandFormat,
 ): readonly string[] => [
-  ...(shrunk.sentence === null ? [] : [field('incident', printable(shrunk.sentence))]),
-  ...(shrunk.cause === undefined ? [] : [field('cause', printable(shrunk.cause))]),
-  ...hint,
-  field('shrunk', shrinkageLines(shrunk).join('\n')),
+  ...(explanation ?? [
+    ...(shrunk.sentence === null ? [] : [field('incident', printable(shrunk.sentence))]),
+    ...(shrunk.cause === undefined ? [] : [field('cause', printable(shrunk.cause))]),
+  ]),
+  field('shrunk', shrinkageLine(shrunk)),
   ...(shrunk.isComplete ? [] : [field('continue', runCommand('shrink', shrunk.path))]),
   ...formatLinks(shrunk.path, runCommand),
 ];

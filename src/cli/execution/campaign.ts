@@ -223,7 +223,7 @@ async function runOnRealNodes(
     await writeReports(
       run,
       chosen.filter(({ name }) => name !== 'console' || (isFailing(result) && printSummary !== null)),
-      { print: printSummary ?? terminal.note, colour: terminal.colour && !json },
+      { print: printSummary ?? terminal.note, colour: terminal.colour && !json, verbose: terminal.verbose },
     );
     return result;
   };

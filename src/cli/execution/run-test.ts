@@ -128,7 +128,11 @@ export async function showRun(
   const chosen = [...Object.values(reporters), ...reports].filter(
     ({ name }) => !skipped.includes(name) && (!json || name !== 'console'),
   );
-  const report = await writeReports(finished, chosen, { print, colour: terminal.colour && !json });
+  const report = await writeReports(finished, chosen, {
+    print,
+    colour: terminal.colour && !json,
+    verbose: terminal.verbose,
+  });
   if (json) {
     const write = async (_path: string, content: string | Uint8Array): Promise<void> =>
       terminal.print(String(content).trimEnd());
@@ -138,8 +142,5 @@ export async function showRun(
       print: terminal.note,
       colour: false,
     });
-    return;
   }
-  if (report.trace !== null)
-    print(`  trace       ${report.trace.events.toLocaleString('en')} events, hash ${report.trace.hash}`);
 }

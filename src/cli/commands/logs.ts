@@ -1,0 +1,56 @@
+/** `harness logs`: prints the logs of all nodes in time order, up to an incident or for the whole run. */
+import { printable } from 'knossos-ts';
+import { type LogEntry, getIncidentFaults, getIncidents, mergeLog } from '../../../reports/index.ts';
+import { UsageError } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
+import { logMessage } from '../../core/log-message.ts';
+import type { LogLine } from '../../report/incident.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import { createLogReader } from '../../run/results/node-logs.ts';
+import { type FlagValues, defaultResultsFolder, readCount, readString } from '../flag-values.ts';
+import type { Terminal } from '../terminal.ts';
+import { locateRun, readPlan, readReport } from './saved-run.ts';
+
+export async function logsCommand(flags: FlagValues, { print, note }: Terminal): Promise<number> {
+  const path = locateRun(readString(flags, 'path'), readString(flags, 'store') ?? defaultResultsFolder);
+  const report = readReport(path);
+  const incidents = report === null ? [] : getIncidents(report);
+  if (flags['incident'] !== undefined && (flags['all'] === true || incidents.length === 0))
+    throw new UsageError(
+      `${flags['all'] === true ? '--all covers every incident' : `${path} has no incident`}. Remove --incident.`,
+    );
+  const incident = incidents[readCount(flags, 'incident', 1, undefined, Math.max(1, incidents.length)) - 1];
+  const isExcerpt = report !== null && incident !== undefined && incident.log.length > 0 && flags['all'] !== true;
+  const entries = isExcerpt
+    ? mergeLog(incident.log, getIncidentFaults(incident, report), [incident], incident.window.to)
+    : await readWholeLog(path, report, note);
+  const width = entries.reduce((max, entry) => Math.max(max, formatSource(entry).length), 0);
+  for (const entry of entries) {
+    const text = entry.kind === 'line' ? logMessage(entry.text) : entry.text;
+    print(printable(`${(entry.at / 1e9).toFixed(6)} ${formatSource(entry).padEnd(width)} ${text}`));
+  }
+  if (isExcerpt)
+    note(
+      `This excerpt leads up to incident ${incidents.indexOf(incident) + 1} of ${incidents.length}. Add --all for every line of the run.`,
+    );
+  return 0;
+}
+
+const formatSource = (entry: LogEntry): string =>
+  entry.kind === 'line' ? entry.node : entry.kind === 'fault' ? '--' : '✗';
+
+/** `report` is null if the run was killed before its verdict. */
+async function readWholeLog(
+  path: string,
+  report: RunReport | null,
+  warn: Terminal['note'],
+): Promise<readonly LogEntry[]> {
+  const { plan, startedAt } = readPlan(path);
+  const lines: LogLine[] = [];
+  await createLogReader(path, plan.nodes, startedAt, warn)((line) => void lines.push(line));
+  if (lines.length === 0)
+    throw new UsageError(
+      `${path} has no log of its ${pluralize(plan.nodes.length, 'node')}. Pass a run folder that contains nodes/NAME/node.log.`,
+    );
+  return mergeLog(lines, report?.faults ?? [], report === null ? [] : getIncidents(report), Infinity);
+}
