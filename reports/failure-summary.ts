@@ -5,18 +5,19 @@ import type { RunReport } from '../src/report/run-report.ts';
 import { endedBefore, getIncidentFaults } from './incidents.ts';
 import { faultName } from './wording.ts';
 
-export const describeFailure = ({ evidence, sentence }: Incident): string =>
-  evidence.kind === 'key' ? evidence.counterexample.sentence : sentence;
+export const describeFailure = ({ evidence, sentence, summary }: Incident): string =>
+  summary ?? (evidence.kind === 'key' ? evidence.counterexample.sentence : sentence);
 
 export interface Cause {
   /**
    * The heading of the text, which claims no more than the run showed.
    *
    * - `key step`: the decisive step of the story.
+   * - `warning`: a rule that a node broke before the failure.
    * - `cause`: the faults without which the failure disappeared.
    * - `context`: the circumstances, which may be unrelated.
    */
-  readonly label: 'key step' | 'cause' | 'context';
+  readonly label: 'key step' | 'warning' | 'cause' | 'context';
   readonly text: string;
 }
 
@@ -25,7 +26,10 @@ export function findCause(incident: Incident, run: RunReport): Cause | null {
   const story = incident === run.incidents?.[0] ? run.messageTrace?.story : undefined;
   const decisive = story?.find(({ isDecisive }) => isDecisive);
   if (decisive !== undefined) return { label: 'key step', text: decisive.text };
+  if (incident.warning !== undefined) return { label: 'warning', text: incident.warning.text };
   if (incident.cause !== undefined) return { label: 'cause', text: incident.cause };
+  if (incident.circumstances !== undefined)
+    return { label: 'context', text: `This happened ${incident.circumstances}.` };
   const [fault] = getIncidentFaults(incident, run);
   if (fault === undefined) return null;
   const gap = endedBefore(incident, fault);

@@ -106,7 +106,7 @@ describe('the summary', () => {
       [
         "Raft violated linearizability.",
         "Process 7 read 41 from key 17 at node n1, 431 ms after proce",
-        "Context The fault “partition n1 (leader) n2 | n3 n4 n5” was ",
+        "Context The fault “partition n1 (primary) n2 | n3 n4 n5” was",
         "Proof 1 more operation on the same keys cannot be explained ",
       ]
     `);

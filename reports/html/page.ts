@@ -1,7 +1,6 @@
 /** Renders index.html, the self-contained page of a run. See document.ts for its security policy. */
 import type { HistoryEvent } from 'knossos-ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { withLeaderName } from '../leader-name.ts';
 import { runOperations } from '../operations/run-operations.ts';
 import { formatVersion } from '../wording.ts';
 import { readBundle } from './read-bundle.ts';
@@ -19,8 +18,7 @@ import { stylesheet } from './style/stylesheet.ts';
 /** The bundled page script. */
 export const pageScript: string = readBundle(new URL('./client-bundle.js', import.meta.url));
 
-export function page(report: RunReport, history: readonly HistoryEvent[]): string {
-  const run = withLeaderName(report);
+export function page(run: RunReport, history: readonly HistoryEvent[]): string {
   const { plan } = run;
   const all = runOperations(run, history);
   const system = formatVersion({ system: plan.system, version: run.versions.store }) || plan.system;

@@ -44,6 +44,7 @@ export interface LeaderSpan extends Span {
   /** The system's name for the role, such as `leader`, `leader of shard1` or `head`. */
   readonly role: string;
   readonly term: number | null;
+  readonly termName?: string;
   readonly group?: string;
 }
 
@@ -108,13 +109,14 @@ function leaderSpans(roles: readonly RoleChange[], group: string | undefined): r
   const end = (node: string, to: number | null): void => {
     const since = open.get(node);
     if (since === undefined) return;
-    const { at, role, term } = since;
+    const { at, role, term, termName } = since;
     leaders.push({
       from: seconds(at),
       to,
       node: plainName(node),
       role: plainName(role) + groupSuffix(since),
       term,
+      ...(termName === undefined ? {} : { termName: plainName(termName) }),
       ...named,
     });
     open.delete(node);

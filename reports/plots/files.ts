@@ -2,7 +2,6 @@
 import type { ChartConfiguration } from 'chart.js';
 import type { HistoryEvent } from 'knossos-ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { withLeaderName } from '../leader-name.ts';
 import { runOperations } from '../operations/run-operations.ts';
 import { latencyCaption, quantilesCaption, rateCaption } from './captions.ts';
 import type { Plot, View } from './frame.ts';
@@ -22,7 +21,7 @@ export interface PlotFile {
 const size = { width: 1200, height: 500 } as const;
 
 export function* plotFiles(report: RunReport, history: readonly HistoryEvent[]): Generator<PlotFile> {
-  const run = plottedRun(report, runOperations(withLeaderName(report), history));
+  const run = plottedRun(report, runOperations(report, history));
   const view: View = {
     from: 0,
     to: run.end,

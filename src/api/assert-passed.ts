@@ -23,6 +23,7 @@ function explain({ headline, reasons, incidents, cause, report, replayCommand, r
     incident: incidents.slice(0, maxIncidents).map(({ sentence }) => sentence),
     reason: incidents.length === 0 ? reasons : [],
     cause: [cause],
+    warning: [incidents[0]?.warning?.text ?? null],
     hint: hint === undefined ? [] : [`${hint} (this run did not verify the hint)`],
     report: [report],
     replay: [replayCommand],

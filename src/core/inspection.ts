@@ -22,6 +22,8 @@ export interface Inspection {
    * cluster is one group.
    */
   readonly groups?: readonly GroupStatus[];
+  /** See `NodeStatus.id`. */
+  readonly memberId?: string;
   /** Whether the node never writes to its disk. Disk faults skip such a node, because they could not take effect. */
   readonly diskless?: boolean;
   /** Set by the simulation if other nodes have been writing to their disks while this one has not. */
@@ -29,6 +31,13 @@ export interface Inspection {
   /** Counters since the node last started. They never decrease within an incarnation. */
   readonly counters?: { readonly [name: string]: number };
   readonly [more: string]: Json | undefined;
+}
+
+/** A system's own words, for reports: `{ leader: 'primary', follower: 'backup', term: 'view' }`. Default: Raft's. */
+export interface Vocabulary {
+  readonly leader?: string;
+  readonly follower?: string;
+  readonly term?: string;
 }
 
 /** A node's view of its role in one replication group. */

@@ -8,7 +8,10 @@ export const warningKinds = [
   'dead-thread',
   'term-regression',
   'double-vote',
+  'minority-election',
   'multiple-leaders',
+  'lost-entry',
+  'outdated-candidate',
   'minority-commit',
   'replaced-commit',
 ] as const;
@@ -45,6 +48,11 @@ export class NodeWarnings {
   readonly #warnings = new Map<string, NodeWarning>();
   /** The first leader of each term and group. */
   readonly #leaders = new Map<string, string>();
+  readonly #termName: string;
+
+  constructor(termName = 'term') {
+    this.#termName = termName;
+  }
 
   get all(): readonly NodeWarning[] {
     return [...this.#warnings.values()];
@@ -56,16 +64,18 @@ export class NodeWarnings {
     const first = this.#leaders.get(`${term} ${group}`) ?? node;
     this.#leaders.set(`${term} ${group}`, first);
     if (first !== node)
-      this.add('multiple-leaders', seen, `${first} and ${node} both led term ${term}${ofGroup(group)}.${advice}`, [
-        first,
-        node,
-      ]);
+      this.add(
+        'multiple-leaders',
+        seen,
+        `${first} and ${node} both led ${this.#termName} ${term}${ofGroup(group)}.${advice}`,
+        [first, node],
+      );
     return first === node;
   }
 
   addRegression(seen: Observation, before: DurableTerm, hasRestarted: boolean): void {
-    const now = `${hasRestarted ? 'restarted in' : 'went back to'} term ${seen.term}${ofGroup(seen.group)}`;
-    this.add('term-regression', seen, `${seen.node} ${now} after ${before.by} term ${before.term}.`);
+    const now = `${hasRestarted ? 'restarted in' : 'went back to'} ${this.#termName} ${seen.term}${ofGroup(seen.group)}`;
+    this.add('term-regression', seen, `${seen.node} ${now} after ${before.by} ${this.#termName} ${before.term}.`);
   }
 
   /** Keeps one warning of each kind per node and term, except that each regression counts. */

@@ -21,6 +21,8 @@ export const readGroupPrimaries = (label: string): readonly (readonly [group: st
     role.startsWith('primary of ') ? [[role.slice('primary of '.length), node]] : [],
   );
 
+export const renamePrimary = (label: string, name: string): string => label.replaceAll(/(?<=\()primary\b/g, () => name);
+
 /** Removes the roles that `isDropped` selects, and by default all of them. */
 export const withoutRoles = (label: string, isDropped: (role: string) => boolean = () => true): string =>
   label.replaceAll(nodeWithRole, (whole, node: string, role: string) => (isDropped(role) ? node : whole));

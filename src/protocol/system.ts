@@ -9,7 +9,7 @@ import {
 } from 'knossos-ts';
 import { invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
-import type { Inspection, RingNode } from '../core/inspection.ts';
+import type { Inspection, RingNode, Vocabulary } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
 import { type Duration, milliseconds } from '../core/time.ts';
 import type { Call, ClientContext, ClientMachine } from './client.ts';
@@ -205,6 +205,7 @@ interface SystemBase {
   readonly name: string;
   /** The display name for reports. Default: the capitalized name. */
   readonly title?: string;
+  readonly vocabulary?: Vocabulary;
   readonly summary: string;
   /** The default number of nodes. `claims` must accept this number, and may reject all others. Default: 5. */
   readonly nodeCount?: number;

@@ -4,10 +4,17 @@
  */
 import type { Counterexample, Operation, Value } from 'knossos-ts';
 import type { GroupStatus } from '../core/inspection.ts';
+import type { NodeWarning } from '../core/node-warnings.ts';
 
 export interface Incident {
   /** One sentence that states which process saw what, on which node, and during which faults. */
   readonly sentence: string;
+  /** `sentence` without the faults. Missing in older reports. */
+  readonly summary?: string;
+  /** The faults that were active on the nodes involved: `while n1 was paused`. They may be unrelated. */
+  readonly circumstances?: string;
+  /** The earlier warning that best explains the failure. */
+  readonly warning?: NodeWarning;
   /**
    * The usual name of the failure, such as `stale read`, `write skew (G2-item)`, `crash` or `stalled`. Missing if the
    * evidence proves no specific anomaly, and in older reports.
@@ -20,7 +27,7 @@ export interface Incident {
   readonly cause?: string;
   /** How often the same crash occurred. The other fields describe the first occurrence. Missing if it occurred once. */
   readonly count?: number;
-  /** An earlier warning or a known property of the system that would explain the failure. The run does not prove it. */
+  /** Advice on `warning`, or a known property of the system that would explain the failure. It is not verified. */
   readonly likelyCause?: string;
   /** The violated consistency models, claimed models first. Empty for crashes and lack of progress. */
   readonly models: readonly string[];
@@ -176,11 +183,20 @@ export interface RoleChange {
   /** The system's name for the role, such as `leader` or `head`. Empty if the node is down. */
   readonly role: string;
   readonly term: number | null;
+  /** The system's word for a term, such as `view`. Default: `term`. */
+  readonly termName?: string | undefined;
   /** Whether the node considers itself the primary. */
   readonly leads: boolean;
   /** The node's role in each of its replication groups. Missing if it never reported one. */
   readonly groups?: readonly GroupStatus[];
 }
+
+/** Formats a role as `leader in term 3`, `primary in view 3` or `tail`. */
+export const describeRole = ({
+  role,
+  term,
+  termName = 'term',
+}: Pick<RoleChange, 'role' | 'term' | 'termName'>): string => (term === null ? role : `${role} in ${termName} ${term}`);
 
 /** Returns the role changes within one group, or all of them if `group` is undefined. */
 export function rolesInGroup(roles: readonly RoleChange[], group: string | undefined): readonly RoleChange[] {
@@ -192,7 +208,7 @@ export function rolesInGroup(roles: readonly RoleChange[], group: string | undef
     if (own === undefined) return latest.delete(node) ? [{ at, node, role: 'node', term: null, leads: false }] : [];
     const { leads, term = null } = own;
     const role = change.leads && !leads ? 'follower' : change.role;
-    const [previous, next] = [latest.get(node), { at, node, role, term, leads, groups: [own] }];
+    const [previous, next] = [latest.get(node), { ...change, role, term, leads, groups: [own] }];
     latest.set(node, next);
     return previous?.role === role && previous.term === term ? [] : [next];
   });

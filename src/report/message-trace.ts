@@ -12,7 +12,7 @@ export interface MessageTrace {
   readonly messages: readonly TracedMessage[];
   /** The number of messages in the window that were left out to limit the size of the report. */
   readonly leftOut: number;
-  /** At most 15 sentences, in time order. */
+  /** At most 8 sentences, in time order. Older reports have up to 15. */
   readonly story: readonly StorySentence[];
   /** Set if the nodes are the servers of a store. Their messages are TCP segments, and their roles are polled. */
   readonly isStore?: true;
@@ -104,3 +104,6 @@ export function isDisturbed(message: Omit<TracedMessage, 'id'>, disturbance: Dis
   if (message.segment !== undefined && kind === 'lost') return message.fate !== 'delivered';
   return kind === 'lost' ? message.fate === 'lost' : kind === 'delayed' || message.fate === 'duplicate';
 }
+
+/** Returns the name of a sender or recipient in prose: `process 2` for the client `c2`. */
+export const nameActor = (actor: string): string => actor.replace(/^c(?=\d+$)/, 'process ');

@@ -120,11 +120,12 @@ function adaptCompose<C extends StoreClient>(
 
 function describeStore<C extends StoreClient>(
   store: StoreDefinition<C>,
-): Pick<ServiceSystem, 'name' | 'title' | 'summary' | 'likelyCause'> {
-  const { name, title, summary = `The store ${name}.` } = store;
+): Pick<ServiceSystem, 'name' | 'title' | 'vocabulary' | 'summary' | 'likelyCause'> {
+  const { name, title, vocabulary, summary = `The store ${name}.` } = store;
   return {
     name,
     ...(title === undefined ? {} : { title }),
+    ...(vocabulary === undefined ? {} : { vocabulary }),
     summary,
     likelyCause: (violation, { values }) => findLikelyCause(store, violation, values),
   };

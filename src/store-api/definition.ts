@@ -1,4 +1,5 @@
 /** The types with which users describe their own store. `defineStore` turns a definition into a system. */
+import type { Vocabulary } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
 import type { AddressMap } from '../protocol/service.ts';
 import type { AnyConsistencyModel, AnyTransactionModel, Violation } from '../protocol/system.ts';
@@ -67,6 +68,8 @@ export interface NodeStatus {
   readonly term?: number;
   /** The node's replication group, such as a shard. Each group has its own leader. Default: there is one group. */
   readonly group?: string | number;
+  /** The node's id as the store's logs print it. If it has at least 8 characters, reports show the node's name instead. */
+  readonly id?: string;
 }
 
 /** The node that `command` is about to start. */
@@ -164,6 +167,7 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   readonly name: string;
   /** The name shown in reports. Default: `name`, capitalized. */
   readonly title?: string;
+  readonly vocabulary?: Vocabulary;
   readonly summary?: string;
   /** The Compose file that describes the nodes, or several files to merge. Relative to the working directory. */
   readonly compose?: string | readonly string[];

@@ -4,11 +4,13 @@ import type { NodeStatus } from './definition.ts';
 
 export function toInspection(status: NodeStatus | readonly NodeStatus[]): Inspection {
   if (status === null) throw new TypeError('it must return { leader, term }, or [] for a node in no group; got null');
+  const id = [status].flat()[0]?.id;
+  const member = typeof id === 'string' ? { memberId: id } : {};
   if (!isList(status) && status.group === undefined)
-    return { role: status.leader ? 'leader' : 'follower', ...termField(status) };
+    return { role: status.leader ? 'leader' : 'follower', ...termField(status), ...member };
   const groups = [status].flat().map(toGroup);
   if (groups.length === 0) return { role: 'node', groups };
-  return { role: groups.some(({ leads }) => leads) ? 'leader' : 'follower', groups };
+  return { role: groups.some(({ leads }) => leads) ? 'leader' : 'follower', groups, ...member };
 }
 
 const isList = (status: unknown): status is readonly NodeStatus[] => Array.isArray(status);

@@ -49,7 +49,10 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   promise: 'string or list or function',
   isolation: 'string or function',
   likelyCause: 'function',
+  vocabulary: 'object',
 };
+
+const wordKinds = { leader: 'string', follower: 'string', term: 'string' };
 
 const roleKinds: { readonly [field in keyof Required<StoreRole>]: string } = {
   count: 'number',
@@ -86,6 +89,7 @@ export function validateDefinition(given: object): void {
   if (missing !== undefined) throw new UsageError(`The field ${missing} of ${title} is missing.`);
   const { name, ports, ...store } = given as StoreDefinition;
   const options = defaultOptions(store.options);
+  validateFields({ ...store.vocabulary }, wordKinds, `the vocabulary of ${title}`);
   if (store.functions?.length === 0)
     throw new UsageError(`The field functions of ${title} must list at least one function.`);
   const unknown = store.functions?.findIndex((f) => !functionNames.includes(f)) ?? -1;

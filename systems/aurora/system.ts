@@ -11,6 +11,7 @@ const nodeCount = 6;
 export const aurora: DeclaredSystem<PrimaryBackupTypes> = withRetryOption<DeclaredSystem<PrimaryBackupTypes>>({
   kind: 'protocol',
   name: 'aurora',
+  vocabulary: { leader: 'primary', term: 'view' },
   summary: "Aurora's six copies in three zones, with reads on any node: sequential, and available after a zone fails.",
   nodeCount,
   zones: (nodes) => [nodes.slice(0, 2), nodes.slice(2, 4), nodes.slice(4)],

@@ -50,6 +50,7 @@ const convergenceBound = ({ recoversWithin: within }: Pick<Claim, 'recoversWithi
 export const craq: DeclaredSystem<CraqDialect> = withRetryOption({
   kind: 'protocol',
   name: 'craq',
+  vocabulary: { leader: 'head', term: 'epoch' },
   summary: 'Chain replication in which any node can serve reads: linearizable while clock drift is bounded.',
   protocol: craqProtocol,
   client: sessionClient,

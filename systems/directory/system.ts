@@ -53,6 +53,7 @@ function createClient(context: ClientContext): ClientMachine {
 export const directory: DeclaredSystem<DirectoryTypes> = {
   kind: 'protocol',
   name: 'directory',
+  vocabulary: { leader: 'directory' },
   summary: 'Shards placed by consistent hashing behind one directory node: linearizable, but without failover.',
   protocol: directoryProtocol,
   hasFixedLeader: true,

@@ -42,6 +42,7 @@ function recoveryBounds(settings: Settings, roundTrip: Duration): Pick<Claim, 'r
 export const multiPaxos: DeclaredSystem<PaxosTypes> = withRetryOption({
   kind: 'protocol',
   name: 'multi-paxos',
+  vocabulary: { term: 'ballot' },
   title: 'Multi-Paxos',
   summary: 'Multi-Paxos: linearizable, and available while a majority is connected.',
   protocol: paxosProtocol,

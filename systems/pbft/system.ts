@@ -108,6 +108,7 @@ export const pbft: DeclaredSystem<PbftTypes> = {
   kind: 'protocol',
   name: 'pbft',
   title: 'PBFT',
+  vocabulary: { leader: 'primary', term: 'view' },
   summary: 'PBFT: linearizable while fewer than a third of the replicas are Byzantine.',
   nodeCount: minNodes,
   protocol,

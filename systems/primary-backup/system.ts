@@ -50,6 +50,7 @@ export function claimOf(settings: Settings, roundTrip: Duration = slowRoundTrip)
 export const primaryBackup: DeclaredSystem<PrimaryBackupTypes> = withRetryOption<DeclaredSystem<PrimaryBackupTypes>>({
   kind: 'protocol',
   name: 'primary-backup',
+  vocabulary: { leader: 'primary', term: 'view' },
   summary: 'Primary-backup replication with a view service: linearizable, and available while a majority is connected.',
   protocol: {
     name: 'primary-backup',

@@ -77,7 +77,7 @@ export class Coordinator {
     for (const commit of shard.decisions.values()) if (coordinatorOf(commit.id) === shard.id) this.#announce(commit);
     for (const { id, operation } of shard.prepared.values()) {
       if (coordinatorOf(id) !== shard.id) continue;
-      node.effects.log?.(`resuming T${id}, which an earlier leader of s${shard.id} prepared`);
+      node.effects.log?.(`resuming ${formatOperation(operation)}, which an earlier leader of s${shard.id} prepared`);
       this.#prepare(id, operation);
     }
   }
@@ -156,7 +156,7 @@ export class Coordinator {
       // This node may have stepped down during the wait.
       if (!this.#transactions.has(id)) return;
       node.effects.log?.(
-        `committing T${id} at timestamp ${formatTimestamp(timestamp)}: ${formatOperation(operation)}; clock reads ${formatTimestamp(node.now.wall)}`,
+        `committing at timestamp ${formatTimestamp(timestamp)}: ${formatOperation(operation)}; clock reads ${formatTimestamp(node.now.wall)}`,
       );
       node.sendToLeader({ ...commit, shard: this.#shard });
     };

@@ -26,7 +26,7 @@ const kv = [
 
 it("detects Porcupine's format", async () => {
   const { code, out } = await analyze('c1.txt', kv, '--model', 'append-string');
-  expect(out).toMatch(/^linearizable as append-string: false \(0 of 1 key passed; violated on key 0\)\n/);
+  expect(out).toMatch(/^linearizable as append-string: false \(violated on key 0\)\n/);
   expect(out).toContain('├ append "x" ┤\n');
   expect(out).toContain('├ get → "" ┤  ✗\n');
   expect(code).toBe(1);
@@ -112,7 +112,7 @@ it('rejects a process that continues after an info, and reports the line', async
 });
 
 describe('reads the history', () => {
-  const verdict = 'linearizable as append-string: false (0 of 1 key passed; violated on key 0)';
+  const verdict = 'linearizable as append-string: false (violated on key 0)';
 
   it.each([
     ['standard input', 'analyze - < kv.edn'],

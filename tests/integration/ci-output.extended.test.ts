@@ -7,7 +7,7 @@ import { TempProject } from './temp-project.ts';
 
 const words =
   'matrix --system raft,quorum --nemesis partition --env sim --seeds 1 --seed 1 --time-limit 10 --bug raft:stale-read --no-shrink';
-const sentence = /^While n1 \(primary\) was cut off .* write of 7 was acknowledged\.$/;
+const sentence = /^While n1 \(leader\) was cut off .* write of 7 was acknowledged\.$/;
 
 /** Runs the matrix. Returns its output, its JUnit file and the sentence that describes the failure. */
 async function runMatrix(project: TempProject) {

@@ -59,7 +59,7 @@ it.runIf(isSupported)('reports a stall with its dead thread, and the script pass
   const args = 'explore --bin ./node.py --workload echo --nemesis pause --node-count 1 --seed 1 --seeds 1 --no-shrink';
   const { code, out } = await project.harness(...args.split(' '));
   expect([code, out]).toEqual([1, expect.stringContaining('Seed 1: node.py stalled.')]);
-  expect(out).toMatch(/hint +A thread of n0 died: AssertionError: too many \(node\.py:5\)\./);
+  expect(out).toMatch(/key step +A thread of n0 died: AssertionError: too many \(node\.py:5\)\./);
 
   const recorded = await project.inProcess('replay', '--record', 'stall.json');
   expect(recorded.out).not.toMatch(/longer/);

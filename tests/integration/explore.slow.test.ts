@@ -21,7 +21,7 @@ it('prints the verdict once, then the incident and a replay command that reprodu
     "Exploring raft in simulation: 60 seeds, starting at 1.
     ✗ Seed N: Raft with the bug stale-read violated linearizability: stale read.
       incident    SENTENCE
-      context     SENTENCE
+      key step    SENTENCE
       also        SENTENCE
       replay      harness replay store/raft-register-partition/TIME
       report      store/raft-register-partition/TIME/index.html

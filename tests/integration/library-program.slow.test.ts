@@ -37,7 +37,7 @@ const stale = [
 
 it('propagates exit codes, and prints no stack trace', async () => {
   const bad = await run(['check', '-', '--model', 'register'], [], stale);
-  expect(bad.stdout).toMatch(/^linearizable as register: false \(0 of 1 key passed; violated on key 5\)\n/);
+  expect(bad.stdout).toMatch(/^linearizable as register: false \(violated on key 5\)\n/);
   expect([bad.exitCode, bad.stderr]).toEqual([1, '']);
   const broken = await run(['check', '-', '--model', 'register'], [], `${stale}{}\n`);
   expect([broken.exitCode, broken.stdout, broken.stderr]).toMatchInlineSnapshot(`

@@ -18,16 +18,12 @@ it('a simulated failure saves its messages and its story, and analyze keeps them
   const linked = new Set(story.flatMap((sentence) => sentence.messages));
   expect(story.map(({ text }) => text)).toMatchInlineSnapshot(`
     [
-      "n5 was leader in term 1 and logged “follower n2 rejected the append after entry 16; next index is 16, with 0 appends in flight”.",
       "n5 committed entry 16 of term 1: write 3 to k1, session 11, sequence 4 (counted copies on n5, n1 and n3).",
-      "Process 6 wrote 3 to key k1 at node n5.",
-      "n5 committed entry 17 of term 1: cas k1 from 3 to 4, session 11, sequence 5 (counted copies on n5, n3 and n4).",
-      "Process 6 swapped 3 for 4 on key k1 at node n5.",
-      "The network cut n5 off from n1, n2, n3 and n4.",
-      "n4 became leader in term 2 with votes from n4, n2 and n1 (members are n1, n2, n3, n4 and n5), then sent append for k1 to n5 (dropped by the partition).",
-      "n4 committed entry 24 of term 2: write 6 to k1, session 5, sequence 7 (counted copies on n4, n1 and n2).",
-      "Process 7 wrote 6 to key k1 at node n4.",
-      "n5 read k1 = 4 as leader in term 1, applied up to entry 20.",
+      "Process 6 wrote 3 to key k1 at node n5 and swapped 3 for 4 on key k1 at node n5.",
+      "The network cut n5 (leader) off from n1, n2, n3 and n4.",
+      "n4 became leader in term 2 with votes from n4, n2 and n1, then sent append for k1 to n5 (dropped by the partition).",
+      "n4 committed entry 24 of term 2: write 6 to k1, session 5, sequence 7 (counted copies on n4, n1 and n2), then acknowledged process 7's write of 6.",
+      "n5 read k1 = 4 as leader in term 1, applied up to entry 20, then answered process 4's read as leader in term 1, although n4 had already become leader in term 2.",
       "Process 4 read 4 from key k1 at node n5, 96.1 ms after process 7's write of 6 was acknowledged.",
     ]
   `);

@@ -178,7 +178,7 @@ test('an error of the data type makes the verdict unknown, with the reason', () 
 
   expect(checkSync(events, { model }).verdict).toMatchInlineSnapshot(`
     {
-      "detail": "0 of 1 key passed; undecided on key 17 (key 17: A cas-register supports only read, write, delete and cas, but operation 0 is increment)",
+      "detail": "undecided on key 17 (key 17: A cas-register supports only read, write, delete and cas, but operation 0 is increment)",
       "reason": "error",
       "valid": "unknown",
     }

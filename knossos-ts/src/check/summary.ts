@@ -51,8 +51,10 @@ function summarize(keys: readonly KeyVerdict[]): string {
     keys.filter(({ verdict }) => verdict.valid === valid).map(({ key }) => showKey(key));
   const violated = named(false);
   const undecided = named('unknown');
-  if (keys.length === 1 && keys[0]?.key === null) {
-    return violated.length > 0 ? 'violated' : undecided.length > 0 ? 'undecided' : 'passed';
+  if (keys.length === 1) {
+    const result = violated.length > 0 ? 'violated' : undecided.length > 0 ? 'undecided' : 'passed';
+    const key = keys[0]?.key ?? null;
+    return key === null ? result : `${result} on key ${showKey(key)}`;
   }
   const passed = keys.length - violated.length - undecided.length;
   return [

@@ -7,7 +7,7 @@ const good = new Script().does(1, 'write', 41, null).does(3, 'read', null, 41).e
 describe('exit codes', () => {
   test('0: linearizable', async () => {
     const { code, out } = await run(['check', '-', '-m', 'cas-register'], serialize(good, 'jsonl'));
-    expect(out).toMatch(/^linearizable as cas-register: true \(1 of 1 key passed\)\n/);
+    expect(out).toMatch(/^linearizable as cas-register: true \(passed on key \w+\)\n/);
     expect(code).toBe(0);
   });
 

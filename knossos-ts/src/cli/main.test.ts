@@ -51,7 +51,7 @@ describe('events with equal timestamps', () => {
 describe('a violated history', () => {
   const sentence = (times: boolean, key: string): string =>
     [
-      `linearizable as register: false (${key === '' ? 'violated' : '0 of 1 key passed; violated on key 17'})`,
+      `linearizable as register: false (${key === '' ? 'violated' : 'violated on key 17'})`,
       times
         ? `Process 7 read 41${key}, N ms after process 3's write of 42 was acknowledged.`
         : `Process 7 read 41${key}, after process 3's write of 42 was acknowledged.`,
@@ -200,7 +200,7 @@ describe('options', () => {
       '{:process 0 :type :invoke :f :read :value [1 nil]}',
       '{:process 0 :type :ok :f :read :value [1 2]}',
     ].join('\n');
-    expect((await run(['check', '-', '-m', 'register'], pairs)).out).toContain('1 of 1 key passed');
+    expect((await run(['check', '-', '-m', 'register'], pairs)).out).toContain('(passed on key ');
     expect((await run(['check', '-', '-m', 'register', '--no-independent'], pairs)).out).toContain('true (passed)');
   });
 });

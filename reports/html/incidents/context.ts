@@ -255,8 +255,8 @@ export function reportsLostRecords(text: string): boolean {
 }
 
 /** Formats a role: `leader, term 3` or `down`. */
-export function formatRole(change: Pick<RoleChange, 'role' | 'term' | 'groups'>): string {
-  const { role, term } = change;
+export function formatRole(change: Pick<RoleChange, 'role' | 'term' | 'termName' | 'groups'>): string {
+  const { role, term, termName = 'term' } = change;
   if (role === '') return 'down';
-  return `${clip(printable(role), 30)}${groupSuffix(change)}${term === null ? '' : `, term ${term}`}`;
+  return `${clip(printable(role), 30)}${groupSuffix(change)}${term === null ? '' : `, ${clip(printable(termName), 30)} ${term}`}`;
 }

@@ -87,7 +87,7 @@ describe('the log', () => {
     const rows = texts(section(violated()), 'tr').slice(1, 12);
     expect([rows[0], rows[1], rows[7], rows.at(-2), rows.at(-1)]).toMatchInlineSnapshot(`
       [
-        "18.0620 partition n1 (leader) n2 | n3 n4 n5 starts",
+        "18.0620 partition n1 (primary) n2 | n3 n4 n5 starts",
         "18.0644 n1 hears from n2 only, and still leads term 2",
         "18.4531 n3 [leader, term 3, leads]",
         "18.9344 n1 answers a read of key 17 from its own state",

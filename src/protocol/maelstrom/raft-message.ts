@@ -17,6 +17,13 @@ export interface RaftMessage {
   readonly accepts: boolean;
   /** Null unless the message is a request with a position in the log. */
   readonly log: LogPart | null;
+  /** The end of a candidate's log. Set only for a vote request that has it. */
+  readonly lastEntry?: LogPosition;
+}
+
+export interface LogPosition {
+  readonly index: number;
+  readonly term: number;
 }
 
 export interface LogPart {
@@ -34,6 +41,8 @@ const names = {
   term: ['term', 'currentterm', 'leaderterm', 'candidateterm'],
   accepts: ['votegranted', 'granted', 'success', 'ok'],
   previousIndex: ['prevlogindex', 'prevlogidx', 'previndex', 'previdx', 'previouslogindex', 'prefixlen'],
+  lastIndex: ['lastlogindex', 'lastlogidx', 'lastindex', 'loglength', 'index'],
+  lastTerm: ['lastlogterm', 'lastterm', 'logterm'],
   entries: ['entries', 'logentries', 'logs', 'suffix'],
   commitIndex: ['leadercommit', 'leadercommitindex', 'commitindex', 'commit'],
 };
@@ -83,6 +92,7 @@ export function readRaftMessage(body: JsonObject, { values }: SystemOptions): Ra
     term: asNumber(pick(fields, termNames)),
     accepts: isReply && (pick(fields, names.accepts) ?? fields.get('reject') === false) === true,
     log: kind === 'append' && !isReply ? readLog(fields) : null,
+    ...(kind === 'vote' && !isReply ? readLastEntry(fields) : {}),
   };
 }
 
@@ -99,6 +109,11 @@ function guessKind(types: readonly string[], fields: Fields, isReply: boolean): 
   const entries = pick(fields, names.entries);
   const mayReplicate = has(/^ping$/i) || (Array.isArray(entries) && entries.length > 0);
   return has(appendType) || (mayReplicate && pick(fields, names.commitIndex) !== undefined) ? 'append' : 'other';
+}
+
+function readLastEntry(fields: Fields): Pick<RaftMessage, 'lastEntry'> {
+  const [index, term] = [pick(fields, names.lastIndex), pick(fields, names.lastTerm)];
+  return typeof index === 'number' && typeof term === 'number' ? { lastEntry: { index, term } } : {};
 }
 
 function readLog(fields: Fields): LogPart | null {

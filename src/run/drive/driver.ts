@@ -95,6 +95,8 @@ class Driver {
   readonly #events: EventRecorder;
   readonly #groups = new GroupWatch((mark) => this.#mark(mark));
   readonly #terms: TermWatch;
+  /** The member ids that the nodes of a store have reported, by node and id. */
+  readonly #members = new Map<string, Mark>();
   readonly #watch: LeaderWatch;
   readonly #operations: Operations;
   readonly #injector: FaultInjector;
@@ -144,7 +146,7 @@ class Driver {
     this.#violations = new ViolationWatch(test, () => journal.events);
     this.#deadline = plus(world.now(), setupLimit);
     this.#events = new EventRecorder(cluster, (mark) => this.#mark(mark));
-    this.#terms = new TermWatch(test.system.kind, honestNodes(test));
+    this.#terms = new TermWatch(test.system.kind, honestNodes(test), test.system.vocabulary?.term);
     this.#watch = this.#makeWatch();
     this.#player = this.#makePlayer(safe);
     this.#operations = this.#makeOperations(choices);
@@ -179,6 +181,7 @@ class Driver {
     const warnings = [...this.#terms.warnings, ...(this.#cluster.nodeWarnings?.() ?? [])];
     for (const warning of warnings.toSorted((one, other) => one.at - other.at))
       this.#mark({ mark: 'warning', warning });
+    for (const member of this.#members.values()) this.#mark(member);
     const counters = this.#cluster.counters?.() ?? this.#watch.counters;
     if (counters !== null) this.#mark({ mark: 'counters', counters });
     const lag = this.#cluster.fellBehind?.() === true ? { fellBehind: true } : {};
@@ -211,6 +214,8 @@ class Driver {
       (leader) => this.#mark({ mark: 'leader', ...leader }),
       (node, inspection) => {
         this.#groups.inspected(node, inspection);
+        const id = inspection?.memberId;
+        if (id !== undefined) this.#members.set(`${node} ${id}`, { mark: 'member', node, id });
         this.#terms.inspected(this.#world.now(), node, inspection);
         majority.inspected(this.#world.now(), node, inspection !== null && isLeading(inspection));
       },

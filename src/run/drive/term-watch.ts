@@ -38,11 +38,12 @@ export class TermWatch {
   readonly #isStore: boolean;
   readonly #nodes = new Map<NodeId, { last: Inspection | null; readonly replicas: Map<Group, Replica> }>();
   readonly #faults = new Map<number, Fault>();
-  readonly #warnings = new NodeWarnings();
+  readonly #warnings: NodeWarnings;
   /** The time of the last inspection before the first fault. */
   #faultFreeUntil = -Infinity;
 
-  constructor(kind: System['kind'], honest: readonly NodeId[]) {
+  constructor(kind: System['kind'], honest: readonly NodeId[], termName?: string) {
+    this.#warnings = new NodeWarnings(termName);
     this.#isStore = kind === 'service';
     if (capabilitiesOf({ kind }).reportsRoles)
       for (const node of honest) this.#nodes.set(node, { last: null, replicas: new Map() });

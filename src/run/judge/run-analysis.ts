@@ -38,7 +38,8 @@ import { failoverRemark, type FaultCoverageInput, unreachedRemarks, unservedRema
 import { type LoggedFault, corruptedIn, faultLog, withinAnyFault } from './fault-log.ts';
 import { faultReports } from './fault-reports.ts';
 import { GroupHistory } from './group-history.ts';
-import { findIncidents } from '../explain/incidents/incidents.ts';
+import { nameTargets } from '../explain/names.ts';
+import { type Failures, findIncidents } from '../explain/incidents/incidents.ts';
 import { countMessages } from './message-counts.ts';
 import { type CheckLimits, modelReports, unclaimedFunctions } from './model-reports.ts';
 import { operationErrors } from './operation-errors.ts';
@@ -92,7 +93,7 @@ export async function analyze(
   const operations = operationsIn(events);
   const limits = { ...given, milliseconds: Math.max(given.milliseconds, operations.length * timePerOperation) };
   const marks = marksOf(events);
-  const faults = faultLog(marks);
+  const faults = nameTargets(faultLog(marks), test.system.vocabulary);
   const clocks = readClocks(test, faults, events.at(-1)?.time ?? 0);
   const falseSuspicions = findFalseSuspicions(marks, faults);
   const conditions = { nodes: plan.nodes, faults, falseSuspicions, clockError: clocks?.error };
@@ -114,16 +115,9 @@ export async function analyze(
   const coverage = [...counted.coverage, ...findCoverage(recording, injected, end, finalFrom, counted), ...compared];
   const remarks = endedAtStall(plan, findings) ? [] : collectNotes(recording, injected, finalFrom);
   const shrunk = findShrinkage(plan, end?.trace?.hash);
-  const found = { ...conditions, models, operations, marks, shrunk, readLogs, peeks: replicas?.divergent ?? [] };
-  const { incidents, roles } = await findIncidents({
-    ...found,
-    findings: findings.filter(({ kind }) => kind !== 'availability'),
-    onlyClaims: findings.some(({ kind }) => kind === 'availability'),
-    divergence: replicas?.found.refutation?.sentence,
-    byzantine: byzantineNodes(test),
-    likelyCause: (violation) => test.system.likelyCause?.(violation, optionsWithByzantine(test), plan.nodes),
-    dataType: keyType(test.workload),
-  });
+  const found = { ...conditions, models, findings, operations, marks, shrunk, readLogs };
+  const divergence = { peeks: replicas?.divergent ?? [], divergence: replicas?.found.refutation?.sentence };
+  const { incidents, roles } = await explainFailures(test, { ...found, ...divergence }, clocks);
   const notes = [...counted.notes, ...assumptionNotes(test, conditions, incidents, excused), ...remarks];
   const subject = describeTest(test, operations, replicas !== null);
   return {
@@ -131,7 +125,7 @@ export async function analyze(
     ...identifyRun(recording),
     ...describeRepeat(recording),
     outcome: judge({ ...subject, models, anomaly: findAnomaly(incidents), findings, coverage, notes, refusedCalls }),
-    incidents: incidents.map((incident) => withClockOffsets(incident, clocks)),
+    incidents,
     roles,
     ...describeCluster(test, conditions, marks),
     ...(shrunk === undefined ? {} : { shrunk }),
@@ -151,6 +145,37 @@ export async function analyze(
     trace: end?.trace ?? null,
     files: [],
   };
+}
+
+/** Finds the incidents. They mention clocks only if the violated claim can depend on them, or shrinking kept the fault. */
+async function explainFailures(
+  test: Test,
+  found: Omit<Failures, 'dataType'>,
+  clocks: ReturnType<typeof readClocks>,
+): ReturnType<typeof findIncidents> {
+  const { faults, findings, models, shrunk } = found;
+  const ignoresClocks = violatesClockFreeClaim(test, models);
+  const { incidents, roles } = await findIncidents({
+    ...found,
+    faults: ignoresClocks && shrunk === undefined ? faults.filter(({ begin }) => begin.fault.kind !== 'clock') : faults,
+    findings: findings.filter(({ kind }) => kind !== 'availability'),
+    onlyClaims: findings.some(({ kind }) => kind === 'availability'),
+    byzantine: byzantineNodes(test),
+    vocabulary: test.system.vocabulary,
+    likelyCause: (violation) => test.system.likelyCause?.(violation, optionsWithByzantine(test), test.plan.nodes),
+    dataType: keyType(test.workload),
+  });
+  return { incidents: ignoresClocks ? incidents : incidents.map((one) => withClockOffsets(one, clocks)), roles };
+}
+
+/** Whether the system relies on its clocks for some claims, and violated a claim for which it does not. */
+function violatesClockFreeClaim(test: Test, models: RunReport['models']): boolean {
+  const claims = claimsOf(test);
+  const free = claims.filter(({ assumes }) => (assumes.maxClockError ?? assumes.maxDrift) === undefined);
+  return (
+    free.length < claims.length &&
+    models.some(({ model, valid }) => valid === false && free.some((claim) => claim.model === model))
+  );
 }
 
 /** Keeps the failures that count against the system, and explains the others. */

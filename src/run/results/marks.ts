@@ -15,6 +15,7 @@
  * - `broken-ring`: the successor pointers of a ring that did not stabilize after the last fault.
  * - `note`: a missed deadline or another problem that makes the run at best inconclusive.
  * - `warning`: several leaders in one term, or a term that went back. Written just before the end.
+ * - `member`: the id by which a store's logs refer to a node. Written just before the end.
  * - `counters`: the sums of the nodes' counters, written just before the end.
  * - `peek`: one node's values, in one round of reading all keys from all nodes. Keys for which it abstained are omitted.
  *
@@ -87,6 +88,7 @@ export type Mark =
   | ({ readonly mark: 'failed-restart' } & PendingRestart)
   | ({ readonly mark: 'broken-ring' } & Omit<BrokenRing, 'at'>)
   | { readonly mark: 'warning'; readonly warning: NodeWarning }
+  | { readonly mark: 'member'; readonly node: string; readonly id: string }
   | { readonly mark: 'note'; readonly text: string }
   | { readonly mark: 'counters'; readonly counters: { readonly [name: string]: number } }
   | {
@@ -193,6 +195,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
       text,
     }),
   }),
+  v.object({ mark: v.literal('member'), node: text, id: text }),
   v.object({ mark: v.literal('refusal'), node: text, call: text, at: number }),
   v.object({ mark: v.literal('failed-restart'), node: text, since: number, error: text }),
   v.object({ mark: v.literal('note'), text }),

@@ -123,7 +123,7 @@ export const etcd: ServiceSystem = defineStore({
     // Check with a read that a follower can reach its leader. After a partition heals, the follower may receive
     // heartbeats for seconds before TCP retransmits its own requests.
     if (leader !== header.member_id) await connection.get('status');
-    return { leader: leader === header.member_id, term: Number(raftTerm) };
+    return { leader: leader === header.member_id, term: Number(raftTerm), id: BigInt(header.member_id).toString(16) };
   },
   async members({ connection: { cluster } }, all) {
     const { members } = await cluster.memberList({});

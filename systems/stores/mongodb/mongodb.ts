@@ -9,6 +9,7 @@ const memberStates = { startup: 0, primary: 1, initialSync: 5 };
 
 export const mongodb: ServiceSystem = defineStore({
   name: 'mongodb',
+  vocabulary: { leader: 'primary', follower: 'secondary' },
   title: 'MongoDB',
   summary: 'A MongoDB replica set: linearizable with majority writes and linearizable reads.',
   image: 'mongo:8.0',

@@ -28,6 +28,7 @@ const isAborted = (error: unknown): boolean => ['40001', '40P01'].includes((erro
 
 export const postgres: ServiceSystem = defineStore({
   name: 'postgres',
+  vocabulary: { leader: 'primary', follower: 'standby' },
   title: 'PostgreSQL',
   summary: 'PostgreSQL with synchronous standbys: serializable on the primary, with manual failover.',
   packages: ['postgresql-15'],

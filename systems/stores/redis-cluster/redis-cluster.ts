@@ -20,6 +20,7 @@ function classify(error: Error): never {
 
 export const redisCluster: ServiceSystem = defineStore({
   name: 'redis-cluster',
+  vocabulary: { leader: 'primary', follower: 'replica', term: 'epoch' },
   title: 'Redis Cluster',
   summary: 'Redis Cluster: three shards replicate asynchronously, so a failover may lose acknowledged writes.',
   packages: ['redis-server'],

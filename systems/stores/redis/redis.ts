@@ -12,6 +12,7 @@ const sentinelPort = 26_379;
 
 export const redis: ServiceSystem = defineStore({
   name: 'redis',
+  vocabulary: { leader: 'primary', follower: 'replica' },
   summary: 'Redis with Sentinel: replication is asynchronous, so a failover may lose acknowledged writes.',
   packages: ['redis-server', 'redis-sentinel'],
   ports: { client: 6379, peer: sentinelPort },

@@ -12,7 +12,7 @@ export function describeOperation(run: RunOperations, index: number): string {
   const nodeName = node.names[node.index[index] as number] as string;
   const on = key.names[key.index[index] as number] as string;
   const leader = leadersAt(leaders, time).find((one) => one.node === nodeName);
-  const term = leader?.term == null ? '' : ` in term ${leader.term}`;
+  const term = leader?.term == null ? '' : ` in ${leader.termName ?? 'term'} ${leader.term}`;
   const reason = error(index);
   const active = faults.filter(({ from, to }) => from <= time && time < (to ?? Infinity)).map(({ name }) => name);
   return [

@@ -20,8 +20,8 @@ export function clusterEvents({ faults, leaders }: Pick<RunOperations, 'faults' 
     events.push({ ...about, at: from, text: from === to ? name : `${name} starts` });
     if (to !== null && from !== to) events.push({ ...about, at: to, text: `${name} ends` });
   }
-  for (const [index, { from, node, role, term, group }] of leaders.entries()) {
-    const text = `${node} becomes ${role}${term === null ? '' : ` in term ${term}`}`;
+  for (const [index, { from, node, role, term, termName = 'term', group }] of leaders.entries()) {
+    const text = `${node} becomes ${role}${term === null ? '' : ` in ${termName} ${term}`}`;
     const next = leaders.find((other, at) => at > index && other.group === group);
     events.push({ at: from, text, fault: null, from, to: next?.from ?? Infinity });
   }

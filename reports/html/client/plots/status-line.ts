@@ -10,7 +10,7 @@ import { leadersAt } from '../operations/details.ts';
 export function describeTime({ faults, leaders, isUntimed }: Omit<RunOperations, 'operations'>, time: number): string {
   const active = faults.filter(({ from, to }) => from <= time && time < (to ?? Infinity)).map(({ name }) => name);
   const leading = leadersAt(leaders, time).map(
-    ({ node, role, term }) => `${node} ${role}${term === null ? '' : ` in term ${term}`}`,
+    ({ node, role, term, termName = 'term' }) => `${node} ${role}${term === null ? '' : ` in ${termName} ${term}`}`,
   );
   return [isUntimed === true ? `position ${Math.round(time)}` : formatTime(time * 1e9), ...active, ...leading].join(
     ' · ',

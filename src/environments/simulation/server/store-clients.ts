@@ -216,7 +216,8 @@ export class StoreClients {
     const { client, attempt } = outcome;
     const entry = this.#receivers.get(client);
     if (entry === undefined) return;
-    this.#options.timeline.trace(client, outcome.kind, JSON.stringify(outcome));
+    // A member id only serves reports. Leave it out, so that adding one to `status` keeps the traces of stored runs.
+    this.#options.timeline.trace(client, outcome.kind, JSON.stringify(outcome).replace(/,"memberId":"[^"]*"/, ''));
     if (outcome.kind === 'undeliverable') return entry.receiver.undeliverable(attempt, outcome.when, outcome.why);
     const from = (outcome.body['answered_by'] as string | undefined) ?? entry.node;
     this.#observe(client, from, client, withField(outcome.body, { in_reply_to: attempt }));

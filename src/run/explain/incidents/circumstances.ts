@@ -14,17 +14,24 @@ import type { LoggedFault } from '../../judge/fault-log.ts';
 const maxFaults = 2;
 
 /**
- * Adds a clause that describes the first few `faults` that are still active at time `at`. Packet faults are often
- * active for most of a run, so they are named only if there is no other fault, and then at the end of the sentence.
+ * Returns a clause that describes the first few `faults` that are still active at time `at`. Packet faults are often
+ * active for most of a run, so they are named only if there is no other fault.
  */
-export function withCircumstances(sentence: string, faults: readonly LoggedFault[], at: number): string {
+export function describeCircumstances(faults: readonly LoggedFault[], at: number): string | undefined {
   const active = faults.filter(({ endedAt }) => endedAt === null || endedAt > at);
   const describe = (some: readonly LoggedFault[]): readonly string[] =>
     some.flatMap((fault) => describeFault(fault, at) ?? []);
   const clauses = describe(active.filter(({ begin }) => begin.fault.kind !== 'packets')).slice(0, maxFaults);
-  if (clauses.length > 0) return `${capitalize([...new Set(clauses)].join(' and '))}, ${decapitalize(sentence)}`;
-  const [packets] = describe(active);
-  return packets === undefined ? sentence : `${sentence.replace(/\.$/, '')}, ${packets}.`;
+  return clauses.length > 0 ? [...new Set(clauses)].join(' and ') : describe(active)[0];
+}
+
+/** Puts the circumstances before the sentence, or after it if they are only a packet fault. */
+export function withCircumstances(sentence: string, faults: readonly LoggedFault[], at: number): string {
+  const clause = describeCircumstances(faults, at);
+  if (clause === undefined) return sentence;
+  return clause.startsWith('while packets ')
+    ? `${sentence.replace(/\.$/, '')}, ${clause}.`
+    : `${capitalize(clause)}, ${decapitalize(sentence)}`;
 }
 
 /** An operation that takes at least this many nanoseconds is slow enough to mention. */
@@ -116,7 +123,7 @@ export const joinNames = (names: readonly string[]): string =>
 
 /** Lowercases the first letter if the sentence starts with an ordinary word rather than a name. */
 const decapitalize = (sentence: string): string =>
-  /^(?:Process|Processes|Replica|Replicas|Operation|Dependency|Only|Every|All|No|Nothing|The|A|An|With|Of|Two|Three) /.test(
+  /^(?:Process|Processes|Replica|Replicas|Operation|Transaction|Only|Every|All|No|Nothing|The|A|An|With|Of|Two|Three) /.test(
     sentence,
   )
     ? sentence.charAt(0).toLowerCase() + sentence.slice(1)

@@ -95,16 +95,21 @@ export function hasTakeover({ from, to }: Interval, roles: readonly RoleChange[]
   );
 }
 
-const explanations: { readonly [kind in NodeWarning['kind']]: string } = {
+export const warningAdvice: { readonly [kind in NodeWarning['kind']]: string } = {
   'multiple-leaders':
     "Leaders of the same term can overwrite each other's writes. Check how votes are stored and counted.",
   'term-regression':
     'A node that forgets its term can vote twice or follow a deposed leader. Check that the term and the vote are durable.',
   'double-vote': 'Check that a vote is durable, and is cleared only in a new term.',
+  'minority-election': 'Check that a candidate counts only the votes of its current term, and each voter once.',
+  'lost-entry':
+    'Check that a follower truncates its log only at a conflict, and that each change is durable before it replies.',
+  'outdated-candidate':
+    'Check that a voter compares the last terms first, then the lengths, and that it keeps acknowledged entries.',
   'minority-commit': 'Check how the leader counts acknowledgments, especially late ones.',
   'replaced-commit':
     'Check the commit rule, the comparison of logs in elections, and that acknowledged entries are kept.',
-  'dead-thread': 'The node kept running without it.',
+  'dead-thread': 'The node kept running without the thread.',
 };
 
 /**
@@ -115,10 +120,9 @@ export function suggestWarning(
   warnings: readonly NodeWarning[],
   at: number,
   group: string | undefined,
-): string | undefined {
+): NodeWarning | undefined {
   const earlier = warnings.filter(
     (one) => one.at <= at + detectionDelay && (group === undefined || one.group === group),
   );
-  const last = warningKinds.flatMap((kind) => earlier.findLast((one) => one.kind === kind) ?? [])[0];
-  return last && `${last.text} ${explanations[last.kind]}`;
+  return warningKinds.flatMap((kind) => earlier.findLast((one) => one.kind === kind) ?? [])[0];
 }

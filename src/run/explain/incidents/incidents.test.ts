@@ -492,7 +492,12 @@ it('names the shard of lost writes, and ignores the faults, failovers and warnin
       likelyCause: 'Failover: false.',
       lostWrites: { count: 1, operations: [{ key: 'x', input: 2 }] },
     },
-    { group: 'b', faults: [{ id: 1 }], likelyCause: expect.stringMatching(/^Failover: true. Earlier. /) as string },
+    {
+      group: 'b',
+      faults: [{ id: 1 }],
+      likelyCause: expect.stringMatching(/^Failover: true. Leaders of /) as string,
+      warning: { text: 'Earlier.' },
+    },
   ]);
   expect(incidents.map(({ deposed }) => deposed?.successor)).toEqual([undefined, 'n3']);
 });

@@ -11,6 +11,7 @@ import {
   keyedOperations,
   effectsOf,
 } from 'knossos-ts';
+import type { Vocabulary } from '../../../core/inspection.ts';
 import type { NodeWarning } from '../../../core/node-warnings.ts';
 import type { Violation } from '../../../protocol/system.ts';
 import type { FalseSuspicion, Incident, KeyLog, RoleChange, Interval, Deposed } from '../../../report/incident.ts';
@@ -23,8 +24,9 @@ import { findSuspicionBefore } from '../../judge/false-suspicions.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 import { GroupHistory } from '../../judge/group-history.ts';
 import { valueId } from '../../judge/value-id.ts';
+import { nameRoles, withNodeNames } from '../names.ts';
 import { type KeyHistory, findLostWrites, lostWrite, neverWritten } from './anomalies.ts';
-import { withCircumstances, withLateReturn } from './circumstances.ts';
+import { describeCircumstances, withCircumstances, withLateReturn } from './circumstances.ts';
 import {
   withActiveFaults,
   isActiveIn,
@@ -33,10 +35,12 @@ import {
   findDeposed,
   hasTakeover,
   suggestWarning,
+  warningAdvice,
 } from './context.ts';
 import { lineClassifier } from './line-topics.ts';
 import { describeCause } from './needed-faults.ts';
 import { type ExcerptRequest, leadersFromHistory, readExcerpts, readRoles } from './run-logs.ts';
+import { summarize } from './summary.ts';
 import {
   cycleSymptom,
   crashSymptoms,
@@ -74,6 +78,7 @@ export interface Failures {
   /** Set if the run is the result of shrinking. */
   readonly shrunk?: Shrinkage | undefined;
   readonly readLogs: ReadLogs;
+  readonly vocabulary?: Vocabulary | undefined;
   /** The data type used to check individual keys, or undefined if the run was not checked key by key. */
   readonly dataType: DataTypeName | undefined;
   /** The system's hook that suggests a likely cause for a violation. */
@@ -88,13 +93,13 @@ export async function findIncidents(
   failures: Failures,
 ): Promise<{ readonly incidents: readonly Incident[]; readonly roles: readonly RoleChange[] }> {
   const { marks, operations, dataType, searchTime = 100 } = failures;
-  const readLogs = withoutTeardown(failures.readLogs, marks);
+  const readLogs = withNodeNames(withoutTeardown(failures.readLogs, marks), marks);
   const operationsOn = keyedOperations(operations);
   const shards = new GroupHistory(marks);
   const logged = shards.withGroups(await readRoles(readLogs));
   const leaders = logged.some(({ leads }) => leads) ? logged : leadersFromHistory(marks);
   const context = { ...failures, roles: logged, leaders, operationsOn, shards, warnings: warningsIn(marks) };
-  const roles = logged.length > 0 ? logged : leaders;
+  const roles = nameRoles(logged.length > 0 ? logged : leaders, failures.vocabulary);
   const groups = collectGroups(failures, context).filter(([first]) => first.promised || !failures.onlyClaims);
   const episodes = buildEpisodes(groups, context, limits.incidents);
   if (episodes.length === 0) return { incidents: [], roles };
@@ -311,15 +316,16 @@ function buildIncident(
   const leaders = [...rolesByGroup(rolesInGroup(context.leaders, shard)).values()];
   const failover = deposed !== undefined || leaders.some((own) => hasTakeover({ from, to: window.to }, own));
   const violation = toViolation(first, faults, failover);
-  const hints = [
-    violation && context.likelyCause?.(violation),
-    suggestWarning(context.warnings, window.to, shard),
-  ].filter((hint) => hint !== undefined);
+  const warning = suggestWarning(context.warnings, window.to, shard);
+  const hints = [violation && context.likelyCause?.(violation), warning && warningAdvice[warning.kind]].filter(
+    (hint) => hint !== undefined,
+  );
   const anomaly = nameGroup(group);
   const cause = shrunk && describeCause(shrunk, context.faults);
   const falseSuspicion = findSuspicionBefore(window, involvedNodes(first), context.falseSuspicions ?? []);
   return {
-    sentence: describeSymptom(first, nearby),
+    ...describeSymptom(first, nearby),
+    ...(warning === undefined ? {} : { warning }),
     ...(anomaly === undefined ? {} : { anomaly }),
     ...(cause === undefined ? {} : { cause: cause + describeByzantine(context) }),
     ...(count === undefined ? {} : { count }),
@@ -371,13 +377,22 @@ function nameGroup([{ anomaly }, ...others]: Group): string | undefined {
   return anomaly === undefined ? lostWrite : `${anomaly} and ${lostWrite}`;
 }
 
-function describeSymptom(symptom: Symptom, faults: readonly LoggedFault[]): string {
-  const { sentence, evidence, at } = symptom;
+function describeSymptom(
+  symptom: Symptom,
+  faults: readonly LoggedFault[],
+): Pick<Incident, 'sentence' | 'summary' | 'circumstances'> {
+  const { evidence, at } = symptom;
+  const summary = summarize(symptom.sentence, evidence);
   // Add no circumstances to a lack of progress. Its sentence already states which nodes were healthy.
-  if (evidence.kind === 'progress') return sentence;
+  if (evidence.kind === 'progress') return { sentence: summary, summary };
   const own = faults.filter((fault) => affectsAny(involvedNodes(symptom), fault));
-  const placed = withCircumstances(sentence, own, symptomTime(symptom));
-  return typeof at === 'number' ? placed : withLateReturn(placed, at, own);
+  const circumstances = describeCircumstances(own, symptomTime(symptom));
+  const placed = withCircumstances(summary, own, symptomTime(symptom));
+  return {
+    sentence: typeof at === 'number' ? placed : withLateReturn(placed, at, own),
+    summary,
+    ...(circumstances === undefined ? {} : { circumstances }),
+  };
 }
 
 function findDeposedLeader(

@@ -10,6 +10,7 @@ import {
   type PacketInterference,
   isOneWay,
 } from '../../../environments/faults.ts';
+import { nameActor } from '../../../report/message-trace.ts';
 import type { Disturbance, Shrinkage } from '../../../report/shrinkage.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 import { joinNames } from './circumstances.ts';
@@ -162,5 +163,5 @@ function disturbanceNeed(disturbance: Disturbance): Need {
   const { kind, type, from, to } = disturbance;
   const delay =
     disturbance.kind === 'lost' ? '' : `, ${kind === 'delayed' ? 'by' : 'after'} ${formatElapsed(disturbance.delay)}`;
-  return { noun: `${kind} message`, detail: `(${type} from ${from} to ${to}${delay})` };
+  return { noun: `${kind} message`, detail: `(${type} from ${nameActor(from)} to ${nameActor(to)}${delay})` };
 }

@@ -1,44 +1,49 @@
 /** Describes the faults, clock offsets and false suspicion of a failure as story events. */
+import { groupBy } from '../../../core/group-by.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import type { ClockSkew, DiskProblem, Fault, PacketInterference } from '../../../environments/faults.ts';
 import { type FalseSuspicion, describePresumption } from '../../../report/incident.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 import { joinNames } from '../incidents/circumstances.ts';
-import type { StepSources } from './step-events.ts';
-import { type StoryEvent, scores, shorten } from './story-event.ts';
+import { findDataLoss, listLosses } from './focus.ts';
+import { type StoryEvent, type StorySources, roleAt, scores, shorten } from './story-event.ts';
 
 interface Wording {
   readonly subject: string;
   readonly start: string;
-  /** The text for the end of the fault. Null if healing it changes nothing. */
-  readonly end: string | null;
-  /** A shorter form of `end`, for the sentence that contains `start`. */
-  readonly shortEnd?: string;
 }
 
 /**
- * The score of older faults drops by this much per fault; only the last few keep their full score. This keeps many
+ * The score of older faults drops by this much per fault. This keeps many
  * faults from crowding their own effects out of the story.
  */
-const decay = 6;
+const decay = 9;
 
-export function faultEvents(sources: StepSources): readonly StoryEvent[] {
-  const { faults, disturbances, incident } = sources.focus;
+export function faultEvents(sources: StorySources): readonly StoryEvent[] {
+  const { disturbances, incident, isShrunk } = sources.focus;
+  // Of equal faults that start together, only the longest has a visible end.
+  const faults = [
+    ...groupBy(sources.focus.faults, ({ begin, begunAt }) => `${begunAt} ${JSON.stringify(begin.fault)}`).values(),
+  ].map((equal) => equal.reduce((one, other) => (other.active.to > one.active.to ? other : one)));
   const offsets = disturbances
     .filter((one) => one.kind === 'clock-offset')
     .map(({ node, by }) => ({
       at: 0,
-      score: scores.disturbance,
+      score: scores.neededFault,
       subject: `The clock of ${node}`,
       action: `was ${formatElapsed(Math.abs(by))} ${by < 0 ? 'behind' : 'ahead'}`,
       actors: [node],
     }));
-  const isNeeded = incident.faults.some(({ needed }) => needed === true);
-  const [top, undecayed] = isNeeded ? [scores.neededFault, 4] : [scores.fault, 2];
-  const score = (index: number): number => top - decay * Math.max(0, faults.length - index - undecayed);
+  // Count back from the broken rule if there is one, because later faults merely exposed it.
+  const pivot = incident.warning?.at ?? Infinity;
+  const isMinor = ({ begin, begunAt }: LoggedFault): number =>
+    Number(begunAt > pivot || begin.fault.kind === 'packets');
+  const ranked = faults.toReversed().toSorted((one, other) => isMinor(one) - isMinor(other));
+  const score = (fault: LoggedFault): number =>
+    (isShrunk ? scores.neededFault : scores.fault) - decay * (ranked.indexOf(fault) + 2 * isMinor(fault));
   const { falseSuspicion } = incident;
-  const described = faults.flatMap((fault, index) =>
-    startAndEnd(fault, fault.begin.id === falseSuspicion?.fault ? scores.neededFault : score(index), sources),
+  const described = faults.flatMap((fault) =>
+    startAndEnd(fault, fault.begin.id === falseSuspicion?.fault ? scores.neededFault : score(fault), sources),
   );
   return [...offsets, ...described, ...(falseSuspicion === undefined ? [] : [suspicionEvent(falseSuspicion)])];
 }
@@ -49,51 +54,70 @@ export function faultEvents(sources: StepSources): readonly StoryEvent[] {
 const suspicionEvent = (suspicion: FalseSuspicion): StoryEvent => ({
   at: suspicion.at - 501,
   score: scores.falseSuspicion,
+  clue: 'false-suspicion',
   subject: suspicion.node,
   action: describePresumption(suspicion),
   actors: [suspicion.node, suspicion.suspect],
 });
 
-function startAndEnd(fault: LoggedFault, score: number, sources: StepSources): readonly StoryEvent[] {
+function startAndEnd(fault: LoggedFault, score: number, sources: StorySources): readonly StoryEvent[] {
   const { begin, begunAt, proof } = fault;
+  const { focus, roles } = sources;
   const { kind } = begin.fault;
-  const {
-    subject,
-    start,
-    end,
-    shortEnd = end,
-  } = describe(begin.fault, begin.nodes, proof.held, sources.focus.isStore === true);
-  const stopsNodes = kind === 'kill' || kind === 'pause';
-  const common = { subject, isPlural: stopsNodes && begin.nodes.length > 1, actors: begin.nodes, faults: [begin.id] };
+  const { subject, start } = describe(begin.fault, begin.nodes, focus.isStore === true);
+  const endedAt = findEnd(fault, sources);
+  const length = endedAt > focus.window.to ? null : formatElapsed(endedAt - begunAt);
+  const lasts = length !== null && (kind === 'partition' || kind === 'pause' || kind === 'packets');
+  const newest = roles.findLast(({ at, leads }) => leads && at <= begunAt + 1e3);
+  const leader = newest && roleAt(roles, newest.node, begunAt - 1e3)?.leads === true ? newest : undefined;
+  const withRole = (node: string): string => (node === leader?.node ? `${node} (${leader.role})` : node);
+  const role = subject === leader?.node ? ` as ${leader.role}` : '';
+  const isPlural = (kind === 'kill' || kind === 'pause') && begin.nodes.length > 1;
+  const common = { subject, isPlural, actors: begin.nodes, faults: [begin.id] };
+  const detail = kind === 'corrupt' ? ` (${shorten(proof.text, 140)})` : describeLoss(fault);
   // Shift the fault slightly later, so that it sorts after the step that may have triggered it. Log times are rounded
   // to microseconds.
-  const started = {
+  const started: StoryEvent = {
     ...common,
-    at: Math.min(begunAt + 501, sources.focus.window.to),
+    at: Math.min(begunAt + 502, focus.window.to),
     from: begunAt,
     score,
-    action: `${start}${kind === 'corrupt' ? ` (${shorten(proof.text, 300)})` : describeLoss(proof.text)}`,
+    clue: fault === findDataLoss(focus.incident, focus.faults) ? 'lost-data' : undefined,
+    action: `${kind === 'partition' ? start.replaceAll(/\bn\d+\b/g, withRole) : start}${role}${lasts ? ` for ${length}` : ''}${detail}`,
   };
-  const endedAt = findEnd(fault, sources);
-  if (end === null || endedAt > sources.focus.window.to) return [started];
-  const sequel = `${shortEnd} ${stopsNodes ? '' : 'about '}${formatElapsed(endedAt - begunAt)} later`;
-  const endScore = stopsNodes ? score - 1 : Math.min(score - 1, scores.healing);
-  return [started, { ...common, at: Math.max(endedAt, started.at), score: endScore, action: end, sequel }];
+  if (kind !== 'kill' || length === null) return [started];
+  const at = Math.max(endedAt, started.at);
+  return [
+    started,
+    {
+      ...common,
+      at,
+      score: Math.min(score - 1, scores.restart),
+      action: 'restarted',
+      sequel: `restarted ${length} later`,
+    },
+  ];
 }
 
-/** Returns the clauses of a fault's evidence that describe the unsynced data that a server lost. */
-function describeLoss(evidence: string): string {
-  const clauses = evidence
-    .split('; ')
-    .filter((clause) => /^the disk kept all completed writes$|^\S+ lost [\d,]+ (?:unsynced|metadata) /.test(clause));
-  return clauses.length === 0 ? '' : ` (${shorten(clauses.join('; '), 300)})`;
+/** Describes the unsynced data that the first server lost, with the name of only its first file. */
+function describeLoss(fault: LoggedFault): string {
+  const [first, ...others] = listLosses(fault);
+  if (first === undefined) return '';
+  const loss = first
+    .replace(/( in [^\s,]+)(?:,| and) .*/, '$1 and other files')
+    .replace(/ in \S+\/(?=[^\s/]+\/)/, ' in …/');
+  if (fault.begin.nodes.length === 1) return ` and, with it, ${loss.replace(/^\S+ lost /, '')}`;
+  const rest = [...new Set(others.map((clause) => clause.split(' ', 1).join('')))].filter(
+    (node) => !first.startsWith(`${node} `),
+  );
+  return ` (${loss}${rest.length === 0 ? '' : `; ${joinNames(rest)} also lost data`})`;
 }
 
 /**
  * Returns when a fault ceased to have an effect, or Infinity if it never did. This is some time after the request to
  * heal it, because the harness first confirms that the fault is still in effect.
  */
-function findEnd({ begin, active, endedAt }: LoggedFault, { log, roles, messages }: StepSources): number {
+function findEnd({ begin, active, endedAt }: LoggedFault, { log, roles, messages }: StorySources): number {
   const { fault, nodes } = begin;
   const isWhileHealing = (at: number): boolean => at >= active.to - 1e3 && at <= (endedAt ?? Infinity) + 1e3;
   if (fault.kind === 'kill')
@@ -113,45 +137,34 @@ function findEnd({ begin, active, endedAt }: LoggedFault, { log, roles, messages
   return Math.max(active.to, (lastCut?.sentAt ?? 0) + 1);
 }
 
-function describe(fault: Fault, nodes: readonly string[], isConfirmed: boolean, isStore: boolean): Wording {
+function describe(fault: Fault, nodes: readonly string[], isStore: boolean): Wording {
   const names = joinNames(nodes);
   const [was, each] = nodes.length === 1 ? ['was', 'The'] : ['were', 'Each'];
   switch (fault.kind) {
     case 'kill':
-      return { subject: names, start: fault.power === true ? 'lost power' : `${was} killed`, end: 'restarted' };
+      return { subject: names, start: fault.power === true ? 'lost power' : `${was} killed` };
     case 'pause':
-      return { subject: names, start: `${was} paused`, end: 'resumed' };
+      return { subject: names, start: `${was} paused` };
     case 'partition':
-      return { subject: 'The network', ...describePartition(fault.cut), shortEnd: 'healed' };
-    case 'packets': {
-      const [links, verb] = [describeLinks(fault.links), describeInterference(fault.weather)];
-      const end = `stopped disturbing ${links}`;
-      return { subject: 'The network', start: `${verb} on ${links}`, end, shortEnd: 'stopped' };
-    }
+      return { subject: 'The network', start: describePartition(fault.cut) };
+    case 'packets':
+      return {
+        subject: 'The network',
+        start: `${describeInterference(fault.weather)} on ${describeLinks(fault.links)}`,
+      };
     case 'clock':
-      return {
-        subject: `${each} clock of ${names}`,
-        start: describeSkew(fault.skew),
-        end: 'was corrected',
-      };
+      return { subject: `${each} clock of ${names}`, start: describeSkew(fault.skew) };
     case 'disk':
-      return {
-        subject: `${each} disk of ${names}`,
-        start: describeProblem(fault.trouble, isStore),
-        end: 'worked again',
-      };
+      return { subject: `${each} disk of ${names}`, start: describeProblem(fault.trouble, isStore) };
     case 'corrupt':
-      return { subject: `The data of ${names}`, start: 'was corrupted', end: null };
+      return { subject: `The data of ${names}`, start: 'was corrupted' };
     case 'admin':
-      return { subject: 'An operator', start: `called ${fault.name} on ${names}`, end: null };
+      return { subject: 'An operator', start: `called ${fault.name} on ${names}` };
     case 'membership':
       break;
   }
-  const subject = 'An operator';
-  if (fault.leads === true) return { subject, start: `asked to make ${fault.node} the leader`, end: null };
-  if (fault.adds === true) return { subject, start: `asked to add ${fault.node}`, end: null };
-  const end = isConfirmed && fault.hasty !== true ? `asked to add ${fault.node} again` : null;
-  return { subject, start: `asked to remove ${fault.node}`, end };
+  const request = fault.leads === true ? 'transfer leadership to' : fault.adds === true ? 'add' : 'remove';
+  return { subject: 'An operator', start: `asked to ${request} ${fault.node}` };
 }
 
 type Links = readonly (readonly [string, string])[];
@@ -159,14 +172,10 @@ type Links = readonly (readonly [string, string])[];
 /** The maximum number of link groups to list. If there are more, the links are only counted. */
 const maxGroups = 2;
 
-function describePartition(cut: Links): Pick<Wording, 'start' | 'end'> {
+function describePartition(cut: Links): string {
   const { groups, isSymmetric } = groupLinks(cut);
-  if (!isSymmetric || groups.length > maxGroups)
-    return { start: `cut ${describeLinks(cut)}`, end: `restored ${describeLinks(cut)}` };
-  return {
-    start: `cut ${groups.map(({ from, to }) => `${from} off from ${to}`).join(', and ')}`,
-    end: `reconnected ${groups.map(({ from, to }) => `${from} to ${to}`).join(', and ')}`,
-  };
+  if (!isSymmetric || groups.length > maxGroups) return `cut ${describeLinks(cut)}`;
+  return `cut ${groups.map(({ from, to }) => `${from} off from ${to}`).join(', and ')}`;
 }
 
 /** Describes directed links as `the links from n1 to n2 and n3` or `the link from n1 to n2 (both ways)`. */

@@ -5,6 +5,7 @@ import type { TracedMessage } from '../../../report/message-trace.ts';
 import type { RunReport } from '../../../report/run-report.ts';
 import type { Disturbance } from '../../../report/shrinkage.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
+import { findMissed } from '../incidents/summary.ts';
 
 export interface Focus {
   readonly incident: Incident;
@@ -22,7 +23,7 @@ export interface Focus {
   readonly firstInvocation: number;
   /** The operations that prove the failure, sorted by invocation. */
   readonly evidence: readonly Operation[];
-  /** For a shrunk run, the faults that the failure needs. Otherwise, the faults of the incident. */
+  /** For a shrunk run, the faults that the failure needs. Otherwise, those that may have led to it. */
   readonly faults: readonly LoggedFault[];
   readonly disturbances: readonly Disturbance[];
 }
@@ -40,17 +41,18 @@ export function findFocus(
   allFaults: readonly LoggedFault[],
 ): Focus {
   const ids = new Set([
-    ...incident.faults.map(({ id }) => id),
-    ...(shrunk?.neededFaults ?? []),
+    ...(shrunk?.isComplete === true
+      ? shrunk.neededFaults
+      : findPossibleCauses(incident, allFaults, shrunk !== undefined)),
     incident.falseSuspicion?.fault,
   ]);
   const faults = allFaults.filter(({ begin, begunAt }) => ids.has(begin.id) && begunAt <= incident.window.to);
   const disturbances = shrunk?.neededDisturbances ?? [];
-  const to = findEnd(incident, faults, disturbances, allFaults);
+  const to = shrunk === undefined ? findEnd(incident, faults, allFaults) : incident.window.to;
   const evidence = findEvidence(incident, operations).filter(({ invokedAt }) => invokedAt <= to);
   const start = [...evidence.map(({ invokedAt }) => invokedAt), ...faults.map(({ begunAt }) => begunAt)].reduce(
     (earliest, at) => Math.min(earliest, at),
-    Math.min(incident.window.from, incident.falseSuspicion?.at ?? Infinity),
+    Math.min(incident.window.from, incident.falseSuspicion?.at ?? Infinity, incident.warning?.at ?? Infinity),
   );
   return {
     incident,
@@ -65,17 +67,50 @@ export function findFocus(
   };
 }
 
+/** Returns the ids of the incident's faults, and of those that preceded a broken rule or destroyed data. */
+function findPossibleCauses(
+  incident: Incident,
+  all: readonly LoggedFault[],
+  isShrunk: boolean,
+): readonly (number | undefined)[] {
+  if (isShrunk) return all.map(({ begin }) => begin.id);
+  const { warning } = incident;
+  const before =
+    warning &&
+    all.findLast(
+      ({ begin, begunAt }) => begunAt <= warning.at && warning.nodes.some((node) => begin.nodes.includes(node)),
+    );
+  return [...incident.faults.map(({ id }) => id), before?.begin.id, findDataLoss(incident, all)?.begin.id];
+}
+
+/** Returns the clauses of a fault's evidence that describe the unsynced data that a server lost. */
+export const listLosses = ({ proof }: LoggedFault): readonly string[] =>
+  proof.text.split('; ').filter((clause) => /^\S+ lost [\d,]+ (?:unsynced|metadata) /.test(clause));
+
+/** Returns the first fault that destroyed data after the missed write. Without such a write, returns the last one. */
+export function findDataLoss(
+  { evidence, window, nodes }: Incident,
+  faults: readonly LoggedFault[],
+): LoggedFault | undefined {
+  const missed = findMissed(evidence);
+  const losses = faults.filter(
+    (one) => one.begunAt <= window.to && (one.begin.fault.kind === 'corrupt' || listLosses(one).length > 0),
+  );
+  return missed === undefined
+    ? losses.findLast(({ begin }) => nodes.some((node) => begin.nodes.includes(node)))
+    : losses.find(({ begunAt }) => begunAt >= missed.invokedAt);
+}
+
 /**
- * Returns the end time of the trace. A stall is detected long after its onset, so its trace ends early: just before the
+ * Returns the end time of an unshrunk run's trace. A stall is detected long after its onset, so its trace ends early: just before the
  * next fault that follows both the onset and the incident's own faults. That fault cannot have caused the stall.
  */
 function findEnd(
   { evidence, window, onset = window.to }: Incident,
   own: readonly LoggedFault[],
-  disturbances: readonly Disturbance[],
   all: readonly LoggedFault[],
 ): number {
-  if (evidence.kind !== 'progress' || disturbances.some(({ kind }) => kind !== 'clock-offset')) return window.to;
+  if (evidence.kind !== 'progress') return window.to;
   const last = Math.max(onset, ...own.map(({ begunAt }) => begunAt));
   return all.reduce((end, { begunAt }) => (begunAt > last ? Math.min(end, begunAt - 1) : end), window.to);
 }

@@ -19,16 +19,23 @@ export const isProgressive = (line: string): boolean => progressive.test(line);
  * A line that does not start with a verb is quoted.
  */
 export function toPredicate(line: string, isPlural: boolean): string {
-  const text = shorten(line, maxLength);
+  const text = tidy(line);
+  const [, kept, all] = /^([\d,]+) of ([\d,]+ records?) survived$/.exec(text) ?? [];
+  if (kept !== undefined)
+    return `recovered ${kept === '0' ? 'none' : `only ${kept}`} of the ${all} that it had written`;
   const [clause = '', ...details] = joinNodeLists(text.replace(componentPrefix, '').replace(/\.$/, '')).split('; ');
   if (!pastTense.test(clause) && !isProgressive(clause)) return quoteLines([line]);
   const auxiliary = pastTense.test(clause) ? '' : isPlural ? 'were ' : 'was ';
   const notes = [...(componentPrefix.exec(text)?.slice(1) ?? []), ...details];
-  return `${auxiliary}${clause}${notes.length === 0 ? '' : ` (${notes.join('; ')})`}`;
+  if (notes.length === 0) return `${auxiliary}${clause}`;
+  return `${auxiliary}${/\(\w+\)$/.test(clause) ? `${clause.slice(0, -1)}; ` : `${clause} (`}${notes.join('; ')})`;
 }
 
 export const quoteLines = (lines: readonly string[]): string =>
-  `logged ${joinNames(lines.map((line) => `“${shorten(line, maxLength)}”`))}`;
+  `logged ${joinNames(lines.map((line) => `“${tidy(line)}”`))}`;
+
+/** Drops digests and other long hexadecimal ids, which mean nothing to a reader. */
+const tidy = (line: string): string => shorten(line.replaceAll(/\b(?=\d*[a-f])[\da-f]{12,}\b/g, '…'), maxLength);
 
 const joinNodeLists = (text: string): string =>
   text.replaceAll(/\bn\d+(?: n\d+)+(?!\w|\.\d)/g, (nodes) => joinNames(nodes.split(' ')));

@@ -1,7 +1,7 @@
 /** Describes messages as story events: needed disturbances, messages about the key, and the traffic during a stall. */
 import { formatElapsed } from '../../../core/time-format.ts';
 import { groupBy } from '../../../core/group-by.ts';
-import { type TracedMessage, isDisturbed } from '../../../report/message-trace.ts';
+import { type TracedMessage, isDisturbed, nameActor } from '../../../report/message-trace.ts';
 import { joinNames } from '../incidents/circumstances.ts';
 import { type Focus, findKeyIn } from './focus.ts';
 import { segmentEvents } from './segment-events.ts';
@@ -27,17 +27,17 @@ export function messageEvents(
   const keyed = between.filter((one) => findKeyIn(one, focus) !== undefined && !lost.includes(one));
   const { kind } = focus.incident.evidence;
   return [
-    ...lost.map((one) => ({
-      ...linksTo([one]),
-      at: one.sentAt,
+    ...groups(lost, ({ from, body }) => `${from} ${body}`).map((group) => ({
+      ...linksTo(group),
+      at: group[0].sentAt + 501,
       score: disturbanceScore(focus),
       subject: 'The network',
-      action: `lost ${describeMessage(one)} to ${one.to}`,
+      action: `lost ${describeMessage(group[0])} to ${joinNames([...new Set(group.map(({ to }) => nameActor(to)))])}`,
     })),
     ...keyedEvents(isKeyLogged ? keyed.filter(({ fate }) => fate !== 'delivered') : keyed, focus),
     ...segmentEvents(focus, messages),
     ...(kind === 'progress' ? errorEvents(messages, focus) : []),
-    ...(kind === 'progress' || kind === 'replicas' ? ongoingEvents(between, focus) : []),
+    ...(kind === 'progress' ? ongoingEvents(between, focus) : []),
   ];
 }
 
@@ -45,11 +45,11 @@ export const isNeeded = (message: TracedMessage, { disturbances }: Focus): boole
   disturbances.some((one) => isDisturbed(message, one));
 
 /**
- * Returns the score of a disturbance that the failure needs. If there are at most four, the score ensures that all are
+ * Returns the score of a disturbance that the failure needs. If there are at most two, they are usually
  * included. More would fill the story, so they get a lower score and compete with other events.
  */
 const disturbanceScore = ({ disturbances }: Focus): number =>
-  disturbances.length <= 4 ? scores.disturbance : scores.oneOfManyDisturbances;
+  disturbances.length <= 2 ? scores.disturbance : scores.oneOfManyDisturbances;
 
 /**
  * The shortest delay worth mentioning, in nanoseconds. It is higher for unshrunk runs, which are full of harmless
@@ -62,7 +62,7 @@ export function isIrregular(message: TracedMessage | undefined, { isShrunk }: Fo
   return (message.receivedAt ?? 0) - message.sentAt > (isShrunk ? minNotableDelay.shrunk : minNotableDelay.other);
 }
 
-const maxUntestedArrivals = 5;
+const maxUntestedArrivals = 3;
 
 /**
  * Scores the messages whose arrival is worth mentioning even if the recipient logged nothing. These are the disturbed
@@ -74,22 +74,42 @@ export function scoreArrivals(focus: Focus, messages: readonly TracedMessage[]):
   const found = new Map(unusual.filter((one) => isNeeded(one, focus)).map((one) => [one, disturbanceScore(focus)]));
   // If shrinking was incomplete but left only a few late messages, they are likely to matter.
   const untested = focus.hasUntestedCauses === true ? unusual.filter((one) => isIrregular(one, focus)) : [];
-  if (untested.length <= maxUntestedArrivals) for (const one of untested) found.set(one, scores.disturbance);
+  if (untested.length <= maxUntestedArrivals) for (const one of untested) found.set(one, scores.oneOfManyDisturbances);
   const latest = focus.evidence
     .filter(({ type }) => type === 'ok')
     .slice(-3)
     .toReversed();
   for (const [index, { node, invokedAt, completedAt }] of latest.entries()) {
     const during = unusual.filter(
-      ({ to, receivedAt }) => to === node && (receivedAt ?? 0) > invokedAt && (receivedAt ?? 0) < completedAt,
+      ({ to, receivedAt, segment }) =>
+        segment === undefined && to === node && (receivedAt ?? 0) > invokedAt && (receivedAt ?? 0) < completedAt,
     );
     const stale = during.filter(
       (one) => (focus.isShrunk && one.fate === 'duplicate') || (one.sentAt < invokedAt && isIrregular(one, focus)),
     );
-    for (const [rank, message] of stale.slice(-3).toReversed().entries())
-      found.set(message, Math.max(found.get(message) ?? 0, scores.staleMessage - 8 * (index + rank)));
+    for (const [rank, message] of stale.slice(0, 2).entries())
+      found.set(message, Math.max(found.get(message) ?? 0, scores.staleMessage - 16 * (index + rank)));
   }
-  return found;
+  const last = findLastMessage(focus, messages);
+  return last === undefined ? found : found.set(last, scores.staleMessage);
+}
+
+/** A message that arrived at most this many nanoseconds before a crash may have triggered it. */
+const maxCrashDelay = 2e6;
+
+/** Returns the message that a node received just before it crashed. */
+export function findLastMessage(
+  { incident: { evidence, nodes, window } }: Focus,
+  messages: readonly TracedMessage[],
+): TracedMessage | undefined {
+  if (evidence.kind !== 'crash') return undefined;
+  return messages
+    .filter(
+      ({ to, receivedAt, segment }) =>
+        to === nodes[0] && segment === undefined && receivedAt !== null && receivedAt >= window.to - maxCrashDelay,
+    )
+    .toSorted((one, other) => (one.receivedAt ?? 0) - (other.receivedAt ?? 0))
+    .at(-1);
 }
 
 export function describeArrival(message: TracedMessage): string {
@@ -99,18 +119,30 @@ export function describeArrival(message: TracedMessage): string {
 
 /** Returns a noun phrase such as `n2's vote-reply {term: 1, granted: true}`. */
 function describeMessage({ from, type, body, segment }: TracedMessage): string {
-  if (segment === undefined) return `${from}'s ${type}${formatFields(body)}`;
+  if (segment === undefined) return `${nameActor(from)}'s ${type}${formatFields(body)}`;
   return `${from}'s ${type} segment (${segment.bytes === 0 ? '' : `${describeData(segment)}, `}port ${segment.port})`;
 }
 
+const maxFields = 5;
+
+/** Formats the first numbers, flags and short strings of a body, which may be truncated. Omits nested data and digests. */
 function formatFields(body: string): string {
-  const fields = body
-    .replace(/"type":"[^"]*",?/, '')
-    .replaceAll(/,?"(?:msg_id|in_reply_to)":\d+/g, '')
-    .replaceAll(/"(\w+)":/g, '$1: ')
-    .replaceAll(/,(?=\w+: )/g, ', ');
-  const shown = shorten(fields, 120);
-  return fields === '{}' ? '' : ` ${shown}${shown.endsWith('…') ? '}' : ''}`;
+  const fields: string[] = [];
+  let depth = 0;
+  for (const [token, name, value] of body.matchAll(
+    /"(\w+)":("[^"\\]{0,11}"|[\w.-]+|\[\])(?=[,}])|"(?:[^"\\]|\\.)*"|[[\]{}]/g,
+  )) {
+    if (token === '{' || token === '[') depth++;
+    else if (token === '}' || token === ']') depth--;
+    else if (
+      depth === 1 &&
+      name !== undefined &&
+      value !== 'null' &&
+      !/^(?:type|msg_id|in_reply_to|client)$|digest|hash|signature/i.test(name)
+    )
+      fields.push(`${name}: ${value}`);
+  }
+  return fields.length === 0 ? '' : ` {${fields.slice(0, maxFields).join(', ')}}`;
 }
 
 /** Describes an error response as `error 11 (“No known leader”)`. Returns null for any other message. */
@@ -158,9 +190,14 @@ function keyedEvents(keyed: readonly TracedMessage[], focus: Focus): readonly St
   });
 }
 
+/** Whether an error is an ordinary result: a missing or existing key, or a cas that did not swap. */
+const isResult = ({ body }: TracedMessage): boolean => /"code":2[012]\b/.test(body);
+
 /** Describes the two most frequent errors that clients received during a stall. */
 function errorEvents(messages: readonly TracedMessage[], { incident, isStore }: Focus): readonly StoryEvent[] {
-  const errors = messages.filter((one) => one.sentAt >= incident.window.from && errorText(one) !== null);
+  const errors = messages.filter(
+    (one) => one.sentAt >= incident.window.from && errorText(one) !== null && !isResult(one),
+  );
   return groups(errors, (one) => `${one.from} ${errorText(one)}`)
     .filter((group) => group.length > 2)
     .toSorted((one, other) => other.length - one.length)
@@ -180,7 +217,7 @@ function errorEvents(messages: readonly TracedMessage[], { incident, isStore }: 
 }
 
 /**
- * Describes messages that a node repeats unchanged until the end of a stall or a divergence, since they show the state
+ * Describes messages that a node repeats unchanged until the end of a stall, since they show the state
  * in which the protocol is stuck. Heartbeats with a counter differ each time, so they are not included.
  */
 function ongoingEvents(between: readonly TracedMessage[], { incident }: Focus): readonly StoryEvent[] {
@@ -189,7 +226,7 @@ function ongoingEvents(between: readonly TracedMessage[], { incident }: Focus): 
     ({ sentAt, receivedAt, body }) => receivedAt !== null && sentAt >= (from + to) / 2 && !body.endsWith('…'),
   );
   const repeated = groups(late, (one) => `${one.from} ${one.to} ${one.body}`).filter((group) => group.length > 2);
-  return repeated.slice(0, 6).map((group, index) => {
+  return repeated.slice(0, 3).map((group, index) => {
     const last = group.at(-1) ?? group[0];
     const involved = incident.nodes.includes(last.from) || incident.nodes.includes(last.to);
     return {
@@ -197,6 +234,7 @@ function ongoingEvents(between: readonly TracedMessage[], { incident }: Focus): 
       at: last.sentAt,
       from: group[0].sentAt,
       score: scores.ongoingTraffic - 3 * index - (involved ? 0 : 6),
+      clue: last.body.includes('[]') ? undefined : 'stuck',
       subject: last.from,
       action: `kept sending ${last.to} the same ${last.type}${formatFields(last.body)}`,
     };

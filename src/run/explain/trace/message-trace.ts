@@ -3,13 +3,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { operationsIn } from 'knossos-ts';
 import * as v from 'valibot';
-import type { RoleChange } from '../../../report/incident.ts';
+import { type RoleChange, rolesInGroup } from '../../../report/incident.ts';
 import type { MessageTrace } from '../../../report/message-trace.ts';
 import type { RunReport } from '../../../report/run-report.ts';
 import { faultLog } from '../../judge/fault-log.ts';
 import { lineClassifier } from '../incidents/line-topics.ts';
 import { readExcerpts } from '../incidents/run-logs.ts';
 import { withoutTeardown } from '../incidents/teardown.ts';
+import { withNodeNames } from '../names.ts';
 import type { Recording } from '../../judge/run-analysis.ts';
 import { marksOf } from '../../results/marks.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
@@ -42,16 +43,17 @@ export async function buildMessageTrace(
   const operations = operationsIn(events);
   const marks = marksOf(events);
   const isStore = test.system.kind === 'service';
-  const wanted = { ...findFocus(incident, report, operations, faultLog(marks)), isStore };
+  const faults = faultLog(marks);
+  const wanted = { ...findFocus(incident, report, operations, faults), isStore };
   const captured = await source(wanted, roles);
   const focus = captured && fitFocus(wanted, captured.window);
   if (captured === null || focus === null) return null;
   const { window, isShrunk, keys } = focus;
   const classifierFor = lineClassifier(operations);
   const request = { window, classify: classifierFor(keys), keepsUnrelated: isShrunk };
-  const [excerpt] = await readExcerpts(withoutTeardown(readLogs, marks), [request], maxLines);
+  const [excerpt] = await readExcerpts(withNodeNames(withoutTeardown(readLogs, marks), marks), [request], maxLines);
   const lines = excerpt?.lines ?? [];
-  const log = isStore ? lines.map((line) => ({ ...line, text: logMessage(line.text) })) : lines;
+  const log = lines.map((line) => ({ ...line, text: logMessage(line.text) }));
   const messages = captured.messages.filter(({ sentAt }) => sentAt <= window.to);
   const story = tellStory({
     focus,
@@ -60,7 +62,8 @@ export async function buildMessageTrace(
     messages,
     log,
     classify: classifierFor(keys),
-    roles,
+    faults,
+    roles: rolesInGroup(roles, incident.group),
   });
   return { ...captured, story, ...(isStore ? { isStore, log } : {}) };
 }

@@ -4,14 +4,14 @@ import { formatElapsed } from '../../../core/time-format.ts';
 import { noKey } from '../../../core/ids.ts';
 import { clientId } from '../../../protocol/wire.ts';
 import type { TracedMessage } from '../../../report/message-trace.ts';
-import { joinNames } from '../incidents/circumstances.ts';
+import { findOffending } from '../incidents/summary.ts';
 import { valueId } from '../../judge/value-id.ts';
-import { type Focus, findKeyIn } from './focus.ts';
+import { findKeyIn } from './focus.ts';
 import { errorText } from './message-events.ts';
-import { type StoryEvent, scores, shorten } from './story-event.ts';
+import { type StoryEvent, type StorySources, scores, shorten } from './story-event.ts';
 
-/** The maximum number of operations in the evidence that score higher than every other event. */
-const maxEvidence = 5;
+/** The maximum number of operations in the evidence that get its full score. */
+const maxEvidence = 2;
 
 /**
  * If there are more operations than this outside the evidence, none of them stands out, so the story omits them all.
@@ -26,35 +26,65 @@ const laterOutcomes = { ok: '', fail: ' that later failed', info: ' whose outcom
 /** An error response that takes longer than this many nanoseconds is not an immediate refusal. */
 const minErrorLatency = 1e6;
 
-/** Returns events for the evidence and, in a shrunk run, for the other operations. */
+const isTransaction = (one: Operation): boolean => effectsOf(one).target === 'transaction';
+
+/** Returns events for the evidence and, in a shrunk run, for the other writes, unless they are already `described`. */
 export function operationEvents(
-  { evidence, incident, isShrunk, isStore, window }: Focus,
-  operations: readonly Operation[],
-  messages: readonly TracedMessage[],
+  { focus, operations, messages }: StorySources,
+  described: ReadonlySet<number>,
+  isKeyLogged: boolean,
 ): readonly StoryEvent[] {
-  // Skip the offending operation if the failure is on a single key. The counterexample's sentence already describes it.
-  const described = incident.evidence.kind === 'key' ? incident.evidence.impossible : null;
+  const { evidence, incident, isShrunk, isStore, window } = focus;
+  const offending = findOffending(incident.evidence);
+  // The last sentence describes the offending operation, but not the parts of a transaction.
+  const isNew = (one: Operation): boolean => !described.has(one.id) && (one.id !== offending?.id || isTransaction(one));
   const ids = new Set(evidence.map(({ id }) => id));
-  const all = isShrunk ? operations.filter(({ id, invokedAt }) => !ids.has(id) && invokedAt <= window.to) : [];
-  const others = all.length > maxOthers ? [] : all;
-  const included = [...evidence, ...others];
-  const describe = (one: Operation, own: number): StoryEvent => toEvent(one, own, window.to, messages, included);
-  const score = (index: number): number =>
-    index >= evidence.length - maxEvidence ? scores.evidence : scores.furtherEvidence;
+  const all = isShrunk
+    ? operations.filter((one) => !ids.has(one.id) && one.invokedAt <= window.to && !effectsOf(one).readOnly)
+    : [];
+  const others = all.length > maxOthers || isKeyLogged ? [] : all;
+  const seen = offending === undefined ? [] : effectsOf(offending).reads.map(({ value }) => value);
+  const score = (one: Operation, later: number): number => {
+    if (isTransaction(one)) return scores.missedWrite - 4 * later;
+    const isSource = effectsOf(one).attempts.some(({ value }) => seen.includes(value));
+    if (described.size === 0 && !(isKeyLogged && offending !== undefined))
+      return later < maxEvidence || isSource ? scores.evidence - later : scores.furtherEvidence - later;
+    return isSource && !isKeyLogged ? scores.evidence : scores.furtherEvidence - 6 * later;
+  };
+  const describe = (one: Operation, own: number): StoryEvent => toEvent(one, own, window.to, messages, evidence);
   return [
-    ...evidence.flatMap((one, index) => (one.id === described ? [] : describe(one, score(index)))),
+    ...evidence
+      .filter(isNew)
+      .toReversed()
+      .map((one, later) => describe(one, score(one, later))),
     // Skip the errors of a store's calls. They may come from the client library, so they do not show what the node did.
     ...(isStore === true ? [] : evidence.slice(-maxEvidence)).flatMap((one) => lateErrorEvents(one, messages)),
-    ...others.map((one, index) => describe(one, scores.operation - index)),
+    ...others
+      .filter(isNew)
+      .toReversed()
+      .map((one, later) => describe(one, scores.operation - later)),
   ];
 }
+
+export const linksToOperation = (
+  operation: Operation,
+  messages: readonly TracedMessage[],
+): Pick<StoryEvent, 'from' | 'actors' | 'messages' | 'operations'> => ({
+  from: operation.invokedAt,
+  actors: [clientId(operation.process), ...(operation.node === undefined ? [] : [operation.node])],
+  messages: messagesOf(operation, messages).map(({ id }) => id),
+  operations: [operation.id],
+});
 
 /** Returns the requests and responses of an operation. */
 export function messagesOf(operation: Operation, messages: readonly TracedMessage[]): readonly TracedMessage[] {
   const client = clientId(operation.process);
-  return messages.filter(
-    ({ from, to, sentAt }) =>
-      (from === client || to === client) && sentAt >= operation.invokedAt && sentAt < operation.completedAt,
+  const { invokedAt, completedAt } = operation;
+  // A message may take no time, and the next operation may start at the instant at which this one completes.
+  return messages.filter(({ from, to, sentAt }) =>
+    from === client
+      ? sentAt >= invokedAt && (sentAt < completedAt || sentAt === invokedAt)
+      : to === client && sentAt <= completedAt && (sentAt > invokedAt || sentAt === completedAt),
   );
 }
 
@@ -77,20 +107,15 @@ function toEvent(
   let action = `started its ${call}${laterOutcomes[type]}`;
   if (isKnown && type === 'fail') action = `had its ${call} rejected${where}${took}${reason}`;
   else if (isKnown) action = `${phrase(named, 'past', style)}${took}`;
+  action = action.replace(/\b(?:a|its) transaction\b/, `transaction #${id}`);
   return {
     at: isKnown ? completedAt : invokedAt,
-    from: invokedAt,
+    ...linksToOperation(operation, all),
     score,
     subject: `Process ${process}`,
     action: isKnown ? `${action}${describeOverlap(operation, included)}` : action,
-    actors: [clientId(process), ...(node === undefined ? [] : [node])],
-    messages: messages.map((one) => one.id),
-    operations: [id],
   };
 }
-
-/** With more concurrent processes than this, a sentence only counts them. */
-const maxNamedProcesses = 3;
 
 /**
  * Mentions concurrent operations. A story lists each operation at its completion, so overlapping ones would otherwise
@@ -100,10 +125,9 @@ function describeOverlap({ process, invokedAt, completedAt }: Operation, include
   const overlapping = included.filter(
     (other) => other.process !== process && other.invokedAt < completedAt && invokedAt < other.completedAt,
   );
-  const names = [...new Set(overlapping.map((other) => String(other.process)))];
-  if (names.length === 0) return '';
-  if (names.length > maxNamedProcesses) return `, concurrently with ${names.length} other processes`;
-  return `, concurrently with ${names.length === 1 ? 'process' : 'processes'} ${joinNames(names)}`;
+  const [only] = overlapping;
+  if (only === undefined) return '';
+  return `, concurrently with ${overlapping.length === 1 ? `process ${only.process}` : `${overlapping.length} other operations`}`;
 }
 
 /**
@@ -123,7 +147,7 @@ function lateErrorEvents(operation: Operation, all: readonly TracedMessage[]): r
       : [{ request, response, text, latency }];
   });
   return errors
-    .filter(({ request }) => findKeyIn(request, { keys }) !== undefined)
+    .filter(({ request }) => !effectsOf(operation).readOnly && findKeyIn(request, { keys }) !== undefined)
     .toSorted((one, other) => other.latency - one.latency)
     .slice(0, 1)
     .map(({ request, response, text, latency }) => ({

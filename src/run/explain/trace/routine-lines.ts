@@ -50,7 +50,7 @@ export function findRoutineLines<T extends NodeLine>(lines: readonly T[], startU
 export const repeatsMessage = (text: string): boolean =>
   (/\bsrc\b/.test(text) && /\bdest\b/.test(text)) || /^(?:Received|Sent|Sending)\b[^{]*\{.*"type"/.test(text);
 
-const mainClause = (text: string): string => text.split('; ', 1)[0] ?? '';
+export const mainClause = (text: string): string => text.split('; ', 1)[0] ?? '';
 
 /** Returns the main clause up to its first closing parenthesis, or else the whole line. */
 const head = (text: string): string => /^[^;)]*\)/.exec(text)?.[0] ?? text;
@@ -82,3 +82,7 @@ function namesOnlyTerm({ text, term }: NodeLine): boolean {
   if (!/\b(?:term|epoch|view|ballot) \d/.test(text)) return false;
   return componentPrefix.test(text) || (term !== null && (number === term || number === term + 1));
 }
+
+/** Whether the line only states a change of role, as in `candidate -> leader (term 3)`. */
+export const repeatsRole = (text: string): boolean =>
+  /^\w+ (?:->|=>|→) (?:follower|candidate|leader)\b[^;]{0,16}$/i.test(text);

@@ -1,17 +1,13 @@
-/** Describes the TCP segments of a store as story events: data that names the key, refusals and resets. */
+/** Describes the TCP segments of a store that name the failure's key as story events. */
 import { groupBy } from '../../../core/group-by.ts';
 import type { Segment, TracedMessage } from '../../../report/message-trace.ts';
 import { joinNames } from '../incidents/circumstances.ts';
+import { findMissed } from '../incidents/summary.ts';
 import { type Focus, findKeyIn } from './focus.ts';
 import { describeData } from './segments.ts';
 import { type StoryEvent, scores } from './story-event.ts';
 
 type SegmentMessage = TracedMessage & { readonly segment: Segment };
-
-export function segmentEvents(focus: Focus, messages: readonly TracedMessage[]): readonly StoryEvent[] {
-  const segments = messages.filter((one): one is SegmentMessage => one.segment !== undefined);
-  return [...dataEvents(focus, segments), ...connectionEvents(focus, segments)];
-}
 
 const outcomes: { readonly [fate in TracedMessage['fate']]?: string } = {
   delivered: '',
@@ -24,10 +20,11 @@ const broadcastWindow = 1e6;
 
 /**
  * For each sender and fate, describes the first data segment that names the failure's key. Ignores segments from before
- * the first operation in the evidence.
+ * the missed write, or else before the evidence.
  */
-function dataEvents(focus: Focus, segments: readonly SegmentMessage[]): readonly StoryEvent[] {
-  const since = focus.evidence[0]?.invokedAt ?? focus.firstInvocation;
+export function segmentEvents(focus: Focus, messages: readonly TracedMessage[]): readonly StoryEvent[] {
+  const segments = messages.filter((one): one is SegmentMessage => one.segment !== undefined);
+  const since = (findMissed(focus.incident.evidence) ?? focus.evidence[0])?.invokedAt ?? focus.firstInvocation;
   const keyed = segments.filter(
     (one) => one.sentAt >= since && one.fate in outcomes && findKeyIn(one, focus) !== undefined,
   );
@@ -38,33 +35,11 @@ function dataEvents(focus: Focus, segments: readonly SegmentMessage[]): readonly
     const recipients = [...new Set(copies.map(({ to }) => to))].toSorted();
     return {
       at: sentAt,
-      score: (fate === 'delivered' ? scores.sentWithKey : scores.undeliveredData) - 4 * index,
+      score: (fate === 'delivered' ? scores.sentWithKey : scores.undeliveredData) - 8 * index,
       subject: from,
       action: `sent ${data} to ${joinNames(recipients)}${outcomes[fate]}`,
       actors: [from, ...recipients],
       messages: copies.map(({ id }) => id),
     };
   });
-}
-
-/** Describes the first refusal and the first reset by each node. Refusals are normal until all nodes have started. */
-function connectionEvents(focus: Focus, segments: readonly SegmentMessage[]): readonly StoryEvent[] {
-  const since = Math.min(focus.firstInvocation, ...focus.faults.map(({ begunAt }) => begunAt));
-  const failures = segments.filter(
-    ({ type, sentAt, receivedAt }) => (type === 'refuse' || type === 'reset') && sentAt >= since && receivedAt !== null,
-  );
-  return [...groupBy(failures, ({ from, type }) => `${from} ${type}`).values()].map(
-    ([{ id, from, to, type, sentAt, receivedAt, segment }], index) => ({
-      at: receivedAt ?? sentAt,
-      from: sentAt,
-      score: scores.failedConnection - 4 * index,
-      subject: to,
-      action:
-        type === 'refuse'
-          ? `was refused a connection to port ${segment.port} of ${from}`
-          : `had a connection with ${from} reset (port ${segment.port})`,
-      actors: [from, to],
-      messages: [id],
-    }),
-  );
 }

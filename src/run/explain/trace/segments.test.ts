@@ -55,31 +55,33 @@ test("the story of a store quotes its log, omits heartbeats, and does not date a
     focus,
     nodes: ['n1', 'n2', 'n3'],
     operations: [],
+    faults: [],
     messages,
-    log: [{ at: 200 * ms, node: 'n2', text: 'lost the master' }],
-    roles: [{ at: 500 * ms, node: 'n2', role: 'leader', term: 2, leads: true }],
+    log: [{ at: 200 * ms, node: 'n2', text: 'started a failover' }],
+    roles: [
+      { at: 0, node: 'n1', role: 'leader', term: 1, leads: true },
+      { at: 500 * ms, node: 'n2', role: 'leader', term: 2, leads: true },
+    ],
     classify: () => 'general',
   });
   expect(story.slice(0, -1).map(({ text }) => text)).toEqual([
     'n1 sent 4 bytes containing “k1” to n2 and n3 (stalled by the partition).',
-    'n2 logged “lost the master” and reported that it was leader in term 2.',
-    'n3 was refused a connection to port 80 of n1.',
+    'n2 logged “started a failover” and reported that it was leader in term 2.',
   ]);
 });
 
 test("the story quotes few of a server's lines, and prefers damage to replication and to anything else", () => {
-  const texts = ['listening', 'truncated the log', 'found a leader', 'asked the master', 'voted', 'ready to serve'];
+  const texts = ['listening', 'truncated the log', 'started a failover', 'asked the master', 'voted', 'ready to serve'];
   const log = texts.map((text, index) => ({ at: index * ms, node: 'n1', text }));
   const story = tellStory({
     focus,
     nodes: ['n1'],
     operations: [],
+    faults: [],
     messages: [],
     log,
     roles: [],
     classify: () => 'general',
   });
-  expect(story.slice(0, -1).map(({ text }) => text)).toEqual([
-    'n1 logged “truncated the log” and logged “found a leader”.',
-  ]);
+  expect(story.slice(0, -1).map(({ text }) => text)).toEqual(['n1 logged “truncated the log”.']);
 });

@@ -2,16 +2,17 @@
 import { groupBy } from '../../../core/group-by.ts';
 import { type StoryEvent, lineScores } from './story-event.ts';
 
-const damage = /truncat|corrupt|repair|discard|flushing|\btorn|fatal|panic|no space|i\/o error|input\/output error/i;
-const replication = /leader|master|primary|elect|vote|quorum|failover|resync|recover|restor|keys loaded/i;
+const damage =
+  /truncat|corrupt|repair|discard(?!ing previously cached)|flushing|roll(?:ed|ing)? ?back|revok|(?:lease|session) expired|expiring session|restored 0 |\btorn|fatal|panic|no space|i\/o error|input\/output error/i;
+const replication = /quorum is|lost quorum|failover|full resync|restored|keys loaded/i;
 
 /** Returns the part of a line's score that depends on its keywords. */
 export function scoreServerLine(text: string): number {
   if (damage.test(text)) return lineScores.damage;
-  return replication.test(text) ? lineScores.replication : -lineScores.replication;
+  return replication.test(text) ? lineScores.replication : -lineScores.damage;
 }
 
-const maxQuotations = { perNode: 2, total: 5 };
+const maxQuotations = { perNode: 1, total: 2 };
 
 const isQuotation = ({ action, result }: StoryEvent): boolean => (action ?? result) === undefined;
 const byScore = (one: StoryEvent, other: StoryEvent): number => other.score - one.score;

@@ -1,29 +1,33 @@
 /**
  * Describes the steps of nodes as story events. A step consists of the lines that a node logged at one instant, the
- * message that it was handling, and any change of its role. Lines are chosen by their form and never interpreted, so the
+ * message that it was handling, and any change of its role. Lines are chosen by their form and by a few common verbs, so the
  * story works for any protocol.
  */
 import { type Operation, effectsOf } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { formatSuspicion, isLifecycleLine } from '../../../core/log-lines.ts';
 import { clientId } from '../../../protocol/wire.ts';
-import type { LogLine, RoleChange } from '../../../report/incident.ts';
+import { type LogLine, type RoleChange, describeRole } from '../../../report/incident.ts';
 import type { TracedMessage } from '../../../report/message-trace.ts';
 import { joinNames } from '../incidents/circumstances.ts';
-import { type Classify, templateOf, wordsOf } from '../incidents/line-topics.ts';
+import { type Topic, templateOf, wordsOf } from '../incidents/line-topics.ts';
+import { findMissed } from '../incidents/summary.ts';
 import { valueId } from '../../judge/value-id.ts';
 import type { Focus } from './focus.ts';
-import { describeArrival, isIrregular, isNeeded, scoreArrivals } from './message-events.ts';
-import { findRoutineLines, repeatsMessage } from './routine-lines.ts';
+import { clueFinder, clueScores, namesValue } from './line-clues.ts';
+import { componentPrefix } from './line-prose.ts';
+import { describeArrival, findLastMessage, isIrregular, isNeeded, scoreArrivals } from './message-events.ts';
+import { messagesOf } from './operation-events.ts';
+import { findRoutineLines, repeatsMessage, repeatsRole } from './routine-lines.ts';
 import { limitQuotations, scoreServerLine } from './server-lines.ts';
-import { type StoryEvent, lineScores, scores } from './story-event.ts';
+import { type Clue, type StoryEvent, type StorySources, clues, lineScores, scores } from './story-event.ts';
 
 interface Step {
   readonly node: string;
   readonly at: number;
   readonly lines: string[];
   message?: TracedMessage;
-  /** Set if the node became a leader in this step, or ceased to be one. */
+  /** Set if the node became a leader in this step. */
   role?: RoleChange;
   /** The score of the message's arrival. Set only if the arrival is worth mentioning even without a log line. */
   arrivalScore?: number;
@@ -33,10 +37,14 @@ interface Step {
 interface ScoredLine {
   readonly step: Step;
   readonly text: string;
+  readonly clue: Clue | undefined;
   score: number;
 }
 
 const maxLinesPerStep = 2;
+
+/** A step has a second line only if both fit in this many characters. */
+const maxStepLength = 150;
 
 /** A line is omitted if another line of the same step scores this much higher. */
 const maxScoreGap = 22;
@@ -47,28 +55,67 @@ const mergeWindow = 5e7;
 /** Identifies a step by its node and time. The time is rounded to microseconds, the resolution of the logs. */
 const stepId = (node: string, at: number): string => `${node} ${(at / 1e9).toFixed(6)}`;
 
-export interface StepSources {
-  readonly focus: Focus;
-  readonly operations: readonly Operation[];
-  readonly messages: readonly TracedMessage[];
-  /** The log lines in the window, sorted by time. */
-  readonly log: readonly LogLine[];
-  readonly classify: Classify;
-  readonly roles: readonly RoleChange[];
+export function stepEvents(sources: StorySources): readonly StoryEvent[] {
+  const { focus, messages, log, roles } = sources;
+  const startUpEnd = findStartUpEnd(sources);
+  const elections = findTakeovers(roles).filter(({ at }) => at >= focus.window.from && at <= focus.window.to);
+  const steps = collectSteps(focus, log, elections, messages);
+  const missed = findMissed(focus.incident.evidence);
+  const takeover = findTakeoverAfter(missed, elections, focus);
+  const lines = groupBy(scoreLines(steps, sources, startUpEnd, takeover), ({ step }) => step);
+  const lastMessage = findLastMessage(focus, messages);
+  const events = steps.flatMap((step) => {
+    const { role, message } = step;
+    const later = role === undefined || role === takeover ? 0 : elections.length - 1 - elections.indexOf(role);
+    const roleScore = role === undefined ? 0 : scores.leader - scores.laterElection * later;
+    const event = toEvent(step, lines.get(step) ?? [], focus, roleScore);
+    if (event === null) return [];
+    const found = [
+      event.clue,
+      message?.fate === 'duplicate' && isNeeded(message, focus) && 'duplicate',
+      role !== undefined && role === takeover && missed !== undefined && 'takeover',
+      message !== undefined && message === lastMessage && 'last-message',
+    ];
+    return { ...event, clue: clues.find((clue) => found.includes(clue)) };
+  });
+  const merged = [...mergeAcrossNodes(events), ...forgottenTermEvents(sources)];
+  return focus.isStore === true ? limitQuotations(merged) : merged;
 }
 
-export function stepEvents(sources: StepSources): readonly StoryEvent[] {
-  const { focus, messages, log, roles } = sources;
-  const steps = collectSteps(focus, log, roles, messages);
-  const startUpEnd = findStartUpEnd(sources);
-  const lines = groupBy(scoreLines(steps, sources, startUpEnd), ({ step }) => step);
-  const events = steps.flatMap((step) => toEvent(step, lines.get(step) ?? [], focus, step.at < startUpEnd) ?? []);
-  const merged = mergeAcrossNodes(events);
-  return [...initialLeaders(roles, focus), ...(focus.isStore === true ? limitQuotations(merged) : merged)];
+/**
+ * Describes the last restart in a lower term before a leader reused an old term. Without such a leader, the lower term
+ * means nothing, because a node need not store a term before it acts in it.
+ */
+function forgottenTermEvents({ roles, focus }: StorySources): readonly StoryEvent[] {
+  if (focus.isStore === true || focus.incident.warning !== undefined) return [];
+  const known = roles.filter(({ at, term, role }) => at <= focus.window.to && (term !== null || role === ''));
+  const leaders = known.filter(({ leads }) => leads);
+  const reuse = leaders.findLast(({ node, term }, index) =>
+    leaders.slice(0, index).some((one) => one.term === term && one.node !== node),
+  );
+  const restarts = [...groupBy(known, ({ node }) => node).values()].flatMap((own) =>
+    own.flatMap(({ at, node, term, termName = 'term' }, index): StoryEvent[] => {
+      const before = own[index - 1]?.role === '' ? (own[index - 2]?.term ?? 0) : 0;
+      if (term === null || term >= before || at < focus.window.from || at > (reuse?.at ?? -1)) return [];
+      const action = `went back from ${termName} ${before} to ${termName} ${term}`;
+      return [{ at: at + 1, score: scores.leader, clue: 'broken-rule', subject: node, action, actors: [node] }];
+    }),
+  );
+  return restarts.toSorted((one, other) => one.at - other.at).slice(-1);
+}
+
+/** Returns the election that may have lost the missed write: the next one, or the last one before a crash. */
+function findTakeoverAfter(
+  missed: Operation | undefined,
+  elections: readonly RoleChange[],
+  { incident }: Focus,
+): RoleChange | undefined {
+  if (incident.evidence.kind === 'crash') return elections.at(-1);
+  return missed && elections.find(({ at }) => at > missed.completedAt);
 }
 
 /** Returns the time of the first fault, disturbed message or successful operation. */
-function findStartUpEnd({ focus, operations, messages }: StepSources): number {
+function findStartUpEnd({ focus, operations, messages }: StorySources): number {
   const times = [
     ...focus.faults.map(({ begunAt }) => begunAt),
     messages.find((one) => isNeeded(one, focus))?.sentAt ?? Infinity,
@@ -77,28 +124,23 @@ function findStartUpEnd({ focus, operations, messages }: StepSources): number {
   return Math.min(...times);
 }
 
-/**
- * Returns the role changes in which a node starts or stops leading. Omits those in which the current leader merely
- * reports the same role again.
- */
-function leaderChanges(roles: readonly RoleChange[]): readonly RoleChange[] {
+/** Returns the changes of leader. The first election is routine, and so is a leader that reports its role again. */
+function findTakeovers(roles: readonly RoleChange[]): readonly RoleChange[] {
   const latest = new Map<string, RoleChange>();
-  let leader: string | undefined;
+  let leader: RoleChange | undefined;
   return roles.filter((change) => {
-    const { node, role, leads } = change;
-    const previous = latest.get(node);
-    const keepsRole = previous?.role === role && (!leads || leader === node);
-    latest.set(node, change);
-    if (leads) leader = node;
-    else if (leader === node && !keepsRole) leader = undefined;
-    return role !== '' && leads !== (previous?.leads ?? false) && !keepsRole;
+    const [previous, former] = [latest.get(change.node), leader];
+    latest.set(change.node, change);
+    if (!change.leads || (previous?.leads === true && former?.node === change.node)) return false;
+    leader = change;
+    return former !== undefined && (former.node !== change.node || former.term !== change.term);
   });
 }
 
 function collectSteps(
   focus: Focus,
   log: readonly LogLine[],
-  roles: readonly RoleChange[],
+  elections: readonly RoleChange[],
   messages: readonly TracedMessage[],
 ): readonly Step[] {
   const steps = new Map<string, Step>();
@@ -107,20 +149,25 @@ function collectSteps(
     steps.set(stepId(node, at), step);
     return step;
   };
+  const hasMemberChanges = focus.faults.some(({ begin }) => begin.fault.kind === 'membership');
   for (const { node, at, text } of log) {
-    if (focus.isStore !== true && repeatsMessage(text)) continue;
+    if (
+      focus.isStore !== true &&
+      (repeatsMessage(text) || repeatsRole(text) || isCrashOutput({ node, at, text }, focus))
+    )
+      continue;
     if (isIncidentSuspicion({ node, at, text }, focus)) continue;
-    if (!isLifecycleLine(text)) getStep(node, at).lines.push(text);
+    if (!isLifecycleLine(text))
+      getStep(node, at).lines.push(hasMemberChanges ? text : text.replace(/; members are [^;]*$/, ''));
     else if (text === 'ready' && at > 0) getStep(node, at).isRestart = true;
   }
-  for (const change of leaderChanges(roles))
-    if (change.at >= focus.window.from && change.at <= focus.window.to) getStep(change.node, change.at).role = change;
+  for (const change of elections) getStep(change.node, change.at).role = change;
   const notable = scoreArrivals(focus, messages);
   // A resumed node handles many messages at one instant, so its log lines cannot always be attributed to a single
   // message.
   const arrivals = groupBy(messages, ({ to, receivedAt }) => (receivedAt === null ? '' : stepId(to, receivedAt)));
   for (const [id, arrived] of arrivals) {
-    const message = arrived.length === 1 ? arrived[0] : arrived.find((one) => isNeeded(one, focus));
+    const message = arrived.length === 1 ? arrived[0] : arrived.find((one) => notable.has(one));
     if (message === undefined || message.receivedAt === null) continue;
     const arrivalScore = notable.get(message);
     if (arrivalScore !== undefined) getStep(message.to, message.receivedAt).arrivalScore = arrivalScore;
@@ -130,6 +177,10 @@ function collectSteps(
     .filter(({ node, at, isRestart }) => !isRestart || isUnderFault(node, at, focus))
     .toSorted((one, other) => one.at - other.at);
 }
+
+/** Whether the line is part of the error with which a program exited. The last sentence quotes that error. */
+const isCrashOutput = ({ node, at }: LogLine, { incident: { anomaly, nodes, window } }: Focus): boolean =>
+  anomaly === 'unexpected exit' && node === nodes[0] && at > window.to - 1e7;
 
 /** Whether the line reports the incident's false suspicion, which already has its own story event. */
 const isIncidentSuspicion = ({ node, at, text }: LogLine, { incident: { falseSuspicion: own } }: Focus): boolean =>
@@ -144,7 +195,12 @@ const isUnderFault = (node: string, at: number, { faults }: Focus): boolean =>
     ({ begin, begunAt, endedAt }) => begin.nodes.includes(node) && at >= begunAt && at <= (endedAt ?? Infinity) + 1e3,
   );
 
-function scoreLines(steps: readonly Step[], sources: StepSources, startUpEnd: number): readonly ScoredLine[] {
+function scoreLines(
+  steps: readonly Step[],
+  sources: StorySources,
+  startUpEnd: number,
+  takeover: RoleChange | undefined,
+): readonly ScoredLine[] {
   const { focus, messages, roles, classify } = sources;
   const { incident, evidence, keys } = focus;
   const values = new Set(
@@ -153,7 +209,11 @@ function scoreLines(steps: readonly Step[], sources: StepSources, startUpEnd: nu
       .map(({ value }) => valueId(value)),
   );
   const deciding = findDecidingSteps(focus, steps, messages);
-  const firstAction = Math.min(focus.firstInvocation, ...focus.faults.map(({ begunAt }) => begunAt));
+  const missed = focus.isShrunk ? undefined : findMissed(incident.evidence);
+  const firstAction = Math.min(
+    missed?.invokedAt ?? focus.firstInvocation,
+    ...focus.faults.map(({ begunAt }) => begunAt),
+  );
   const all = steps.flatMap((step) => {
     const term = roles.findLast(({ node, at }) => node === step.node && at <= step.at + 1e3)?.term ?? null;
     return step.lines.map((text) => ({ step, at: step.at, text, term, topic: classify(text) }));
@@ -163,12 +223,26 @@ function scoreLines(steps: readonly Step[], sources: StepSources, startUpEnd: nu
     isRestart ||
     (message !== undefined && isNeeded(message, focus)) ||
     (incident.evidence.kind === 'progress' && at > (incident.window.from + incident.window.to) / 2);
+  // An error such as `cannot overwrite entry 6` names the object whose history matters.
+  const objects =
+    incident.evidence.kind === 'crash'
+      ? (incident.summary?.match(/\b(?:entry|slot|index|version|sequence) \d+\b/g) ?? [])
+      : [];
+  const namesObject = (text: string): boolean =>
+    objects.some((object) => ` ${wordsOf(text).join(' ')} `.includes(` ${object} `));
+  const findLineClue = clueFinder(focus, sources.log, takeover);
+  const findClue = ({ step, text, topic }: { step: Step; text: string; topic: Topic }): Clue | undefined =>
+    findLineClue({ ...step, text, topic, isDeciding: deciding.has(step) });
   const lines = all
-    .filter((line) => !routine.has(line) || isUnusual(line.step))
+    .filter((line) => !routine.has(line) || isUnusual(line.step) || findClue(line) === 'chosen-log')
     .map(({ step, text, topic }): ScoredLine => {
       const isRelated = topic === 'related';
+      const clue = findClue({ step, text, topic });
       const score =
+        (clue === undefined ? 0 : (clueScores[clue] ?? 0)) -
+        (!isRelated && componentPrefix.test(text) && focus.isStore !== true ? lineScores.otherKey : 0) +
         lineScores.base +
+        (namesObject(text) ? lineScores.key + lineScores.value : 0) +
         (isRelated ? lineScores.key : 0) -
         (topic === 'unrelated' && !deciding.has(step) ? lineScores.otherKey : 0) +
         (isRelated && namesValue(text, keys, values) ? lineScores.value : 0) +
@@ -177,7 +251,7 @@ function scoreLines(steps: readonly Step[], sources: StepSources, startUpEnd: nu
         (step.at < firstAction ? lineScores.early : 0) +
         (deciding.has(step) ? lineScores.response : 0) +
         (isIrregular(step.message, focus) ? lineScores.irregular : 0);
-      return { step, text, score };
+      return { step, text, clue, score };
     });
   // Prefer the earliest lines for a stall, and the latest lines for any other failure.
   const ordered = incident.evidence.kind === 'progress' ? lines : lines.toReversed();
@@ -209,15 +283,6 @@ function adjustForFrequency(similar: readonly ScoredLine[]): void {
     }
 }
 
-/** Whether the text has one of `values` next to one of `keys`. */
-function namesValue(text: string, keys: readonly string[], values: ReadonlySet<string>): boolean {
-  const words = wordsOf(text);
-  return words.some(
-    (word, index) =>
-      keys.includes(word) && words.slice(Math.max(0, index - 2), index + 2).some((near) => values.has(near)),
-  );
-}
-
 /**
  * Finds the step that decided each response to an operation in the evidence: the last step that the responding node
  * logged during the operation.
@@ -227,74 +292,52 @@ function findDecidingSteps(
   steps: readonly Step[],
   messages: readonly TracedMessage[],
 ): ReadonlySet<Step> {
-  const found = evidence
-    .slice(-10)
-    .flatMap(({ process, invokedAt, completedAt }) =>
-      messages
-        .filter(
-          ({ to, type, sentAt }) =>
-            to === clientId(process) && type !== 'error' && sentAt >= invokedAt && sentAt < completedAt,
-        )
-        .flatMap(
-          ({ from, sentAt }) =>
-            steps.findLast(({ node, at }) => node === from && at >= invokedAt && at <= sentAt + 1e3) ?? [],
-        ),
-    );
+  const found = evidence.slice(-10).flatMap((operation) =>
+    messagesOf(operation, messages)
+      .filter(({ to, type }) => to === clientId(operation.process) && type !== 'error')
+      .flatMap(
+        ({ from, sentAt }) =>
+          steps.findLast(({ node, at }) => node === from && at >= operation.invokedAt - 1e3 && at <= sentAt + 1e3) ??
+          [],
+      ),
+  );
   return new Set(found);
 }
 
-function toEvent(step: Step, scored: readonly ScoredLine[], focus: Focus, isStartUp: boolean): StoryEvent | null {
+function toEvent(step: Step, scored: readonly ScoredLine[], focus: Focus, roleScore: number): StoryEvent | null {
   const { node, at, message, role, arrivalScore = 0 } = step;
-  const change = role && describeChange(role, focus);
+  const isStore = focus.isStore === true;
+  // A server's role is polled, so only the time of the report is known, not that of the change.
+  const change = role && `${isStore ? 'reported that it was' : 'became'} ${describeRole(role)}`;
   // Prefer the node's own log line about its new role, which may have more detail, such as who voted for it.
-  const account = isStartUp || change === undefined ? undefined : step.lines.find((text) => text.startsWith(change));
+  const account = role && !isStore ? step.lines.find((text) => text.startsWith(`became ${role.role} `)) : undefined;
+  const showsArrival =
+    message !== undefined && (arrivalScore > 0 || (focus.isShrunk && !isStore && isIrregular(message, focus)));
   const best = scored
     .filter(({ text, score }) => text !== account && score > lineScores.threshold)
     .toSorted((one, other) => other.score - one.score)
-    .slice(0, maxLinesPerStep);
+    .slice(0, isStore || showsArrival || role !== undefined ? 1 : maxLinesPerStep);
   const top = best[0]?.score ?? 0;
-  const included = best.filter(({ score }) => score >= top - maxScoreGap).map(({ text }) => text);
-  const lines = [...new Set(step.lines)].filter((text) => text === account || included.includes(text));
+  const included = best.filter(
+    ({ score }, index) =>
+      index === 0 || (score >= top - maxScoreGap && best.map(({ text }) => text).join().length <= maxStepLength),
+  );
+  const lines = [...new Set(step.lines)].filter(
+    (text) => text === account || included.some((one) => one.text === text),
+  );
   if (lines.length === 0 && change === undefined && arrivalScore === 0) return null;
-  const showsArrival = message !== undefined && (arrivalScore > 0 || isIrregular(message, focus));
-  const roleScore = role === undefined ? 0 : role.leads ? scores.leader : scores.formerLeader;
   return {
     at,
     ...(message === undefined ? {} : { from: message.sentAt, messages: [message.id] }),
     score: Math.max(top, roleScore, arrivalScore),
+    clue: clues.find((clue) => included.some((line) => line.clue === clue)),
     subject: node,
     ...(showsArrival ? { action: describeArrival(message) } : {}),
     lines,
-    isQuoted: focus.isStore === true,
+    isQuoted: isStore,
     ...(change === undefined || account !== undefined ? {} : { result: change }),
     actors: [node],
   };
-}
-
-const describeRole = ({ role, term }: RoleChange, verb: string): string =>
-  `${verb} ${role}${term === null ? '' : ` in term ${term}`}`;
-
-/**
- * Describes a role change. A server's role is polled, so only the time of the report is known, not that of the change.
- */
-function describeChange(change: RoleChange, { isStore }: Focus): string {
-  if (isStore === true)
-    return change.leads ? describeRole(change, 'reported that it was') : 'no longer reported that it was leader';
-  return change.leads ? describeRole(change, 'became') : 'stopped leading';
-}
-
-/** Describes the nodes that consider themselves leader when the window starts. */
-function initialLeaders(roles: readonly RoleChange[], { window, isStore }: Focus): readonly StoryEvent[] {
-  const latest = new Map(roles.filter(({ at }) => at < window.from).map((change) => [change.node, change]));
-  return [...latest.values()]
-    .filter(({ leads }) => leads)
-    .map((change) => ({
-      at: window.from,
-      score: scores.leader,
-      subject: change.node,
-      action: describeRole(change, isStore === true ? 'had last reported that it was' : 'was'),
-      actors: [change.node],
-    }));
 }
 
 /** Merges the events of nodes that log the same lines at about the same time. */
@@ -302,7 +345,10 @@ function mergeAcrossNodes(events: readonly StoryEvent[]): readonly StoryEvent[] 
   const merged: StoryEvent[] = [];
   const latest = new Map<string, number>();
   for (const event of events) {
-    const text = (event.action ?? event.result) === undefined ? JSON.stringify(event.lines) : null;
+    const text =
+      (event.action ?? event.result) === undefined && event.lines?.[0]?.startsWith('became ') !== true
+        ? JSON.stringify(event.lines)
+        : null;
     const index = (text === null ? undefined : latest.get(text)) ?? merged.length;
     const first = merged[index];
     if (first === undefined || event.at - first.at > mergeWindow || first.actors?.includes(event.subject) === true) {
@@ -313,7 +359,15 @@ function mergeAcrossNodes(events: readonly StoryEvent[]): readonly StoryEvent[] 
     const actors = [...(first.actors ?? []), event.subject].toSorted();
     const messages = [...(first.messages ?? []), ...(event.messages ?? [])];
     const score = Math.max(first.score, event.score);
-    merged[index] = { ...first, subject: joinNames(actors), isPlural: true, actors, messages, score };
+    merged[index] = {
+      ...first,
+      subject: joinNames(actors),
+      isPlural: true,
+      actors,
+      messages,
+      score,
+      clue: first.clue ?? event.clue,
+    };
   }
   return merged;
 }

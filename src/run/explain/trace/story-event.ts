@@ -1,17 +1,68 @@
 /** The events from which the sentences of a story are chosen. */
-import type { StorySentence } from '../../../report/message-trace.ts';
+import type { Operation } from 'knossos-ts';
+import type { LogLine, RoleChange } from '../../../report/incident.ts';
+import type { StorySentence, TracedMessage } from '../../../report/message-trace.ts';
+import type { LoggedFault } from '../../judge/fault-log.ts';
+import type { Classify } from '../incidents/line-topics.ts';
+import type { Focus } from './focus.ts';
+
+export interface StorySources {
+  readonly focus: Focus;
+  readonly nodes: readonly string[];
+  readonly operations: readonly Operation[];
+  /** All faults of the run. */
+  readonly faults: readonly LoggedFault[];
+  readonly messages: readonly TracedMessage[];
+  /** The log lines in the window, sorted by time. */
+  readonly log: readonly LogLine[];
+  readonly classify: Classify;
+  /** The role changes in the incident's group, sorted by time. */
+  readonly roles: readonly RoleChange[];
+}
+
+/** Returns the role of a node, or undefined if the node was down or its role is unknown. */
+export function roleAt(roles: readonly RoleChange[], node: string, at: number): RoleChange | undefined {
+  const last = roles.findLast((change) => change.node === node && change.at <= at);
+  return last === undefined || ['', 'up', 'node'].includes(last.role) ? undefined : last;
+}
+
+/** The reasons for which an event may be the decisive step, from the strongest to the weakest. */
+export const clues = [
+  'broken-rule',
+  'false-suspicion',
+  'lie',
+  'rejected-write',
+  'lost-data',
+  'duplicate',
+  'unsafe-acknowledgment',
+  'deposed-leader',
+  'undone-write',
+  'repeated-request',
+  'lagging-replica',
+  'old-value-stored',
+  'chosen-log',
+  'takeover',
+  'restart',
+  'last-message',
+  'stuck',
+  'answer',
+  'acknowledgment',
+] as const;
+
+export type Clue = (typeof clues)[number];
 
 /**
  * One event of a story. Its text consists of `subject`, `action`, `lines` and `result`, in that order and in the past
  * tense.
  */
-export interface StoryEvent extends Partial<Omit<StorySentence, 'text' | 'at' | 'during'>> {
+export interface StoryEvent extends Partial<Omit<StorySentence, 'text' | 'at' | 'during' | 'isDecisive'>> {
   /** The time by which events are ordered, in nanoseconds. */
   readonly at: number;
   /** When the event started, if that was before `at`. */
   readonly from?: number;
   /** Events with a higher score are chosen first. */
   readonly score: number;
+  readonly clue?: Clue | undefined;
   readonly subject: string;
   readonly action?: string;
   /** Replaces `action` if the sentence has just described the start of the same fault. */
@@ -31,25 +82,28 @@ export interface StoryEvent extends Partial<Omit<StorySentence, 'text' | 'at' | 
 
 /** The scores of events, in one place so that they can be compared. A log line's score is a sum; see `lineScores`. */
 export const scores = {
-  evidence: 95,
+  missedWrite: 96,
+  evidence: 70,
+  answer: 75,
+  copies: 73,
   falseSuspicion: 94,
-  disturbance: 92,
-  neededFault: 90,
-  fault: 72,
-  leader: 76,
+  disturbance: 74,
+  neededFault: 84,
+  fault: 68,
+  leader: 78,
+  /** Subtracted from `leader` for each later election. */
+  laterElection: 22,
   repeatedError: 80,
   staleMessage: 74,
-  lateError: 78,
+  lateError: 52,
   oneOfManyDisturbances: 48,
-  healing: 58,
-  droppedWithKey: 56,
+  restart: 50,
+  droppedWithKey: 42,
   undeliveredData: 74,
-  ongoingTraffic: 55,
-  formerLeader: 45,
-  furtherEvidence: 45,
+  ongoingTraffic: 72,
+  furtherEvidence: 38,
   operation: 40,
-  failedConnection: 25,
-  sentWithKey: 15,
+  sentWithKey: 32,
 } as const;
 
 export const lineScores = {
@@ -67,6 +121,10 @@ export const lineScores = {
   /** The line's node returned the wrong result, diverged, crashed or stalled. */
   node: 9,
   restart: 22,
+  /** The line says that data was removed or a write was undone. */
+  undoing: 20,
+  /** The line belongs to the election that followed the missed write. */
+  takeover: 22,
   /** A server's line contains a word that suggests data loss or a failure. */
   damage: 24,
   /** Added if a server's line contains a word about replication or recovery. Subtracted if it contains no such word. */

@@ -5,7 +5,10 @@ import type { Fault } from '../../../environments/faults.ts';
 import type { LogLine } from '../../../report/incident.ts';
 import type { StorySentence, TracedMessage } from '../../../report/message-trace.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
-import { type StorySources, tellStory } from './story.ts';
+import { nameRoles } from '../names.ts';
+import type { Focus } from './focus.ts';
+import type { StorySources } from './story-event.ts';
+import { tellStory } from './story.ts';
 import { crashFocus } from './testing/focus.ts';
 
 const ms = 1e6;
@@ -16,6 +19,7 @@ const tell = (more: Partial<StorySources>): readonly StorySentence[] =>
     focus: crashFocus(),
     nodes: [n1, n2, n3],
     operations: [],
+    faults: [],
     messages: [],
     log: [],
     roles: [],
@@ -61,7 +65,7 @@ test('a story links a needed duplicate to the step that it caused, and ends with
     focus: crashFocus({ disturbances }),
     messages: [vote],
     log: [line(400, n1, 'counted the vote of n2'), line(401, n2, 'stored k1 = 1'), line(402, n3, 'stored k1 = 1')],
-    roles: [{ at: 400 * ms, node: n1, role: 'leader', term: 2, leads: true }],
+    roles: [leader(0, n3, 1), leader(400, n1, 2)],
   });
   expect(story.map(({ text }) => text)).toMatchInlineSnapshot(`
     [
@@ -87,7 +91,7 @@ test('a story dates a restart by the log, and omits restarts after faults that a
   });
   expect(story.map(({ text, faults: ids }) => `${text} ${ids.join()}`.trim())).toMatchInlineSnapshot(`
     [
-      "The network cut n1 off from n2 and n3, then healed about 100 ms later. 1",
+      "The network cut n1 off from n2 and n3 for 100 ms. 1",
       "n2 was killed, restarted 125 ms later and recovered n2. 2",
       "n1 crashed: two leaders in term 2",
     ]
@@ -98,7 +102,7 @@ test('a story says what a server lost with its power', () => {
   const fault = logged(1, { kind: 'kill', nodes: [n1], power: true }, [n1], 100, 2000);
   const proof = { held: true, text: 'n1: lost power; n1 lost 600 unsynced bytes in wal' };
   const [first] = tell({ focus: crashFocus({ isStore: true, faults: [{ ...fault, proof }] }) });
-  expect(first?.text).toBe('n1 lost power (n1 lost 600 unsynced bytes in wal).');
+  expect(first?.text).toBe('n1 lost power and, with it, 600 unsynced bytes in wal.');
 });
 
 test('a story omits an ordinary election and the copies of a write, and keeps an old vote', () => {
@@ -131,7 +135,7 @@ test('a story omits an ordinary election and the copies of a write, and keeps an
   `);
 });
 
-test('a long story has 15 sentences in time order, and keeps an early rare line', () => {
+test('a long story has 8 sentences in time order, and keeps an early rare line', () => {
   const routine = Array.from({ length: 300 }, (_, index) =>
     line(2 + index, `n${1 + (index % 3)}`, `stored k1 = ${index}`),
   );
@@ -143,7 +147,7 @@ test('a long story has 15 sentences in time order, and keeps an early rare line'
   );
   const story = tell({ log: [line(1, n1, 'compacted the log'), ...routine, ...others] });
   const times = story.map(({ during }) => during.to);
-  expect(story).toHaveLength(15);
+  expect(story).toHaveLength(8);
   expect(times).toEqual(times.toSorted((one, other) => one - other));
   expect(story[0]?.text).toMatch(/^n1 compacted the log/);
 });
@@ -163,7 +167,7 @@ const write = (id: number, from: number, to: number): Operation => ({
 });
 
 test('a story says which operations overlap, and dates each by its completion', () => {
-  const story = tell({ operations: [write(1, 10, 40), write(2, 20, 30), write(3, 40, 50)] });
+  const story = tell({ focus: crashFocus({ evidence: [write(1, 10, 40), write(2, 20, 30), write(3, 40, 50)] }) });
   expect(story.slice(0, -1).map(({ at, text }) => `${at / ms} ${text}`)).toEqual([
     '30 Process 2 wrote 2 to key k1, concurrently with process 1.',
     '40 Process 1 wrote 1 to key k1, concurrently with process 2.',
@@ -179,4 +183,123 @@ test('a story omits log lines that only repeat a message', () => {
   ];
   const text = tell({ log }).map((sentence) => sentence.text);
   expect(text.slice(0, -1)).toEqual(['n1 dropped k1.']);
+});
+
+const marked = (more: Partial<StorySources>): readonly string[] =>
+  tell(more)
+    .map(({ text, isDecisive }) => `${isDecisive === true ? '* ' : ''}${text}`)
+    .slice(0, -1);
+
+const leader = (at: number, node: string, term: number) => ({ at: at * ms, node, role: 'leader', term, leads: true });
+
+const sent = (
+  at: number,
+  from: string,
+  to: string,
+  body: { type: string; [field: string]: unknown },
+): TracedMessage => ({
+  id: at,
+  from,
+  to,
+  type: body.type,
+  body: JSON.stringify(body),
+  sentAt: at * ms,
+  receivedAt: (at + 1) * ms,
+  fate: 'delivered',
+});
+
+/** n2 acknowledges a write at 310 ms, and n1 misses it at 900 ms. */
+function staleRead(more: Partial<Focus> = {}): Focus {
+  const operations = [
+    { ...write(1, 300, 310), node: n2 },
+    { ...write(2, 900, 910), f: 'read', input: null, node: n1 },
+  ];
+  const evidence = {
+    kind: 'cycle',
+    operations,
+    impossible: 2,
+    alsoImpossible: [],
+    reasons: [],
+    verified: true,
+  } as const;
+  return crashFocus({ incident: { ...crashFocus().incident, evidence }, evidence: operations, ...more });
+}
+
+test('a story keeps only the last elections, and marks a broken rule', () => {
+  const roles = Array.from({ length: 20 }, (_, index) => leader(10 * index, `n${1 + (index % 3)}`, index + 1));
+  const warning = { kind: 'double-vote', at: 185 * ms, nodes: [n3], term: 20, text: 'n3 voted twice.' } as const;
+  expect(marked({ roles, focus: crashFocus({ incident: { ...crashFocus().incident, warning } }) }))
+    .toMatchInlineSnapshot(`
+    [
+      "n3 became leader in term 18.",
+      "n1 became leader in term 19.",
+      "* n3 voted twice.",
+      "n2 became leader in term 20.",
+    ]
+  `);
+});
+
+test("a story marks the answer of a deposed leader, in the system's own words", () => {
+  const roles = nameRoles([leader(0, n1, 1), leader(200, n2, 2)], { leader: 'primary', term: 'view' });
+  expect(marked({ focus: staleRead(), roles })).toMatchInlineSnapshot(`
+    [
+      "n2 became primary in view 2 and acknowledged process 1's write of 1 as primary in view 2.",
+      "* n1 answered process 2's read as primary in view 1, although n2 had already become primary in view 2.",
+    ]
+  `);
+});
+
+test('a story marks an acknowledgment without a majority, but only if the partition covered the write', () => {
+  const cut = [n1, n3].map((other) => [n2, other] as const);
+  const sources = { focus: staleRead({ isStore: true }), roles: [leader(0, n2, 1), leader(500, n1, 2)] };
+  const cutAt = (from: number) =>
+    marked({ ...sources, faults: [logged(1, { kind: 'partition', cut }, [n2], from, 800)] });
+  expect([cutAt(200), cutAt(305)]).toMatchInlineSnapshot(`
+    [
+      [
+        "* n2 acknowledged process 1's write of 1 as leader in term 1 while it could not reach n1 and n3.",
+        "n1 reported that it was leader in term 2.",
+      ],
+      [
+        "n2 acknowledged process 1's write of 1 as leader in term 1.",
+        "* n1 reported that it was leader in term 2.",
+      ],
+    ]
+  `);
+});
+
+test('a story marks the line that undid the write, and drops its digest', () => {
+  const log = [line(100, n3, 'aborted k1 = 0'), line(400, n1, 'aborted k1 = 1 in batch 9f86d081884c7d65')];
+  expect(marked({ focus: staleRead(), log })).toMatchInlineSnapshot(`
+    [
+      "n3 aborted k1 = 0.",
+      "n2 acknowledged process 1's write of 1.",
+      "* n1 aborted k1 = 1 in batch ….",
+    ]
+  `);
+});
+
+test('a story marks a write that was rejected after it had been replicated', () => {
+  const op = { type: 'write', key: 1, value: 3 };
+  const messages = [
+    sent(400, 'c3', n2, { ...op, msg_id: 1 }),
+    sent(402, n2, n1, { type: 'append', entries: [{ ...op, value: 30 }] }),
+    sent(404, n2, n3, { type: 'append', entries: [op] }),
+    sent(499, n2, 'c3', { type: 'error', code: 11 }),
+  ];
+  const operations = [{ ...write(3, 400, 500), type: 'fail', node: n2 } as const];
+  expect(marked({ focus: staleRead(), operations, messages, roles: [leader(0, n2, 1)] })).toMatchInlineSnapshot(`
+    [
+      "* n2 acknowledged process 1's write of 1 as leader in term 1 and rejected process 3's write of 3 with error 11, a definite failure, after n2 had sent it to n3 in append.",
+    ]
+  `);
+});
+
+test('a story marks the message before a crash, with only its plain fields', () => {
+  const body = { msg_id: 4, type: 'append', digest: 'ab12', entries: [{ term: 1, text: '}' }], term: 3 };
+  expect(marked({ messages: [sent(999, 'c2', n1, body)] })).toMatchInlineSnapshot(`
+    [
+      "* n1 received process 2's append {term: 3} 1 ms after it was sent.",
+    ]
+  `);
 });

@@ -1,6 +1,6 @@
 /**
- * Tells the story of a failure: the events with the highest scores, in time order, followed by the failure itself.
- * Consecutive events with the same subject share a sentence.
+ * Tells the story of a failure: the decisive event and those with the highest scores, in time order, followed by the
+ * failure itself. Consecutive events with the same subject share a sentence.
  */
 import { clientId } from '../../../protocol/wire.ts';
 import type { StorySentence, TracedMessage } from '../../../report/message-trace.ts';
@@ -10,20 +10,23 @@ import type { Focus } from './focus.ts';
 import { quoteLines, toPredicate } from './line-prose.ts';
 import { messageEvents } from './message-events.ts';
 import { messagesOf, operationEvents } from './operation-events.ts';
-import { type StepSources, stepEvents } from './step-events.ts';
-import type { StoryEvent } from './story-event.ts';
+import { stepEvents } from './step-events.ts';
+import { type StoryEvent, type StorySources, clues } from './story-event.ts';
+import { writeEvents } from './write-events.ts';
 
-export interface StorySources extends StepSources {
-  readonly nodes: readonly string[];
-}
+const maxSentences = 8;
 
-const maxSentences = 15;
+/** Events with a lower score are left out even if there is room. */
+const minScore = 30;
 
 /** Only this many events are considered, in the order of their scores. */
 const maxCandidates = 60;
 
 /** Events share a sentence only if it stays within this many characters. */
 const maxSharedLength = 180;
+
+const maxPredicates = 3;
+const maxOperations = 2;
 
 /** Events share a sentence only if they are at most this many nanoseconds apart, or belong to one fault. */
 const maxSharedGap = 1e9;
@@ -37,29 +40,64 @@ const maxScoreGap = 12;
 type Sentence = readonly [StoryEvent, ...StoryEvent[]];
 
 export function tellStory(sources: StorySources): readonly StorySentence[] {
-  const { focus, nodes, operations, messages, log, classify } = sources;
-  const isKeyLogged = log.some(({ text }) => classify(text) === 'related');
-  const events = [
-    ...faultEvents(sources),
-    ...stepEvents(sources),
-    ...messageEvents(focus, messages, nodes, isKeyLogged),
-    ...operationEvents(focus, operations, messages),
-  ].toSorted((one, other) => one.at - other.at);
-  const candidates = new Set(events.toSorted((one, other) => other.score - one.score).slice(0, maxCandidates));
-  const inOrder = events.filter((event) => candidates.has(event));
-  const chosen = new Set<StoryEvent>();
-  const compose = (): readonly Sentence[] => toSentences(inOrder.filter((event) => chosen.has(event)));
-  let minScore = 0;
-  for (const event of candidates) {
-    if (event.score <= minScore) break;
-    const isOrphan = event.sequel !== undefined && ![...chosen].some((start) => isSameFault(start, event));
-    if (isOrphan) continue;
+  const events = collectEvents(sources);
+  const ranked = events.toReversed().toSorted((one, other) => other.score - one.score);
+  // Once a write has been undone, further lines about it are consequences.
+  const [decisive] = clues.flatMap(
+    (kind) => (kind === 'undone-write' ? events : ranked).find(({ clue }) => clue === kind) ?? [],
+  );
+  const chosen = new Set(decisive === undefined ? [] : [decisive]);
+  const compose = (): readonly Sentence[] => toSentences(events.filter((event) => chosen.has(event)));
+  let threshold = minScore;
+  for (const event of ranked.slice(0, maxCandidates)) {
+    const isWanted =
+      event.sequel === undefined ? event.score > threshold : [...chosen].some((start) => isSameFault(start, event));
+    if (!isWanted || event === decisive) continue;
     chosen.add(event);
     if (compose().length < maxSentences) continue;
     chosen.delete(event);
-    minScore = Math.max(minScore, event.score - maxScoreGap);
+    threshold = Math.max(threshold, event.score - maxScoreGap);
   }
-  return [...compose().map(toStorySentence), conclusion(focus, messages)];
+  const steps = compose().map((sentence): StorySentence => ({
+    ...toStorySentence(sentence),
+    ...(sentence.some((event) => event === decisive) ? { isDecisive: true } : {}),
+  }));
+  return [...steps, conclusion(sources.focus, sources.messages)];
+}
+
+/** Returns the events in time order. */
+function collectEvents(sources: StorySources): readonly StoryEvent[] {
+  const { focus, nodes, messages, log, classify } = sources;
+  const isKeyLogged = focus.isStore !== true && log.some(({ text }) => classify(text) === 'related');
+  const writes = writeEvents(sources, isKeyLogged);
+  const described = new Set(writes.flatMap(({ operations = [] }) => operations));
+  return [
+    ...faultEvents(sources),
+    ...stepEvents(sources),
+    ...warningEvents(sources),
+    ...messageEvents(focus, messages, nodes, isKeyLogged),
+    ...writes,
+    ...operationEvents(sources, described, isKeyLogged),
+  ].toSorted((one, other) => one.at - other.at);
+}
+
+/** A warning is a whole sentence, so it has no predicate and is never joined with another event. */
+function warningEvents({ focus: { incident, window }, messages }: StorySources): readonly StoryEvent[] {
+  if (incident.warning === undefined) return [];
+  const { at, text, nodes } = incident.warning;
+  const sent = messages.filter(({ from, sentAt }) => sentAt === at && nodes.includes(from));
+  const subject = text.replace(/\.$/, '');
+  return [
+    {
+      at: Math.min(at + 501, window.to),
+      from: Math.min(at, window.to),
+      score: 0,
+      clue: 'broken-rule',
+      subject,
+      actors: nodes,
+      messages: sent.map(({ id }) => id),
+    },
+  ];
 }
 
 const isSameFault = (one: StoryEvent | undefined, other: StoryEvent): boolean =>
@@ -67,6 +105,8 @@ const isSameFault = (one: StoryEvent | undefined, other: StoryEvent): boolean =>
 
 function continues(sentence: Sentence, event: StoryEvent): boolean {
   const previous = sentence.at(-1) ?? sentence[0];
+  const operations = new Set([...sentence, event].flatMap((one) => one.operations ?? []));
+  if (operations.size > maxOperations || toPredicates([...sentence, event]).length > maxPredicates) return false;
   return previous.subject === event.subject && (event.at - previous.at <= maxSharedGap || isSameFault(previous, event));
 }
 
@@ -81,8 +121,8 @@ function toSentences(events: readonly StoryEvent[]): readonly Sentence[] {
   return sentences;
 }
 
-function formatSentence(events: Sentence): string {
-  const [{ subject, isPlural = false }] = events;
+function toPredicates(events: Sentence): readonly string[] {
+  const [{ isPlural = false }] = events;
   const predicates: string[] = [];
   for (const [index, event] of events.entries()) {
     const action = event.sequel !== undefined && isSameFault(events[index - 1], event) ? event.sequel : event.action;
@@ -96,7 +136,18 @@ function formatSentence(events: Sentence): string {
     }
     if (event.result !== undefined) predicates.push(event.result);
   }
-  const isSimple = predicates.slice(0, -1).every((predicate) => !/[,:]| and /.test(predicate));
+  return predicates.filter(
+    (predicate, index) =>
+      predicate !== predicates[index - 1] &&
+      (predicate !== 'restarted' || !predicates.slice(index).some((later) => later.startsWith('restarted '))),
+  );
+}
+
+function formatSentence(events: Sentence): string {
+  const [{ subject }] = events;
+  const predicates = toPredicates(events);
+  if (predicates.length === 0) return `${subject}.`;
+  const isSimple = predicates.slice(0, -1).every((predicate) => !/[,:]| and | while /.test(predicate));
   return `${subject} ${isSimple ? joinNames(predicates) : predicates.join(', then ')}.`;
 }
 
@@ -120,11 +171,11 @@ function toStorySentence(events: Sentence): StorySentence {
 
 /** Returns the last sentence of the story, which states the failure. */
 function conclusion({ incident, window }: Focus, messages: readonly TracedMessage[]): StorySentence {
-  const { evidence, sentence, nodes } = incident;
+  const { evidence, sentence, summary = sentence, nodes } = incident;
   const offending = 'operations' in evidence ? evidence.operations.filter(({ id }) => id === evidence.impossible) : [];
   const from = evidence.kind === 'progress' ? incident.window.from : (offending[0]?.invokedAt ?? window.to);
   return {
-    text: evidence.kind === 'key' ? evidence.counterexample.sentence : sentence,
+    text: summary,
     at: window.to,
     during: { from, to: window.to },
     actors: [...offending.map(({ process }) => clientId(process)), ...nodes],

@@ -1,0 +1,54 @@
+import type { Operation } from 'knossos-ts';
+import { expect, test } from 'vitest';
+import type { Evidence, Reason } from '../../../report/incident.ts';
+import { findMissed, summarize } from './summary.ts';
+
+const call = (id: number, f: string, value: number, called: number, returned: number): Operation => ({
+  id,
+  process: id,
+  f,
+  key: 'k1',
+  input: f === 'write' ? value : null,
+  output: f === 'read' ? value : null,
+  type: 'ok',
+  called,
+  returned,
+  invokedAt: called,
+  completedAt: returned,
+});
+
+const evidence = (operations: readonly Operation[], reasons: readonly Reason[] = []): Evidence => ({
+  kind: 'cycle',
+  operations,
+  impossible: 3,
+  alsoImpossible: [],
+  reasons,
+  verified: true,
+});
+
+const writes = [call(1, 'write', 1, 0, 1), call(2, 'write', 2, 2, 3)];
+
+test('shortens a proof to the offending operation and the write that it missed', () => {
+  expect(
+    summarize(
+      'No order of these 3 operations explains their results.',
+      evidence([...writes, call(3, 'read', 1, 4, 5)]),
+    ),
+  ).toMatchInlineSnapshot(
+    `"Process 3 read 1 from key k1 after process 2's write of 2 had completed, and no order of the operations explains that."`,
+  );
+});
+
+test('a write that precedes the observed one was not missed', () => {
+  expect(findMissed(evidence([...writes, call(3, 'read', 2, 4, 5)]))).toBeUndefined();
+});
+
+test('describes a dependency cycle by its anti-dependency', () => {
+  const reasons = [
+    { before: 2, after: 3, rule: 'wr', why: 'the second saw x, which the first wrote' },
+    { before: 3, after: 2, rule: 'rw', why: 'the first saw y, which the second overwrote' },
+  ];
+  expect(summarize('Dependency cycle: ...', evidence([call(3, 'read', 1, 4, 5)], reasons))).toMatchInlineSnapshot(
+    `"Transaction #3 saw y, which transaction #2 overwrote, and this closes a dependency cycle of 2 transactions."`,
+  );
+});

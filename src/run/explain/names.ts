@@ -1,0 +1,34 @@
+/** Gives each thing one name in a report: the system's own words for roles and terms, and node names for member ids. */
+import type { Vocabulary } from '../../core/inspection.ts';
+import { renamePrimary } from '../../nemesis/target-label.ts';
+import type { RoleChange } from '../../report/incident.ts';
+import type { LoggedFault } from '../judge/fault-log.ts';
+import type { MarkEvent } from '../results/marks.ts';
+import type { ReadLogs } from '../results/node-logs.ts';
+
+export const nameRoles = (roles: readonly RoleChange[], words: Vocabulary = {}): readonly RoleChange[] =>
+  roles.map(({ role, ...change }) => ({
+    ...change,
+    role: role === 'leader' || role === 'follower' ? (words[role] ?? role) : role,
+    ...(words.term === undefined ? {} : { termName: words.term }),
+  }));
+
+/** Nemeses call every leader `primary`, as Jepsen does. */
+export const nameTargets = (
+  faults: readonly LoggedFault[],
+  { leader = 'leader' }: Vocabulary = {},
+): readonly LoggedFault[] =>
+  faults.map((fault) => ({ ...fault, begin: { ...fault.begin, targets: renamePrimary(fault.begin.targets, leader) } }));
+
+/** A shorter id, such as 2, would also match unrelated words. */
+const memberId = /\w[\w-]{6,}\w/g;
+
+/** Replaces the member ids in log lines with the names of their nodes. An id that several nodes reported stays. */
+export function withNodeNames(read: ReadLogs, marks: readonly MarkEvent[]): ReadLogs {
+  const names = new Map<string, string>();
+  for (const { mark } of marks)
+    if (mark.mark === 'member') names.set(mark.id, names.has(mark.id) ? mark.id : mark.node);
+  if (names.size === 0) return read;
+  return (visit) =>
+    read((line) => visit({ ...line, text: line.text.replaceAll(memberId, (id) => names.get(id) ?? id) }));
+}

@@ -1,0 +1,241 @@
+/**
+ * Works backward from the offending operation: which node answered it in which role, how the write that it missed was
+ * acknowledged, and which messages carried the writes. This needs no log lines, so it also works for programs and stores.
+ */
+import { type Operation, effectsOf, phrase } from 'knossos-ts';
+import { groupBy } from '../../../core/group-by.ts';
+import { clientId } from '../../../protocol/wire.ts';
+import { type RoleChange, describeRole } from '../../../report/incident.ts';
+import type { TracedMessage } from '../../../report/message-trace.ts';
+import { joinNames } from '../incidents/circumstances.ts';
+import { findMissed, findOffending, nameOperation } from '../incidents/summary.ts';
+import { errorText } from './message-events.ts';
+import { linksToOperation, messagesOf } from './operation-events.ts';
+import { type StoryEvent, type StorySources, roleAt, scores } from './story-event.ts';
+
+export function writeEvents(sources: StorySources, isKeyLogged: boolean): readonly StoryEvent[] {
+  const { evidence } = sources.focus.incident;
+  const [offending, missed] = [findOffending(evidence), findMissed(evidence)];
+  if (offending === undefined) return divergenceEvent(sources);
+  return [
+    ...(missed === undefined ? [] : acknowledgmentEvent(missed, sources, isKeyLogged)),
+    ...answerEvent(offending, missed, sources, isKeyLogged),
+    ...(isKeyLogged || sources.focus.isStore === true ? [] : copyEvents(offending, missed, sources)),
+  ];
+}
+
+const findResponse = (operation: Operation, messages: readonly TracedMessage[]): TracedMessage | undefined =>
+  messagesOf(operation, messages).findLast(({ to }) => to === clientId(operation.process));
+
+interface Server {
+  /** When the node responded. */
+  readonly at: number;
+  readonly role: RoleChange | undefined;
+  /** A clause that says that the node had lost its leadership by then. Empty if it had not. */
+  readonly although: string;
+}
+
+function findServer(operation: Operation, { roles, messages, focus }: StorySources): Server {
+  const { node = '', invokedAt, completedAt } = operation;
+  const at = findResponse(operation, messages)?.sentAt ?? completedAt;
+  const role = roleAt(roles, node, at - 1e3);
+  const receivedAt = messagesOf(operation, messages).findLast(({ to }) => to === node)?.receivedAt ?? at;
+  const [before, after] = [roleAt(roles, node, receivedAt - 1e3), roleAt(roles, node, at + 1e3)];
+  if (
+    focus.isStore !== true &&
+    !effectsOf(operation).readOnly &&
+    receivedAt < at &&
+    before?.leads === true &&
+    after?.leads === false
+  )
+    return { at, role: after, although: `, although it had received the request as ${describeRole(before)}` };
+  if (role?.leads !== true) return { at, role, although: '' };
+  const isNewer = (other: RoleChange): boolean =>
+    role.term === null ? other.at > role.at : (other.term ?? 0) > role.term;
+  const successor = roles.findLast(
+    (one) => one.leads && one.node !== node && one.at <= invokedAt + 1e3 && isNewer(one),
+  );
+  return {
+    at,
+    role,
+    although:
+      successor === undefined ? '' : `, although ${successor.node} had already become ${describeRole(successor)}`,
+  };
+}
+
+const asRole = (role: RoleChange | undefined): string => (role === undefined ? '' : ` as ${describeRole(role)}`);
+
+/** Returns the nodes that were stopped, or cut off from the node of an operation, while it served the request. */
+function findUnreachable(operation: Operation, { faults, nodes, messages }: StorySources): readonly string[] {
+  const { node, completedAt } = operation;
+  const since = messagesOf(operation, messages).findLast(({ to }) => to === node)?.sentAt ?? operation.invokedAt;
+  const active = faults.filter((one) => one.proof.held && one.active.from <= since && one.active.to >= completedAt);
+  return nodes.filter(
+    (other) =>
+      other !== node &&
+      active.some(({ begin: { fault, nodes: targets } }) =>
+        fault.kind === 'partition'
+          ? fault.cut.some(([from, to]) => from === node && to === other)
+          : (fault.kind === 'kill' || fault.kind === 'pause') && targets.includes(other),
+      ),
+  );
+}
+
+function acknowledgmentEvent(write: Operation, sources: StorySources, isKeyLogged: boolean): readonly StoryEvent[] {
+  if (write.node === undefined || effectsOf(write).writes.length === 0 || effectsOf(write).target === 'transaction')
+    return [];
+  const { at, role, although } = findServer(write, sources);
+  const unreachable = findUnreachable(write, sources);
+  const lacksMajority = role?.leads === true && 2 * unreachable.length >= sources.nodes.length;
+  const isolation = unreachable.length === 0 ? '' : ` while it could not reach ${joinNames(unreachable)}`;
+  const context = `${asRole(role)}${isolation}${although}`;
+  const isSuspect = lacksMajority || although !== '';
+  return [
+    {
+      ...linksToOperation(write, sources.messages),
+      at: at + 501,
+      score: scores.missedWrite,
+      clue: isSuspect ? 'unsafe-acknowledgment' : undefined,
+      subject: write.node,
+      action: `acknowledged ${nameOperation(write)}${isKeyLogged && !isSuspect ? '' : context}`,
+    },
+  ];
+}
+
+/** Describes the first write of the evidence that could not reach a replica which ended with another value. */
+function divergenceEvent(sources: StorySources): readonly StoryEvent[] {
+  const { evidence, incident } = sources.focus;
+  const write = evidence.find(
+    (one) => one.type === 'ok' && findUnreachable(one, sources).some((node) => incident.nodes.includes(node)),
+  );
+  const events = write === undefined ? [] : acknowledgmentEvent(write, sources, false);
+  return events.map((event) => ({ ...event, clue: 'lagging-replica' }));
+}
+
+function answerEvent(
+  offending: Operation,
+  missed: Operation | undefined,
+  sources: StorySources,
+  isKeyLogged: boolean,
+): readonly StoryEvent[] {
+  const { node } = offending;
+  const { at, role, although } = findServer(offending, sources);
+  if (node === undefined) return [];
+  const event = { ...linksToOperation(offending, sources.messages), at: at + 501, score: scores.answer, subject: node };
+  const answered = `answered process ${offending.process}'s ${effectsOf(offending).target === 'transaction' ? `transaction #${offending.id}` : offending.f}${asRole(role)}`;
+  if (although !== '') return [{ ...event, clue: 'deposed-leader', action: `${answered}${although}` }];
+  if (isKeyLogged || missed === undefined || role?.leads === true) return [];
+  if (findUnreachable(missed, sources).includes(node)) {
+    const action = `${answered}, after being unreachable when ${missed.node} completed the ${phrase(missed, 'noun')}`;
+    return [{ ...event, clue: 'lagging-replica', action }];
+  }
+  return role === undefined ? [] : [{ ...event, clue: 'answer', action: answered }];
+}
+
+/** Returns the messages between nodes that contain an object with all the arguments of an operation's request. */
+function findCopies(operation: Operation, { messages, nodes }: StorySources): readonly TracedMessage[] {
+  const request = messagesOf(operation, messages).find(({ from }) => from === clientId(operation.process));
+  const fields = scalarFields(request?.body ?? '').filter((field) => !/^"(?:type|msg_id)"/.test(field));
+  if (fields.length < 2) return [];
+  const isCopy = (object: string): boolean => fields.every((field) => scalarFields(object).includes(field));
+  return messages.filter(
+    ({ from, to, sentAt, body }) =>
+      sentAt >= operation.invokedAt &&
+      nodes.includes(from) &&
+      nodes.includes(to) &&
+      body.match(/\{[^{}]*\}/g)?.some(isCopy),
+  );
+}
+
+const scalarFields = (json: string): readonly string[] => json.toLowerCase().match(/"\w+":(?:"[^"]*"|[\w.-]+)/g) ?? [];
+
+/** The number of recent writes of the key whose copies are traced. */
+const maxTracedWrites = 30;
+
+function copyEvents(offending: Operation, missed: Operation | undefined, sources: StorySources): readonly StoryEvent[] {
+  const { operations, focus } = sources;
+  const recent = operations.filter(
+    (one) => one.key === offending.key && one.invokedAt >= focus.firstInvocation && one.called < offending.returned,
+  );
+  const writes = [...recent, ...focus.evidence].filter((one) => !effectsOf(one).readOnly).slice(-maxTracedWrites);
+  return [...new Map(writes.map((one) => [one.id, one])).values()].flatMap((write) => {
+    const copies = findCopies(write, sources);
+    const isReplication = ({ from, sentAt, body }: TracedMessage): boolean =>
+      body.includes('[') && roleAt(sources.roles, from, sentAt + 1e3)?.leads === true;
+    const replicated = copies.filter((one) => isReplication(one) && one.sentAt < write.completedAt);
+    const forwarded = copies.filter(({ from, body }) => from === write.node && !body.includes('['));
+    const isRelevant = focus.isShrunk || focus.evidence.some(({ id }) => id === write.id);
+    // A refusal does not reveal the value, so any write since the last known value may explain it.
+    const mayExplain = effectsOf(offending).refused && write.called > (missed?.returned ?? Infinity);
+    return [
+      ...(write.id === missed?.id ? replicationEvent(write, replicated) : []),
+      ...(write.type === 'fail' ? rejectionEvent(write, replicated, sources, isRelevant || mayExplain) : []),
+      ...(isRelevant || mayExplain ? repetitionEvent(write, forwarded) : []),
+    ];
+  });
+}
+
+const recipientsOf = (copies: readonly TracedMessage[]): readonly string[] =>
+  [...new Set(copies.map(({ to }) => to))].toSorted();
+
+/** Says which nodes a write had reached when it was acknowledged. */
+function replicationEvent(write: Operation, copies: readonly TracedMessage[]): readonly StoryEvent[] {
+  const arrived = copies.filter(({ receivedAt }) => (receivedAt ?? Infinity) < write.completedAt);
+  const [first] = arrived;
+  if (first === undefined) return [];
+  const own = arrived.filter(({ from }) => from === first.from);
+  return [
+    {
+      at: first.sentAt + 501,
+      score: scores.copies,
+      subject: first.from,
+      action: `replicated the ${phrase(write, 'noun')} to ${joinNames(recipientsOf(own))}`,
+      actors: [first.from, ...recipientsOf(own)],
+      messages: own.slice(0, 4).map(({ id }) => id),
+    },
+  ];
+}
+
+/** Describes a write that was reported as a definite failure, although it could still take effect. */
+function rejectionEvent(
+  write: Operation,
+  copies: readonly TracedMessage[],
+  { messages }: StorySources,
+  isRelevant: boolean,
+): readonly StoryEvent[] {
+  const [[first], response] = [copies, findResponse(write, messages)];
+  if (first === undefined || response?.type !== 'error') return [];
+  return [
+    {
+      ...linksToOperation(write, messages),
+      at: response.sentAt + 501,
+      score: isRelevant ? scores.evidence : scores.furtherEvidence,
+      clue: isRelevant ? 'rejected-write' : undefined,
+      subject: response.from,
+      action: `rejected ${nameOperation(write)} with ${errorText(response)}, a definite failure, after ${first.from} had sent it to ${joinNames(recipientsOf(copies))} in ${first.type}`,
+    },
+  ];
+}
+
+/** Describes a request that was forwarded to the same node more than once. */
+function repetitionEvent(write: Operation, copies: readonly TracedMessage[]): readonly StoryEvent[] {
+  const groups = groupBy(
+    copies.filter(({ receivedAt }) => receivedAt !== null),
+    ({ to, type }) => `${to} ${type}`,
+  );
+  const repeated = [...groups.values()].find((group) => group.length > 1);
+  if (repeated === undefined) return [];
+  const [{ from, to, type, sentAt }] = repeated;
+  return [
+    {
+      at: Math.max(...repeated.map(({ receivedAt }) => receivedAt ?? 0)),
+      from: sentAt,
+      score: scores.copies,
+      clue: 'repeated-request',
+      subject: to,
+      action: `received ${nameOperation(write)} ${repeated.length} times, in ${type} messages from ${from}`,
+      actors: [from, to],
+      messages: repeated.slice(0, 4).map(({ id }) => id),
+    },
+  ];
+}
