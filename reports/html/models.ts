@@ -105,7 +105,7 @@ function numbers({ staleness, convergence }: RunReport): readonly Numbers[] {
   if (convergence !== undefined) {
     const { agreed, keys, nodes, after, lost } = convergence;
     const losses = lost === 0 ? '' : `At least ${describeLosses(convergence)}. `;
-    const when = after === null ? '' : `Replicas converged within ${formatDuration(after)} of healing.`;
+    const when = after === null ? '' : `Replicas converged within ${formatDuration(after)} in the final phase.`;
     all.push([
       `Convergence: ${formatCount(agreed)} of ${pluralize(keys, 'key')} identical on all ${pluralize(nodes, 'node')}`,
       `${losses}${when}`.trim(),

@@ -75,7 +75,7 @@ test('models are listed with their verdicts, and implied verdicts share one line
     `"Staleness: 380 of 4,410 reads were stale Writes missed: p50 0, p99 3, max 9. Age: p50 0 ns, p99 44.2 ms, max 165 ms. The history is linearizable if reads may be 188 ms stale (Delta-atomicity). Stale reads by number of missed writes 1 write: 250 2 writes: 80 3 to 4 writes: 40 5 to 8 writes: 7 9 to 16 writes: 3 Stale reads by age of the oldest missed write up to 33.6 ms: 330 33.6 ms to 67.1 ms: 40 134 ms to 268 ms: 10"`,
   );
   expect(convergence).toMatchInlineSnapshot(
-    `"Convergence: 10 of 10 keys identical on all 5 nodes Replicas converged within 202 ms of healing."`,
+    `"Convergence: 10 of 10 keys identical on all 5 nodes Replicas converged within 202 ms in the final phase."`,
   );
 });
 

@@ -14,11 +14,10 @@ test('draws each successor, and lists the pointers that miss the next node by po
   const text = page({ ...run, brokenRing: { at: 9e9, summary: 'there are 2 rings', nodes } }, history);
   const parts = byClass(parseStrictly(text), 'div', 'successors').flatMap(elements);
   expect(parts.filter(({ name }) => name === 'path')).toHaveLength(3);
-  expect(text.match(/(?<=<g class=")part-[^"]+/g)).toEqual([
-    'part-0 wrong',
-    'part-1 wrong',
-    'part-2 wrong',
-    'part-0 correct',
+  expect(text.match(/(?<=<g class=")in-[^"]+(?="\s*>\s*<path)/g)).toEqual([
+    'in-plain dashed',
+    'in-red dashed',
+    'in-plain',
   ]);
   expect(parts.filter(({ name }) => name === 'li').map(textOf)).toMatchInlineSnapshot(`
     [

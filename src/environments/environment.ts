@@ -106,6 +106,8 @@ export interface Deployment {
   readonly homeOf?: (client: ClientId) => NodeId;
   /** Called once for each copy of each message, when it is known whether the copy was delivered. Simulation only. */
   readonly onMessage?: (message: ObservedMessage) => void;
+  /** Limits `onMessage` to the first messages of the run. Default: no limit. */
+  readonly maxObservedMessages?: number;
   /** Called for each line that a node program reads or writes. */
   readonly onProgramLine?: ((line: ProgramLine) => void) | undefined;
   /** Records or overrides the random choices of the run. Simulation only. */

@@ -77,6 +77,11 @@ export interface Machine<D extends ProtocolTypes> {
    * It is then left out when the replicas of that key are compared. If all nodes abstain, the key counts as absent.
    */
   peek(key: string): Json | undefined;
+  /**
+   * Returns the state that `ProtocolSystem.drawState` needs, as JSON and without side effects. It is called after each
+   * step, but only while a simulation is repeated for its report.
+   */
+  captureState?(): unknown;
 }
 
 /**

@@ -11,6 +11,7 @@ import { invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection, RingNode, Vocabulary } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
+import type { Picture } from '../core/picture.ts';
 import { type Duration, milliseconds } from '../core/time.ts';
 import type { Call, ClientContext, ClientMachine } from './client.ts';
 import type { ComposeProject } from './compose-project.ts';
@@ -25,6 +26,7 @@ import type {
   LaunchContext,
 } from './service.ts';
 import type { RequestBody, ResponseBody } from './wire.ts';
+import type { StateView } from './state-view.ts';
 
 /** Whether `level` is an alias. `strong-session-serializable` is listed only as `session-serializable`. */
 const isAlias = (level: IsolationLevel): level is 'strong-session-serializable' =>
@@ -281,6 +283,8 @@ interface SystemBase {
 export interface ProtocolSystem<D extends ProtocolTypes> extends SystemBase {
   readonly kind: 'protocol';
   readonly protocol: Protocol<D>;
+  /** Draws the cluster at one step of a report's story, from the results of `Machine.captureState`. Must be pure. */
+  drawState?(view: StateView<unknown>): Picture | null;
   /**
    * Whether a simulated crash drops or delays some of the node's messages that are in flight, so that a broadcast may
    * reach only some of its recipients. Default: they all arrive.

@@ -26,6 +26,7 @@ const coverageLabels: ReadonlyMap<string, string> = new Map([
   ['inserts met', 'inserts conflicted'],
   ['counts grew', 'increments observed'],
   ['writes during shifts', 'writes during quorum churn'],
+  ['served after healing', 'final reads served'],
   ['faults happened', 'faults injected'],
   ['faults proven', 'faults confirmed'],
 ]);

@@ -1,7 +1,8 @@
 /**
- * The messages that led to a simulated failure, and an account of them in prose. The HTML report draws both. Times are
- * in nanoseconds since the start of the run.
+ * The messages that led to a simulated failure, or the first election and one operation of a pass, and an account of
+ * them in prose. The HTML report draws both. Times are in nanoseconds since the start of the run.
  */
+import type { Picture } from '../core/picture.ts';
 import type { Interval, LogLine } from './incident.ts';
 import type { Disturbance } from './shrinkage.ts';
 
@@ -21,6 +22,14 @@ export interface MessageTrace {
    * results.json.
    */
   readonly log?: readonly LogLine[] | undefined;
+  /** The system's state at the steps of the story, if the system draws it. Omitted from results.json. */
+  readonly pictures?: readonly StatePicture[] | undefined;
+}
+
+export interface StatePicture {
+  /** The time of a step of the story. */
+  readonly at: number;
+  readonly picture: Picture;
 }
 
 /** One copy of a message. A duplicated message appears once per copy. */
@@ -39,6 +48,8 @@ export interface TracedMessage {
    */
   readonly segment?: Segment;
   readonly sentAt: number;
+  /** In a pass: the time of the step that sent the message, if the message then waited for the node's disk. */
+  readonly stepAt?: number;
   /** When the recipient handled the message. Null if it never did. */
   readonly receivedAt: number | null;
   readonly fate: MessageFate;

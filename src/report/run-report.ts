@@ -50,7 +50,7 @@ export interface RunReport {
   readonly outcome: RunOutcome;
   /** The failures of the run: violated claims first, then by time. Missing in older reports. */
   readonly incidents?: readonly Incident[];
-  /** The messages that led to the first incident. Set only for simulated failures that were saved. */
+  /** The messages that led to the first incident, or an example from a pass. Set only for saved simulations. */
   readonly messageTrace?: MessageTrace;
   /** Set if this run is the result of shrinking another run. */
   readonly shrunk?: Shrinkage;

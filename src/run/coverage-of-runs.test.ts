@@ -152,7 +152,7 @@ describe('final reads', () => {
         [
           "valid",
         ],
-        "3 of 3 final reads succeeded after all faults had healed.",
+        "3 of 3 final reads succeeded.",
       ]
     `);
   });
@@ -161,7 +161,7 @@ describe('final reads', () => {
     expect((await runFake(downUntil(1000), {})).verdict).toMatchInlineSnapshot(`
       [
         "inconclusive",
-        "Only 2 of 3 final reads succeeded after all faults had healed. The others kept failing on n2. Check the node logs.",
+        "Only 2 of 3 final reads succeeded. The others kept failing on n2. Check the node logs.",
       ]
     `);
   });

@@ -53,7 +53,8 @@ it.for([
     if (end === 'cannot start') throw new Error(end);
     return await fake.deploy(deployment, signal);
   };
-  const test = fakeTest(end === 'is undecided' ? { timeLimit: 1, rate: 1 } : {});
+  const planned = fakeTest(end === 'is undecided' ? { timeLimit: 1, rate: 1 } : {});
+  const test = { ...planned, plan: { ...planned.plan, environment: name } };
   const settings = { test, resultsFolder, keepData, version: '', program: '', limits };
   const exitCode = await run({
     ...settings,

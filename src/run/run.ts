@@ -8,7 +8,7 @@ import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import type { Choices } from '../core/choices.ts';
 import { Interruption, StartupError, UnsupportedError, messageOf } from '../core/errors.ts';
 import { MachineError, inResultsFolder } from '../core/machine-error.ts';
-import type { Deployment, Environment } from '../environments/environment.ts';
+import type { Deployment, Environment, ObservedMessage } from '../environments/environment.ts';
 import { setAssertionsEnabled } from '../protocol/assertion.ts';
 import type { ReportFiles, Reporter } from '../report/reporter.ts';
 import type { RunReport } from '../report/run-report.ts';
@@ -32,7 +32,7 @@ import { formatSchedule } from './results/schedule-file.ts';
 import { formatScriptFile, formatStoredPlan, scriptFile } from './results/stored-plan.ts';
 import type { ScriptRecorder } from './script/recorder.ts';
 import { ScriptedChoices } from './script/scripted-choices.ts';
-import { captureMessages } from './explain/trace/capture.ts';
+import { captureMessages, observeOpening } from './explain/trace/capture.ts';
 import {
   type MessageSource,
   buildMessageTrace,
@@ -126,8 +126,9 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
       folder?.write('test.json', formatPlan(settings.test));
       saveScript();
     };
+    const { observed, messageSource } = observeMessages(settings);
     const { test, inputs, warnings, saveError, silentNode, ...recorded } = await record(
-      settings,
+      observed,
       folder,
       log,
       onVersion,
@@ -150,7 +151,7 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
       recording,
       settings.limits,
       saveError === null ? folder : null,
-      repeating(settings, recorded.events),
+      messageSource(recorded.events),
     );
     const undeleted = applyKeepData(settings, folder, isCleanPass(finished.report), log);
     const silence = isSilenceRelevant(finished.report, settings.test) ? silentNode : [];
@@ -200,19 +201,37 @@ function applyKeepData(
   return warnings;
 }
 
+/** Returns the settings with which to record the run, and the source of its messages afterward. */
+function observeMessages(settings: RunSettings): {
+  observed: RunSettings;
+  messageSource: (events: readonly HistoryEvent[]) => MessageSource;
+} {
+  const { environment, test, resultsFolder } = settings;
+  const isSupervised = environment.name === 'sim' && test.system.kind !== 'protocol';
+  const opening = isSupervised && resultsFolder !== null ? [] : undefined;
+  return {
+    observed: opening === undefined ? settings : { ...settings, environment: observeOpening(environment, opening) },
+    messageSource: (events) => repeating(settings, events, opening),
+  };
+}
+
 /** Returns a `MessageSource` that captures the messages of a run by rerunning it. */
-function repeating(settings: RunSettings, events: readonly HistoryEvent[]): MessageSource {
+function repeating(
+  settings: RunSettings,
+  events: readonly HistoryEvent[],
+  opening?: readonly ObservedMessage[],
+): MessageSource {
   const { test, completed, version, program, limits } = settings;
   const repeat = async (environment: Environment, signal: AbortSignal): Promise<readonly HistoryEvent[]> => {
     const unsaved = { test, completed, environment, resultsFolder: null, version, program, limits, signal };
     return (await record(unsaved, null, silentLog, () => {})).events;
   };
   const advice = describeUnrepeatable(test, program);
-  return (focus, roles) => captureMessages({ ...settings, events, advice, repeat }, focus, roles);
+  return (focus, roles) => captureMessages({ ...settings, events, advice, opening, repeat }, focus, roles);
 }
 
 /**
- * Analyzes a recording and writes the files that are derived from the history. By default, the messages of a failed
+ * Analyzes a recording and writes the files that are derived from the history. By default, the messages of a
  * simulation are read from its folder.
  */
 export async function finish(
@@ -246,13 +265,14 @@ export async function finish(
   const analyzed = await analyze(recording, limits, logs);
   const messageTrace =
     folder &&
-    (await buildMessageTrace(analyzed, recording, logs, messages).catch((error: unknown) => {
-      warnings.push(`The report has no message diagram: ${messageOf(error)}`);
-      return null;
-    }));
+    (await buildMessageTrace(analyzed, recording, logs, messages, (text) => warnings.push(text)).catch(
+      (error: unknown) => {
+        warnings.push(`The report has no message diagram: ${messageOf(error)}`);
+        return null;
+      },
+    ));
   if (messageTrace !== null) save(messagesFile, () => formatMessages(messageTrace));
-  const traceFiles =
-    messageTrace === null ? [] : [{ path: messagesFile, summary: 'the messages that led to the failure' }];
+  const traceFiles = messageTrace === null ? [] : [{ path: messagesFile, summary: 'the messages of the diagram' }];
   const report = messageTrace === null ? analyzed : { ...analyzed, messageTrace };
   const saved = saveError === null ? folder : null;
   return {

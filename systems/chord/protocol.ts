@@ -15,6 +15,7 @@ import { Replica } from './replica.ts';
 import { Ring } from './ring.ts';
 import { Router } from './router.ts';
 import { parseSettings } from './settings.ts';
+import type { ChordState } from './picture.ts';
 
 export const chordProtocol: Protocol<ChordTypes> = {
   name: 'chord',
@@ -51,6 +52,11 @@ class ChordNode implements Machine<ChordTypes> {
 
   inspect(): Inspection {
     return { ...this.#ring.inspect(), counters: { ...this.#router.counters } };
+  }
+
+  captureState(): ChordState {
+    const ring = this.#ring;
+    return { position: ring.position(ring.self), successor: ring.isJoining ? null : ring.successor };
   }
 
   peek(key: string): Json | undefined {

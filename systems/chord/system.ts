@@ -12,6 +12,7 @@ import { chordProtocol } from './protocol.ts';
 import { transferBatch } from './replica.ts';
 import { operations } from './router.ts';
 import { type Settings, bugs, options, parseSettings } from './settings.ts';
+import { drawState } from './picture.ts';
 
 function validate({ stabilize, suspectAfter }: Settings, nodes: readonly NodeId[]): void {
   if (nodes.length <= listLength)
@@ -72,6 +73,7 @@ export const chord: DeclaredSystem<ChordTypes> = {
   name: 'chord',
   summary: 'A Chord hash table with O(log n) lookups: eventually consistent, but a partition can split the ring.',
   protocol: chordProtocol,
+  drawState,
   nodeCount: 7,
   leadership: 'leaderless',
   client: (context) => new RetryingClient(context),

@@ -49,6 +49,7 @@ import { CraqNode, newLink, type Fetching } from './node.ts';
 import { parseRequest, type SessionUpdate } from './requests.ts';
 import { serviceOptions } from './settings.ts';
 import type { Version } from './store.ts';
+import { type ChainState, captureChain } from './picture.ts';
 
 export const craqProtocol: Protocol<CraqDialect> = {
   name: 'craq',
@@ -83,6 +84,10 @@ export class CraqMachine implements Machine<CraqDialect> {
 
   inspect(): Inspection {
     return this.node.inspect(this.#service.leader);
+  }
+
+  captureState(): ChainState {
+    return captureChain(this.node.store);
   }
 
   /** Returns the key's latest value that this node knows to be committed. */

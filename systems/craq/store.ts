@@ -120,6 +120,10 @@ export class Store {
     this.#compact(disk);
   }
 
+  keys(): readonly string[] {
+    return this.#versions.keys();
+  }
+
   newest(key: string): Version | null {
     return this.#versions.newest(key);
   }
@@ -259,6 +263,10 @@ export interface Version {
 class Versions {
   /** The versions of each key, oldest first. */
   readonly #versions = new Map<string, Version[]>();
+
+  keys(): readonly string[] {
+    return [...this.#versions.keys()];
+  }
 
   add(key: string, version: Version): void {
     const known = this.#versions.get(key);

@@ -7,6 +7,7 @@ import { minSessions } from '../shared/sessions.ts';
 import type { CraqDialect } from './messages.ts';
 import { craqProtocol, readFigures } from './protocol.ts';
 import { bugs, options, parseSettings, type Settings } from './settings.ts';
+import { drawState } from './picture.ts';
 
 const operations = ['read', 'write', 'cas'];
 
@@ -53,6 +54,7 @@ export const craq: DeclaredSystem<CraqDialect> = withRetryOption({
   vocabulary: { leader: 'head', term: 'epoch' },
   summary: 'Chain replication in which any node can serve reads: linearizable while clock drift is bounded.',
   protocol: craqProtocol,
+  drawState,
   client: sessionClient,
   claims: (given, _nodes, exchange = slowRoundTrip) => {
     const settings = parseSettings(given);

@@ -28,6 +28,7 @@ import { readResponse } from '../shared/register.ts';
 import { checkSupported, isError, parseRegisterRequest } from '../shared/requests.ts';
 import { type Block, Chain, type Header, type Write } from './chain.ts';
 import { type Settings, parseSettings } from './settings.ts';
+import { type LedgerState, captureChain } from './picture.ts';
 
 type Message =
   | { readonly type: 'submit'; readonly write: Write }
@@ -91,6 +92,10 @@ class LedgerNode implements Machine<LedgerTypes> {
     const { tip, lastWritten, hasUnconfirmed } = this.#chain;
     const counters = { ...this.#counters };
     return { role: 'miner', height: tip.height, lastWritten: lastWritten.id, hasUnconfirmed, counters };
+  }
+
+  captureState(): LedgerState {
+    return captureChain(this.#chain);
   }
 
   peek(key: string): Json {

@@ -7,6 +7,7 @@ import { type DeclaredSystem, listBugs, listOptions } from '../shared/declaratio
 import { RetryingClient } from '../shared/retrying-client.ts';
 import { type LedgerTypes, ledgerProtocol, operations } from './protocol.ts';
 import { type Settings, bugs, options, parseSettings } from './settings.ts';
+import { drawState } from './picture.ts';
 
 function deriveClaim({ depth, mining, announce }: Settings, roundTrip: Duration): Claim {
   // The time allowed for confirming a write. Mining time is unbounded, but even a single node takes longer with a
@@ -43,6 +44,7 @@ export const ledger: DeclaredSystem<LedgerTypes> = {
   name: 'ledger',
   summary: 'A longest-chain ledger: eventually consistent, and any node confirms writes, but never with finality.',
   protocol: ledgerProtocol,
+  drawState,
   leadership: 'leaderless',
   client: (context) => new RetryingClient(context),
   claims: (given, _nodes, roundTrip = slowRoundTrip) => [deriveClaim(parseSettings(given), roundTrip)],

@@ -29,6 +29,7 @@ import type {
   Value,
 } from './messages.ts';
 import { type Candidate, type Leader, PaxosNode } from './node.ts';
+import { captureLog } from './picture.ts';
 
 export const paxosProtocol: Protocol<PaxosTypes> = {
   name: 'multi-paxos',
@@ -49,6 +50,7 @@ export const paxosProtocol: Protocol<PaxosTypes> = {
           onMessage(node, context.self, own);
       },
       inspect: () => inspect(node),
+      captureState: () => captureLog(node),
       peek: (key) => node.machine.peek(key),
     };
   },

@@ -7,6 +7,7 @@ import { minSessions } from '../shared/sessions.ts';
 import type { PaxosTypes } from './messages.ts';
 import { paxosProtocol } from './protocol.ts';
 import { type Settings, bugs, options, parseSettings } from './settings.ts';
+import { drawState } from './picture.ts';
 
 /** The minimum spread of election timeouts at which competing proposers rarely preempt each other. */
 const minTimeoutSpread = milliseconds(4);
@@ -46,6 +47,7 @@ export const multiPaxos: DeclaredSystem<PaxosTypes> = withRetryOption({
   title: 'Multi-Paxos',
   summary: 'Multi-Paxos: linearizable, and available while a majority is connected.',
   protocol: paxosProtocol,
+  drawState,
   client: sessionClient,
   claims: (given, _nodes, roundTrip = slowRoundTrip) => {
     const settings = parseSettings(given);

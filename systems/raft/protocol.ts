@@ -45,6 +45,8 @@ import {
 } from './node.ts';
 import { parseRequest } from './requests.ts';
 import { onInstallSnapshot, onSnapshotReply, startSnapshotTransfer, resumeSnapshot } from './snapshots.ts';
+import { captureLog } from './picture.ts';
+import type { LogState } from '../shared/log-picture.ts';
 
 export const raftProtocol: Protocol<RaftDialect> = {
   name: 'raft',
@@ -84,6 +86,10 @@ export class RaftMachine implements Machine<RaftDialect> {
     const { role, term, leader, commitIndex: commit, lastApplied: applied, log, snapshotIndex, membership } = this.node;
     const { members } = membership;
     return { role: role.kind, term, leader, commit, applied, length: log.lastIndex, snapshot: snapshotIndex, members };
+  }
+
+  captureState(): LogState {
+    return captureLog(this.node);
   }
 
   peek(key: string): Json {

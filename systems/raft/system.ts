@@ -8,6 +8,7 @@ import { minSessions } from '../shared/sessions.ts';
 import type { RaftDialect } from './messages.ts';
 import { raftProtocol } from './protocol.ts';
 import { bugs, options, parseSettings, type Settings } from './settings.ts';
+import { drawState } from './picture.ts';
 
 const single = ['read', 'write', 'cas', 'delete'];
 const transactional = ['read', 'txn'];
@@ -46,6 +47,7 @@ export const raft: DeclaredSystem<RaftDialect> = withRetryOption({
   name: 'raft',
   summary: 'Raft: linearizable, and available while a majority is connected.',
   protocol: raftProtocol,
+  drawState,
   client: sessionClient,
   claims: (given, _nodes, exchange = slowRoundTrip) => {
     // Parsing here reports inconsistent timeouts before any node starts.

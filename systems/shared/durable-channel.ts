@@ -42,6 +42,15 @@ export class DurableChannel<Payload> {
     return this.#outbox.length;
   }
 
+  /** The number of payloads that were ever enqueued. */
+  get enqueued(): number {
+    return this.#acknowledged + this.#outbox.length;
+  }
+
+  get delivered(): number {
+    return this.#delivered;
+  }
+
   /** Whether payloads have arrived since the last outgoing segment. */
   get owesAck(): boolean {
     return this.#owesAck;

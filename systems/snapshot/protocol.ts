@@ -21,7 +21,7 @@ import { ringPosition } from '../shared/hash-ring.ts';
 import { checkSupported, malformed } from '../shared/requests.ts';
 import type { LogRecord, Payload, Snapshot, SnapshotTypes, Tokens } from './messages.ts';
 import { type Settings, parseSettings } from './settings.ts';
-import { NodeState } from './state.ts';
+import { type CutEvent, NodeState } from './state.ts';
 
 type Out = Effects<SnapshotTypes>;
 type Timer = SnapshotTypes['timer'];
@@ -63,6 +63,7 @@ class SnapshotNode implements Machine<SnapshotTypes> {
     this.#random = context.random.fork('transfers');
     this.#state = new NodeState(context.self, context.nodes, this.#settings);
     this.#log = new CompactingLog(this.#state, this.#settings.compactEvery, records);
+    this.#state.events = [];
     for (const { snapshot, open, tallies } of this.#state.recordings.values()) {
       if (open.length === 0) continue;
       effects.log?.(`resumed ${describe(snapshot)}, which lacks the markers of ${open.join(', ')}`);
@@ -75,6 +76,7 @@ class SnapshotNode implements Machine<SnapshotTypes> {
   }
 
   step(_now: Now, input: Input<SnapshotTypes>, effects: Out): void {
+    this.#state.events = [];
     if (input.kind === 'request') this.#onRequest(input.id, input.body, effects);
     else if (input.kind === 'message') this.#onSegment(input.from, input.message, effects);
     else if (input.kind === 'timer') this.#onTimer(input.timer, effects);
@@ -85,6 +87,10 @@ class SnapshotNode implements Machine<SnapshotTypes> {
 
   inspect(): Inspection {
     return { role: 'peer', counters: { ...this.#counters } };
+  }
+
+  captureState(): readonly CutEvent[] {
+    return this.#state.events;
   }
 
   /** Always returns undefined, because a counter's tokens are spread over all nodes and no node knows their total. */

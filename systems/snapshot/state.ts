@@ -9,11 +9,22 @@ import { DurableChannel } from '../shared/durable-channel.ts';
 import type { Collection, LogRecord, Payload, Recording, Snapshot, Tally, Tokens } from './messages.ts';
 import type { Settings } from './settings.ts';
 
+/** A transfer or a recorded balance, for the report's picture. */
+export interface CutEvent extends Tokens {
+  readonly kind: 'sent' | 'received' | 'recorded';
+  /** The other end of the channel, or the initiator of the snapshot. */
+  readonly peer: NodeId;
+  /** The number of the payload in its channel, or of the snapshot. */
+  readonly number: number;
+}
+
 export class NodeState implements LoggedState<LogRecord> {
   readonly peers: readonly NodeId[];
   /** The latest recording for each initiator. An initiator starts a snapshot only when its previous one is complete. */
   readonly recordings: Map<NodeId, Recording> = new Map();
   collection: Collection | null = null;
+  /** The events of the current step. They are not durable. */
+  events: CutEvent[] = [];
   readonly #self: NodeId;
   readonly #settings: Settings;
   readonly #balances = new Map<string, number>();
@@ -51,8 +62,7 @@ export class NodeState implements LoggedState<LogRecord> {
       case 'credited':
         return this.#add(record.key, record.amount);
       case 'transferred':
-        this.#add(record.key, -record.amount);
-        return this.channel(record.to).enqueue({ type: 'transfer', key: record.key, amount: record.amount });
+        return this.#transfer(record.to, record);
       case 'initiated':
         return this.#initiate(record.keys);
       case 'markers-sent':
@@ -82,6 +92,12 @@ export class NodeState implements LoggedState<LogRecord> {
     const balance = this.balance(key) + amount;
     if (balance === 0) this.#balances.delete(key);
     else this.#balances.set(key, balance);
+  }
+
+  #transfer(to: NodeId, { key, amount }: Tokens): void {
+    this.#add(key, -amount);
+    this.channel(to).enqueue({ type: 'transfer', key, amount });
+    this.events.push({ kind: 'sent', peer: to, number: this.channel(to).enqueued, key, amount });
   }
 
   #deliver(from: NodeId, payload: Payload): void {
@@ -129,6 +145,7 @@ export class NodeState implements LoggedState<LogRecord> {
    * before the marker on their channel.
    */
   #onTransfer(from: NodeId, { key, amount }: Tokens): void {
+    this.events.push({ kind: 'received', peer: from, number: this.channel(from).delivered, key, amount });
     this.#add(key, amount);
     if (this.#settings.bugs.has('channels-not-recorded')) return;
     for (const { open, tallies } of this.recordings.values()) {
@@ -137,7 +154,8 @@ export class NodeState implements LoggedState<LogRecord> {
     }
   }
 
-  #tallyBalances({ keys }: Snapshot): readonly Tally[] {
+  #tallyBalances({ keys, initiator: peer, number }: Snapshot): readonly Tally[] {
+    for (const key of keys) this.events.push({ kind: 'recorded', peer, number, key, amount: this.balance(key) });
     return keys.map((key) => ({ key, held: this.balance(key), inTransit: 0 }));
   }
 

@@ -6,6 +6,7 @@ import { RetryingClient } from '../shared/retrying-client.ts';
 import type { SnapshotTypes } from './messages.ts';
 import { operations, snapshotProtocol } from './protocol.ts';
 import { type Settings, bugs, options, parseSettings } from './settings.ts';
+import { drawState } from './picture.ts';
 
 function deriveClaims({ markers, resend, timeout }: Settings, roundTrip: Duration): readonly Claim[] {
   if (markers === 'off') return [];
@@ -31,6 +32,7 @@ export const snapshot: DeclaredSystem<SnapshotTypes> = {
   title: 'Chandy-Lamport',
   summary: 'Chandy-Lamport snapshots of tokens in transit: linearizable counters, but a count needs every node.',
   protocol: snapshotProtocol,
+  drawState,
   leadership: 'leaderless',
   client: (context) => new RetryingClient(context, { isReadOnly: ({ f }) => f === 'count' }),
   claims: (given, _nodes, roundTrip = slowRoundTrip) => deriveClaims(parseSettings(given), roundTrip),

@@ -13,6 +13,8 @@ interface Wait {
 }
 
 export class CommitWaits {
+  /** The last wait that ended or was skipped, with its length in nanoseconds. */
+  lastFinished: { readonly timestamp: Timestamp; readonly waited: number } | null = null;
   readonly #node: SpannerNode;
   readonly #waits = new Set<Wait>();
 
@@ -20,9 +22,13 @@ export class CommitWaits {
     this.#node = node;
   }
 
+  get waiting(): readonly Timestamp[] {
+    return Array.from(this.#waits, ({ timestamp }) => timestamp);
+  }
+
   /** Calls `done` once the timestamp has passed or `maxCommitWait` has elapsed, whichever comes first. */
   start(timestamp: Timestamp, done: () => void): void {
-    if (this.#node.settings.commitWait === 'off') return done();
+    if (this.#node.settings.commitWait === 'off') return this.#finish({ timestamp, done }, 0);
     this.#waits.add({ timestamp, startedAt: this.#node.now.monotonic, done });
     this.check();
   }
@@ -48,8 +54,13 @@ export class CommitWaits {
       counters.waits++;
       counters.waitedMs += Math.round(inMilliseconds(waited));
       this.#waits.delete(wait);
-      wait.done();
+      this.#finish(wait, waited);
     }
     if (next < Infinity) effects.setTimer('commit-wait', nanoseconds(Math.ceil(next)));
+  }
+
+  #finish({ timestamp, done }: Omit<Wait, 'startedAt'>, waited: number): void {
+    this.lastFinished = { timestamp, waited };
+    done();
   }
 }

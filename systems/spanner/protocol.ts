@@ -34,6 +34,7 @@ import { Participant } from './participant.ts';
 import { Reader } from './reader.ts';
 import { type Settings, parseSettings } from './settings.ts';
 import { Shard, type ShardItem } from './shard.ts';
+import type { ClockState } from './picture.ts';
 
 export const operations: readonly string[] = ['read', 'write', 'cas', 'txn'];
 
@@ -101,6 +102,11 @@ export class SpannerMachine implements Machine<SpannerTypes>, SpannerNode {
     const prepared = s0.shard.prepared.size + s1.shard.prepared.size + s2.shard.prepared.size;
     const leads = this.#leaderships.has(0);
     return { role, shards, leads, term: s0.raft.term, prepared, counters: { ...this.counters } };
+  }
+
+  captureState(): ClockState {
+    const { waiting, lastFinished: committed } = this.#waits;
+    return { epsilon: this.settings.epsilon, waiting, committed, read: this.#reader.lastFinished };
   }
 
   peek(key: string): Json {

@@ -26,6 +26,8 @@ interface Attempt extends Query {
 }
 
 export class Reader {
+  /** The timestamp of the last completed read. */
+  lastFinished: Timestamp | null = null;
   readonly #node: SpannerNode;
   readonly #idPrefix: string;
   readonly #attempts = new Map<string, Attempt>();
@@ -84,6 +86,7 @@ export class Reader {
     const { effects, counters } = this.#node;
     this.#attempts.delete(id);
     counters.readOnly++;
+    this.lastFinished = timestamp;
     effects.log?.(
       `read at timestamp ${formatTimestamp(timestamp)}: ${keys.map((key) => `${key} = ${brief(values.get(key) ?? null)}`).join(', ')}`,
     );

@@ -11,6 +11,7 @@ import { RetryingClient } from '../shared/retrying-client.ts';
 import { type SpannerTypes, shardIds } from './messages.ts';
 import { SpannerMachine, operations } from './protocol.ts';
 import { type Settings, bugs, options, parseSettings } from './settings.ts';
+import { drawState } from './picture.ts';
 
 /**
  * The recovery bound assumes that a client waits for at most this many conflicting transactions before it gets its
@@ -86,6 +87,7 @@ export const spanner: DeclaredSystem<SpannerTypes> = {
   name: 'spanner',
   summary: 'Sharded transactions with TrueTime: serializable, and strictly so while clocks stay within their bound.',
   protocol: { name: 'spanner', start: (now, context, _records, effects) => new SpannerMachine(now, context, effects) },
+  drawState,
   // The default workload has transactions, because single-key operations never need a commit across shards.
   workload: 'append',
   client: (context) => new RetryingClient(context),

@@ -53,7 +53,7 @@ describe('a simulated run', () => {
   it('of the converge workload reports when the nodes converged, and analyze agrees', async () => {
     const words = ['--workload', 'converge', '--nemesis', 'partition,kill', '--seed', '2', '--store', 'agreed'];
     const { code, out } = await simulated(...words);
-    const agreed = /✓ eventual .*5 nodes converged on 10 keys within [\d,]+ ms of healing$/m;
+    const agreed = /✓ eventual .*5 nodes converged on 10 keys within [\d,]+ ms in the final phase$/m;
     expect(out).toMatch(agreed);
     expect(code).toBe(0);
     const again = await project.inProcess('analyze', '--verbose', project.path('agreed', 'latest'));

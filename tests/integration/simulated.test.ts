@@ -27,6 +27,7 @@ describe('a simulated run', () => {
       'index.html',
       'latency-quantiles.png',
       'latency-raw.png',
+      'messages.json',
       'nodes',
       'rate.png',
       'results.json',

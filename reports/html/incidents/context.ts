@@ -67,7 +67,7 @@ function faultsTitle(incident: Incident, faults: readonly FaultReport[]): string
 
 function describeNoFaults({ evidence }: Incident, { faults }: RunReport): string {
   if (faults.length === 0) return 'No fault was injected.';
-  return `No fault was active or recently healed when ${onsets[evidence.kind]}.`;
+  return `No fault was active or had recently ended when ${onsets[evidence.kind]}.`;
 }
 
 const onsets: { readonly [kind in Evidence['kind']]: string } = {

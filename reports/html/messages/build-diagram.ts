@@ -21,6 +21,8 @@ import { Timeline, clientOf, findSentences } from './timeline.ts';
 
 /** The maximum number of clients with their own lane. The other clients share one lane. */
 const maxClientLanes = 4;
+/** In a pass with more nodes than this, the nodes outside the story join the shared lane. */
+const maxNodeLanes = 9;
 /**
  * The log lines that a node writes while sending or receiving a story message are shown with the story, unless there
  * are more than this many.
@@ -34,7 +36,8 @@ const maxLinesPerStep = 3;
 const maxKeyDelay = 5e7;
 
 export function buildDiagram(run: RunReport, trace: MessageTrace, history: readonly HistoryEvent[]): Diagram {
-  const [incident] = getIncidents(run);
+  // The story of a pass is not about its violations of unclaimed models.
+  const [incident] = run.outcome.exitCode === 0 ? [] : getIncidents(run);
   const offending = offendingOperation(incident);
   const { from, to } = trace.window;
   const operations = operationsIn(history).filter(
@@ -64,7 +67,8 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
 
   const timeline = new Timeline(trace, laneOf);
   for (const fault of run.faults) timeline.addFault(fault);
-  for (const node of run.plan.nodes) timeline.addRoles((run.roles ?? []).filter((change) => change.node === node));
+  for (const node of run.plan.nodes.filter((one) => laneOf(one) > 0))
+    timeline.addRoles((run.roles ?? []).filter((change) => change.node === node));
   for (const operation of drawn) {
     timeline.addOperation(
       operation,
@@ -195,7 +199,9 @@ function chooseLanes(
   );
   // The first lane is shared by all clients without a lane of their own. Like any client lane, it is drawn only if it
   // has something to show.
-  const actors = ['others', ...own, ...plan.nodes];
+  const isCrowded = incident === undefined && plan.nodes.length > maxNodeLanes;
+  const nodes = plan.nodes.filter((node) => !isCrowded || story.some(({ actors }) => actors.includes(node)));
+  const actors = ['others', ...own, ...nodes];
   const offenders = incident === undefined || incident.nodes.length === plan.nodes.length ? [] : incident.nodes;
   const offsets = incident?.clockOffsets ?? shrunk?.neededDisturbances.filter((one) => one.kind === 'clock-offset');
   const lanes = actors.map((actor): DiagramLane => {

@@ -1,11 +1,12 @@
 /** The section with the message diagram and the story. The story and its messages are readable without the script. */
 import type { HistoryEvent } from 'knossos-ts';
-import { formatExactTime, formatTime } from '../../../src/core/time-format.ts';
+import { formatDuration, formatExactTime, formatTime } from '../../../src/core/time-format.ts';
 import { formatCount, pluralize } from '../../../src/core/format.ts';
 import { groupBy } from '../../../src/core/group-by.ts';
 import type { MessageFate, MessageTrace } from '../../../src/report/message-trace.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { type Content, type Markup, dataElement, html } from '../markup.ts';
+import { statePictures } from '../picture.ts';
 import { buildDiagram } from './build-diagram.ts';
 import { type Diagram, type Period, details } from './diagram.ts';
 import { fates } from './fates.ts';
@@ -20,7 +21,7 @@ export function messagesSection(run: RunReport, history: readonly HistoryEvent[]
   return html`<section id="messages" data-nav="Story" aria-labelledby="messages-title">
     <h2 id="messages-title">Story</h2>
     <div class="card messages" data-messages>
-      <div class="story-pane">${story(trace)}</div>
+      <div class="story-pane">${story(trace)}${statePictures(trace)}</div>
       <div class="diagram" data-diagram hidden>
         ${toolbar(diagram)}
         <div
@@ -56,7 +57,7 @@ const storeNote =
 
 function describeTrace({ window, messages, leftOut, isStore }: MessageTrace): string {
   const omitted = leftOut === 0 ? '' : ` The report omits ${pluralize(leftOut, 'other message')} of this period.`;
-  return `${pluralize(messages.length, 'message')} from ${formatTime(window.from)} to ${formatTime(window.to)}, in order and not to scale.${omitted}${isStore === true ? storeNote : ''}`;
+  return `${pluralize(messages.length, 'message')} in the ${formatDuration(window.to - window.from)} before ${formatTime(window.to)}, in order and not to scale.${omitted}${isStore === true ? storeNote : ''}`;
 }
 
 const detailButtons = [
@@ -131,7 +132,7 @@ function legend({ messages, periods, events }: Diagram): Markup {
 
 const story = (trace: MessageTrace): Content =>
   trace.story.length > 0 &&
-  html`<ol class="story" aria-label="The story of the failure">
+  html`<ol class="story" aria-label="The story of the run">
     ${trace.story.map(
       ({ text, isDecisive }, index) =>
         html`<li ${isDecisive === true && html`class="key-step"`}>

@@ -67,36 +67,6 @@ export const incidentsStyle: string = css`
     columns: 220px;
     list-style: none;
   }
-  .successors .track {
-    fill: none;
-    stroke: var(--line);
-  }
-  .successors g {
-    color: var(--ink-2);
-    fill: currentColor;
-  }
-  .successors path {
-    fill: none;
-    stroke: currentColor;
-    stroke-width: 1.5;
-  }
-  .successors .part-1 {
-    color: var(--bad);
-  }
-  .successors .part-2 {
-    color: var(--read);
-  }
-  .successors .part-3 {
-    color: var(--write);
-  }
-  .successors .wrong {
-    stroke-dasharray: 5 3;
-  }
-  .successors text {
-    font: 600 12px var(--sans);
-    text-anchor: middle;
-    dominant-baseline: central;
-  }
   .reasons li {
     margin-left: 16px;
     list-style: disc;

@@ -10,6 +10,7 @@ import { marksStyle } from './marks.ts';
 import { incidentsStyle } from './incidents.ts';
 import { historyStyle } from './history.ts';
 import { operationsStyle } from './operations.ts';
+import { pictureStyle } from './picture.ts';
 import { plotsStyle } from './plots.ts';
 import { tablesStyle } from './tables.ts';
 
@@ -22,6 +23,7 @@ export const stylesheet: string = [
   incidentsStyle,
   drawingStyle,
   messagesStyle,
+  pictureStyle,
   nodeLogStyle,
   plotsStyle,
   operationsStyle,

@@ -78,7 +78,9 @@ export async function calibrate(
   const deployed: { cluster: Cluster; elections: ElectionTimer }[] = [];
   let restoresState = false;
   const deploy: Environment['deploy'] = async (deployment, own) => {
-    const observer = isStore ? {} : { onMessage: (one: ObservedMessage) => void messages.push(one) };
+    const observer = isStore
+      ? {}
+      : { onMessage: (one: ObservedMessage) => void messages.push(one), maxObservedMessages: Infinity };
     const cluster = await environment.deploy({ ...deployment, ...observer }, own);
     const finish = (): void => {
       restoresState = cluster.findings().length === 0 && cluster.restoresSavedState?.() === true;

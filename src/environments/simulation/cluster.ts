@@ -141,7 +141,7 @@ export class SimulatedCluster implements Cluster {
     this.#logs = directory === null ? null : new NodeLogs(directory, () => timeline.now());
     this.nodes = nodes;
     const profile = resolveProfile(deployment);
-    this.#messages = onMessage && new MessageLog(() => timeline.now(), onMessage);
+    this.#messages = onMessage && new MessageLog(() => timeline.now(), onMessage, deployment.maxObservedMessages);
     const hooks = { choices, messages: this.#messages };
     const receive: NetworkParts['receive'] = (to, frame, transit) => this.#receive(to, frame, transit);
     this.#interruptions = createInterruptions(deployment, { timeline, random, profile });

@@ -14,6 +14,8 @@ const minRemembered = 100_000;
  */
 const maxPendingReports = 100_000;
 
+const ignored: Transit = { delayed: () => {}, dropped: () => {}, handled: () => {} };
+
 export class MessageLog implements MessageObserver {
   readonly #now: () => number;
   readonly #report: (message: ObservedMessage) => void;
@@ -25,19 +27,23 @@ export class MessageLog implements MessageObserver {
    * replaces `older`.
    */
   #sentAt = { newer: new Map<string, number>(), older: new Map<string, number>() };
+  #remaining: number;
 
-  constructor(now: () => number, report: (message: ObservedMessage) => void) {
+  constructor(now: () => number, report: (message: ObservedMessage) => void, limit: number = Infinity) {
+    this.#remaining = limit;
     this.#now = now;
     this.#report = report;
   }
 
   sent(from: string, to: string, frame: string): Transit {
+    if (this.#remaining-- <= 0) return ignored;
     const envelope = { from, to, frame, sentAt: this.#now() };
     this.#pending.add(envelope);
     return this.#follow(envelope);
   }
 
   replayed(to: string, frame: string): Transit {
+    if (this.#remaining <= 0) return ignored;
     const { newer, older } = this.#sentAt;
     const sentAt = newer.get(frame) ?? older.get(frame) ?? this.#now();
     return this.#follow({ from: decodeFrame(frame).src, to, frame, sentAt });

@@ -359,7 +359,7 @@ class Driver {
     if (unsettled?.ring !== undefined && this.#phase === 'quiesce')
       this.#mark({ mark: 'broken-ring', summary: unsettled.summary, nodes: unsettled.ring });
     if (unsettled !== undefined && this.#settlesWithin !== null) {
-      const text = `The cluster did not stabilize within ${formatElapsed(this.#settlesWithin)} of healing: ${state.why}.`;
+      const text = `The cluster did not stabilize within ${formatElapsed(this.#settlesWithin)} in the final phase: ${state.why}.`;
       this.#addFinding('unsettled', '', this.#world.now(), text);
     } else if (isFinding) this.#addFinding('liveness', '', this.#world.now(), `${message}: ${state.why}.`);
     else if (capabilitiesOf(this.#test.system).reportsRoles)

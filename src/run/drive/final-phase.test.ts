@@ -38,7 +38,7 @@ const locked = (): FakeBehaviour => {
 
 it('a key that stays unreadable is a finding if recovery is guaranteed', async () => {
   const [finding, ...others] = await runForFindings(withClaim({ recoversWithin: within }), locked());
-  expect(finding).toMatch(/^liveness: For \d+ s after all faults had healed, no read of k succeeded\. Last error: /);
+  expect(finding).toMatch(/^liveness: For \d+ s after the final reads started, no read of k succeeded\. Last error: /);
   expect(others).toEqual([]);
   expect(await runForFindings(withClaim({}), locked())).toEqual([]);
 });

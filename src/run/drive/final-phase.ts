@@ -103,7 +103,7 @@ export class FinalPhase {
     const names = others.length === 0 ? key : `${key} and ${pluralize(others.length, 'other key')}`;
     const after =
       this.#options.requirement === 'healed'
-        ? 'all faults had healed'
+        ? 'the final reads started'
         : 'all nodes were up and connected (the system had failed to restore its membership)';
     const time = `For ${inSeconds(this.limit)} s after ${after}`;
     return `${time}, no read of ${names} succeeded. Last error: ${error.replace(/\.$/, '')}.`;

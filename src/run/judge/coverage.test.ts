@@ -83,7 +83,7 @@ describe('final reads, if followers may refuse', () => {
 
   it('may not keep failing at a node that serves other keys', () => {
     expect(problemsOf([0, 0, 'a', 'ok'], [0, 0, 'b', 'fail'], [11, 0, 'b', 'fail'], [12, 0, 'b', 'ok'])).toEqual([
-      'After all faults had healed, n1 served some final reads but kept failing others for 10 s. Check the node logs.',
+      'With no fault active, n1 served some final reads but kept failing others for 10 s. Check the node logs.',
     ]);
   });
 
@@ -277,7 +277,7 @@ describe('coverage', () => {
     const finalFrom = fault.length + work.length - 1;
     expect(unmet({ ...input, finalFrom })).toMatchInlineSnapshot(`
       [
-        "Only 1 of 2 final reads succeeded after all faults had healed. The others kept failing on n1. Check the node logs.",
+        "Only 1 of 2 final reads succeeded. The others kept failing on n1. Check the node logs.",
       ]
     `);
     expect(unmet({ ...input, finalFrom: Infinity })).toMatchInlineSnapshot(`

@@ -513,11 +513,11 @@ function finalReadsServed(input: FinalReadsInput): CoverageItem {
   const name = 'served after healing';
   const { planned, ok, nodes } = tallyFinalReads(input);
   if (planned === 0) return { name, met: false, text: 'The run ended before the final reads. Run it again.' };
-  const count = `${formatCount(ok)} of ${formatCount(planned)} final reads succeeded after all faults had healed.`;
+  const count = `${formatCount(ok)} of ${formatCount(planned)} final reads succeeded.`;
   const starved = input.mayFailOften === true ? findStarvedRead(input) : undefined;
   if (starved !== undefined) {
     const node = homeOf(processId(starved.process), input.clients.nodes);
-    const text = `After all faults had healed, ${node} served some final reads but kept failing others for ${inSeconds(recoveryTime)} s. Check the node logs.`;
+    const text = `With no fault active, ${node} served some final reads but kept failing others for ${inSeconds(recoveryTime)} s. Check the node logs.`;
     return { name, met: false, text };
   }
   if (ok === planned || (ok > 0 && input.mayFailOften === true)) return { name, met: true, text: count };

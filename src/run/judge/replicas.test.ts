@@ -51,7 +51,7 @@ test('a node that abstains in the last round does not diverge, whatever it held 
 
   expect(found?.found).toMatchObject({
     valid: true,
-    summary: '2 nodes converged on 1 key within 1 ms of healing; 0 keys had more than one copy to compare',
+    summary: '2 nodes converged on 1 key within 1 ms in the final phase; 0 keys had more than one copy to compare',
   });
 });
 

@@ -172,7 +172,7 @@ const excuseDivergence = (verdict: ConvergenceVerdict): ConvergenceVerdict =>
 function describeConvergence({ keys, nodes, after, lost }: ConvergenceReport): string {
   const time = `${formatCount(Math.ceil(inMilliseconds(nanoseconds(after ?? 0))))} ms`;
   const losses = lost === 0 ? '' : `; at least ${pluralize(lost, 'acknowledged write')} lost`;
-  return `${pluralize(nodes, 'node')} converged on ${pluralize(keys, 'key')} within ${time} of healing${losses}`;
+  return `${pluralize(nodes, 'node')} converged on ${pluralize(keys, 'key')} within ${time} in the final phase${losses}`;
 }
 
 /** Counts the keys that more than one node holds. Returns null if every node holds every key. */

@@ -86,7 +86,10 @@ class MessagesView {
       this.#select(Number(index) === this.#selected ? null : Number(index), true);
       if (this.#selected === null) return;
       this.#inspectSentence(this.#selected);
-      this.#find('[data-diagram]').scrollIntoView({ block: 'nearest' });
+      // On a narrow screen, scrolling to the diagram would skip the picture of the state.
+      (this.#root.querySelector('[data-for-step]:not([hidden])') ?? this.#find('[data-diagram]')).scrollIntoView({
+        block: 'nearest',
+      });
     });
   }
 

@@ -1,13 +1,33 @@
 /**
- * Captures the messages of a failed simulation by rerunning it. The rerun knows the failure's time window and keys, so
- * memory stays bounded however long the run is. Passing runs have no overhead.
+ * Captures the messages of a simulation by rerunning it up to the end of a time window. The rerun knows the window and
+ * the keys, so memory stays bounded however long the run is. Runs that are not saved have no overhead.
  */
 import type { HistoryEvent } from 'knossos-ts';
 import { HarnessError } from '../../../core/errors.ts';
-import type { Environment } from '../../../environments/environment.ts';
+import type { Cluster, Environment, ObservedMessage } from '../../../environments/environment.ts';
 import type { RoleChange } from '../../../report/incident.ts';
-import type { Focus } from './focus.ts';
-import { type CapturedMessages, MessageSample } from './message-sample.ts';
+import { type CapturedMessages, MessageSample, type Scope } from './message-sample.ts';
+import { type RecordedStates, StepRecorder } from './step-recorder.ts';
+
+export interface Capture extends CapturedMessages {
+  readonly states?: RecordedStates;
+}
+
+/** The number of messages from which the story of a pass is chosen. */
+const maxPassMessages = 20_000;
+
+/**
+ * Keeps the first messages of the original run. A pass of a program or a store takes its story from them, because starting
+ * the processes again can take as long as the run.
+ */
+export function observeOpening(environment: Environment, opening: ObservedMessage[]): Environment {
+  const onMessage = (message: ObservedMessage): void => void opening.push(message);
+  return {
+    ...environment,
+    deploy: (deployment, signal) =>
+      environment.deploy({ ...deployment, onMessage, maxObservedMessages: maxPassMessages }, signal),
+  };
+}
 
 export interface Repeatable {
   readonly environment: Environment;
@@ -19,34 +39,42 @@ export interface Repeatable {
    * protocol.
    */
   readonly advice?: string | null;
+  /** The messages from `observeOpening`, if it was used. */
+  readonly opening?: readonly ObservedMessage[] | undefined;
   /** Runs the test again without saving it, and returns its history. */
   readonly repeat: (environment: Environment, signal: AbortSignal) => Promise<readonly HistoryEvent[]>;
 }
 
 /** Returns null if the user interrupts the rerun. Throws if the rerun differs from the original run. */
 export async function captureMessages(
-  { environment, signal, events, advice, repeat }: Repeatable,
-  focus: Focus,
+  { environment, signal, events, advice, opening, repeat }: Repeatable,
+  focus: Scope,
   roles: readonly RoleChange[],
-): Promise<CapturedMessages | null> {
-  const sample = new MessageSample(focus, roles);
+): Promise<Capture | null> {
+  const isPass = focus.incident === undefined;
+  const sample = new MessageSample(focus, roles, isPass ? maxPassMessages : undefined);
+  if (isPass && opening !== undefined) {
+    for (const message of opening) sample.add(message);
+    return sample.result();
+  }
   const done = new AbortController();
+  let cluster: Cluster | undefined;
+  const states = new StepRecorder(focus.window, () => cluster?.world.now() ?? 0, isPass);
+  const onMessage = (message: ObservedMessage): void =>
+    message.sentAt > focus.window.to ? done.abort() : sample.add(message);
   const observed: Environment = {
     ...environment,
-    deploy: (deployment, own) =>
-      environment.deploy(
-        {
-          ...deployment,
-          onMessage: (message) => {
-            if (message.sentAt > focus.window.to) done.abort();
-            else sample.add(message);
-          },
-        },
-        own,
-      ),
+    deploy: async ({ system, ...deployment }, own) => {
+      const watched = system.kind === 'protocol' ? { ...system, protocol: states.watch(system.protocol) } : system;
+      cluster = await environment.deploy({ ...deployment, system: watched, onMessage }, own);
+      return cluster;
+    },
   };
   const repeated = await repeat(observed, AbortSignal.any([signal, done.signal]));
-  if (isSameUntil(events, repeated, focus.window.to)) return sample.result();
+  if (isSameUntil(events, repeated, focus.window.to)) {
+    const result = sample.result();
+    return { ...result, messages: result.messages.map((message) => states.withStep(message)), states };
+  }
   if (signal.aborted) return null;
   throw new HarnessError(
     `the same seed produced a different history. ${advice ?? 'Run harness explore --check-determinism 10.'}`,

@@ -8,7 +8,11 @@ import { formatSegment, toSegment } from './segments.ts';
 import { shorten } from './story-event.ts';
 
 /** A trace without its story. */
-export type CapturedMessages = Pick<MessageTrace, 'window' | 'messages' | 'leftOut'>;
+export type CapturedMessages = Pick<MessageTrace, 'window' | 'messages' | 'leftOut' | 'pictures'>;
+
+/** The part of a run to capture. A pass has no incident. */
+export type Scope = Pick<Focus, 'window' | 'keys' | 'isStore' | 'evidence' | 'faults' | 'disturbances'> &
+  Partial<Pick<Focus, 'incident'>>;
 
 const defaultMaxMessages = 3_000;
 const maxBodyLength = 600;
@@ -32,7 +36,7 @@ interface Candidate {
  * close in time to a relevant event.
  */
 export class MessageSample {
-  readonly #focus: Focus;
+  readonly #focus: Scope;
   readonly #maxMessages: number;
   /** The times of the events that matter, sorted. */
   readonly #moments: readonly number[];
@@ -40,11 +44,11 @@ export class MessageSample {
   #kept: Candidate[] = [];
   #total = 0;
 
-  constructor(focus: Focus, roles: readonly RoleChange[], maxMessages: number = defaultMaxMessages) {
+  constructor(focus: Scope, roles: readonly RoleChange[], maxMessages: number = defaultMaxMessages) {
     this.#focus = focus;
     this.#maxMessages = maxMessages;
     this.#moments = [
-      focus.incident.window.from,
+      (focus.incident ?? focus).window.from,
       focus.window.to,
       ...focus.evidence.flatMap(({ invokedAt, completedAt }) => [invokedAt, completedAt]),
       ...focus.faults.flatMap(({ begunAt, endedAt }) => [begunAt, endedAt ?? begunAt]),

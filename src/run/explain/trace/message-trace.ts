@@ -1,9 +1,9 @@
-/** Builds the message trace of a failed simulation, and keeps its messages in the run's folder for `analyze`. */
+/** Builds the message trace of a simulation, and keeps its messages in the run's folder for `analyze`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { operationsIn } from 'knossos-ts';
+import { type Operation, operationsIn } from 'knossos-ts';
 import * as v from 'valibot';
-import { type RoleChange, rolesInGroup } from '../../../report/incident.ts';
+import { type LogLine, type RoleChange, rolesInGroup } from '../../../report/incident.ts';
 import type { MessageTrace } from '../../../report/message-trace.ts';
 import type { RunReport } from '../../../report/run-report.ts';
 import { faultLog } from '../../judge/fault-log.ts';
@@ -14,33 +14,99 @@ import { withNodeNames } from '../names.ts';
 import type { Recording } from '../../judge/run-analysis.ts';
 import { marksOf } from '../../results/marks.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
-import { type Focus, findFocus, fitFocus } from './focus.ts';
+import { findFocus, fitFocus } from './focus.ts';
 import { logMessage } from '../../../core/log-message.ts';
-import type { CapturedMessages } from './message-sample.ts';
+import { messageOf } from '../../../core/errors.ts';
+import type { Capture } from './capture.ts';
+import type { CapturedMessages, Scope } from './message-sample.ts';
+import { findCandidates, tellPass } from './pass-story.ts';
+import { drawStates, keysOf, pictureSchema } from './state-pictures.ts';
 import { tellStory } from './story.ts';
 
 export const messagesFile = 'messages.json';
 
 /** Provides the messages of a run, or null if they are not available. */
-export type MessageSource = (focus: Focus, roles: readonly RoleChange[]) => Promise<CapturedMessages | null>;
+export type MessageSource = (scope: Scope, roles: readonly RoleChange[]) => Promise<Capture | null>;
 
 /** The number of log lines from which the story is chosen. */
 const maxLines = 1_500;
 
-/** Returns null unless the run is a failed simulation whose messages are available. */
+/** The number of messages beside its story that the diagram of a pass can show. */
+const maxOtherMessages = 300;
+
+/** Returns null unless the run is a conclusive simulation whose messages are available. */
 export async function buildMessageTrace(
   report: RunReport,
-  { test, events }: Pick<Recording, 'test' | 'events'>,
+  recording: Pick<Recording, 'test' | 'events'>,
   readLogs: ReadLogs,
   source: MessageSource,
+  warn: (text: string) => void,
 ): Promise<MessageTrace | null> {
-  const { plan, outcome, incidents = [], roles = [] } = report;
+  const { plan, outcome, roles = [] } = report;
+  if (plan.environment !== 'sim' || outcome.exitCode === 2) return null;
+  const operations = operationsIn(recording.events);
+  const built = await (outcome.exitCode === 0 ? tracePass : traceFailure)(
+    report,
+    recording,
+    operations,
+    readLogs,
+    source,
+  );
+  if (built === null) return null;
+  const { states, ...trace } = built;
+  const { system } = recording.test;
+  if (states === undefined || system.kind !== 'protocol') return trace;
+  try {
+    return { ...trace, pictures: drawStates(system, states, trace, operations, roles) };
+  } catch (error) {
+    warn(`The report has no picture of the state: ${messageOf(error)}`);
+    return trace;
+  }
+}
+
+async function tracePass(
+  { roles = [] }: RunReport,
+  { test: { system } }: Pick<Recording, 'test'>,
+  operations: readonly Operation[],
+  readLogs: ReadLogs,
+  source: MessageSource,
+): Promise<(MessageTrace & Capture) | null> {
+  const candidates = findCandidates(operations);
+  if (candidates.length === 0) return null;
+  const isStore = system.kind === 'service';
+  const to = Math.max(...candidates.map(({ completedAt }) => completedAt));
+  const keys = [...new Set(candidates.flatMap(keysOf))];
+  const captured = await source(
+    { window: { from: 0, to }, keys, isStore, evidence: candidates, faults: [], disturbances: [] },
+    roles,
+  );
+  if (captured === null) return null;
+  const log: LogLine[] = [];
+  if (system.kind === 'protocol') await readLogs((line) => void (line.at <= to && log.push(line)));
+  const story = tellPass({ candidates, messages: captured.messages, roles, log, isStore });
+  const end = story.at(-1)?.at;
+  if (end === undefined) return null;
+  const from = Math.min(...story.map(({ during }) => during.from));
+  const ids = new Set(story.flatMap((step) => step.messages));
+  const all = captured.messages.filter(({ id, sentAt }) => ids.has(id) || (sentAt >= from && sentAt <= end));
+  const messages = all.filter(({ id }, index) => ids.has(id) || index >= all.length - maxOtherMessages);
+  const leftOut = captured.leftOut + all.length - messages.length;
+  return { ...captured, window: { from, to: end }, messages, leftOut, story, ...(isStore ? { isStore } : {}) };
+}
+
+async function traceFailure(
+  report: RunReport,
+  { test, events }: Pick<Recording, 'test' | 'events'>,
+  operations: readonly Operation[],
+  readLogs: ReadLogs,
+  source: MessageSource,
+): Promise<(MessageTrace & Capture) | null> {
+  const { plan, incidents = [], roles = [] } = report;
   const [incident] = incidents;
-  if (plan.environment !== 'sim' || outcome.exitCode !== 1 || incident === undefined) return null;
+  if (incident === undefined) return null;
   // Do not rerun a simulation that was stopped as a runaway. The rerun would stop at a different step, and the messages
   // themselves may have exhausted the memory.
   if (report.findings.some(({ kind, node }) => kind === 'runaway' && node === '')) return null;
-  const operations = operationsIn(events);
   const marks = marksOf(events);
   const isStore = test.system.kind === 'service';
   const faults = faultLog(marks);
@@ -69,13 +135,14 @@ export async function buildMessageTrace(
 }
 
 /** Formats the content of `messagesFile`, with one message per line. */
-export const formatMessages = ({ window, leftOut, messages }: CapturedMessages): string =>
-  `{"window":${JSON.stringify(window)},"leftOut":${leftOut},"messages":[\n${messages.map((one) => JSON.stringify(one)).join(',\n')}\n]}\n`;
+export const formatMessages = ({ window, leftOut, messages, pictures = [] }: CapturedMessages): string =>
+  `{"window":${JSON.stringify(window)},"leftOut":${leftOut},"messages":[\n${messages.map((one) => JSON.stringify(one)).join(',\n')}\n],"pictures":${JSON.stringify(pictures)}}\n`;
 
 const [text, number] = [v.string(), v.pipe(v.number(), v.finite())];
 const fileSchema = v.object({
   window: v.object({ from: number, to: number }),
   leftOut: number,
+  pictures: v.exactOptional(v.array(v.object({ at: number, picture: pictureSchema }))),
   messages: v.array(
     v.object({
       id: number,
@@ -94,6 +161,7 @@ const fileSchema = v.object({
         }),
       ),
       sentAt: number,
+      stepAt: v.exactOptional(number),
       receivedAt: v.nullable(number),
       fate: v.picklist(['delivered', 'late', 'stalled', 'duplicate', 'cut', 'lost', 'down', 'pending']),
     }),
