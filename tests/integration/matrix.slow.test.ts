@@ -42,7 +42,7 @@ describe('a matrix', () => {
     // The progress log, the table and the record contain the same sentence, and the printed command reproduces it.
     expect(out.replaceAll(/\n +/g, ' ').split(red?.sentence ?? 'nothing')).toHaveLength(3);
     const again = await project.harness(...(red?.repeat ?? '').split(' ').slice(1), '--store', 'again');
-    expect(again.out).toContain(red?.sentence);
+    expect(again.out).toContain(red?.sentence?.replace(/^While .*?, process /, 'Process '));
     expect(again.code).toBe(1);
   });
 

@@ -3,9 +3,10 @@
  * message that it was handling, and any change of its role. Lines are chosen by their form and by a few common verbs, so the
  * story works for any protocol.
  */
-import { type Operation, effectsOf } from 'knossos-ts';
+import { type Operation, effectsOf, phrase } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { formatSuspicion, isLifecycleLine } from '../../../core/log-lines.ts';
+import { formatElapsed } from '../../../core/time-format.ts';
 import { clientId } from '../../../protocol/wire.ts';
 import { type LogLine, type RoleChange, describeRole } from '../../../report/incident.ts';
 import type { TracedMessage } from '../../../report/message-trace.ts';
@@ -76,7 +77,15 @@ export function stepEvents(sources: StorySources): readonly StoryEvent[] {
       role !== undefined && role === takeover && missed !== undefined && 'takeover',
       message !== undefined && message === lastMessage && 'last-message',
     ];
-    return { ...event, clue: clues.find((clue) => found.includes(clue)) };
+    const clue = clues.find((one) => found.includes(one));
+    if (clue !== 'takeover' || missed?.node === undefined || event.result === undefined) return { ...event, clue };
+    // The decisive step is also shown alone, so it must say why this election matters.
+    const gap = formatElapsed(step.at - missed.completedAt);
+    return {
+      ...event,
+      clue,
+      result: `${event.result}, ${gap} after ${missed.node} had completed the ${phrase(missed, 'noun')}`,
+    };
   });
   const merged = [...mergeAcrossNodes(events), ...forgottenTermEvents(sources)];
   return focus.isStore === true ? limitQuotations(merged) : merged;

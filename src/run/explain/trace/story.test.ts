@@ -258,11 +258,11 @@ test('a story marks an acknowledgment without a majority, but only if the partit
     [
       [
         "* n2 acknowledged process 1's write of 1 as leader in term 1 while it could not reach n1 and n3.",
-        "n1 reported that it was leader in term 2.",
+        "n1 reported that it was leader in term 2, 190 ms after n2 had completed the write of 1.",
       ],
       [
         "n2 acknowledged process 1's write of 1 as leader in term 1.",
-        "* n1 reported that it was leader in term 2.",
+        "* n1 reported that it was leader in term 2, 190 ms after n2 had completed the write of 1.",
       ],
     ]
   `);
