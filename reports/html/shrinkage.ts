@@ -7,11 +7,12 @@ import type { RunReport } from '../../src/report/run-report.ts';
 import type { Disturbance } from '../../src/report/shrinkage.ts';
 import { formatSizes } from '../shrinkage.ts';
 import { type Content, html } from './markup.ts';
+import { actorName } from './messages/build-diagram.ts';
 import { isInFolder } from './paths.ts';
 
 const maxDisturbances = 30;
 
-export function shrinkageNote({ name, shrunk }: RunReport): Content {
+export function shrinkageNote({ name, plan, shrunk }: RunReport): Content {
   if (shrunk === undefined) return null;
   const { from, isComplete, neededDisturbances } = shrunk;
   const [before, after] = formatSizes(shrunk);
@@ -19,7 +20,7 @@ export function shrinkageNote({ name, shrunk }: RunReport): Content {
     from !== null && isInFolder(from)
       ? html`<a href="${'../'.repeat(name.split('/').length)}${from}/index.html">the original run</a>`
       : 'the original run';
-  const needed = neededDisturbances.slice(0, maxDisturbances).map(describeDisturbance);
+  const needed = neededDisturbances.slice(0, maxDisturbances).map((one) => describeDisturbance(one, plan.nodes));
   const left = neededDisturbances.length - needed.length;
   return html`<div class="shrinkage" data-shrinkage>
     <p>
@@ -39,13 +40,13 @@ export function shrinkageNote({ name, shrunk }: RunReport): Content {
   </div>`;
 }
 
-function describeDisturbance(disturbance: Disturbance): string {
+function describeDisturbance(disturbance: Disturbance, nodes: readonly string[]): string {
   if (disturbance.kind === 'clock-offset') {
     const { node, by } = disturbance;
     return `${node}'s wall clock is ${formatDuration(Math.abs(by))} ${by < 0 ? 'behind' : 'ahead'}`;
   }
   const { type, from, to, at } = disturbance;
-  const message = `the ${type} from ${from} to ${to} at ${formatExactTime(at)}`;
+  const message = `the ${type} from ${actorName(from, nodes)} to ${actorName(to, nodes)} at ${formatExactTime(at)}`;
   if (disturbance.kind === 'lost') return `${message} is lost`;
   const delay = formatDuration(disturbance.delay);
   return disturbance.kind === 'delayed' ? `${message} takes ${delay}` : `${message} arrives again after ${delay}`;

@@ -4,6 +4,13 @@ import { traced } from '../../reports/testing/traced-run.ts';
 import { executable } from './chromium.ts';
 import { Pages } from './pages.ts';
 
+function withKeyStep(): ReturnType<typeof traced> {
+  const { run, history } = traced();
+  const trace = run.messageTrace!;
+  const story = trace.story.with(2, { ...trace.story[2]!, isDecisive: true });
+  return { run: { ...run, messageTrace: { ...trace, story } }, history };
+}
+
 let pages: Pages;
 
 const content = (page: Page): Promise<string> => page.locator('#messages [data-content]').innerText();
@@ -20,7 +27,7 @@ const isInView = (page: Page, selector: string): Promise<boolean> =>
 
 describe.skipIf(executable === null)('the message diagram', () => {
   beforeAll(async () => {
-    pages = await Pages.open({ traced, busy: () => traced(0.5) });
+    pages = await Pages.open({ traced, withKeyStep, busy: () => traced(0.5) });
   });
   afterAll(async () => {
     await pages?.[Symbol.asyncDispose]();
@@ -40,6 +47,14 @@ describe.skipIf(executable === null)('the message diagram', () => {
     await page.locator('#messages').getByRole('button', { name: 'append 42' }).click();
     expect(await arrows.count()).toBe(28);
     expect(errors).toEqual([]);
+    await page.close();
+  });
+
+  test('marks the key step in the story and in the diagram, and quotes it on the first screen', async () => {
+    const { page } = await pages.visit('withKeyStep');
+    const cause = await page.locator('[data-note="key step"]').innerText();
+    expect(await page.locator('li.key-step').innerText()).toBe(`3\nKey step\n${cause}`);
+    expect(await page.locator('.step.key-step').textContent()).toBe('3');
     await page.close();
   });
 

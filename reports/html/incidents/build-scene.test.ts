@@ -35,7 +35,11 @@ test('a crashed node is marked at the time of the crash', () => {
 
 test('transactions are labeled by id, and their edges by dependency', () => {
   const { lanes, arrows } = sceneIn(transactions());
-  expect(lanes.map(formatLane).slice(0, 3)).toEqual(['process 3: txn #0', 'process 6: TXN #2', 'process 8: txn #3']);
+  expect(lanes.map(formatLane).slice(0, 3)).toEqual([
+    'process 3: transaction #0',
+    'process 6: TRANSACTION #2',
+    'process 8: transaction #3',
+  ]);
   expect(arrows.map(({ before, after, label }) => [before, after, label])).toEqual([
     [0, 3, 'wr'],
     [3, 2, 'rw'],
@@ -75,4 +79,10 @@ test('a lost write is marked instead of the replicas if they agree', () => {
 test('a stall shows when operations last succeeded', () => {
   const [write, read] = sceneIn(stuck()).lanes.map(formatLane);
   expect([write, read]).toEqual(['write: 6 successes | NONE IN 37.6 S', 'read: 13 successes | NONE IN 36.8 S']);
+});
+
+test('the role of a Byzantine node says so', () => {
+  const { run, history } = violated();
+  const lanes = sceneIn({ run: { ...run, byzantine: ['n2'] }, history }).lanes.map(formatLane);
+  expect(lanes.filter((lane) => lane.includes('Byzantine'))).toEqual(['n2: Byzantine follower, term 1']);
 });

@@ -70,7 +70,11 @@ const rolesIn = (roles: readonly RoleChange[], { from, to }: Interval): readonly
     return at < to && (next?.at ?? Infinity) > from;
   });
 
-function roleItems(node: string, { roles = [], fixedRoles }: RunReport, drawn: Interval): readonly Item[] {
+function roleItems(
+  node: string,
+  { roles = [], fixedRoles, byzantine = [] }: RunReport,
+  drawn: Interval,
+): readonly Item[] {
   const [fixedRole] = namesWith(node, fixedRoles);
   const own = rolesIn(
     roles.filter((change) => change.node === node),
@@ -78,7 +82,9 @@ function roleItems(node: string, { roles = [], fixedRoles }: RunReport, drawn: I
   );
   return own.map((change, index) => {
     const { at, role, leads } = change;
-    const label = formatRole(role === 'node' ? { ...change, role: fixedRole ?? role } : change);
+    const label =
+      (role !== '' && byzantine.includes(node) ? 'Byzantine ' : '') +
+      formatRole(role === 'node' ? { ...change, role: fixedRole ?? role } : change);
     const next = own[index + 1]?.at;
     return {
       from: Math.max(at, drawn.from) / 1e9,

@@ -107,7 +107,7 @@ function operationItem(operation: Operation, look: Item['look'], until: number, 
 export function operationLabeler(operations: readonly Operation[]): (operation: Operation) => string {
   const hasKeys = new Set(operations.map(keyId)).size > 1;
   return (operation) => {
-    if (operation.f === 'txn') return `txn #${operation.id}`;
+    if (operation.f === 'txn') return `transaction #${operation.id}`;
     return hasKeys && operation.key !== null
       ? `${formatOperation(operation, 18)} (${formatKey(operation.key, 12)})`
       : formatOperation(operation, 18);

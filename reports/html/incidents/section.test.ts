@@ -51,9 +51,9 @@ describe('an incident', () => {
   test('spells out the transactions of a cycle', () => {
     expect(texts(section(transactions()), 'li').slice(2, 5)).toMatchInlineSnapshot(`
       [
-        "rw txn #2, then txn #0: #2 read the bob that #0 replaced",
-        "txn #0 if alice is 12, alice := 70, bob := 130 process 3 at n1, 33.0904 s",
-        "txn #2 if carol is 9, carol := 60, read bob = 100 process 6 at n2, 38.4523 s",
+        "rw transaction #2, then transaction #0: #2 read the bob that #0 replaced",
+        "transaction #0 if alice is 12, alice := 70, bob := 130 process 3 at n1, 33.0904 s",
+        "transaction #2 if carol is 9, carol := 60, read bob = 100 process 6 at n2, 38.4523 s",
       ]
     `);
   });

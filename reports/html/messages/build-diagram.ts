@@ -108,7 +108,7 @@ const matters = ({ faults, operations, isDecisive }: StorySentence): boolean =>
   isDecisive === true || faults.length + operations.length > 0;
 
 /** A trace calls the client of process 2 `c2`. The page calls it `process 2` everywhere. */
-const actorName = (actor: string, nodes: readonly string[]): string =>
+export const actorName = (actor: string, nodes: readonly string[]): string =>
   laneName(nodes.includes(actor) ? actor : actor.replace(/^c(?=\d+$)/, 'process '));
 
 /**

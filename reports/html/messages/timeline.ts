@@ -57,7 +57,9 @@ export class Timeline {
     const on = key === null ? '' : ` on key ${formatKey(key)}`;
     const call = `${formatOperation({ ...operation, type: 'info', output: null }, 240)}${on}`;
     const label =
-      f === 'txn' ? `txn #${id}` : `${key === null ? '' : `${formatKey(key, 10)}: `}${formatOperation(operation, 16)}`;
+      f === 'txn'
+        ? `transaction #${id}`
+        : `${key === null ? '' : `${formatKey(key, 10)}: `}${formatOperation(operation, 16)}`;
     const start = this.#add({
       ...item,
       kind: 'invoke',
