@@ -81,7 +81,6 @@ const failureRows = (run: RunReport): readonly Row[] =>
 export function explanationRows(run: RunReport, maxLines: number): readonly Row[] {
   const [first, ...others] = getIncidents(run);
   const cause = first === undefined ? null : findCause(first, run);
-  const output = outputLines(run);
   const notes: Row = ['note', paragraph(reasonLines(run, 3))];
   const rows: readonly Row[] =
     first === undefined
@@ -89,7 +88,7 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
       : [
           ['incident', [sanitize(describeFailure(first))]],
           [cause?.label ?? '', optionalLine(cause?.text)],
-          ['output', output.slice(Math.max(0, output.length - maxLines + (cause === null ? 1 : 2)))],
+          ['output', excerptOutput(run, maxLines - (cause === null ? 1 : 2))],
           ['hint', optionalLine(first.likelyCause).map((hint) => `${hint} (not verified)`)],
           ['cause', cause?.label === 'cause' ? [] : optionalLine(first.cause)],
           notes,
@@ -102,6 +101,15 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
     left -= shown.length;
     return shown.length === 0 ? [] : [[name, shown]];
   });
+}
+
+/** Returns the lines of output up to the stack frame that the finding names, or else the last lines. */
+function excerptOutput(run: RunReport, maxLines: number): readonly string[] {
+  const lines = outputLines(run);
+  const location = /^.*\((\S+:\d+)\)/.exec(run.findings[0]?.text ?? '')?.[1];
+  const frame = lines.findIndex((line) => location !== undefined && line.includes(location));
+  const start = Math.max(0, (frame < 0 ? lines.length : frame + 1) - maxLines);
+  return lines.slice(start, start + maxLines);
 }
 
 /** Says what was tested, and everything that weakens the pass. Caveats share a line, and none is dropped. */

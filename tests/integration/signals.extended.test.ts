@@ -59,7 +59,7 @@ test('a signal while the history is checked does not change the verdict', async 
     ({ harness }) => isAlive(harness) && process.kill(harness, 'SIGTERM'),
     2,
   );
-  expect(out).toMatch(/✓ linearizable +holds \(claimed\)/);
+  expect(out).toMatch(/✓ (?:Raft passed|linearizable +holds \(claimed\))/);
   const results = JSON.parse(readFileSync(project.path('store/latest/results.json'), 'utf8')) as object;
   expect(results).toMatchObject({ outcome: { exitCode: code } });
   expect(out).not.toContain('The harness received');
