@@ -4,7 +4,7 @@ const css = String.raw;
 export const pictureStyle: string = css`
   figure.state {
     flex: none;
-    margin: auto 0 0;
+    margin: 0;
     padding: 12px 14px;
     border-top: 1px solid var(--line);
   }
