@@ -1,16 +1,16 @@
 /**
  * Holds messages across terms: a held message arrives when its recipient has the same role again, in a later term or
- * incarnation. Votes from one election thus arrive during another, and replies to a leader after it has regained office.
+ * incarnation. Votes from one election thus arrive during another, and replies to a leader after its reelection.
  * Unlike echoes.ts, this duplicates nothing, so node programs must tolerate it. A script records ordinary delays.
  */
 import type { Transmission } from '../../core/choices.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
-import { type Cancel, type Duration, type Instant, nanoseconds } from '../../core/time.ts';
+import type { Duration } from '../../core/time.ts';
 import type { Encoded } from '../../protocol/encoding.ts';
 import { decodeFrame } from '../../protocol/wire.ts';
 import { type NodeStep, type StepWatcher, shapeOf } from './node-step.ts';
-import type { Delivery } from './runtime/interruptions.ts';
+import { type Delivery, MessageInFlight } from './runtime/message-in-flight.ts';
 import type { Timeline } from './runtime/timeline.ts';
 
 export interface StaleSettings {
@@ -18,15 +18,6 @@ export interface StaleSettings {
   readonly maxHold: Duration;
   /** The longest normal delay. */
   readonly normal: Duration;
-}
-
-interface HeldMessage {
-  readonly delivery: Delivery;
-  /** The recipient's role when the message was sent. */
-  readonly role: string;
-  readonly sentAt: Instant;
-  readonly revise: Transmission['revise'];
-  cancel: Cancel;
 }
 
 /**
@@ -41,7 +32,8 @@ export class StaleMessages implements StepWatcher {
   readonly #settings: StaleSettings;
   /** Each node's role, and how many messages of each kind it has been sent in that role and term. */
   readonly #recipients = new Map<NodeId, { readonly role: string; readonly counts: Map<string, number> }>();
-  readonly #held = new Set<HeldMessage>();
+  /** The held messages, each with its recipient's role when it was sent. */
+  readonly #held = new Map<MessageInFlight, string>();
 
   constructor(timeline: Timeline, random: Random, settings: StaleSettings) {
     this.#timeline = timeline;
@@ -61,35 +53,23 @@ export class StaleMessages implements StepWatcher {
     const count = (recipient.counts.get(kind) ?? 0) + 1;
     recipient.counts.set(kind, count);
     if (!this.#random.chance(this.#settings.probability / Math.sqrt(count))) return false;
-    const message = { delivery, role: recipient.role, sentAt: this.#timeline.now(), revise, cancel: () => {} };
-    delivery.transit?.delayed();
-    this.#held.add(message);
-    this.#deliverAfter(message, this.#settings.maxHold);
+    const message = new MessageInFlight(this.#timeline, delivery, revise, () => {
+      this.#held.delete(message);
+    });
+    this.#held.set(message, recipient.role);
+    message.delay(this.#settings.maxHold, this.#settings.normal);
     return true;
   }
 
   onStep({ node, before, after }: NodeStep): void {
     if (before.role === after.role && before.term === after.term) return;
     this.#recipients.set(node, { role: after.role, counts: new Map() });
-    for (const message of this.#held) {
-      if (message.delivery.to !== node || message.role !== after.role) continue;
+    for (const [message, role] of this.#held) {
+      if (message.delivery.to !== node || role !== after.role) continue;
       if (!this.#random.chance(releaseProbabilities[before.role === after.role ? 'kept' : 'regained'])) continue;
       this.#held.delete(message);
       // Most messages arrive before the real responses, and the others just after them.
-      this.#deliverAfter(message, 6 * this.#settings.normal * this.#random.unit() ** 3);
+      message.delay(6 * this.#settings.normal * this.#random.unit() ** 3, this.#settings.normal);
     }
-  }
-
-  #deliverAfter(message: HeldMessage, wait: number): void {
-    const elapsed = this.#timeline.now() - message.sentAt;
-    // In a script, a delayed message must take longer than a normal one.
-    const delay = Math.max(this.#settings.normal + 1, elapsed + Math.ceil(wait));
-    const arrive = (): void => {
-      this.#held.delete(message);
-      message.delivery.arrive();
-    };
-    message.cancel();
-    message.revise?.(delay);
-    message.cancel = this.#timeline.after(nanoseconds(delay - elapsed), arrive, true);
   }
 }

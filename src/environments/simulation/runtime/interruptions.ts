@@ -7,24 +7,9 @@
 import type { Transmission } from '../../../core/choices.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Random } from '../../../core/random.ts';
-import { type Cancel, type Duration, type Instant, nanoseconds, seconds } from '../../../core/time.ts';
-import type { Transit } from './message-observer.ts';
+import { type Duration, seconds } from '../../../core/time.ts';
+import { type Delivery, MessageInFlight } from './message-in-flight.ts';
 import type { Timeline } from './timeline.ts';
-
-/** A message between nodes that takes a normal delay. */
-export interface Delivery {
-  readonly from: NodeId;
-  readonly to: NodeId;
-  readonly transit: Transit | undefined;
-  readonly arrive: () => void;
-}
-
-interface Flight {
-  readonly delivery: Delivery;
-  readonly sentAt: Instant;
-  readonly revise: Transmission['revise'];
-  cancel: Cancel;
-}
 
 /**
  * Each crash picks one of these lists, and draws from it what happens to each message in flight. A `held` message
@@ -51,8 +36,8 @@ export class Interruptions {
   readonly #random: Random;
   /** The longest normal delay. */
   readonly #normal: number;
-  readonly #inFlight = new Set<Flight>();
-  readonly #held = new Set<Flight>();
+  readonly #inFlight = new Set<MessageInFlight>();
+  readonly #held = new Set<MessageInFlight>();
 
   constructor(timeline: Timeline, random: Random, normal: Duration) {
     this.#timeline = timeline;
@@ -62,9 +47,12 @@ export class Interruptions {
 
   /** Delivers the message after `delay`, unless its sender crashes first. */
   carry(delivery: Delivery, delay: number, revise: Transmission['revise']): void {
-    const flight: Flight = { delivery, sentAt: this.#timeline.now(), revise, cancel: () => {} };
+    const flight = new MessageInFlight(this.#timeline, delivery, revise, () => {
+      this.#inFlight.delete(flight);
+      this.#held.delete(flight);
+    });
     this.#inFlight.add(flight);
-    this.#schedule(flight, delay);
+    flight.arriveAfter(delay);
   }
 
   crashed(node: NodeId): void {
@@ -73,11 +61,11 @@ export class Interruptions {
       if (flight.delivery.from !== node) continue;
       this.#inFlight.delete(flight);
       const fate = this.#random.pick(fates);
-      if (fate === 'lost') this.#drop(flight);
-      if (fate === 'delayed') this.#delay(flight, maxDelay * 0.01 ** this.#random.unit());
+      if (fate === 'lost') flight.drop();
+      if (fate === 'delayed') flight.delay(maxDelay * 0.01 ** this.#random.unit(), this.#normal);
       if (fate !== 'held') continue;
       this.#held.add(flight);
-      this.#delay(flight, maxHold);
+      flight.delay(maxHold, this.#normal);
     }
   }
 
@@ -94,35 +82,7 @@ export class Interruptions {
     for (const flight of this.#held) {
       if (!isDue(flight.delivery)) continue;
       this.#held.delete(flight);
-      this.#delay(flight, recoveryDelays * this.#normal * this.#random.unit());
+      flight.delay(recoveryDelays * this.#normal * this.#random.unit(), this.#normal);
     }
-  }
-
-  #drop({ cancel, delivery, revise }: Flight): void {
-    cancel();
-    delivery.transit?.dropped('lost');
-    revise?.(null);
-  }
-
-  /**
-   * Reschedules the message to arrive after `wait`. Its total delay is always made longer than the normal maximum,
-   * because scripts require that of a delayed message.
-   */
-  #delay(flight: Flight, wait: number): void {
-    const elapsed = this.#timeline.now() - flight.sentAt;
-    const delay = Math.max(this.#normal + 1, elapsed + Math.ceil(wait));
-    flight.cancel();
-    flight.delivery.transit?.delayed();
-    flight.revise?.(delay);
-    this.#schedule(flight, delay - elapsed);
-  }
-
-  #schedule(flight: Flight, wait: number): void {
-    const arrive = (): void => {
-      this.#inFlight.delete(flight);
-      this.#held.delete(flight);
-      flight.delivery.arrive();
-    };
-    flight.cancel = this.#timeline.after(nanoseconds(wait), arrive, true);
   }
 }

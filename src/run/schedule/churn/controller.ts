@@ -18,7 +18,7 @@ import {
   type Scenario,
   deposeLeader,
   fallBehind,
-  regainOffice,
+  regainLeadership,
   repeatElection,
   splitVote,
   restoreMembers,
@@ -371,7 +371,7 @@ export class ChurnController {
 
   #drawScenario(): Scenario {
     const random = this.#random;
-    if (this.#chance(this.#profile.regainOffice)) return regainOffice;
+    if (this.#chance(this.#profile.regainLeadership)) return regainLeadership;
     if (this.#chance(this.#profile.fallBehind)) return fallBehind;
     if (this.#chance(this.#profile.repeatElection)) return repeatElection;
     const members = this.#currentMembers(this.#faults.planningContext());

@@ -86,7 +86,7 @@ export interface ChurnProfile {
   /** Maximum number of the writes of `minorityWrites`. */
   readonly maxMinorityWrites: number;
   /** The probabilities of further scenarios, as for `deposeLeader`. */
-  readonly regainOffice: number;
+  readonly regainLeadership: number;
   readonly fallBehind: number;
   readonly repeatElection: number;
 }
@@ -129,7 +129,7 @@ const defaults: Choices = {
   batchWrites: [0.7],
   viaFollower: [0],
   maxMinorityWrites: [3],
-  regainOffice: [0],
+  regainLeadership: [0],
   fallBehind: [0],
   repeatElection: [0],
 };
@@ -290,9 +290,9 @@ const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
     restart: [0.2, 0.4],
     minorityWrites: [0.9],
   },
-  /** Leaders that regain office after they have accepted many writes in a minority. */
+  /** Leaders that regain leadership after they have accepted many writes in a minority. */
   reelection: {
-    regainOffice: [0.9],
+    regainLeadership: [0.9],
     quiescent: [1],
     healAll: [0],
     targetLeader: [1],
@@ -431,9 +431,9 @@ export const deposeLeader: Scenario = [
 
 /**
  * Figure 8 of the Raft paper. Two leaders in a row accept writes that no other node receives. The first then regains
- * office, and loses it again after it has replicated its old writes, but no new one.
+ * leadership, and loses it again after it has replicated its old writes, but no new one.
  */
-export const regainOffice: Scenario = [
+export const regainLeadership: Scenario = [
   { ...sidelineOnly, onNewLeader: 1, immediate: 1, writeToNewLeader: 0 },
   { ...sidelineOnly, maxMinorityWrites: 1, onNewLeader: 0.3, immediate: 0, writeToNewLeader: 0, readAfterWrite: 0 },
   { ...sidelineOnly, minorityWrites: 0 },
