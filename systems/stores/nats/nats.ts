@@ -3,11 +3,9 @@ import { UsageError } from '../../../src/core/errors.ts';
 import type { Json } from '../../../src/core/json.ts';
 import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
-import { Refused } from '../../../src/store-api/failures.ts';
 
 const bucket = 'harness';
 const replicas = 3;
-const isOutdated = (error: unknown): boolean => /wrong last sequence/.test(String(error));
 
 export const nats: ServiceSystem = defineStore({
   name: 'nats',
@@ -73,12 +71,10 @@ cluster { name: harness, listen: "${me.peer}", no_advertise: true, routes: [${ro
       async cas(key, from, to) {
         const found = await values.get(key);
         if (found === null || found.string() !== JSON.stringify(from)) return false;
-        try {
-          await values.update(key, JSON.stringify(to), found.revision);
-          return true;
-        } catch (error) {
-          throw isOutdated(error) ? new Refused('another client changed the key') : error;
-        }
+        // "wrong last sequence" is not a definite failure. The update reaches every node that considers itself the
+        // leader, and the first reply wins, so a deposed leader can reject an update that its successor commits.
+        await values.update(key, JSON.stringify(to), found.revision);
+        return true;
       },
       close: () => connection.close(),
     };
