@@ -85,3 +85,12 @@ it('the serializable reads of etcd are stale on a slow network', async () => {
   );
   expect(report.outcome.headline).toBe('etcd violated linearizability: stale read.');
 });
+
+it('ZooKeeper logs its election, and repeats', async () => {
+  using project = await projectWith('zookeeper');
+  const flags = '--node-count 2 --concurrency 2 --rate 25 --time-limit 1 --seed 1';
+  const { repeatable } = await simulate(project, flags);
+  expect(repeatable['nodes/n1/node.log']).toContain('LEADER ELECTION TOOK');
+  expect(repeatable['history.jsonl']).not.toContain('"refusal"');
+  expect((await simulate(project, flags)).repeatable).toEqual(repeatable);
+});

@@ -14,7 +14,7 @@ import { TempProject } from './temp-project.ts';
  * The name of a built-in store, or a language. A language stands for the store that `harness init` creates, with its
  * server written in that language.
  */
-export type StoreName = 'etcd' | 'redis' | 'nats' | 'Node' | 'Python';
+export type StoreName = 'etcd' | 'redis' | 'nats' | 'zookeeper' | 'Node' | 'Python';
 
 /** Replaces text in a file of the project. Fails if the text is missing. */
 export function replaceText(project: TempProject, file: string, from: string, to: string): void {

@@ -23,7 +23,7 @@ function peerPorts(address: string): string {
 
 /**
  * Looks for the jars in ZOOKEEPER_HOME, then next to the zkServer.sh on the PATH, then in Debian's location. It avoids
- * running zkServer.sh, which opens a JMX port on all interfaces.
+ * running zkServer.sh, which opens a JMX port on all interfaces. Debian's jar names no logging backend, so one is added.
  */
 const startScript = `script=$(command -v zkServer.sh || command -v zkServer)
 home=\${ZOOKEEPER_HOME:-\${script:+$(dirname "$(readlink -f "$script")")/..}}
@@ -32,7 +32,9 @@ for folder in \${home:+"$home/lib" "$home/libexec"}; do
   if ls "$folder"/zookeeper*.jar >/dev/null 2>&1; then jars="$folder/*"; fi
 done
 debian=/usr/share/java/zookeeper.jar
-if [ -z "$jars" ] && [ -f $debian ] && { [ -z "$ZOOKEEPER_HOME" ] || [ "$home" -ef /usr/share/zookeeper ]; }; then jars=$debian; fi
+if [ -z "$jars" ] && [ -f $debian ] && { [ -z "$ZOOKEEPER_HOME" ] || [ "$home" -ef /usr/share/zookeeper ]; }; then
+  jars=$debian:/usr/share/java/slf4j-log4j12.jar:/usr/share/java/log4j-1.2.jar
+fi
 if [ -z "$jars" ] && [ -n "$ZOOKEEPER_HOME" ]; then echo "Error: ZOOKEEPER_HOME has no lib/zookeeper*.jar: $home" >&2; exit 1; fi
 [ -n "$jars" ] || { echo 'Error: ZooKeeper was not found.' >&2; exit 127; }
 exec "\${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx128m -cp "$jars" "-Dlog4j.configuration=file:$1/log4j.properties" \\
