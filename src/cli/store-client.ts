@@ -1,13 +1,12 @@
 /** The entry point of the supervised process that runs the clients of a simulated store. */
-import { stores } from '../../systems/stores/index.ts';
 import { UsageError } from '../core/errors.ts';
 import { type HostSettings, serveClients } from '../environments/simulation/server/client-host.ts';
 import type { ServiceSystem, System } from '../protocol/system.ts';
 import { onUnownedError } from '../store-api/isolation.ts';
 
 async function loadSystems({ source }: HostSettings): Promise<{ readonly [name: string]: System }> {
-  if (source === undefined) return stores;
-  // Import lazily, because this process starts once per run and should start fast.
+  // Import lazily, so that this process starts fast, and a password is drawn only after `serveClients` has set the seed.
+  if (source === undefined) return (await import('../../systems/stores/index.ts')).stores;
   const { loadSavedFiles } = await import('./configuration.ts');
   return (await loadSavedFiles({ ...source, defaults: [] }, { systems: {}, workloads: {}, nemeses: {} })).catalogue
     .systems;

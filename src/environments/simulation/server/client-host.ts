@@ -16,6 +16,7 @@ import type { ClientConnection, Deployment } from '../../environment.ts';
 import { RealWorld } from '../../real/real-world.ts';
 import { serviceChannels } from '../../real/service-channel.ts';
 import { locateNodes } from '../../real/service-start.ts';
+import { seedRandomFunctions } from './client-randomness.ts';
 import { assignAddresses, describeServer } from './server-addresses.ts';
 
 export interface HostSettings {
@@ -23,6 +24,7 @@ export interface HostSettings {
   readonly source: Deployment['source'];
   readonly project: ComposeProject | undefined;
   readonly options: SystemOptions;
+  readonly seed: number;
   /** The IP address of each node. */
   readonly addresses: { readonly [node: NodeId]: string };
   /** The working directory and the environment of harness, which the definition may read. */
@@ -92,6 +94,7 @@ export function serveClients(load: (settings: HostSettings) => Promise<ServiceSy
   let host: ClientHost | undefined;
   let requests = 0;
   const start = async (settings: HostSettings): Promise<void> => {
+    seedRandomFunctions(settings.seed);
     process.chdir(settings.directory);
     Object.assign(process.env, settings.variables);
     host = new ClientHost(await load(settings), settings);

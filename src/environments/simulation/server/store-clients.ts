@@ -110,9 +110,12 @@ export class StoreClients {
    * Loads the store's definition. Loading takes no virtual time, so that the run does not depend on which files are
    * loaded.
    */
-  load(settings: Omit<HostSettings, 'directory' | 'variables'>): void {
+  load(settings: Omit<HostSettings, 'seed' | 'directory' | 'variables'>): void {
     const variables = Object.fromEntries(Object.entries(process.env).filter(([name]) => !isProxyVariable(name)));
-    this.#ask({ kind: 'load', settings: { ...settings, directory: process.cwd(), variables } });
+    this.#ask({
+      kind: 'load',
+      settings: { ...settings, seed: this.#options.seed, directory: process.cwd(), variables },
+    });
     this.#origin = maxAnswerTime;
     this.#schedule();
   }

@@ -1,0 +1,26 @@
+/** A simulated store must not depend on where harness is installed. Needs Redis, NATS and user namespaces. */
+import { cpSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { beforeEach, expect, it } from 'vitest';
+import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
+import { projectWith, simulate } from './simulated-stores.ts';
+import { TempProject } from './temp-project.ts';
+
+const limitation = findServerLimitation();
+beforeEach(({ skip }) => skip(limitation !== null, limitation ?? ''));
+
+const root = join(import.meta.dirname, '../..');
+
+// Redis has a random password, and the NATS client has random inbox names.
+it.each(['redis', 'nats'] as const)('%s replays exactly from another installation', async (store) => {
+  using project = await projectWith(store);
+  await simulate(project, `--node-count 3 --concurrency 3 --rate 25 --time-limit 1 --seed 1`);
+  using copy = new TempProject({}, `harness-${'long-'.repeat(20)}`);
+  for (const path of ['bin', 'dist', 'package.json', 'src/environments/supervisor/native'])
+    cpSync(join(root, path), copy.path(path), { recursive: true });
+  symlinkSync(join(root, 'node_modules'), copy.path('node_modules'));
+  const options = { cwd: project.folder, reject: false, all: true } as const;
+  const { all } = await execa(process.execPath, [copy.path('bin/harness'), 'replay'], options);
+  expect(all).toMatch(/the same [\d,]+ events as before/);
+});
