@@ -1,6 +1,7 @@
 /** Tests the checks after all faults have healed: every key must be served, and all replicas must agree. */
 import { expect, it } from 'vitest';
 import { instant, seconds } from '../../core/time.ts';
+import { readAt } from '../../generators/final-reads.ts';
 import type { Claim } from '../../protocol/system.ts';
 import type { Test } from '../plan/plan.ts';
 import { Journal } from '../results/journal.ts';
@@ -90,4 +91,19 @@ it('a finding says "last error" only once', () => {
   const home = options.test.plan.nodes[0]!;
   phase.ended({ home, node: home, call: { f: 'read', key: 'k', value: null }, outcome: { type: 'fail', error } });
   expect(phase.describeViolation()).toContain('Last error: No result (No leader).');
+});
+
+it('the leader of a program serves the final reads that only followers were asked for', async () => {
+  const base = fakeTest();
+  const reads = base.plan.nodes.map((node) => ({ node, call: { f: 'read', key: `at ${node}`, value: null } }));
+  const test: Test = {
+    ...base,
+    plan: { ...base.plan, recoveryTime: within },
+    workload: { ...base.workload, mayFailOften: true, final: () => readAt(reads) },
+  };
+  const journal = new Journal(null);
+  const cluster = new FakeCluster({ trace: simulated, refuses: (node) => node !== 'n1' });
+  await drive({ test, cluster, journal, signal: new AbortController().signal });
+  const served = journal.events.filter(({ type, key }) => type === 'ok' && key !== 'k');
+  expect(served.map(({ key }) => key)).toEqual(['at n1', 'at n2', 'at n3']);
 });

@@ -28,6 +28,11 @@ export interface FinalPhaseOptions {
   readonly done: () => void;
 }
 
+interface FinalRead {
+  readonly node: NodeId;
+  readonly call: Call;
+}
+
 const retryPause = seconds(1);
 const followerRetries = 2;
 /**
@@ -43,7 +48,8 @@ export class FinalPhase {
   readonly #failedKeys = new Map<string, string>();
   /** The IDs of the planned reads that have succeeded or must not be retried. */
   readonly #finished = new Set<string>();
-  readonly #toRetry = new Map<string, { readonly node: NodeId; readonly call: Call }>();
+  readonly #toRetry = new Map<string, FinalRead>();
+  #lastServer: NodeId | null = null;
   #retries = 0;
   /** Set during the pause before a retry. */
   #cancelPause: Cancel | null = null;
@@ -87,6 +93,7 @@ export class FinalPhase {
       if (!this.#finished.has(retry)) this.#toRetry.set(retry, { node: next, call });
     }
     if (outcome.type === 'ok') {
+      this.#lastServer = home;
       this.#servedKeys.add(key);
       this.#failedKeys.delete(key);
     } else if ((f === 'read' || f === 'count') && !this.#servedKeys.has(key))
@@ -132,23 +139,28 @@ export class FinalPhase {
   }
 
   /**
-   * Whether other nodes have served all reads that keep failing. The followers of a node program may refuse reads
-   * forever, and waiting for them would cost more CPU time than the rest of a simulated run.
+   * The followers of a node program may refuse reads forever, and waiting for them would cost more CPU time than the
+   * rest of a simulated run. After a few retries, the node that serves reads therefore takes over those that no node has
+   * served.
    */
-  #areOnlyFollowersLeft(): boolean {
+  #listRetries(): readonly FinalRead[] {
     const { plan, workload } = this.#options.test;
+    const failed = [...this.#toRetry.values()];
     if (plan.recoveryTime === undefined || workload.mayFailOften !== true || this.#retries < followerRetries)
-      return false;
-    return [...this.#toRetry.values()].every(({ call: { f, key, value: input } }) =>
-      plan.nodes.some((home) => this.#finished.has(finalReadId(plan, { home, f, key, input }))),
-    );
+      return failed;
+    const idAt = (home: NodeId, { f, key, value: input }: Call): string => finalReadId(plan, { home, f, key, input });
+    const reads = failed
+      .filter(({ call }) => !plan.nodes.some((home) => this.#finished.has(idAt(home, call))))
+      .flatMap((read) => [read, { ...read, node: this.#lastServer ?? read.node }]);
+    return [...new Map(reads.map((read) => [idAt(read.node, read.call), read])).values()];
   }
 
   #retry(): void {
     const { operations, world, done } = this.#options;
-    if (this.#stopped || this.#toRetry.size === 0 || this.#areOnlyFollowersLeft()) return done();
+    const failed = this.#listRetries();
+    if (this.#stopped || failed.length === 0) return done();
     const round = ++this.#retries;
-    const reads = [...this.#toRetry.values()].map(({ node, call }) => ({ node, call: retryCall(call, round) }));
+    const reads = failed.map(({ node, call }) => ({ node, call: retryCall(call, round) }));
     this.#cancelPause = world.after(retryPause, () => {
       this.#cancelPause = null;
       operations.runGenerator(readAt(reads), () => this.#retry());
