@@ -135,15 +135,19 @@ const shortFault: Nemesis['shortFault'] = (node, view, { isStore }) => {
  * stays connected to both sides. Some partitions also drop the frames in flight, so that the last messages that a node
  * sent never arrive.
  */
-const sideline: ChurnHook = (side, view, { isStore }) => {
+const sideline: ChurnHook = (side, view, { isStore, isolation }) => {
   const { nodes, random } = view;
   const rest = others(nodes, side);
   if (rest.length === 0) return null;
   const planned =
-    rest.length > 1 && random.chance(0.2)
-      ? cutOff(view, side, others(rest, [random.pick(rest)]), '|')
-      : cutOff(view, side, rest, isStore === true || random.chance(0.8) ? '|' : random.pick(['-/->', '<-/-']));
-  return random.chance(0.35) ? { ...planned, fault: { ...planned.fault, severs: true } } : planned;
+    isolation !== undefined
+      ? cutOff(view, side, rest, '|')
+      : rest.length > 1 && random.chance(0.2)
+        ? cutOff(view, side, others(rest, [random.pick(rest)]), '|')
+        : cutOff(view, side, rest, isStore === true || random.chance(0.8) ? '|' : random.pick(['-/->', '<-/-']));
+  return (isolation?.severs ?? random.chance(0.35))
+    ? { ...planned, fault: { ...planned.fault, severs: true } }
+    : planned;
 };
 
 function cutOff(view: NemesisView, side: Nodes, rest: Nodes, direction: '|' | '-/->' | '<-/-'): Cut {

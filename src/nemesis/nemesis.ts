@@ -87,6 +87,8 @@ export interface ShortFaultContext {
   readonly variants: readonly NemesisVariant[];
   /** Whether the system is a store. Short faults cut a store's links in both directions. Default: false. */
   readonly isStore?: boolean | undefined;
+  /** Asks `sideline` for a complete partition, and says whether it drops the messages in flight. Default: both are random. */
+  readonly isolation?: { readonly severs: boolean } | undefined;
 }
 
 export interface NemesisVariant {

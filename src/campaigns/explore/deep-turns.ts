@@ -18,23 +18,28 @@ export interface DeepTurn extends Pick<Turn, 'profile' | 'nodeCount' | 'nemeses'
 const allFaults = { partition: 1, kill: 1, pause: 1, packets: 1 };
 const noRestarts = { ...allFaults, kill: 0 };
 const onlyPartitions = { partition: 1, kill: 0, pause: 0, packets: 0 };
-const compaction: DeepTurn = { profile: 'compaction', changes: 16, nemeses: allFaults, keys: [3, 8], isHeavy: true };
+const withKills = { ...onlyPartitions, kill: 1 };
+const compaction: DeepTurn = { profile: 'compaction', changes: 12, nemeses: allFaults, keys: [3, 8], isHeavy: true };
 
 /** Null stands for fault bursts or long faults. */
 export const programTurns: readonly (DeepTurn | null)[] = [
   { profile: 'divergent-logs', changes: 25, nemeses: allFaults },
   { profile: 'stale-reads', changes: 15, nemeses: noRestarts, lateness: 'hold', hasLateInit: true },
-  { profile: 'reelection', changes: 25, nemeses: onlyPartitions },
-  { profile: 'double-votes', changes: 30, nemeses: { ...onlyPartitions, kill: 1 } },
+  { profile: 'reelection', changes: 20, nemeses: onlyPartitions },
+  { profile: 'double-votes', changes: 20, nemeses: withKills },
   compaction,
   { profile: 'stale-candidates', changes: 40, nemeses: { ...noRestarts, pause: 0 }, lateness: 'stale' },
   { profile: 'forwarding', changes: 20, nemeses: noRestarts, lateness: 'hold' },
   { profile: 'crash-recovery', changes: 8, nemeses: allFaults },
-  { profile: 'reelection', changes: 30, nemeses: { ...onlyPartitions, packets: 0.5 }, nodeCount: 5, lateness: 'stale' },
+  { profile: 'reelection', changes: 24, nemeses: { ...onlyPartitions, packets: 0.5 }, nodeCount: 5, lateness: 'stale' },
   { ...compaction, nemeses: { ...allFaults, kill: 0.3 }, lateness: 'hold' },
   { profile: 'elections', changes: 30, nemeses: { ...allFaults, kill: 0.5 }, lateness: 'stale' },
   { profile: 'catch-up', changes: 12, nemeses: noRestarts, nodeCount: 4, lateness: 'hold' },
   null,
+  { profile: 'log-repair', changes: 25, nemeses: onlyPartitions },
+  { profile: 'empty-logs', changes: 3, nemeses: onlyPartitions, lateness: 'hold' },
+  { ...compaction, nemeses: withKills, lateness: 'stale' },
+  { profile: 'empty-logs', changes: 4, nemeses: withKills, lateness: 'hold' },
 ];
 
 /** Stores keep their usual runs, except for one heavy run in this many seeds. */

@@ -1,8 +1,8 @@
 /**
  * Draws the runs of a node program or a store. They differ from those of a protocol in three ways:
  *
- * - The network does not duplicate messages. For a node program it only delivers some of them late, as Maelstrom's
- *   does. For a store it may lose segments, which TCP retransmits.
+ * - The network does not duplicate messages. For a node program it delivers some of them late, and may lose a
+ *   few. For a store it may lose segments, which TCP retransmits.
  * - The system's timeouts cannot be scaled. All times are multiples of the pace, which is its longest timeout.
  * - A virtual second costs far more CPU time, so runs have few nodes, few faults and few operations.
  */

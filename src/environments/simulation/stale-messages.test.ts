@@ -27,3 +27,28 @@ test('a held message arrives once, when its recipient has the same role again', 
 test('it arrives after the longest hold if the recipient never has that role again', () => {
   expect(send(['follower', 'candidate'])).toEqual({ arrivals: [9e9], recorded: 9e9 });
 });
+
+/** Sends a follower 300 appends and then a snapshot, and restarts it after a second. Returns what arrives by then. */
+function restartFollower(chance: (probability: number) => boolean) {
+  const [timeline, from, to] = [new Timeline(), nodeId('n1'), nodeId('n2')];
+  const settings = { probability: 1, maxHold: seconds(9), normal: milliseconds(1) };
+  const stale = new StaleMessages(timeline, { chance, unit: () => 0 } as never, settings);
+  const result = { released: [] as string[], lost: [] as string[] };
+  stale.onStep({ node: to, before: {}, after: { role: 'follower' } } as never);
+  for (const type of [...Array.from({ length: 300 }, () => 'append'), 'snapshot']) {
+    const arrive = () => timeline.now() < seconds(9) && result.released.push(type);
+    const revise = (delay: number | null) => delay === null && result.lost.push(type);
+    stale.hold({ from, to, transit: undefined, arrive }, encodeFrame(from, to, { type }), revise);
+  }
+  timeline.after(seconds(1), () => stale.onStart(to));
+  while (timeline.advance());
+  return result;
+}
+
+test('a restarted follower gets only the rarest held message', () => {
+  expect(restartFollower((probability) => probability > 0.5)).toEqual({ released: ['snapshot'], lost: [] });
+});
+
+test('only rare messages are lost', () => {
+  expect(restartFollower(() => true)).toEqual({ released: ['append'], lost: ['snapshot'] });
+});

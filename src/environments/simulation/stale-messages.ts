@@ -26,14 +26,28 @@ export interface StaleSettings {
  */
 const releaseProbabilities = { regained: 0.8, kept: 0.2 };
 
+/**
+ * Messages of a kind with less than this share of the traffic, such as snapshots, are held `weight` times as often. Some
+ * of those are lost instead, because random loss would seldom hit them.
+ */
+const rare = { share: 0.005, weight: 2.5, loss: 0.3 };
+
+interface Held {
+  readonly kind: string;
+  /** The recipient's role when the message was sent. */
+  readonly role: string;
+}
+
 export class StaleMessages implements StepWatcher {
   readonly #timeline: Timeline;
   readonly #random: Random;
   readonly #settings: StaleSettings;
   /** Each node's role, and how many messages of each kind it has been sent in that role and term. */
   readonly #recipients = new Map<NodeId, { readonly role: string; readonly counts: Map<string, number> }>();
-  /** The held messages, each with its recipient's role when it was sent. */
-  readonly #held = new Map<MessageInFlight, string>();
+  readonly #held = new Map<MessageInFlight, Held>();
+  /** The number of messages of each kind in the whole run, and their sum. */
+  readonly #totals = new Map<string, number>();
+  #sent = 0;
 
   constructor(timeline: Timeline, random: Random, settings: StaleSettings) {
     this.#timeline = timeline;
@@ -42,7 +56,7 @@ export class StaleMessages implements StepWatcher {
   }
 
   /**
-   * Returns whether the message is held. The probability falls with each message of a kind, so rejections are held more
+   * Returns whether the message is held or lost. The probability falls with each message of a kind, so rejections are held more
    * often than heartbeats, and a stable cluster is hardly disturbed.
    */
   hold(delivery: Delivery, frame: Encoded, revise: Transmission['revise']): boolean {
@@ -52,24 +66,44 @@ export class StaleMessages implements StepWatcher {
     const kind = `${body.type} ${shapeOf(body)}`;
     const count = (recipient.counts.get(kind) ?? 0) + 1;
     recipient.counts.set(kind, count);
-    if (!this.#random.chance(this.#settings.probability / Math.sqrt(count))) return false;
+    const total = (this.#totals.get(kind) ?? 0) + 1;
+    this.#totals.set(kind, total);
+    const isRare = total < rare.share * ++this.#sent;
+    const weight = isRare ? rare.weight : 1;
+    if (!this.#random.chance((weight * this.#settings.probability) / Math.sqrt(count))) return false;
     const message = new MessageInFlight(this.#timeline, delivery, revise, () => {
       this.#held.delete(message);
     });
-    this.#held.set(message, recipient.role);
+    if (isRare && this.#random.chance(rare.loss)) {
+      message.drop();
+      return true;
+    }
+    this.#held.set(message, { kind, role: recipient.role });
     message.delay(this.#settings.maxHold, this.#settings.normal);
     return true;
+  }
+
+  /** Releases only the rarest message, because the others would often restore the state that the restart has lost. */
+  onStart(node: NodeId): void {
+    const totalOf = ({ kind }: Held): number => this.#totals.get(kind) ?? 0;
+    const [rarest] = [...this.#held]
+      .filter(([message, { role }]) => message.delivery.to === node && role === 'follower')
+      .toSorted(([, one], [, other]) => totalOf(one) - totalOf(other));
+    if (rarest !== undefined) this.#release(rarest[0]);
   }
 
   onStep({ node, before, after }: NodeStep): void {
     if (before.role === after.role && before.term === after.term) return;
     this.#recipients.set(node, { role: after.role, counts: new Map() });
-    for (const [message, role] of this.#held) {
-      if (message.delivery.to !== node || role !== after.role) continue;
-      if (!this.#random.chance(releaseProbabilities[before.role === after.role ? 'kept' : 'regained'])) continue;
-      this.#held.delete(message);
-      // Most messages arrive before the real responses, and the others just after them.
-      message.delay(6 * this.#settings.normal * this.#random.unit() ** 3, this.#settings.normal);
-    }
+    const probability = releaseProbabilities[before.role === after.role ? 'kept' : 'regained'];
+    for (const [message, { role }] of this.#held)
+      if (message.delivery.to === node && role === after.role && this.#random.chance(probability))
+        this.#release(message);
+  }
+
+  /** Most messages arrive before the real responses, and the others just after them. */
+  #release(message: MessageInFlight): void {
+    this.#held.delete(message);
+    message.delay(6 * this.#settings.normal * this.#random.unit() ** 3, this.#settings.normal);
   }
 }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { partition } from '../../../../nemeses/partition.ts';
 import { type NodeId, nodeNames } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import { seeded } from '../../../core/random.ts';
@@ -30,7 +31,7 @@ const ignore = (): void => {};
 /**
  * Creates a controller for a cluster led by n1. Each action returns the effects that it caused, such as `freeze n2`.
  */
-function makeController(seed: number, preset?: ChurnPreset) {
+function makeController(seed: number, preset?: ChurnPreset, selected = withHooks) {
   let [now, faults, requests] = [instant(0), 0, [] as string[]];
   const effects: ScheduleEffects = {
     start: ignore,
@@ -43,7 +44,8 @@ function makeController(seed: number, preset?: ChurnPreset) {
     wakeAt: ignore,
     done: ignore,
     sendRequest: (node, purpose) => void requests.push(`${purpose} ${node}`),
-    record: (change, { variant, targets }) => void (change === 'begin' && requests.push(`${variant} ${targets}`)),
+    record: (change, { variant, targets, fault }) =>
+      void (change === 'begin' && requests.push(`${variant} ${targets}${'severs' in fault ? ', severed' : ''}`)),
   };
   const times = { interval: seconds(1), inspectTimeout: seconds(1), resultTimeout: seconds(1000) };
   const context = {
@@ -55,7 +57,7 @@ function makeController(seed: number, preset?: ChurnPreset) {
     nextRound: () => 0,
     nextFault: () => ++faults,
   };
-  const selections = [{ nemesis: withHooks, variants: withHooks.variants }];
+  const selections = [{ nemesis: selected, variants: selected.variants }];
   const plan = { selections, pace: seconds(1), first: now, until: instant(1e12), transitions: 100, preset };
   const [cluster, random] = [new ClusterView(nodes), seeded(seed)];
   for (const node of nodes) cluster.observe(node, node === n1 ? leader(1) : follower);
@@ -164,4 +166,29 @@ test.each([
   ['catch-up', ''],
 ] as const)('with %s, a leader that steps down receives "%s"', (preset, expected) => {
   expect(makeController(1, preset).turn(n1, follower).join()).toBe(expected);
+});
+
+test('interruptRepair isolates two leaders, the voter of the third, and then the third', () => {
+  const expected = [
+    'sideline n2 (primary) | n1 n3',
+    'sideline n3 (primary) | n1 n2, severed',
+    'sideline n1 | n2 (primary) n3, severed',
+    'sideline n2 (primary) | n1 n3, severed',
+  ];
+  const followsScenario = (seed: number): boolean => {
+    const controller = makeController(seed, 'log-repair', partition);
+    controller.transition();
+    controller.turn(n2, leader(2));
+    const events = [
+      () => controller.write(),
+      () => controller.turn(n3, leader(3)),
+      () => [controller.turn(n2, follower), controller.turn(n2, leader(4))],
+      () => controller.counted(n3),
+    ];
+    return events.every((event, index) => {
+      event();
+      return controller.transition()[0] === expected[index];
+    });
+  };
+  expect(fraction(seeds.slice(0, 200), followsScenario)).toBeGreaterThan(0.8);
 });

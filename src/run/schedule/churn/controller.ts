@@ -18,6 +18,7 @@ import {
   type Scenario,
   deposeLeader,
   fallBehind,
+  interruptRepair,
   regainLeadership,
   repeatElection,
   splitVote,
@@ -169,12 +170,14 @@ export class ChurnController {
     const triesRequest =
       !isInScenario && !this.#wasRequestOnly && leader !== null && random.chance(0.7 * this.#profile.request);
     this.#wasRequestOnly = triesRequest && faults.request(now, effects) && random.chance(0.7);
-    if (this.#wasRequestOnly) return this.#interruptRequest(now, effects);
+    if (this.#wasRequestOnly) return this.#interruptSoon(now, effects);
     // If a fault is slow to complete, let the cluster recover before that fault times out. Some faults, such as
     // membership changes, need a working cluster.
     const transition = faults.tracker.isResultLate(now) ? fullRecovery : drawTransition(state);
     this.#apply(now, transition, leader !== null && state.triggerNodes.includes(leader), effects);
     this.#scheduleReads(now);
+    if (state.progress !== 'stuck' && this.#chance(this.#profile.afterFewSteps))
+      return this.#interruptSoon(now, effects);
     if (state.progress !== 'stuck' && (this.#maybeAwaitReads(now) || this.#maybeAwaitWrite(now, effects))) return;
     this.#exerciseMinority(now, transition.leader === 'sidelined' ? leader : null, isInScenario, effects);
     const { timeout, requestDelay, ...wait } = drawWaitPlan(
@@ -327,8 +330,8 @@ export class ChurnController {
     }
   }
 
-  /** Schedules the next transition to happen while an operator request is still being replicated. */
-  #interruptRequest(now: Instant, effects: ScheduleEffects): void {
+  /** Schedules the next transition within a few messages, for example while an operator request is being replicated. */
+  #interruptSoon(now: Instant, effects: ScheduleEffects): void {
     this.#due = this.#after(now, 0.5);
     this.#nextBatchAt = this.#after(now, 0.02 + 0.1 * this.#random.unit());
     this.#countSteps(2, effects);
@@ -374,6 +377,7 @@ export class ChurnController {
     if (this.#chance(this.#profile.regainLeadership)) return regainLeadership;
     if (this.#chance(this.#profile.fallBehind)) return fallBehind;
     if (this.#chance(this.#profile.repeatElection)) return repeatElection;
+    if (this.#chance(this.#profile.interruptRepair)) return interruptRepair;
     const members = this.#currentMembers(this.#faults.planningContext());
     if (random.chance(this.#profile.competingReconfigurations))
       return members.length < this.#cluster.nodes.length ? restoreMembers : competingReconfigurations;

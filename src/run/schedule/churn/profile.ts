@@ -89,6 +89,14 @@ export interface ChurnProfile {
   readonly regainLeadership: number;
   readonly fallBehind: number;
   readonly repeatElection: number;
+  readonly interruptRepair: number;
+  /** Probability that the next transition follows within a few messages. */
+  readonly afterFewSteps: number;
+  /**
+   * Probability that a transition is exact: a complete partition isolates other nodes than before, chosen only by
+   * `targetLeader`. Almost half of the other transitions let the leader keep a majority, which ends a scenario.
+   */
+  readonly exact: number;
 }
 
 /**
@@ -132,6 +140,9 @@ const defaults: Choices = {
   regainLeadership: [0],
   fallBehind: [0],
   repeatElection: [0],
+  interruptRepair: [0],
+  afterFewSteps: [0],
+  exact: [0],
 };
 
 const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
@@ -280,7 +291,8 @@ const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
   },
   /** Nodes that miss so many writes that they need a snapshot, and then restart or lead. */
   compaction: {
-    fallBehind: [0.4],
+    fallBehind: [0.6],
+    exact: [0.7],
     quiescent: [0.8],
     maxWrites: [3, 8],
     maxBatchSize: [2],
@@ -293,6 +305,7 @@ const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
   /** Leaders that regain leadership after they have accepted many writes in a minority. */
   reelection: {
     regainLeadership: [0.9],
+    exact: [0.6, 1],
     quiescent: [1],
     healAll: [0],
     targetLeader: [1],
@@ -305,6 +318,7 @@ const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
   /** Voters that restart, and are then asked by a second candidate of the same term. */
   'double-votes': {
     repeatElection: [0.9],
+    exact: [0.9],
     quiescent: [1],
     healAll: [0],
     targetLeader: [1],
@@ -323,6 +337,30 @@ const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
     hasLag: [false],
     minorityWrites: [1],
     readAfterWrite: [0.2, 1],
+  },
+  /** Leaders that fail while they repair the logs of their followers. */
+  'log-repair': {
+    interruptRepair: [0.9],
+    exact: [1],
+    quiescent: [1],
+    healAll: [0],
+    targetLeader: [1],
+    hasLag: [false],
+    maxWrites: [1],
+    maxBatchSize: [1],
+    minorityWrites: [1],
+    readAfterWrite: [0],
+  },
+  /** Nodes that are sidelined before the first write, and return to a new leader under load. It has no warmup. */
+  'empty-logs': {
+    sideline: [1],
+    exact: [1],
+    healAll: [0],
+    targetLeader: [1],
+    hasLag: [false],
+    maxWrites: [3, 8],
+    maxBatchSize: [8],
+    restart: [0, 0.4],
   },
   /** Leaders that fail while followers wait for the results of forwarded requests. */
   forwarding: {
@@ -352,6 +390,8 @@ export type ChurnPreset =
   | 'reelection'
   | 'double-votes'
   | 'stale-candidates'
+  | 'log-repair'
+  | 'empty-logs'
   | 'forwarding';
 export const churnPresets = Object.keys(presets) as readonly ChurnPreset[];
 
@@ -440,6 +480,17 @@ export const regainLeadership: Scenario = [
 ];
 
 /**
+ * Two leaders in a row accept writes that no other node receives. The third leader then reaches only the second, and is
+ * sidelined before it has repaired that node's log. The next majority lacks whatever the node has discarded.
+ */
+export const interruptRepair: Scenario = [
+  { ...sidelineOnly, onNewLeader: 1, immediate: 1, writeToNewLeader: 0 },
+  { ...sidelineOnly, onNewLeader: 1, immediate: 1, writeToNewLeader: 0 },
+  { ...sidelineOnly, targetLeader: 0, afterFewSteps: 1 },
+  { ...sidelineOnly, minorityWrites: 0 },
+];
+
+/**
  * Holds two elections for one term. The winner of the first is sidelined at once, while its voters and the old leader
  * restart. The old leader has not heard of that term, and may run for it.
  */
@@ -449,7 +500,10 @@ export const repeatElection: Scenario = [
   sidelineOnly,
 ];
 
-/** Lets the sidelined nodes miss so many writes that the others may compact their logs. */
+/**
+ * Lets the sidelined nodes miss so many writes that the others may compact their logs. The next majority needs these
+ * nodes, and the one after it depends on what they have stored.
+ */
 export const fallBehind: Scenario = [
   {
     ...sidelineOnly,
@@ -458,8 +512,11 @@ export const fallBehind: Scenario = [
     maxBatchSize: 12,
     batchWrites: 1,
     readAfterWrite: 0,
-    fallBehind: 0,
+    exact: 1,
+    quiescent: 1,
   },
+  { ...sidelineOnly, targetLeader: 0.4, exact: 1, afterFewSteps: 0.3 },
+  { ...sidelineOnly, restart: 0.7 },
 ];
 
 /** Freezes a candidate before it has requested votes, and resumes it just after another node has won the same term. */

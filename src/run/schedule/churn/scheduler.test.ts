@@ -113,3 +113,11 @@ test('with endsAtStall, the churn ends soon after the writes stop, and leaves th
     expect(finishedAt).toBeGreaterThanOrEqual(lastChange + seconds(13));
   }
 });
+
+test('empty-logs sidelines a node before the first write, and goes on until a write has succeeded', () => {
+  const churn = { transitions: 2, functions: ['write'], preset: 'empty-logs' } as const;
+  const shortFaults = { pace: seconds(1), within: seconds(200), churn };
+  const { faults, finishedAt } = runChurn(1, { shortFaults, completed: writes.filter(({ at }) => at > seconds(60)) });
+  expect(faults[0]?.startAt).toBeLessThan(seconds(1));
+  expect(finishedAt).toBeGreaterThan(seconds(60));
+});

@@ -66,7 +66,12 @@ export class ChurnScheduler extends FaultScheduler<Stage> {
     this.#faults = new ChurnFaults(plan, context, this.#cluster, random);
     this.tracker = this.#faults.tracker;
     this.#pendingFunctions = new Set(plan.functions);
-    this.stage = { kind: 'warmup', until: plus(plan.first, nanoseconds(warmup.timeout * plan.pace)) };
+    const paces = this.#skipsWarmup ? 0 : warmup.timeout;
+    this.stage = { kind: 'warmup', until: plus(plan.first, nanoseconds(paces * plan.pace)) };
+  }
+
+  get #skipsWarmup(): boolean {
+    return this.#plan.preset === 'empty-logs';
   }
 
   override stop(now: Instant, effects: ScheduleEffects): void {
@@ -83,9 +88,10 @@ export class ChurnScheduler extends FaultScheduler<Stage> {
     const mayEnd = this.#plan.endsAtStall === true && this.#hasWritten;
     const stall = mayEnd ? stage.controller.checkStall(now, effects) : 'none';
     if (stall === 'waiting') return;
-    // For a simulated store, continue until a write has succeeded. Its run has few transitions, and would test nothing
-    // if they all passed before the store had recovered.
-    const needsWrite = this.#plan.isStore === true && this.#plan.isReal !== true && !this.#hasWritten;
+    // For a simulated store, or without a warmup, continue until a write has succeeded. Such a run has few transitions,
+    // and would test nothing if they all passed before the system had started or recovered.
+    const isShort = this.#skipsWarmup || (this.#plan.isStore === true && this.#plan.isReal !== true);
+    const needsWrite = isShort && !this.#hasWritten;
     if (stall === 'none' && (needsWrite || stage.controller.transitionCount < this.#plan.transitions))
       return this.#inspect(now, stage.controller, effects);
     this.stage = null;

@@ -11,7 +11,7 @@ import type { ShortFaultPlan } from '../fault-rotation.ts';
 import { type ScheduleEffects, shortFaultVariant } from '../fault-record.ts';
 import { FaultTracker } from '../fault-tracker.ts';
 import { others } from '../../../nemesis/grudge.ts';
-import type { NemesisView, PlannedFault, ChurnHooks } from '../../../nemesis/nemesis.ts';
+import type { NemesisView, PlannedFault, ChurnHooks, ShortFaultContext } from '../../../nemesis/nemesis.ts';
 import type { SchedulerContext } from '../scheduler-context.ts';
 import type { NemesisSelection } from '../selection.ts';
 import { primary } from '../../../nemesis/targets.ts';
@@ -41,7 +41,8 @@ export interface Transition {
 }
 
 /** The inputs that a nemesis needs to plan a fault. */
-export interface PlanningContext extends Pick<ShortFaultPlan, 'selections' | 'pace' | 'isStore'> {
+export interface PlanningContext
+  extends Pick<ShortFaultPlan, 'selections' | 'pace' | 'isStore'>, Pick<ShortFaultContext, 'isolation'> {
   readonly view: NemesisView;
   /** The nodes of the replication group that the faults aim at. Default: all nodes. */
   readonly groupNodes?: readonly NodeId[] | undefined;
@@ -86,7 +87,8 @@ export function drawTransition(state: ChurnState): Transition {
   const nodes = state.groupNodes ?? view.nodes;
   const changesSides = progress === 'stuck' || random.chance(profile.sideline);
   const healsAll = random.chance({ ok: profile.healAll, noWrites: 0.5, stuck: 0.6 }[progress]);
-  const sideline = changesSides && !healsAll ? planChurnFault('sideline', drawSidelined(state), state) : null;
+  const isExact = profile.exact > 0 && random.chance(profile.exact);
+  const sideline = changesSides && !healsAll ? planSideline(state, isExact) : null;
   const nextSidelined = changesSides ? (sideline?.nodes ?? []) : sidelined;
   const working = others(nodes, nextSidelined);
   // These nodes belong to both the old and the new majority, so only they can carry state from one to the other.
@@ -100,7 +102,8 @@ export function drawTransition(state: ChurnState): Transition {
     working,
     [random.pick(nodes)],
   ];
-  const targets = random.pick(groups.filter((group) => group.length > 0));
+  const targets =
+    isExact && intersection.length > 0 ? intersection : random.pick(groups.filter((group) => group.length > 0));
   const planShort = (
     hook: HookName,
     affected: readonly NodeId[],
@@ -133,6 +136,23 @@ export function drawTransition(state: ChurnState): Transition {
   };
 }
 
+/** See `ChurnProfile.exact`. After a trigger, an exact partition also drops the messages in flight. */
+function planSideline(state: ChurnState, isExact: boolean): ChurnFault | null {
+  const { view, profile, sidelined, triggerNodes, groupNodes: nodes = view.nodes } = state;
+  const selections = state.selections.filter(({ nemesis }) => nemesis.needs.includes('partition'));
+  if (!isExact || selections.length === 0) return planChurnFault('sideline', drawSidelined(state), state);
+  const working = view.random.shuffle(others(nodes, sidelined));
+  const leaders = working.filter((node) => node === primary(view));
+  const order = [...(view.random.chance(profile.targetLeader) ? leaders : []), ...others(working, leaders)];
+  const side = order.slice(0, Math.floor((nodes.length - 1) / (state.hasByzantineQuorums === true ? 3 : 2)));
+  const isolation = { severs: triggerNodes.length > 0 };
+  return planChurnFault(
+    'sideline',
+    nodes.filter((node) => side.includes(node)),
+    { ...state, selections, isolation },
+  );
+}
+
 /**
  * Plans a fault with a random nemesis that implements the hook. Returns null if no nemesis implements it, or if the
  * chosen nemesis plans no fault.
@@ -140,7 +160,7 @@ export function drawTransition(state: ChurnState): Transition {
 export function planChurnFault(
   hook: HookName,
   nodes: readonly NodeId[],
-  { view, selections, pace, isStore, groupNodes }: PlanningContext,
+  { view, selections, pace, isStore, groupNodes, isolation }: PlanningContext,
 ): ChurnFault | null {
   const capable = selections.filter(({ nemesis }) => hook === 'shortFault' || nemesis.churn?.[hook] !== undefined);
   if (capable.length === 0 || nodes.length === 0) return null;
@@ -157,7 +177,7 @@ export function planChurnFault(
   const planned =
     hook === 'shortFault'
       ? nemesis.shortFault?.(view.random.pick(nodes), scope, { pace, variants, isStore })
-      : nemesis.churn?.[hook]?.(nodes, view, { pace, variants, isStore });
+      : nemesis.churn?.[hook]?.(nodes, view, { pace, variants, isStore, isolation });
   const variant = hook === 'shortFault' ? shortFaultVariant : hook;
   return planned === undefined || planned === null ? null : { nemesis: nemesis.name, variant, ...planned };
 }
