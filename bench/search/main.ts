@@ -45,6 +45,7 @@ const alwaysTuning = new Set([
   'new-view-never-times-out',
   'new-view-without-quorum',
   'termination-skips-precommit',
+  'tokens-restart',
   'votes-after-leaving-view',
 ]);
 
