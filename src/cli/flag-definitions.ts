@@ -129,7 +129,7 @@ const set: Flag = {
 const bug = withValue('NAME', 'enable a planted bug; harness list SYSTEM shows them');
 const network = withValue(
   'PROFILE',
-  'network conditions of the simulation or of node programs, as in delay=100 or delay=1-20,loss=0.01. Probabilities: loss, duplicate, slow, hold, stale, late-duplicate, late-request, replay. ' +
+  'network conditions of the simulation or of node programs, as in delay=100 or delay=1-20,loss=0.01. Probabilities: loss, repair-loss, duplicate, slow, hold, stale, late-duplicate, late-request, replay. ' +
     'Milliseconds: delay, client, exponential, late-init, slow-max, hold-max, stale-max, late-duplicate-max, late-request-max, replay-max-age (docs/simulation.md)',
 );
 export const latencyFlags: Flags = {
@@ -294,7 +294,7 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags =>
     ),
     search: withValue(
       'NAME',
-      'deep: like focused, with longer runs of programs and stores, and more option values; focused: mostly quorum churn; mixed: long faults, fault bursts and quorum churn; bursts: long faults and fault bursts; classic: long faults only, which reproduces the seeds of version 0.1.0 (default deep)',
+      'deep: like focused, with longer runs of programs and stores, lost repair messages and more option values; focused: mostly quorum churn; mixed: long faults, fault bursts and quorum churn; bursts: long faults and fault bursts; classic: long faults only, which reproduces the seeds of version 0.1.0 (default deep)',
     ),
     'nemesis-interval': withValue('TIME', `average length of a fault, and of the pause between faults ${perSeed}`),
     'fault-pattern': withValue(

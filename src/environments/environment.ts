@@ -152,6 +152,8 @@ export interface NetworkProfile {
   /** The probability that a frame is held into a later term, for up to `maxStale`. See simulation/stale-messages.ts. */
   readonly staleShare?: number;
   readonly maxStale?: Duration;
+  /** The probability that a message of `ProtocolSystem.repair` is lost, until the main phase ends. */
+  readonly repairLoss?: number;
   /** The longest time between the first start of a node program and its `init` message. */
   readonly maxInitDelay?: Duration;
   /** The mean of an exponentially distributed delay, which is added to the normal one. */

@@ -296,6 +296,16 @@ export interface ProtocolSystem<D extends ProtocolTypes> extends SystemBase {
    * reach only some of its recipients. Default: they all arrive.
    */
   readonly interruptsBroadcasts?: true;
+  /** The background repair of lagging replicas. It can hide bugs, so `explore` suppresses it in some runs. */
+  readonly repair?: {
+    /** The types of the messages that are needed only after a loss. `--network repair-loss` drops them. */
+    readonly messages: readonly string[];
+    /**
+     * The sets of options for those runs, which should also avoid state transfers. A seed picks one set, and draws an
+     * ordinary run if one of its options is already fixed. Default: the options are drawn as usual.
+     */
+    readonly options?: readonly SystemOptions['values'][];
+  };
   /**
    * Builds the requests that add or remove a node and, if supported, transfer leadership. The requests can be sent to
    * any node; a node that cannot handle them replies with code 11 and a hint. `members` reads the members from an

@@ -104,6 +104,9 @@ const causes = {
   lies: 'A client accepts f + 1 equal replies, so more than f Byzantine replicas can agree on a forged result.',
 };
 
+/** Options under which a view change finds many open batches, and no state transfer overwrites a diverged replica. */
+const withoutCheckpoints = { behavior: 'twins', pipeline: 100, checkpointEvery: 1000 };
+
 export const pbft: DeclaredSystem<PbftTypes> = {
   kind: 'protocol',
   name: 'pbft',
@@ -115,6 +118,8 @@ export const pbft: DeclaredSystem<PbftTypes> = {
   client: (context) => new PbftClient(context),
   claims,
   countByzantine: (given) => parseSettings(given).byzantine,
+  // A stall with one of four replicas down can be judged only if none is Byzantine.
+  repair: { messages: ['status'], options: [0, 0, 1].map((byzantine) => ({ ...withoutCheckpoints, byzantine })) },
   atRest,
   remarks,
   likelyCause: (_violation, given, nodes) => {

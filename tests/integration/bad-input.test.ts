@@ -149,7 +149,7 @@ describe('bad arguments', () => {
     ],
     [
       test('--system raft --network storm=1'),
-      'Unknown network setting "storm". Did you mean slow? Known: client, delay, duplicate, exponential, hold, hold-max, late-duplicate, late-duplicate-max, late-init, late-request, late-request-max, loss, replay, replay-max-age, slow, slow-max, stale, stale-max.',
+      'Unknown network setting "storm". Did you mean slow? Known: client, delay, duplicate, exponential, hold, hold-max, late-duplicate, late-duplicate-max, late-init, late-request, late-request-max, loss, repair-loss, replay, replay-max-age, slow, slow-max, stale, stale-max.',
     ],
     [
       ['test', '--system', 'raft', '--env', 'local', '--network', 'loss=0.1'],

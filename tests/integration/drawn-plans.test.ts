@@ -128,3 +128,22 @@ it.each([
   expect(drawValues('deep')).toEqual(new Set([usual, other]));
   expect([...drawValues('focused'), ...drawValues('deep', [`${name}=${usual}`])]).toEqual([usual, usual]);
 });
+
+it('only the deep search drops repair messages, and only if the request leaves that open', () => {
+  const listProfiles = (given: Partial<PlanRequest>, search?: Search) =>
+    new Set(
+      drawPlans({ system: 'pbft', ...given }, search).flatMap(({ plan }) =>
+        plan.network.repairLoss === undefined ? [] : [plan.churnProfile],
+      ),
+    );
+  expect(listProfiles({})).toEqual(new Set(['partial-commits', 'stalled-commits']));
+  expect(listProfiles({}, 'focused')).toEqual(new Set());
+  for (const given of [{ system: 'raft' }, { nemesis: 'partition' }, { network: 'delay=1' }, { set: ['byzantine=1'] }])
+    expect(listProfiles(given)).toEqual(new Set());
+});
+
+it('repair-loss is refused for a system without repair messages', () => {
+  expect(() => drawPlans({ network: 'repair-loss=0.5' })).toThrow(
+    'raft declares no repair messages. Remove repair-loss from --network.',
+  );
+});

@@ -31,9 +31,13 @@ import { type Turn, turnOf } from './focused-turns.ts';
 const churnProbability = 0.94;
 
 /** Returns null if this seed does not draw quorum churn, or if the request does not allow it. */
-export function drawFocusedChurn(base: PlanRequest, widest: Test, seed: number): PlanRequest | null {
+export function drawFocusedChurn(
+  base: PlanRequest,
+  widest: Test,
+  seed: number,
+  turn: Turn = turnOf(widest, seed),
+): PlanRequest | null {
   const random = seeded(seed).fork('focused');
-  const turn = turnOf(widest, seed);
   const size = turn.nodeCount;
   const fits =
     size !== undefined && widest.system.countByzantine === undefined && nodeCountsFor(widest, [size])[0] === size;
@@ -91,7 +95,7 @@ function drawTuning(turn: Turn, widest: Test, random: Random): ChurnTuning {
     minDelay: 0.006,
     replay: turn.replays === true ? 1 : mixedTuning.replay,
     length: turn.length ?? 150,
-    workload: drawKeys(turn, widest, random),
+    workload: turn.workload ?? drawKeys(turn, widest, random),
   };
 }
 

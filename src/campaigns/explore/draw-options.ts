@@ -66,7 +66,7 @@ export const userSettings = ({ set = [] }: PlanRequest, { system, workload }: Te
   ]);
 
 /** Whether a system option must keep its value, because the user set it or a planted bug needs it. */
-const isPinned = (set: Test['plan']['systemOptions'], { bug }: Pick<Test, 'bug'>, name: string): boolean =>
+export const isPinned = (set: Test['plan']['systemOptions'], { bug }: Pick<Test, 'bug'>, name: string): boolean =>
   Object.hasOwn(set, name) || Object.hasOwn(bug?.options ?? {}, name);
 
 /**

@@ -32,6 +32,8 @@ export interface Turn {
   readonly longRetries?: number;
   /** See `ChurnTuning`. */
   readonly length?: number;
+  /** Workload options that replace the drawn ones, including `keys`. */
+  readonly workload?: { readonly [name: string]: number };
 }
 
 const failover: Turn = {

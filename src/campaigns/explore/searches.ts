@@ -16,8 +16,8 @@ export interface SearchPolicy {
    */
   readonly beyondClockBound: number;
   /**
-   * Whether programs and stores get the runs of deep-turns.ts, programs that restore state are killed, and the
-   * `alternatives` of a system's options are drawn.
+   * Whether programs and stores get the runs of deep-turns.ts, programs that restore state are killed, the
+   * `alternatives` of a system's options are drawn, and protocols get the runs of draw-repair-loss.ts.
    */
   readonly isDeep?: boolean;
 }

@@ -23,6 +23,7 @@ import {
 } from './draw-options.ts';
 import { drawFocusedChurn } from './draw-focused.ts';
 import { drawQuorumChurn } from './draw-quorum-churn.ts';
+import { drawRepairLoss } from './draw-repair-loss.ts';
 import { drawFaultBursts } from './draw-fault-bursts.ts';
 import { type Search, type SearchPolicy, defaultSearch, searches } from './searches.ts';
 
@@ -94,6 +95,8 @@ function drawRequest(base: PlanRequest, widest: Test, seed: number, policy: Sear
   // Quorum churn must be able to take any node out of the majority, so it is ruled out if the claims assume that some
   // nodes stay up.
   const mayChurn = policy.churn !== null && !prefersBursts && countSpared(widest) === 0;
+  const repairLoss = mayChurn && policy.isDeep === true ? drawRepairLoss(base, widest, seed) : null;
+  if (repairLoss !== null) return repairLoss;
   const churn = mayChurn ? (policy.churn === 'focused' ? drawFocusedChurn : drawQuorumChurn)(base, widest, seed) : null;
   return churn ?? drawFaultBursts(base, widest, seed) ?? drawClassic(base, widest, seed);
 }

@@ -542,9 +542,12 @@ function createNetwork({ timeline, random, profile, hooks, receive }: NetworkPar
 }
 
 /** Fills in the defaults of the network profile, and ensures that slow frames are never faster than normal ones. */
-function resolveProfile(deployment: Deployment): NetworkProfile {
+function resolveProfile({ system, networkProfile = {} }: Deployment): NetworkProfile {
   const punctual = { lateShare: 0, latest: milliseconds(0), echoShare: 0, echoWithin: milliseconds(0) };
-  const defaults = deployment.system.kind === 'protocol' ? defaultProfile : reliableProfile;
-  const profile = merge(merge(defaults, punctual), deployment.networkProfile ?? {});
+  const defaults =
+    system.kind === 'protocol'
+      ? merge(defaultProfile, { repairMessages: system.repair?.messages ?? [] })
+      : reliableProfile;
+  const profile = merge(merge(defaults, punctual), networkProfile);
   return { ...profile, slowest: Math.max(profile.slowest, profile.delay[1]) as Duration };
 }

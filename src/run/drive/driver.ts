@@ -264,6 +264,8 @@ class Driver {
   }
 
   #enter(phase: Exclude<Phase, 'setup' | 'end'>, limit: Duration, more: { readonly violated?: true } = {}): void {
+    // The system cannot recover without its repair messages.
+    if (this.#phase === 'main' && this.#test.plan.network.repairLoss !== undefined) this.#cluster.stabilizeNetwork?.();
     this.#phase = phase;
     this.#deadline = plus(this.#world.now(), limit);
     this.#mark({ mark: 'phase', phase, ...more });

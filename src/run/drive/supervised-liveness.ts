@@ -20,10 +20,12 @@ export const hasLastingEffect = ({ kind }: Fault): boolean => lastingKinds.has(k
 
 /**
  * Whether the liveness phase keeps the nodes down that quorum churn has sidelined last, instead of random ones. Stores
- * are excluded, because their slow restarts would often look like stalls and end the churn.
+ * are excluded, because their slow restarts would often look like stalls and end the churn. Protocols need
+ * `repair-loss`, so that the seeds of released searches keep their traces.
  */
 export const judgesLastMajority = ({ plan, system }: Pick<Test, 'plan' | 'system'>): boolean =>
-  system.kind === 'program' && plan.recoveryTime !== undefined && plan.quorumChurn !== undefined;
+  plan.quorumChurn !== undefined &&
+  (system.kind === 'program' ? plan.recoveryTime : plan.network.repairLoss) !== undefined;
 
 /** The number of calls per node in one burst, before and after the recovery time. */
 const burstCalls = { before: 6, after: 25 };

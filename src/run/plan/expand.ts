@@ -438,6 +438,8 @@ function validate(test: Test, environment: EnvironmentChoice): void {
     throw new UsageError(
       '--network works only in simulation and for node programs. Add --env sim, or remove the flag.',
     );
+  if (plan.network.repairLoss !== undefined && (system.kind !== 'protocol' || system.repair === undefined))
+    throw new UnsupportedError(`${system.name} declares no repair messages. Remove repair-loss from --network.`);
   if (system.kind === 'service' && plan.network.clientDelay !== undefined)
     throw new UnsupportedError('The clients of a store cannot be delayed. Remove client from --network.');
   if (plan.claim !== undefined && !areClaimsDecidable(test))

@@ -34,7 +34,7 @@ describe('a network profile', () => {
     ],
     [
       'los=0.1',
-      'Unknown network setting "los". Did you mean loss? Known: client, delay, duplicate, exponential, hold, hold-max, late-duplicate, late-duplicate-max, late-init, late-request, late-request-max, loss, replay, replay-max-age, slow, slow-max, stale, stale-max.',
+      'Unknown network setting "los". Did you mean loss? Known: client, delay, duplicate, exponential, hold, hold-max, late-duplicate, late-duplicate-max, late-init, late-request, late-request-max, loss, repair-loss, replay, replay-max-age, slow, slow-max, stale, stale-max.',
     ],
     [
       'late-request=0.1',

@@ -3,7 +3,8 @@
  * `delay=1-20,slow=0.05,slow-max=80,loss=0.01,duplicate=0.01`. Times are in milliseconds; the other values are
  * probabilities. Omitted settings keep their defaults. `exponential=100` adds an exponentially distributed delay with
  * that mean, and `client=5` adds 5 ms to every request of a client and to every reply. `late-init=500` delays the
- * `init` message of a node program by up to 500 ms. More settings come in pairs:
+ * `init` message of a node program by up to 500 ms. `repair-loss=0.9` drops a protocol's repair messages, and makes the
+ * network reliable after the main phase. More settings come in pairs:
  *
  * - `hold=0.05,hold-max=900` holds back some messages for up to 900 ms.
  * - `stale=0.2,stale-max=9000` holds some messages until their recipient has the same role in a later term.
@@ -27,6 +28,7 @@ const names = [
   'slow',
   'slow-max',
   'loss',
+  'repair-loss',
   'duplicate',
   'exponential',
   'hold',
@@ -69,6 +71,7 @@ export function parseNetwork(text: string): PlannedNetwork {
   const [exponential, clientDelay] = [read('exponential', parseTime), read('client', parseTime)];
   const [heldShare, longestHold] = [read('hold', parseProbability), read('hold-max', parseTime)];
   const [staleShare, maxStale] = [read('stale', parseProbability), read('stale-max', parseTime)];
+  const repairLoss = read('repair-loss', parseProbability);
   const maxInitDelay = read('late-init', parseTime);
   const [oldShare, oldest] = [read('late-duplicate', parseProbability), read('late-duplicate-max', parseTime)];
   const [lateShare, latest] = [read('late-request', parseProbability), read('late-request-max', parseTime)];
@@ -95,7 +98,7 @@ export function parseNetwork(text: string): PlannedNetwork {
     echoShare,
     echoWithin,
   };
-  const settings = { delay, clientDelay, slowShare, slowest, loss, duplication, exponential, ...lateness };
+  const settings = { delay, clientDelay, slowShare, slowest, loss, repairLoss, duplication, exponential, ...lateness };
   return Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined));
 }
 
@@ -152,6 +155,7 @@ export function formatNetwork(network: PlannedNetwork): string {
   if (slowShare !== undefined) settings.push(`slow=${slowShare}`);
   if (slowest !== undefined) settings.push(`slow-max=${inMilliseconds(slowest)}`);
   if (loss !== undefined) settings.push(`loss=${loss}`);
+  if (network.repairLoss !== undefined) settings.push(`repair-loss=${network.repairLoss}`);
   if (duplication !== undefined) settings.push(`duplicate=${duplication}`);
   if (network.exponential !== undefined) settings.push(`exponential=${inMilliseconds(network.exponential)}`);
   if (network.heldShare !== undefined) settings.push(`hold=${network.heldShare}`);

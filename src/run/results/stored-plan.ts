@@ -81,6 +81,7 @@ const network = v.pipe(
       longestHold: duration,
       staleShare: fraction,
       maxStale: duration,
+      repairLoss: fraction,
       maxInitDelay: duration,
       exponential: duration,
       lateShare: fraction,

@@ -5,7 +5,7 @@ import type { TestCluster } from '../../../../systems/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster<CacheTypes>> = {
   summary: 'A restarted cache server grants its old tokens again, which validates a late set from a voided lease.',
-  source: 'https://www.usenix.org/conference/nsdi13/technical-sessions/presentation/nishtala',
+  source: 'https://docslib.org/doc/10547744/scaling-memcache-at-facebook',
   edits: [
     {
       file: 'systems/cache/cache-server.ts',

@@ -219,3 +219,16 @@ test('severing a link drops only the frames in flight in that direction', () => 
   });
   expect(arrived.toSorted()).toEqual(['0', 'back']);
 });
+
+test('repair loss drops only repair messages, and only until the network stabilizes', () => {
+  const { arrived } = send(
+    { delay: [milliseconds(1), milliseconds(1)], repairLoss: 1, repairMessages: ['status'] },
+    0,
+    (network) => {
+      for (const type of ['status', 'commit']) network.send(a, b, `{"type":"${type}"}`);
+      network.stabilize();
+      network.send(a, b, '{"type":"status"}');
+    },
+  );
+  expect(arrived).toEqual(['{"type":"commit"}', '{"type":"status"}']);
+});

@@ -31,6 +31,9 @@ export interface SimulatedProfile {
   /** The fraction of frames that are held back for up to `longestHold`. */
   readonly heldShare?: number;
   readonly longestHold?: Duration;
+  /** The fraction of the frames with a type in `repairMessages` that are lost. */
+  readonly repairLoss?: number;
+  readonly repairMessages?: readonly string[];
   /** The mean of an exponentially distributed delay, which is added to the normal one. */
   readonly exponential?: Duration;
   /**
@@ -162,7 +165,14 @@ export class SimulatedNetwork {
   /** Ends the profile's losses and unusual delays. Faults still apply. */
   stabilize(): void {
     this.#hooks = { ...this.#hooks, hold: undefined };
-    this.profile = { ...this.profile, loss: 0, slowShare: 0, heldShare: 0, exponential: milliseconds(0) };
+    this.profile = {
+      ...this.profile,
+      loss: 0,
+      repairLoss: 0,
+      slowShare: 0,
+      heldShare: 0,
+      exponential: milliseconds(0),
+    };
   }
 
   /** Drops the frames that are in flight on the link. */
@@ -269,7 +279,7 @@ export class SimulatedNetwork {
     const { from, to, frame, transit, arrive } = packet;
     const { choices, interruptions, hold } = this.#hooks;
     const normal = frame === null ? this.profile.delay : this.#frameDelay;
-    const draw = (): Transmission => (frame === null ? this.#draw(normal) : this.#addTail(this.#draw(normal)));
+    const draw = (): Transmission => (frame === null ? this.#draw(normal) : this.#drawFrame(frame));
     const { delay, duplicates, revise } =
       choices === undefined || frame === null
         ? draw()
@@ -282,6 +292,13 @@ export class SimulatedNetwork {
       this.#timeline.after((extraDelay + delay) as Duration, arrive, frame !== null);
     }
     for (const later of duplicates) this.#timeline.after((extraDelay + later) as Duration, arrive, frame !== null);
+  }
+
+  #drawFrame(frame: Encoded): Transmission {
+    const { repairLoss = 0, repairMessages } = this.profile;
+    if (repairLoss > 0 && repairMessages?.includes(messageType(frame)) === true && this.#random.chance(repairLoss))
+      return { delay: null, duplicates: noDuplicates };
+    return this.#addTail(this.#draw(this.#frameDelay));
   }
 
   #draw(normal: SimulatedProfile['delay']): Transmission {

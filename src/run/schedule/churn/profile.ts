@@ -362,6 +362,30 @@ const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
     maxBatchSize: [8],
     restart: [0, 0.4],
   },
+  /** Followers that are cut off between the phases of a commit, and take part in a later leader change. */
+  'partial-commits': {
+    quiescent: [0],
+    healAll: [0],
+    targetLeader: [0.15, 0.15, 0.4],
+    evenSplit: [0],
+    hasLag: [true],
+    restart: [0.5],
+    maxWrites: [1],
+    maxBatchSize: [10],
+    batchWrites: [1],
+    minorityWrites: [1],
+  },
+  /** Commits that stall until all nodes have timed out, and then race the leader change. */
+  'stalled-commits': {
+    quiescent: [0],
+    healAll: [0.6],
+    hasLag: [false],
+    stall: [1],
+    maxWrites: [1],
+    maxBatchSize: [4],
+    batchWrites: [1],
+    minorityWrites: [1],
+  },
   /** Leaders that fail while followers wait for the results of forwarded requests. */
   forwarding: {
     viaFollower: [0.7],
@@ -392,6 +416,8 @@ export type ChurnPreset =
   | 'stale-candidates'
   | 'log-repair'
   | 'empty-logs'
+  | 'partial-commits'
+  | 'stalled-commits'
   | 'forwarding';
 export const churnPresets = Object.keys(presets) as readonly ChurnPreset[];
 
