@@ -31,7 +31,7 @@ export const programTurns: readonly (DeepTurn | null)[] = [
   { profile: 'stale-candidates', changes: 40, nemeses: { ...noRestarts, pause: 0 }, lateness: 'stale' },
   { profile: 'forwarding', changes: 20, nemeses: noRestarts, lateness: 'hold' },
   { profile: 'crash-recovery', changes: 8, nemeses: allFaults },
-  { profile: 'reelection', changes: 24, nemeses: { ...onlyPartitions, packets: 0.5 }, nodeCount: 5, lateness: 'stale' },
+  { profile: 'reelection', changes: 24, nemeses: onlyPartitions, nodeCount: 5, lateness: 'stale' },
   { ...compaction, nemeses: { ...allFaults, kill: 0.3 }, lateness: 'hold' },
   { profile: 'elections', changes: 30, nemeses: { ...allFaults, kill: 0.5 }, lateness: 'stale' },
   { profile: 'catch-up', changes: 12, nemeses: noRestarts, nodeCount: 4, lateness: 'hold' },

@@ -120,7 +120,9 @@ export function drawProgramRun(
   const nodeCount = base.nodeCount ?? (needsSpare ? 5 : size);
   const drawing = { base, widest, style, nodeCount, pace, turn };
   const faults = drawFaults(drawing, searches[search], random.fork('faults'));
-  const rate = rounded(logUniform(6, 15, random.fork('rate')) / Math.min(pace, 2));
+  // Without churn, calls go to random nodes, and too few would succeed in a program whose followers refuse them.
+  const load = turn === null ? 2 : 1;
+  const rate = rounded((load * logUniform(6, 15, random.fork('rate'))) / Math.min(pace, 2));
   // Some wrong results come only after a failover, so the clients of a program wait for several.
   const isPatient = Boolean(turn) && style !== store;
   const wait = rounded(Math.max(1, (isPatient ? 8 : 1) * pace));
