@@ -53,7 +53,7 @@ func serveRequest(m message) {
 		m.reply(one.execute(m))
 		idleClerks <- one
 	case <-timer.C:
-		m.reply(failure(unavailable, "all clerks are busy"))
+		m.reply(failure(unavailable, "earlier Clerk calls have not returned"))
 	}
 }
 
