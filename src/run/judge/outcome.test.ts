@@ -153,3 +153,9 @@ describe('the outcome', () => {
     `);
   });
 });
+
+it('lowercases the article of a title inside a sentence', () => {
+  expect(judge(evidence({ subject: 'The solution', models: [] })).headline).toBe(
+    'Inconclusive: this run did not test the solution thoroughly enough.',
+  );
+});

@@ -84,18 +84,18 @@ export function judge({
   // Report this as undecided, not as inconclusive. A batch tolerates some inconclusive seeds, but names every undecided
   // seed.
   if (coverage.some(({ name }) => name === memoryItem)) {
-    const headline = `Undecided: ${subject} needed more memory than the simulation has.`;
+    const headline = `Undecided: ${midSentence(subject)} needed more memory than the simulation has.`;
     return { kind: 'unknown', exitCode: 2, headline, reasons: unmet };
   }
   if (refusedCalls !== undefined) {
-    const headline = `Inconclusive: ${subject} failed after the simulation had refused ${refusedCalls.join(' and ')}.`;
+    const headline = `Inconclusive: ${midSentence(subject)} failed after the simulation had refused ${refusedCalls.join(' and ')}.`;
     const reasons = [refusalReason(refusedCalls, needsDocker), ...notes];
     return { kind: 'inconclusive', exitCode: 2, headline, reasons };
   }
   const excuse = findExcuse(subject, coverage);
   if (excuse !== null) return { kind: 'inconclusive', exitCode: 2, headline: excuse, reasons: [...unmet, ...notes] };
   if (undecided.some(({ model }) => decidable.includes(model))) {
-    const headline = `Undecided: the checker could not determine whether ${subject} satisfies ${listModels(undecided)}.`;
+    const headline = `Undecided: the checker could not determine whether ${midSentence(subject)} satisfies ${listModels(undecided)}.`;
     const reasons = [...undecided.map(({ model, summary }) => `${model}: ${summary}.`), ...unmet, ...notes];
     return { kind: 'unknown', exitCode: 2, headline, reasons };
   }
@@ -103,27 +103,30 @@ export function judge({
     return exceededOutcome(subject, models, [...notes, ...unmet]);
   const gaps = [...undecided.map(({ model, summary }) => `Could not check ${modelNoun(model)}: ${summary}.`), ...unmet];
   if (claimsNothing && !isScript) {
-    const headline = `Inconclusive: ${subject} has no claim to check.`;
+    const headline = `Inconclusive: ${midSentence(subject)} has no claim to check.`;
     return { kind: 'inconclusive', exitCode: 2, headline, reasons: [noClaimReason, ...gaps, ...notes] };
   }
   if (judged.length === 0 && !isScript && (hasResults || gaps.length === 0))
     gaps.unshift(
       unclaimed.length === 0
-        ? `No claim of ${subject} applies to this run. Use --claim MODEL to enforce a model regardless of its assumptions.`
+        ? `No claim of ${midSentence(subject)} applies to this run. Use --claim MODEL to enforce a model regardless of its assumptions.`
         : `${subject} makes no claim about ${unclaimed.join(', ')}, so there was nothing to check.`,
     );
   if (gaps.length > 0) {
-    const headline = `Inconclusive: this run did not test ${subject} thoroughly enough.`;
+    const headline = `Inconclusive: this run did not test ${midSentence(subject)} thoroughly enough.`;
     return { kind: 'inconclusive', exitCode: 2, headline, reasons: [...gaps, ...notes] };
   }
   return passedOutcome({ subject, bug, isScript, notes }, judged);
 }
 
+/** Lowercases the article of a title such as "The solution". */
+const midSentence = (subject: string): string => subject.replace(/^The /, 'the ');
+
 /** Returns the headline of a run whose failures cannot count against the store, or null for any other run. */
 function findExcuse(subject: string, coverage: readonly CoverageItem[]): string | null {
   const has = (item: string): boolean => coverage.some(({ name }) => name === item);
-  if (has(restartItem)) return `Inconclusive: the afterRestart function of ${subject} kept failing.`;
-  return has(toleranceItem) ? `Inconclusive: ${subject} need not tolerate this corruption.` : null;
+  if (has(restartItem)) return `Inconclusive: the afterRestart function of ${midSentence(subject)} kept failing.`;
+  return has(toleranceItem) ? `Inconclusive: ${midSentence(subject)} need not tolerate this corruption.` : null;
 }
 
 function passedOutcome(
@@ -149,7 +152,7 @@ function exceededOutcome(subject: string, models: readonly ModelReport[], remark
   return {
     kind: 'inconclusive',
     exitCode: 2,
-    headline: `Inconclusive: this run exceeded an assumption of ${subject}.`,
+    headline: `Inconclusive: this run exceeded an assumption of ${midSentence(subject)}.`,
     reasons: [
       ...new Set(excused.map(({ exceeded = '' }) => `${capitalize(exceeded)}.`)),
       broken.length === 0
