@@ -63,3 +63,10 @@ test('the options name the message of a leader and the field of its term', () =>
   roles.sent({ type: 'prepare', view: 7 });
   expect(roles.inspection).toEqual({ role: 'leader', term: 7 });
 });
+
+test('a retransmitted vote request does not make a leader a candidate again', () => {
+  const roles = create();
+  const requests = [1, 2].map((term) => ({ type: 'RequestVote', term }));
+  for (const body of [...requests, { type: 'AppendEntries', term: 2 }, ...requests]) roles.sent(body);
+  expect(roles.inspection).toEqual({ role: 'leader', term: 2 });
+});

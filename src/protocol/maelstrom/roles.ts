@@ -8,6 +8,8 @@ import type { RaftMessage } from './raft-message.ts';
 export class RoleInference {
   #role = 'follower';
   #term = 0;
+  /** The highest term in which the node has requested votes. */
+  #electionTerm = -1;
   /** Many protocols have terms or heartbeats but no leader, so roles are reported only once a leader has been seen. */
   #hasSeenLeader: boolean;
 
@@ -22,6 +24,11 @@ export class RoleInference {
   }
 
   sent({ kind, isReply, term }: RaftMessage): void {
+    if (kind === 'vote' && !isReply && term !== null) {
+      // A thread may retransmit its request long after the election has ended.
+      if (term <= this.#electionTerm) return;
+      this.#electionTerm = term;
+    }
     if (kind === 'append' && !isReply) {
       this.#hasSeenLeader = true;
       this.#become('leader', term);
