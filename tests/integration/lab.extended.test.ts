@@ -97,6 +97,13 @@ test.each([
   expect(await run(project, `${short} --workload kvraft`)).toMatchObject(printing(1, 'violated linearizability'));
 });
 
+test('the report of a stall says that the clerks do not return', async () => {
+  using project = new LabProject();
+  project.edit('kvraft/server.go', 'c.sequence++', 'c.sequence++; if c.sequence > 1 { select {} }');
+  const result = await run(project, `${short} --workload kvraft --recovery-time 2 --operation-timeout 1`);
+  expect(result).toMatchObject(printing(1, /stalled.*Last error: earlier Clerk calls have not returned/s));
+});
+
 test('a Raft without persistence and snapshots passes, and the output says what was left out', async () => {
   using project = new LabProject();
   project.edit('raft/raft.go', 'rf.persister.Save(', '// ');

@@ -44,6 +44,16 @@ const [maxStartTime, maxIsolationTime] = [seconds(4), milliseconds(timeouts.max)
 const isolations = 3;
 /** Stores are tuned for real networks, and some take several timeouts to fail over. */
 const maxFailoverTime = seconds(20);
+/** In milliseconds. A slower system may miss the clients' default timeout, so its stalls are not findings. */
+export const maxLatency = 500;
+const faultFreeTime = seconds(15);
+
+const runSettings = {
+  resultsFolder: null,
+  version: '',
+  program: '',
+  limits: { ...defaultCheckLimits, workers: 0, onlyClaims: true },
+} as const;
 
 /**
  * Returns the request for the calibration run. Its seed is fixed, so that all shards of a campaign get the same result.
@@ -90,14 +100,11 @@ export async function calibrate(
     return cluster;
   };
   const { folder, history, report } = await run({
+    ...runSettings,
+    ...saving,
     test,
     completed,
     environment: { ...environment, deploy },
-    resultsFolder: null,
-    version: '',
-    program: '',
-    ...saving,
-    limits: { ...defaultCheckLimits, workers: 0, onlyClaims: true },
     signal: AbortSignal.any([signal, done.signal]),
     onProgress: ({ phase }) => (phase === 'setup' || phase === 'main' ? deployed[0]?.elections.poll() : undefined),
   });
@@ -112,7 +119,18 @@ export async function calibrate(
   const time =
     median(elections.slice(1)) ?? (isStore ? null : (elections[0] ?? findTimerPeriod(messages, test.plan.nodes)));
   const failsOver = elections.length > 2 && (report.groups ?? report.fixedRoles) === undefined;
-  const observed = { failsOver, latency: measureBestLatency(history) / 1e6, findings, restoresState };
+  const histories = [history];
+  // The failovers may have delayed every call, so a program that seems slow is also measured without faults.
+  if (
+    !isStore &&
+    findings.length === 0 &&
+    !signal.aborted &&
+    measureBestLatency(histories) > milliseconds(maxLatency)
+  ) {
+    const short = { ...test, plan: { ...test.plan, timeLimit: faultFreeTime } };
+    histories.push((await run({ ...runSettings, test: short, environment, signal })).history);
+  }
+  const observed = { failsOver, latency: measureBestLatency(histories) / 1e6, findings, restoresState };
   if (time === null) return { timeout: defaultTimeout, evidence: 'none', ...observed };
   const timeout = Math.min(timeouts.max, Math.max(timeouts.min, rounded(time / 1e6)));
   return { timeout, evidence: elections.length > 0 ? 'elections' : 'timers', ...observed };

@@ -7,7 +7,7 @@ import { inSeconds } from '../../core/time.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { parseNetwork } from '../../run/plan/network.ts';
 import { type Test, durationLimits } from '../../run/plan/plan.ts';
-import type { Measurements } from './calibration.ts';
+import { type Measurements, maxLatency } from './calibration.ts';
 import type { SearchPolicy } from './searches.ts';
 
 /** The probability that a minority stays down in the liveness phase. */
@@ -30,7 +30,7 @@ export function explainSlowService(base: PlanRequest, { timeout, latency }: Meas
   if (Math.max(delay[1], clientDelay) / 1e6 > Math.min(1000, timeout) / 10) return 'the network is slow (--network)';
   const wait = base.attemptTimeout ?? base.operationTimeout;
   const isTooShort =
-    wait === undefined ? 2 * latency > 1000 : 1000 * wait < Math.max(2 * latency, Math.min(1000, timeout));
+    wait === undefined ? latency > maxLatency : 1000 * wait < Math.max(2 * latency, Math.min(1000, timeout));
   return isTooShort ? 'an operation may take longer than the clients wait (--attempt-timeout)' : null;
 }
 

@@ -32,8 +32,8 @@ export function measureLatency(events: readonly HistoryEvent[], f: string, warmU
 const minSuccesses = 4;
 
 /** Returns the time that the slowest function takes at best, or 0 if too few calls succeeded. */
-export function measureBestLatency(events: readonly HistoryEvent[]): Duration {
-  const successes = pairOperations(events).filter(({ type }) => type === 'ok');
+export function measureBestLatency(histories: readonly (readonly HistoryEvent[])[]): Duration {
+  const successes = histories.flatMap((events) => pairOperations(events)).filter(({ type }) => type === 'ok');
   const fastest = [...groupBy(successes, ({ f }) => f).values()]
     .filter(({ length }) => length >= minSuccesses)
     .map((calls) => Math.min(...calls.map(({ invokedAt, completedAt }) => completedAt - invokedAt)));
