@@ -38,6 +38,12 @@ describe('batchReport', () => {
     });
   });
 
+  it('names a seed that was stopped in a message loop', () => {
+    const reasons = ['Look for a message that is rejected and resent without end.'];
+    const totals = addUp(seeds(9, (seed) => (seed === 3 ? { kind: 'inconclusive', reasons } : {})));
+    expect(batchReport(totals, 9, []).outcome.reasons).toEqual([`Seed 3: ${reasons[0]}`]);
+  });
+
   it('names a node that spins in one of many seeds', () => {
     const reasons = [
       'The simulation cannot run the program on n1, because it made 9 system calls without ever waiting.',

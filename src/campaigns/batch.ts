@@ -6,6 +6,7 @@
 import { formatPercentFloor, pluralize } from '../core/format.ts';
 import { coverageLabel } from '../report/labels.ts';
 import type { RunOutcome } from '../report/run-report.ts';
+import { messageLoopHint } from '../run/drive/phases.ts';
 import { noClaimReason } from '../run/judge/outcome.ts';
 import { isRefusalReason } from '../run/judge/refusals.ts';
 import { type SeedResult, areRunaways, isFailing } from './seed-result.ts';
@@ -115,10 +116,13 @@ function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
         ? 'The seed passed.'
         : `All ${count} seeds passed.`
       : `${kinds.valid} of ${count} seeds passed; the rest were inconclusive.`;
-  const reasons =
-    warning === undefined
+  const loop = doubts.find(({ reason }) => reason.includes(messageLoopHint));
+  const reasons = [
+    ...(loop === undefined ? [] : [`Seed ${loop.first}: ${loop.reason}`]),
+    ...(warning === undefined
       ? []
-      : [`Warning from seed ${warning.seed}, which does not affect the verdict: ${warning.text}`];
+      : [`Warning from seed ${warning.seed}, which does not affect the verdict: ${warning.text}`]),
+  ];
   return { kind: 'valid', exitCode: 0, headline, reasons };
 }
 

@@ -87,7 +87,7 @@ export interface ShortFaultContext {
   readonly variants: readonly NemesisVariant[];
   /** Whether the system is a store. Short faults cut a store's links in both directions. Default: false. */
   readonly isStore?: boolean | undefined;
-  /** Asks `sideline` for a complete partition, and says whether it drops the messages in flight. Default: both are random. */
+  /** If set, `sideline` plans a complete partition. With `severs`, it also drops the messages in flight. */
   readonly isolation?: { readonly severs: boolean } | undefined;
 }
 

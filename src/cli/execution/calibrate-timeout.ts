@@ -22,6 +22,9 @@ const evidenceTexts: { readonly [Kind in Calibration['evidence']]: string } = {
   none: 'a default, because a calibration run showed no elections, retries or gossip',
 };
 
+const leaderAdvice =
+  'No leader was recognized. If the program has one, the search needs --set leader-message=TYPE --set term-field=NAME.';
+
 /** A result of the calibration. The long form adds its source and how to change it. */
 interface Note {
   readonly short: string;
@@ -75,8 +78,11 @@ export async function calibrateTimeout(
   const hasFailed = findings.length > 0;
   for (const text of findings) announce(`The calibration run failed: ${text}`);
   const isAnnounced = !hasFailed && !signal.aborted;
-  const toNote = (long: string): Note | undefined =>
-    isAnnounced ? { long, short: evidence === 'none' ? long : `Measured timeout: ${timeout} ms.` } : undefined;
+  const advice = !isStore && evidence !== 'elections' && test.workload.name === 'lin-kv' ? ` ${leaderAdvice}` : '';
+  const toNote = (long: string): Note | undefined => {
+    const short = evidence === 'none' ? long : `Measured timeout: ${timeout} ms.`;
+    return isAnnounced ? { long: long + advice, short: short + advice } : undefined;
+  };
   if (isStore) {
     const note = request.faultBursts === undefined ? toNote(describeStoreTimeout(calibration, test)) : undefined;
     return { request, measured: calibration, hasFailed, note };

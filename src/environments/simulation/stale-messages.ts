@@ -27,10 +27,10 @@ export interface StaleSettings {
 const releaseProbabilities = { regained: 0.8, kept: 0.2 };
 
 /**
- * Messages of a kind with less than this share of the traffic, such as snapshots, are held `weight` times as often. Some
+ * Messages of a kind with less than this fraction of the traffic, such as snapshots, are held `weight` times as often. Some
  * of those are lost instead, because random loss would seldom hit them.
  */
-const rare = { share: 0.005, weight: 2.5, loss: 0.3 };
+const rare = { fraction: 0.005, weight: 2.5, loss: 0.3 };
 
 interface Held {
   readonly kind: string;
@@ -68,7 +68,7 @@ export class StaleMessages implements StepWatcher {
     recipient.counts.set(kind, count);
     const total = (this.#totals.get(kind) ?? 0) + 1;
     this.#totals.set(kind, total);
-    const isRare = total < rare.share * ++this.#sent;
+    const isRare = total < rare.fraction * ++this.#sent;
     const weight = isRare ? rare.weight : 1;
     if (!this.#random.chance((weight * this.#settings.probability) / Math.sqrt(count))) return false;
     const message = new MessageInFlight(this.#timeline, delivery, revise, () => {

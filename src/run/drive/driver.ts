@@ -310,7 +310,13 @@ class Driver {
   }
 
   #advance(): void {
-    const excess = checkStepBudget(this.#test.plan, this.#phase, this.#operations.counts, this.#cluster);
+    const excess = checkStepBudget(
+      this.#test.plan,
+      this.#phase,
+      this.#operations.counts,
+      this.#cluster,
+      this.#liveness?.progress,
+    );
     if (excess !== null) return this.#giveUp(excess);
     const late = this.#world.now() >= this.#deadline;
     switch (this.#phase) {

@@ -116,7 +116,7 @@ function startPhase(test: Test) {
     nodes: names,
     faults,
     injector: breaking,
-    cluster: { findings: () => [] },
+    cluster: { findings: () => [], trace: () => null },
     clients: { pauseClients: () => {} },
     events: [],
     world,

@@ -18,7 +18,16 @@
 import { type HistoryEvent, effectsOf, operationsIn } from 'knossos-ts';
 import type { NodeId } from '../../core/ids.ts';
 import { seeded, type Random } from '../../core/random.ts';
-import { type Duration, type Instant, inSeconds, milliseconds, nanoseconds, plus, seconds } from '../../core/time.ts';
+import {
+  type Duration,
+  type Instant,
+  inSeconds,
+  milliseconds,
+  nanoseconds,
+  plus,
+  seconds,
+  since,
+} from '../../core/time.ts';
 import type { Cluster, World } from '../../environments/environment.ts';
 import type { Faults, Fault, FaultKind, Link } from '../../environments/faults.ts';
 import { between, others } from '../../nemesis/grudge.ts';
@@ -32,6 +41,7 @@ import type { Ending, LivenessPlan } from '../script/script.ts';
 import { isLivenessClaimed } from '../script/script-progress.ts';
 import type { FaultInjector } from './fault-injector.ts';
 import type { EndedOperation, Operations } from './operations.ts';
+import type { LivenessProgress } from './phases.ts';
 import { type Recovery, recoveryGuarantee } from './recovery.ts';
 import {
   hasLastingEffect,
@@ -48,7 +58,7 @@ export interface LivenessOptions {
   readonly faults: Pick<Faults, 'inject' | 'heal'>;
   readonly injector: Pick<FaultInjector, 'active' | 'stop' | 'unhealed'>;
   readonly world: Pick<World, 'now' | 'after'>;
-  readonly cluster: Pick<Cluster, 'findings' | 'pendingRestarts' | 'stabilizeNetwork'>;
+  readonly cluster: Pick<Cluster, 'findings' | 'pendingRestarts' | 'stabilizeNetwork' | 'trace'>;
   readonly clients: Pick<Operations, 'pauseClients'>;
   /** The history before the phase. */
   readonly events: readonly HistoryEvent[];
@@ -109,6 +119,8 @@ export class Liveness {
   readonly #limit: Duration;
   #deadline: Instant;
   #periods = 1;
+  readonly #startedAt: Instant;
+  readonly #stepsBefore: number;
   /** Whether the bound comes from `--recovery-time` instead of a claim. */
   readonly #isSupervised: boolean;
   /** When the faults of this phase became the only active faults. Null until then. */
@@ -149,6 +161,8 @@ export class Liveness {
     this.#options = options;
     this.plan = { healthy, required, faults };
     this.#healthy = healthy;
+    this.#startedAt = options.world.now();
+    this.#stepsBefore = options.cluster.trace()?.events ?? 0;
     this.#isSupervised = test.plan.recoveryTime !== undefined;
     const isHonest = !byzantineNodes(test).some((node) => healthy.includes(node));
     this.#recovery =
@@ -200,6 +214,10 @@ export class Liveness {
         requirement.lastError = outcome.error.text;
       }
     }
+  }
+
+  get progress(): LivenessProgress {
+    return { elapsed: since(this.#startedAt, this.#options.world.now()), stepsBefore: this.#stepsBefore };
   }
 
   /** Extends the deadline by the time for which the harness was stalled. */

@@ -71,7 +71,7 @@ export function parseNetwork(text: string): PlannedNetwork {
   const [exponential, clientDelay] = [read('exponential', parseTime), read('client', parseTime)];
   const [heldShare, longestHold] = [read('hold', parseProbability), read('hold-max', parseTime)];
   const [staleShare, maxStale] = [read('stale', parseProbability), read('stale-max', parseTime)];
-  const repairLoss = read('repair-loss', parseProbability);
+  const repairLoss = read('repair-loss', parseProbability) || undefined;
   const maxInitDelay = read('late-init', parseTime);
   const [oldShare, oldest] = [read('late-duplicate', parseProbability), read('late-duplicate-max', parseTime)];
   const [lateShare, latest] = [read('late-request', parseProbability), read('late-request-max', parseTime)];

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { partition } from '../../../../nemeses/partition.ts';
 import { type NodeId, nodeNames } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import { seeded } from '../../../core/random.ts';
@@ -25,6 +24,12 @@ const withHooks: Nemesis = {
   ...nemesis('able', ['only']),
   churn: { sideline: pausing, freeze: pausing, restart: pausing },
 };
+const isolating: ChurnHook = (targeted, _view, { isolation }) => ({
+  fault: { kind: 'partition', cut: [], ...(isolation?.severs === true && { severs: true }) },
+  targets: targeted.join(' '),
+  nodes: targeted,
+});
+const partition: Nemesis = { ...withHooks, needs: ['partition'], churn: { sideline: isolating } };
 const seeds = Array.from({ length: 1000 }, (_, seed) => seed);
 const ignore = (): void => {};
 
@@ -169,12 +174,7 @@ test.each([
 });
 
 test('interruptRepair isolates two leaders, the voter of the third, and then the third', () => {
-  const expected = [
-    'sideline n2 (primary) | n1 n3',
-    'sideline n3 (primary) | n1 n2, severed',
-    'sideline n1 | n2 (primary) n3, severed',
-    'sideline n2 (primary) | n1 n3, severed',
-  ];
+  const expected = ['sideline n2', 'sideline n3, severed', 'sideline n1, severed', 'sideline n2, severed'];
   const followsScenario = (seed: number): boolean => {
     const controller = makeController(seed, 'log-repair', partition);
     controller.transition();

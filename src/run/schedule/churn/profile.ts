@@ -93,10 +93,10 @@ export interface ChurnProfile {
   /** Probability that the next transition follows within a few messages. */
   readonly afterFewSteps: number;
   /**
-   * Probability that a transition is exact: a complete partition isolates other nodes than before, chosen only by
+   * Probability that a transition is completePartition: a complete partition isolates other nodes than before, chosen only by
    * `targetLeader`. Almost half of the other transitions let the leader keep a majority, which ends a scenario.
    */
-  readonly exact: number;
+  readonly completePartition: number;
 }
 
 /**
@@ -142,7 +142,7 @@ const defaults: Choices = {
   repeatElection: [0],
   interruptRepair: [0],
   afterFewSteps: [0],
-  exact: [0],
+  completePartition: [0],
 };
 
 const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
@@ -292,7 +292,7 @@ const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
   /** Nodes that miss so many writes that they need a snapshot, and then restart or lead. */
   compaction: {
     fallBehind: [0.6],
-    exact: [0.7],
+    completePartition: [0.7],
     quiescent: [0.8],
     maxWrites: [3, 8],
     maxBatchSize: [2],
@@ -305,7 +305,7 @@ const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
   /** Leaders that regain leadership after they have accepted many writes in a minority. */
   reelection: {
     regainLeadership: [0.9],
-    exact: [0.6, 1],
+    completePartition: [0.6, 1],
     quiescent: [1],
     healAll: [0],
     targetLeader: [1],
@@ -318,7 +318,7 @@ const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
   /** Voters that restart, and are then asked by a second candidate of the same term. */
   'double-votes': {
     repeatElection: [0.9],
-    exact: [0.9],
+    completePartition: [0.9],
     quiescent: [1],
     healAll: [0],
     targetLeader: [1],
@@ -341,7 +341,7 @@ const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
   /** Leaders that fail while they repair the logs of their followers. */
   'log-repair': {
     interruptRepair: [0.9],
-    exact: [1],
+    completePartition: [1],
     quiescent: [1],
     healAll: [0],
     targetLeader: [1],
@@ -354,7 +354,7 @@ const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
   /** Nodes that are sidelined before the first write, and return to a new leader under load. It has no warmup. */
   'empty-logs': {
     sideline: [1],
-    exact: [1],
+    completePartition: [1],
     healAll: [0],
     targetLeader: [1],
     hasLag: [false],
@@ -538,10 +538,10 @@ export const fallBehind: Scenario = [
     maxBatchSize: 12,
     batchWrites: 1,
     readAfterWrite: 0,
-    exact: 1,
+    completePartition: 1,
     quiescent: 1,
   },
-  { ...sidelineOnly, targetLeader: 0.4, exact: 1, afterFewSteps: 0.3 },
+  { ...sidelineOnly, targetLeader: 0.4, completePartition: 1, afterFewSteps: 0.3 },
   { ...sidelineOnly, restart: 0.7 },
 ];
 

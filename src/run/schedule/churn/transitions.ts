@@ -87,8 +87,8 @@ export function drawTransition(state: ChurnState): Transition {
   const nodes = state.groupNodes ?? view.nodes;
   const changesSides = progress === 'stuck' || random.chance(profile.sideline);
   const healsAll = random.chance({ ok: profile.healAll, noWrites: 0.5, stuck: 0.6 }[progress]);
-  const isExact = profile.exact > 0 && random.chance(profile.exact);
-  const sideline = changesSides && !healsAll ? planSideline(state, isExact) : null;
+  const isComplete = profile.completePartition > 0 && random.chance(profile.completePartition);
+  const sideline = changesSides && !healsAll ? planSideline(state, isComplete) : null;
   const nextSidelined = changesSides ? (sideline?.nodes ?? []) : sidelined;
   const working = others(nodes, nextSidelined);
   // These nodes belong to both the old and the new majority, so only they can carry state from one to the other.
@@ -103,7 +103,7 @@ export function drawTransition(state: ChurnState): Transition {
     [random.pick(nodes)],
   ];
   const targets =
-    isExact && intersection.length > 0 ? intersection : random.pick(groups.filter((group) => group.length > 0));
+    isComplete && intersection.length > 0 ? intersection : random.pick(groups.filter((group) => group.length > 0));
   const planShort = (
     hook: HookName,
     affected: readonly NodeId[],
@@ -136,11 +136,11 @@ export function drawTransition(state: ChurnState): Transition {
   };
 }
 
-/** See `ChurnProfile.exact`. After a trigger, an exact partition also drops the messages in flight. */
-function planSideline(state: ChurnState, isExact: boolean): ChurnFault | null {
+/** See `ChurnProfile.completePartition`. After a trigger, a complete partition also drops the messages in flight. */
+function planSideline(state: ChurnState, isComplete: boolean): ChurnFault | null {
   const { view, profile, sidelined, triggerNodes, groupNodes: nodes = view.nodes } = state;
   const selections = state.selections.filter(({ nemesis }) => nemesis.needs.includes('partition'));
-  if (!isExact || selections.length === 0) return planChurnFault('sideline', drawSidelined(state), state);
+  if (!isComplete || selections.length === 0) return planChurnFault('sideline', drawSidelined(state), state);
   const working = view.random.shuffle(others(nodes, sidelined));
   const leaders = working.filter((node) => node === primary(view));
   const order = [...(view.random.chance(profile.targetLeader) ? leaders : []), ...others(working, leaders)];
