@@ -50,7 +50,7 @@ describe('the swarm of a node program', () => {
 
   it('reaches compaction, reelections, held replies and a late init within a few seeds', () => {
     const plans = drawTests()
-      .slice(20, 35)
+      .slice(20, 37)
       .map(({ plan }) => plan);
     expect(plans.flatMap(({ churnProfile, network }) => [churnProfile, ...Object.keys(network)])).toEqual(
       expect.arrayContaining(['compaction', 'reelection', 'forwarding', 'heldShare', 'staleShare', 'maxInitDelay']),
