@@ -28,8 +28,8 @@ export const lastIndexOf = ({ previousIndex, terms }: LogPart): number => previo
 
 /** Returns what may have removed an entry, as a clause that starts with a verb in -ing. */
 export function describeRemoval({ hasRestarted, shorterAppend }: HeldEntry): string | undefined {
-  if (hasRestarted === true) return 'restarting';
-  return shorterAppend === undefined ? undefined : `accepting an append that ended at entry ${shorterAppend}`;
+  if (shorterAppend === undefined) return hasRestarted && 'restarting';
+  return `accepting an append that ended at entry ${shorterAppend}${hasRestarted ? ' and restarting' : ''}`;
 }
 
 export class AcknowledgedLog {

@@ -78,6 +78,10 @@ test.each<[string, readonly Step[]]>([
     [...hasTwo, restart('n3'), vote('n2', 'n3', 2, endsAt(1))],
   ],
   [
+    'n3 had acknowledged entry 2 of term 1, but after accepting an append that ended at entry 1 and restarting, it requested votes with a log that ended at entry 1 of term 1.',
+    [...hasTwo, ...acknowledges(append(1, [1])), restart('n3'), vote('n2', 'n3', 2, endsAt(1))],
+  ],
+  [
     "n1 led term 2 with only 1 of 3 votes in that term, after receiving n2's vote from term 1.",
     [vote('n2', 'n1', 1), leads('n1', 1), lose('n1', 'n2', { type: 'request_vote', term: 2 }), leads('n1', 2)],
   ],
