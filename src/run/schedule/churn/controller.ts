@@ -14,6 +14,7 @@ import { type CompletedOperation, earlier } from '../scheduler.ts';
 import { primary } from '../../../nemesis/targets.ts';
 import { ChurnClients } from './clients.ts';
 import type { ClusterView } from './cluster-view.ts';
+import { type ChurnPreset, type ChurnProfile, drawChurnProfile } from './profile.ts';
 import {
   type Scenario,
   deposeLeader,
@@ -24,10 +25,7 @@ import {
   splitVote,
   restoreMembers,
   competingReconfigurations,
-  type ChurnPreset,
-  type ChurnProfile,
-  drawChurnProfile,
-} from './profile.ts';
+} from './scenarios.ts';
 import {
   type ChurnFaults,
   type ChurnFaultsPlan,
