@@ -92,12 +92,13 @@ describe('harness explore', () => {
     for (const { command } of failures) expect(command).toContain('--set snapshotEvery=20 ');
   });
 
-  it('lists every failure with --keep-going, each with a command', async () => {
+  it('counts every failure with --keep-going, and has a command for each symptom', async () => {
     const words = '--bug stale-read --nemesis partition --seeds 12 --seed 1 --keep-going --store all';
     const { code, out } = await explore(words);
     const commands = out.match(/^ {2}(?:replay|repeat) {6}\S*harness (?:replay|explore) .*$/gm) ?? [];
-    expect(commands.length).toBeGreaterThan(1);
-    expect(out).toMatch(new RegExp(`Ran 12 seeds in .* ${commands.length} violated`));
+    const similar = [...out.matchAll(/^ {2}similar +(\d+) more/gm)].reduce((sum, [, count]) => sum + Number(count), 0);
+    expect(similar).toBeGreaterThan(0);
+    expect(out).toMatch(new RegExp(`Ran 12 seeds in .* ${commands.length + similar} violated`));
     expect(code).toBe(1);
   });
 });

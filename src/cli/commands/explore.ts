@@ -12,6 +12,7 @@ import { type DeterminismCheck, isNondeterministic } from '../../campaigns/explo
 import { type Exploration, judgeExploration } from '../../campaigns/explore/exploration.ts';
 import { type ShardResult, writeShardResult } from '../../campaigns/explore/shard-result.ts';
 import { representativeSeed } from '../../campaigns/batch.ts';
+import { groupFailures } from '../../campaigns/failure-groups.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { describeUnrepeatable, repeatCommand } from '../../run/plan/command.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
@@ -291,7 +292,7 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
   return { ...runResult(recordedOutcome(report.outcome, record), run, command.store), repeatCommand: repeat };
 }
 
-/** Saves the first failures. Without any, saves one undecided or inconclusive seed of a store, for its logs. */
+/** Saves one failure per symptom. Without any, saves one undecided or inconclusive seed of a store, for its logs. */
 function selectSeeds(
   { isStore }: ExploreOptions,
   onResult: (result: SeedResult) => void,
@@ -301,7 +302,9 @@ function selectSeeds(
   return {
     selectSeedsToSave: ({ failures }) =>
       failures.length > 0 || !isStore || signal.aborted
-        ? failures.slice(0, maxSavedRuns)
+        ? groupFailures(failures)
+            .slice(0, maxSavedRuns)
+            .map(([failure]) => failure)
         : [first.unknown ?? first.inconclusive ?? []].flat(),
     onResult: (result) => {
       first[result.kind] ??= result;

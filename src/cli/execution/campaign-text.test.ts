@@ -100,6 +100,24 @@ describe('the output of explore', () => {
     `);
   });
 
+  it('shows each symptom once, so that a rare one is not cut off', () => {
+    const frequent = Array.from({ length: 30 }, (_, index) => ({ ...violated, seed: 2 + index }));
+    const warnings = [{ kind: 'double-vote', at: 0, nodes: ['n1'], term: 2, text: 'n1 voted twice.' }] as const;
+    expect(output([...frequent, { ...violated, seed: 32, warnings }])).toMatchInlineSnapshot(`
+      "✗ Seed 2: Raft violated linearizability.
+        incident    Process 0 read a stale value from n1.
+        replay      harness replay store/raft/run
+        report      store/raft/run/index.html
+        similar     29 more seeds: 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, ... (--json lists all)
+
+      ✗ Seed 32: Raft violated linearizability.
+        warning     n1 voted twice.
+        repeat      harness explore --system raft --seed 32 --seeds 1
+
+      Ran 31 seeds in 2.50 s: 31 violated; 100.0% of 310 operations succeeded. Add --verbose for statistics."
+    `);
+  });
+
   it('explains an inconclusive result', () => {
     expect(output([passed], { requested: 5 })).toMatchInlineSnapshot(`
       "? The batch was inconclusive.

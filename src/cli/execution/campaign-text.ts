@@ -6,12 +6,14 @@ import { type Row, statusMark, formatVersion, shrinkageRow } from '../../../repo
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import type { Exploration } from '../../campaigns/explore/exploration.ts';
 import type { BatchReport } from '../../campaigns/batch.ts';
+import { findMainWarning, groupFailures } from '../../campaigns/failure-groups.ts';
 import type { FinishedRun } from '../../run/run.ts';
 import { type SeedResult, isRepeatedBy } from '../../campaigns/seed-result.ts';
 import type { ShrunkSummary } from '../../report/run-summary.ts';
 
 const maxReasons = 5;
-const maxFailures = 20;
+const maxSymptoms = 20;
+const maxSimilarSeeds = 10;
 const maxInconclusiveReasons = 3;
 const maxRareInputs = 5;
 const maxUnseenInputs = 12;
@@ -92,11 +94,12 @@ export interface ExplorationDetails {
   readonly fullCommand: (seed: number) => string;
 }
 
-/** The lines after `formatVerdict`: how to reproduce each failure, then the totals. */
+/** The lines after `formatVerdict`: the first failure with each symptom, then the totals. */
 export function formatDetails(details: ExplorationDetails): string {
   const { exploration, requested, seconds, verbose, summary } = details;
   const { failures } = exploration;
-  const hidden = failures.length - maxFailures;
+  const groups = groupFailures(failures);
+  const hidden = groups.slice(maxSymptoms).flat().length;
   const ran = countSeeds(exploration);
   const seeds = `${ran === requested ? '' : `${formatCount(ran)} of `}${pluralize(requested, 'seed')}`;
   const outcomes = ran === 0 ? '' : `: ${formatOutcomes(exploration)}; ${formatSuccessRate(exploration)}`;
@@ -104,10 +107,11 @@ export function formatDetails(details: ExplorationDetails): string {
   const isShrunkOnly =
     failures.length === 1 && ran < requested && [...details.saved.values()].some(({ shrunk }) => shrunk);
   return [
-    ...failures.slice(0, maxFailures).flatMap((failure, index) => [
+    ...groups.slice(0, maxSymptoms).flatMap(([failure, ...similar], index) => [
       // The headline of the first failure was already printed as the verdict.
       ...(index === 0 ? [] : ['', `${statusMark({ exitCode: 1 })} Seed ${failure.seed}: ${failure.headline}`]),
       ...formatFailure(failure, details, index === 0 && summary !== ''),
+      ...(similar.length === 0 ? [] : [field('similar', formatSimilarSeeds(similar))]),
     ]),
     ...(failures.length > 0 ? [] : [...details.saved]).flatMap(([seed, { path, details: lines }]) =>
       lines === undefined ? [] : field(`seed ${seed}`, [...lines, `The logs and files are in ${path}`].join('\n')),
@@ -123,11 +127,14 @@ export function formatDetails(details: ExplorationDetails): string {
   ].join('\n');
 }
 
-function formatFailure(
-  { seed, kind, reasons }: SeedResult,
-  details: ExplorationDetails,
-  hasSummary: boolean,
-): readonly string[] {
+function formatSimilarSeeds(similar: readonly SeedResult[]): string {
+  const seeds = similar.slice(0, maxSimilarSeeds).map(({ seed }) => seed);
+  const rest = similar.length > seeds.length ? ', ... (--json lists all)' : '';
+  return `${pluralize(similar.length, 'more seed')}: ${seeds.join(', ')}${rest}`;
+}
+
+function formatFailure(failure: SeedResult, details: ExplorationDetails, hasSummary: boolean): readonly string[] {
+  const { seed, kind, reasons } = failure;
   const { verbose, runCommand, shortCommand, fullCommand } = details;
   const saved = details.saved.get(seed);
   const output = hasSummary || !saved?.details?.length ? [] : [field('output', saved.details.join('\n'))];
@@ -141,8 +148,10 @@ function formatFailure(
   // `reasons` lists only findings, so take the explanation of a violation from the saved run.
   const violation = kind === 'violated' && saved?.cause != null ? [printable(saved.cause)] : [];
   const causes = [...new Set([...violation, ...reasons])].slice(0, verbose ? maxReasons : 2);
+  const warning = explanation === undefined ? findMainWarning(failure) : undefined;
   return [
     ...(explanation ?? (causes.length === 0 ? [] : [field('incident', causes.join('\n'))])),
+    ...(warning === undefined ? [] : [field('warning', printable(warning.text))]),
     ...output,
     ...(saved === undefined ? [] : formatLinks(saved.path, runCommand, saved.isUnfinished)),
     ...(verbose && !hasSummary ? [field('repeat', fullCommand(seed))] : []),
