@@ -22,7 +22,7 @@ export const released: { readonly [Kind in 'plans' | 'traces']: { readonly [subj
   readFileSync(new URL('./released.json', import.meta.url), 'utf8'),
 );
 
-const searches: readonly Search[] = ['classic', 'bursts', 'mixed', 'focused'];
+const searches: readonly Search[] = ['classic', 'bursts', 'mixed', 'focused', 'deep'];
 
 /** Hashes 200 plans of each search. `workloads` replaces the built-in workloads. */
 export function hashPlans(subject: string, workloads: Catalogue['workloads'] = catalogue.workloads): string {
