@@ -20,7 +20,8 @@ export function groupFailures(failures: readonly SeedResult[]): readonly Failure
   return [...groups.values()];
 }
 
-function identifySymptom(failure: SeedResult): string {
+/** Returns a key that is equal for failures with the same anomaly or error, and the same broken rule. */
+export function identifySymptom(failure: SeedResult): string {
   const { headline, findings, reasons } = failure;
   // The description of a stall lists nodes and faults, which differ in every seed.
   const [error = ''] = findings[0] === 'liveness' ? [] : (reasons[0]?.split('\n') ?? []);

@@ -94,10 +94,11 @@ describe('harness explore', () => {
 
   it('counts every failure with --keep-going, and has a command for each symptom', async () => {
     const words = '--bug stale-read --nemesis partition --seeds 12 --seed 1 --keep-going --store all';
-    const { code, out } = await explore(words);
+    const { code, out, err } = await explore(words);
     const commands = out.match(/^ {2}(?:replay|repeat) {6}\S*harness (?:replay|explore) .*$/gm) ?? [];
     const similar = [...out.matchAll(/^ {2}similar +(\d+) more/gm)].reduce((sum, [, count]) => sum + Number(count), 0);
     expect(similar).toBeGreaterThan(0);
+    expect((err.match(/^Seed \d+ failed/gm) ?? []).length).toBeLessThanOrEqual(commands.length);
     expect(out).toMatch(new RegExp(`Ran 12 seeds in .* ${commands.length + similar} violated`));
     expect(code).toBe(1);
   });

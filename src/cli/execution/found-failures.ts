@@ -8,6 +8,7 @@ import type { Test } from '../../run/plan/plan.ts';
 import { discardRun } from '../../run/results/old-runs.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';
 import { savePlan } from '../../run/run.ts';
+import { identifySymptom } from '../../campaigns/failure-groups.ts';
 import { isOnlyExit } from '../../campaigns/run-seeds.ts';
 import type { SeedResult } from '../../campaigns/seed-result.ts';
 import { programName } from '../program.ts';
@@ -26,7 +27,8 @@ export class FoundFailures {
   readonly #command: RunCommand;
   readonly #testFor: (seed: number) => Test;
   readonly #repeat: (seed: number) => string;
-  readonly #found = new Map<number, SeedResult>();
+  /** The first failure with each symptom. */
+  readonly #found = new Map<string, SeedResult>();
   readonly #printed = new Set<number>();
   readonly #folders = new Map<number, RunFolder>();
   #timer: NodeJS.Timeout | undefined;
@@ -39,10 +41,12 @@ export class FoundFailures {
   }
 
   add(result: SeedResult): void {
+    const symptom = identifySymptom(result);
+    if (this.#found.has(symptom)) return;
     // Keep at most one seed that failed only because a node exited. Such seeds may be common, and must not crowd out a
     // later violation.
     if (isOnlyExit(result) ? [...this.#found.values()].some(isOnlyExit) : this.#found.size >= maxPrinted) return;
-    this.#found.set(result.seed, result);
+    this.#found.set(symptom, result);
     if (!capabilitiesOf(this.#testFor(result.seed).system).isSupervised)
       this.#timer ??= setTimeout(() => this.#flush(), protocolDelayMs);
     else this.#flush();
