@@ -20,13 +20,26 @@ export function groupFailures(failures: readonly SeedResult[]): readonly Failure
   return [...groups.values()];
 }
 
+/** Selects up to `count` failures with different symptoms, including the first. Prefers different headlines. */
+export function selectExamples(failures: readonly SeedResult[], count: number): readonly SeedResult[] {
+  const firsts = groupFailures(failures).map(([first]) => first);
+  const headlines = firsts.map(maskHeadline);
+  const distinct = firsts.filter((one, index) => headlines.indexOf(maskHeadline(one)) === index);
+  return [...new Set([...distinct, ...firsts])].slice(0, count);
+}
+
 /** Returns a key that is equal for failures with the same anomaly or error, and the same broken rule. */
 export function identifySymptom(failure: SeedResult): string {
-  const { headline, findings, reasons } = failure;
+  const { kind, findings, reasons } = failure;
   // The description of a stall lists nodes and faults, which differ in every seed.
-  const [error = ''] = findings[0] === 'liveness' ? [] : (reasons[0]?.split('\n') ?? []);
-  return maskNumbers([headline, error, findMainWarning(failure)?.kind].join('\n'));
+  const [reason = ''] = kind === 'finding' && findings[0] !== 'liveness' ? reasons : [];
+  // A reason has the form `crash on n1, n2 (3 times): error`.
+  const error = /: (.*)/.exec(reason)?.[1] ?? '';
+  return [maskHeadline(failure), maskNumbers(error), findMainWarning(failure)?.kind].join('\n');
 }
+
+const maskHeadline = ({ kind, headline, findings }: SeedResult): string =>
+  kind === 'finding' && findings.length > 0 ? [...new Set(findings)].join() : maskNumbers(headline);
 
 /** Removes numbers and their time units, but keeps line numbers as in `raft.go:241`. */
 const maskNumbers = (text: string): string =>

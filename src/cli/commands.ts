@@ -113,7 +113,7 @@ const testing: Commands = {
     examples: [
       ['explore --system raft --seeds 10000', 'Run until a seed fails, then shrink that run'],
       ['explore --system raft --for 8h --jobs 4', 'Search for a night, on four CPUs'],
-      ['explore --system raft --nemesis kill --bug no-fsync --keep-going --seed 1', 'List all failing seeds'],
+      ['explore --system raft --nemesis kill --bug no-fsync --keep-going --seed 1', 'List failures by symptom'],
       ['explore --bin ./raft --workload lin-kv', 'Search for a bug in a node program'],
       ['explore --lab 6.5840 path/to/src', "Search for a bug in a solution of MIT's Raft lab"],
       ['explore --system etcd --nemesis all', 'Search for a bug in the installed etcd'],

@@ -327,7 +327,7 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags =>
     seed: firstSeed,
     jobs: withValue('N', 'seeds to run at once, at most one per CPU (default: one per CPU)'),
     shard,
-    'keep-going': toggle('continue after a failure, and list all failing seeds'),
+    'keep-going': toggle('continue after a failure, and list failures by symptom'),
     shrink: {
       ...toggle('do not shrink the first failure'),
       isOnByDefault: true,

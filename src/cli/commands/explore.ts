@@ -12,7 +12,7 @@ import { type DeterminismCheck, isNondeterministic } from '../../campaigns/explo
 import { type Exploration, judgeExploration } from '../../campaigns/explore/exploration.ts';
 import { type ShardResult, writeShardResult } from '../../campaigns/explore/shard-result.ts';
 import { representativeSeed } from '../../campaigns/batch.ts';
-import { groupFailures } from '../../campaigns/failure-groups.ts';
+import { selectExamples } from '../../campaigns/failure-groups.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { describeUnrepeatable, repeatCommand } from '../../run/plan/command.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
@@ -302,9 +302,7 @@ function selectSeeds(
   return {
     selectSeedsToSave: ({ failures }) =>
       failures.length > 0 || !isStore || signal.aborted
-        ? groupFailures(failures)
-            .slice(0, maxSavedRuns)
-            .map(([failure]) => failure)
+        ? selectExamples(failures, maxSavedRuns)
         : [first.unknown ?? first.inconclusive ?? []].flat(),
     onResult: (result) => {
       first[result.kind] ??= result;

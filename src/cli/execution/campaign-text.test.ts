@@ -108,7 +108,7 @@ describe('the output of explore', () => {
         incident    Process 0 read a stale value from n1.
         replay      harness replay store/raft/run
         report      store/raft/run/index.html
-        similar     29 more seeds: 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, ... (--json lists all)
+        similar     29 more seeds: 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, ... (--json lists every failure)
 
       ✗ Seed 32: Raft violated linearizability.
         warning     n1 voted twice.

@@ -129,7 +129,7 @@ export function formatDetails(details: ExplorationDetails): string {
 
 function formatSimilarSeeds(similar: readonly SeedResult[]): string {
   const seeds = similar.slice(0, maxSimilarSeeds).map(({ seed }) => seed);
-  const rest = similar.length > seeds.length ? ', ... (--json lists all)' : '';
+  const rest = similar.length > seeds.length ? ', ... (--json lists every failure)' : '';
   return `${pluralize(similar.length, 'more seed')}: ${seeds.join(', ')}${rest}`;
 }
 
@@ -148,10 +148,13 @@ function formatFailure(failure: SeedResult, details: ExplorationDetails, hasSumm
   // `reasons` lists only findings, so take the explanation of a violation from the saved run.
   const violation = kind === 'violated' && saved?.cause != null ? [printable(saved.cause)] : [];
   const causes = [...new Set([...violation, ...reasons])].slice(0, verbose ? maxReasons : 2);
-  const warning = explanation === undefined ? findMainWarning(failure) : undefined;
+  // The warning may be all that distinguishes this failure from the first.
+  const isExplainedFirst = explanation !== undefined && seed === details.exploration.failing?.seed;
+  const warning = printable(findMainWarning(failure)?.text ?? '');
+  const showsWarning = warning !== '' && !isExplainedFirst && !explanation?.some((line) => line.includes(warning));
   return [
     ...(explanation ?? (causes.length === 0 ? [] : [field('incident', causes.join('\n'))])),
-    ...(warning === undefined ? [] : [field('warning', printable(warning.text))]),
+    ...(showsWarning ? [field('warning', warning)] : []),
     ...output,
     ...(saved === undefined ? [] : formatLinks(saved.path, runCommand, saved.isUnfinished)),
     ...(verbose && !hasSummary ? [field('repeat', fullCommand(seed))] : []),

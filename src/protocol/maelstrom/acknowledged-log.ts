@@ -29,7 +29,7 @@ export const lastIndexOf = ({ previousIndex, terms }: LogPart): number => previo
 /** Returns what may have removed an entry, as a clause that starts with a verb in -ing. */
 export function describeRemoval({ hasRestarted, shorterAppend }: HeldEntry): string | undefined {
   if (shorterAppend === undefined) return hasRestarted && 'restarting';
-  return `accepting an append that ended at entry ${shorterAppend}${hasRestarted ? ' and restarting' : ''}`;
+  return `accepting an append that ended at entry ${shorterAppend}${hasRestarted ? ' and after a restart' : ''}`;
 }
 
 export class AcknowledgedLog {

@@ -78,7 +78,7 @@ test.each<[string, readonly Step[]]>([
     [...hasTwo, restart('n3'), vote('n2', 'n3', 2, endsAt(1))],
   ],
   [
-    'n3 had acknowledged entry 2 of term 1, but after accepting an append that ended at entry 1 and restarting, it requested votes with a log that ended at entry 1 of term 1.',
+    'n3 had acknowledged entry 2 of term 1, but after accepting an append that ended at entry 1 and after a restart, it requested votes with a log that ended at entry 1 of term 1.',
     [...hasTwo, ...acknowledges(append(1, [1])), restart('n3'), vote('n2', 'n3', 2, endsAt(1))],
   ],
   [
