@@ -9,6 +9,8 @@ test('the program name is its path, or its base name if it is on the PATH', () =
 
 test('a locally installed program is invoked with npx', () => {
   expect(programName('/home/ada/store/node_modules/.bin/harness', '/home/ada/store')).toBe('npx harness');
+  const bin = '/home/ada/store/node_modules/.bin';
+  expect(programName(`${bin}/harness`, '/home/ada/store/src', `${bin}:/bin`)).toBe('npx harness');
 });
 
 test('links to the manual are relative to the current folder', () => {

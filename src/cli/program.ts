@@ -20,9 +20,13 @@ export function programName(
   searchPath: string = process.env['PATH'] ?? '',
 ): string {
   const path = relative(cwd, invokedPath);
-  if (path.startsWith(join('node_modules', '.bin'))) return `npx ${basename(invokedPath)}`;
+  const npmBin = join('node_modules', '.bin');
+  const isOnPath = searchPath.split(delimiter).includes(dirname(invokedPath));
+  // npx adds the programs of parent folders and of its cache to the PATH, but the user's shell does not find them.
+  if (path.startsWith(npmBin) || (isOnPath && dirname(invokedPath).endsWith(npmBin)))
+    return `npx ${basename(invokedPath)}`;
   if (!path.startsWith('..') && !isAbsolute(path)) return `./${path}`;
-  return searchPath.split(delimiter).includes(dirname(invokedPath)) ? basename(invokedPath) : path;
+  return isOnPath ? basename(invokedPath) : path;
 }
 
 /** Returns the path by which the user would start harness from the current folder. */
