@@ -1,8 +1,9 @@
-/** Checks that stores repeat under all faults. Set STORE_SEEDS to change the number of seeds. */
+/** Checks that stores repeat under all faults. */
 import { once } from 'node:events';
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { sampleSize } from '../../knossos-ts/src/testing/sample-size.ts';
 import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
 import {
   confirmedFaults,
@@ -17,7 +18,7 @@ import {
 const limitation = findServerLimitation();
 beforeEach(({ skip }) => skip(limitation !== null, limitation ?? ''));
 
-const seeds = Array.from({ length: Number(process.env['STORE_SEEDS'] ?? 20) }, (_, index) => index + 1);
+const seeds = Array.from({ length: sampleSize(2, 20, 100) }, (_, index) => index + 1);
 
 describe.each(['etcd', 'redis', 'nats', 'Node', 'Python'] as const)('%s', (store) => {
   it.each(seeds)('repeats seed %d byte for byte from another folder and environment', async (seed) => {
