@@ -26,6 +26,7 @@ const endingsOf: { readonly [mode: string]: string } = {
 export default defineConfig(({ mode }) => {
   const endings = endingsOf[mode] ?? '';
   const samples = process.env['SAMPLES'] ?? (mode === 'random' ? 'many' : 'more');
+  const pull = process.env['HARNESS_PULL'] ?? 'never';
   const slow = endings !== '';
   const others = slow ? [] : ['**/*.{slow,extended,random}.test.ts'];
   // The fast tests use all cores. The slow tests keep vitest's default of leaving one core free, which the clusters and
@@ -45,8 +46,8 @@ export default defineConfig(({ mode }) => {
       hookTimeout: 300_000,
       expect: { poll: { timeout: 120_000, interval: 10 } },
       // Make the programs that tests start print the same output in CI as locally, and keep them from contacting an
-      // image registry.
-      env: { SAMPLES: samples, CI: '', GITHUB_ACTIONS: '', HARNESS_PULL: 'never' },
+      // image registry unless HARNESS_PULL allows it.
+      env: { SAMPLES: samples, CI: '', GITHUB_ACTIONS: '', HARNESS_PULL: pull },
       // Let Node load the compiled program directly, which is faster than loading it through vitest.
       server: { deps: { external: [/\/dist\/program\//] } },
       ...more,
@@ -56,6 +57,7 @@ export default defineConfig(({ mode }) => {
   return {
     test: {
       globalSetup: 'scripts/build/for-tests.js',
+      reporters: ['default', './scripts/skip-reasons.js'],
       // Transforms each module once, instead of once per project and per run.
       experimental: { fsModuleCache: true },
       projects: [

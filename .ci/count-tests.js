@@ -1,29 +1,30 @@
-// Reads vitest's JSON report and exit status, and writes "PASSED FAILED" to a file. Skipped tests count as failed,
-// because a suite that silently skips would pass without testing anything. Tests that need ../shared/data may be
-// skipped if that folder is missing.
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { relative } from 'node:path';
+// A Vitest reporter that writes "PASSED FAILED" to the file $COUNTS. Skipped tests count as failed, because a suite that
+// silently skips would pass without testing anything. The exceptions are skips whose reason matches the pattern
+// $MAY_LACK, or names the recorded histories in ../shared/data. At least $MIN_PASSED tests must pass.
+import { writeFileSync } from 'node:fs';
+import { findSkipReason } from '../scripts/skip-reasons.js';
 
-const [report, counts, exitStatus] = process.argv.slice(2);
-const { testResults } = JSON.parse(readFileSync(report, 'utf8'));
-const dataIsMissing = !existsSync('../shared/data');
-const maySkip = (file) => dataIsMissing && readFileSync(file, 'utf8').includes('shared/data');
+const { COUNTS, MAY_LACK, MIN_PASSED = '1' } = process.env;
+const acceptedReasons = new RegExp(['shared/data', MAY_LACK].filter(Boolean).join('|'));
 
-let passed = 0;
-const failures = [];
-for (const { name, status, message, assertionResults } of testResults) {
-  const file = relative(process.cwd(), name);
-  if (status === 'failed' && assertionResults.every((test) => test.status !== 'failed'))
-    failures.push(`${file} did not run: ${message}`);
-  for (const test of assertionResults) {
-    if (test.status === 'passed') passed += 1;
-    else if (test.status === 'failed') failures.push(`${file}: ${test.fullName}`);
-    else if (!maySkip(name)) failures.push(`${file}: skipped: ${test.fullName}`);
+export default class CountTests {
+  onTestRunEnd(modules, unhandledErrors) {
+    let passed = 0;
+    const failures = unhandledErrors.map(({ message }) => `unhandled error: ${message}`);
+    for (const module of modules) {
+      const file = module.relativeModuleId;
+      for (const suite of [module, ...module.children.allSuites()])
+        for (const { message } of suite.errors()) failures.push(`${file} failed outside its tests: ${message}`);
+      for (const test of module.children.allTests()) {
+        const { state } = test.result();
+        const reason = findSkipReason(test) ?? 'no reason given';
+        if (state === 'passed') passed += 1;
+        else if (state === 'failed') failures.push(`${file}: ${test.fullName}`);
+        else if (!acceptedReasons.test(reason)) failures.push(`${file}: ${state} (${reason}): ${test.fullName}`);
+      }
+    }
+    if (passed < Number(MIN_PASSED)) failures.push(`${passed} tests passed, but at least ${MIN_PASSED} must`);
+    for (const failure of failures) console.log(`FAIL  ${failure}`);
+    writeFileSync(COUNTS, `${passed} ${failures.length}\n`);
   }
 }
-if (passed === 0) failures.push('no test passed: the suite did not run');
-// An unhandled rejection belongs to no test, and is missing from the report.
-if (failures.length === 0 && exitStatus !== '0')
-  failures.push(`vitest exited with ${exitStatus}, although no test failed`);
-for (const failure of failures) console.log(`FAIL  ${failure}`);
-writeFileSync(counts, `${passed} ${failures.length}\n`);

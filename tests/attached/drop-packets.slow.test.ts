@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { whyNoNamespaces } from '../../src/environments/local/namespace-network.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { TempProject } from '../integration/temp-project.ts';
 import { root } from '../layers/program.ts';
 
@@ -30,7 +31,7 @@ async function run(command: string, tools: { readonly [name: string]: string } =
   return { exitCode, output: all };
 }
 
-describe.skipIf(whyNoNamespaces() !== null).concurrent('drop-packets.sh', () => {
+describe.concurrent('drop-packets.sh', needs(whyNoNamespaces()), () => {
   it('cuts an open connection despite an earlier ACCEPT rule, and heals it', async () => {
     const command = '"$cut" 127.0.0.9 2>/dev/null || iptables -I INPUT -j ACCEPT; "$cut" 127.0.0.2; "$cut"';
     const { exitCode, output } = await run(`${command}; iptables -S harness`);

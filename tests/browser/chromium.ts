@@ -14,6 +14,8 @@ export const executable: string | null =
     .flatMap((folder) => names.map((name) => join(folder, name)))
     .find((path) => existsSync(path)) ?? null;
 
+export const whyNoBrowser: string | null = executable === null ? 'Chromium is not on the PATH.' : null;
+
 const flags = [
   '--no-sandbox',
   '--disable-gpu',

@@ -6,8 +6,9 @@ import { colors } from '../../reports/colors.ts';
 import { barExtent, layOut } from '../../reports/html/client/timeline/timeline.ts';
 import { type Fixture, valid } from '../../reports/testing/runs.ts';
 import { writtenHistory } from '../../reports/testing/written-history.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { main } from '../../src/main.ts';
-import { executable } from './chromium.ts';
+import { executable, whyNoBrowser } from './chromium.ts';
 import { lowContrast } from './contrast.ts';
 import { Pages } from './pages.ts';
 
@@ -59,7 +60,7 @@ async function colorAt(page: Page, lane: number, time: number, down = 0): Promis
   return `#${Buffer.from(pixel.slice(0, 3)).toString('hex')}`;
 }
 
-describe.skipIf(executable === null)('the history view', () => {
+describe('the history view', needs(whyNoBrowser), () => {
   beforeAll(async () => {
     pages = await Pages.open({ run });
   });

@@ -1,7 +1,8 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { traced } from '../../reports/testing/traced-run.ts';
-import { executable } from './chromium.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
+import { whyNoBrowser } from './chromium.ts';
 import { Pages } from './pages.ts';
 
 function withKeyStep(): ReturnType<typeof traced> {
@@ -25,7 +26,7 @@ const isInView = (page: Page, selector: string): Promise<boolean> =>
     return box !== undefined && box.top >= heads.bottom && box.bottom <= view.bottom;
   })()`);
 
-describe.skipIf(executable === null)('the message diagram', () => {
+describe('the message diagram', needs(whyNoBrowser), () => {
   beforeAll(async () => {
     pages = await Pages.open({ traced, withKeyStep, busy: () => traced(0.5) });
   });

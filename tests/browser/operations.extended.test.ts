@@ -5,7 +5,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hostile } from '../../reports/testing/hostile.ts';
 import { longRun } from '../../reports/testing/long-run.ts';
 import { type Fixture, faultFree, violated } from '../../reports/testing/runs.ts';
-import { executable } from './chromium.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
+import { executable, whyNoBrowser } from './chromium.ts';
 import { lowContrast } from './contrast.ts';
 import { Pages } from './pages.ts';
 
@@ -33,7 +34,7 @@ async function open(name: string, query = ''): Promise<Page> {
   return page;
 }
 
-describe.skipIf(executable === null)('the list of operations', () => {
+describe('the list of operations', needs(whyNoBrowser), () => {
   beforeAll(async () => {
     pages = await Pages.open(all);
   });

@@ -16,10 +16,11 @@ import {
   transactionModels,
 } from 'knossos-ts';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { needs } from '../../src/environments/testing/needs.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { systems } from '../../systems/index.ts';
 import { TempProject } from '../integration/temp-project.ts';
-import { Browser, executable } from './chromium.ts';
+import { Browser, executable, whyNoBrowser } from './chromium.ts';
 import { coveredMarks, firstScreenProblems, overlappingLabels, screens } from './incident-checks.ts';
 
 interface Planted {
@@ -86,7 +87,7 @@ async function isValid(
   return (await check(events, { models: [model], ties: 'ordered' })).verdicts.get(model)?.valid ?? 'unknown';
 }
 
-describe.skipIf(executable === null)('the page of a planted bug shows the cause', () => {
+describe('the page of a planted bug shows the cause', needs(whyNoBrowser), () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await Browser.launch(executable ?? '');

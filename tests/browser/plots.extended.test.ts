@@ -4,7 +4,8 @@ import { colors } from '../../reports/colors.ts';
 import { gutter } from '../../reports/plots/axes.ts';
 import { margins } from '../../reports/plots/frame.ts';
 import { violated } from '../../reports/testing/runs.ts';
-import { executable } from './chromium.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
+import { executable, whyNoBrowser } from './chromium.ts';
 import { Pages } from './pages.ts';
 
 // oxlint-disable-next-line no-console
@@ -23,7 +24,7 @@ const hasColour = `(colour) => {
   return (${pixelsOf})(document.querySelector('canvas')).includes(new Uint32Array(Uint8Array.of(red, green, blue, 255).buffer)[0]);
 }`;
 
-describe.skipIf(executable === null)('the plots of a run', () => {
+describe('the plots of a run', needs(whyNoBrowser), () => {
   beforeAll(async () => {
     pages = await Pages.open({ run: violated });
   });

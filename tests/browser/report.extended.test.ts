@@ -1,10 +1,11 @@
 /** Checks the layout of the pages that report.slow.test.ts omits. */
 import { afterAll, beforeAll, describe } from 'vitest';
-import { executable } from './chromium.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
+import { whyNoBrowser } from './chromium.ts';
 import { allPages, sampledPages, testLayout } from './layout-checks.ts';
 import { Pages } from './pages.ts';
 
-describe.skipIf(executable === null)('the page of a run, opened from disk', () => {
+describe('the page of a run, opened from disk', needs(whyNoBrowser), () => {
   let pages: Pages;
   beforeAll(async () => {
     pages = await Pages.open(allPages);

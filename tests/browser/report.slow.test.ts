@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { withIncident } from '../../reports/testing/incident-runs.ts';
 import { type Fixture, violated } from '../../reports/testing/runs.ts';
-import { type Visit, executable } from './chromium.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
+import { type Visit, executable, whyNoBrowser } from './chromium.ts';
 import { firstScreenProblems } from './incident-checks.ts';
 import { allPages, sampledPages, testLayout } from './layout-checks.ts';
 import { Pages } from './pages.ts';
@@ -37,7 +38,7 @@ let pages: Pages;
 
 const open = (name: string, query = ''): Promise<Visit> => pages.visit(name, query);
 
-describe.skipIf(executable === null)('the page of a run, opened from disk', () => {
+describe('the page of a run, opened from disk', needs(whyNoBrowser), () => {
   beforeAll(async () => {
     pages = await Pages.open({ ...allPages, crowded, jsonLog, wordy });
   });

@@ -11,8 +11,9 @@ import { indexPage } from '../../reports/site/page.ts';
 import type { Running, RunningTest } from '../../reports/site/running-test.ts';
 import { violated } from '../../reports/testing/runs.ts';
 import { createResultsServer } from '../../src/cli/commands/serve-http.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { recordOf } from '../../src/report/testing/rows.ts';
-import { Browser, executable } from './chromium.ts';
+import { Browser, executable, whyNoBrowser } from './chromium.ts';
 import { lowContrast } from './contrast.ts';
 
 // oxlint-disable-next-line no-console
@@ -54,7 +55,7 @@ const raft: RunningTest = {
 let browser: Browser;
 let store: string;
 
-describe.skipIf(executable === null)('the index page of a results folder', () => {
+describe('the index page of a results folder', needs(whyNoBrowser), () => {
   beforeAll(async () => {
     store = mkdtempSync(join(tmpdir(), 'harness-site-'));
     mkdirSync(join(store, folder), { recursive: true });

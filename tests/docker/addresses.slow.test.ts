@@ -5,6 +5,7 @@ import type { DockerCluster } from '../../src/environments/docker/docker-cluster
 import { openDocker } from '../../src/environments/docker/docker.ts';
 import type { Engine } from '../../src/environments/docker/engine.ts';
 import type { Environment } from '../../src/environments/environment.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { translateAddress } from '../../src/protocol/service.ts';
 import type { System } from '../../src/protocol/system.ts';
 import { defineStore } from '../../src/store-api/define-store.ts';
@@ -12,7 +13,7 @@ import { TestCluster } from '../contract/test-cluster.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { listeningSockets } from '../fixtures/listening-sockets.ts';
 import { ledgerNode } from '../local/programs.ts';
-import { engine as possibleEngine, ledgers } from './engine.ts';
+import { engine as possibleEngine, ledgers, whyNoEngine } from './engine.ts';
 
 const engine = possibleEngine as Engine;
 const [n1, n2] = nodeNames(2) as [NodeId, NodeId];
@@ -55,7 +56,7 @@ const redirecting = defineStore({
   claim: 'linearizable',
 });
 
-describe.skipIf(possibleEngine === null)('a node in a container', () => {
+describe('a node in a container', needs(whyNoEngine), () => {
   test('listens on its own address', async () => {
     await using cluster = await deploy(ledgers as Environment, ledger, [n1]);
     const sidecar = await engine.docker.getContainer(`harness-${(cluster as DockerCluster).runName}-n1-net`).inspect();

@@ -13,9 +13,10 @@ import type { Engine } from '../../src/environments/docker/engine.ts';
 import { requireEngine } from '../../src/environments/docker/engine.ts';
 import type { Deployment, Environment } from '../../src/environments/environment.ts';
 import type { Result, Fault, Link } from '../../src/environments/faults.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { ledgerNode } from '../local/programs.ts';
-import { engine as possibleEngine, ledgers } from './engine.ts';
+import { engine as possibleEngine, ledgers, whyNoEngine } from './engine.ts';
 
 const engine = possibleEngine as Engine;
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
@@ -53,7 +54,7 @@ const isolated = (node: NodeId): readonly Link[] =>
 const container = (cluster: DockerCluster, name: string) =>
   engine.docker.getContainer(`harness-${cluster.runName}-${name}`);
 
-describe.skipIf(possibleEngine === null)('in containers', () => {
+describe('in containers', needs(whyNoEngine), () => {
   test('a partition is confirmed for killed and paused nodes, survives their restart, and heals', async () => {
     const cluster = await deploy();
     await inject(cluster, 1, { kind: 'kill', nodes: [n2] });

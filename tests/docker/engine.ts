@@ -1,15 +1,38 @@
-/** The Docker engine for these tests. If there is none, the tests are skipped and the reason is printed. */
-import { type Engine, probeEngine } from '../../src/environments/docker/engine.ts';
+/** The Docker engine for these tests, or the reason to skip them. */
+import { UsageError } from '../../src/core/errors.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
+import { type Engine, requireEngine } from '../../src/environments/docker/engine.ts';
 import type { Environment } from '../../src/environments/environment.ts';
 import { ledgerNode } from '../local/programs.ts';
 
-const probe = await probeEngine();
+interface Containers {
+  readonly engine: Engine | null;
+  readonly ledgers: Environment | null;
+  readonly reason: string | null;
+}
 
-/** Null if no engine is available. */
-export const engine: Engine | null = probe.available ? probe : null;
+/**
+ * An engine is not enough. Tests do not pull, so the images are built from this machine's programs, which fails on a
+ * Mac or without iptables.
+ */
+async function openContainers(): Promise<Containers> {
+  let advice = '';
+  try {
+    const engine = await requireEngine();
+    advice = '\nSet HARNESS_PULL=missing to let the tests pull a base image.';
+    return { engine, ledgers: await openDocker(engine, ledgerNode), reason: null };
+  } catch (error) {
+    if (error instanceof UsageError) return { engine: null, ledgers: null, reason: error.message + advice };
+    throw error;
+  }
+}
 
-/** An environment for the ledger fixture, or null without an engine. Opening it builds the images for all tests. */
-export const ledgers: Environment | null = engine === null ? null : await openDocker(engine, ledgerNode);
+const containers = await openContainers();
 
-if (!probe.available) process.stderr.write(`Skipping the container tests: ${probe.reason}. ${probe.advice}\n`);
+export const whyNoEngine: string | null = containers.reason;
+
+/** Null if containers cannot run here. */
+export const engine: Engine | null = containers.engine;
+
+/** An environment for the ledger fixture, or null if containers cannot run here. */
+export const ledgers: Environment | null = containers.ledgers;

@@ -6,8 +6,9 @@ import { engineMessage } from '../../src/environments/docker/engine-failure.ts';
 import type { Engine } from '../../src/environments/docker/engine.ts';
 import { dataDirectory, ensureImages, imageSizes } from '../../src/environments/docker/images/images.ts';
 import { runLabels, currentOwner, findRuns, removeRun } from '../../src/environments/docker/leftovers.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { systems } from '../../systems/index.ts';
-import { engine } from './engine.ts';
+import { engine, whyNoEngine } from './engine.ts';
 import type Docker from 'dockerode';
 
 const here = engine as Engine;
@@ -48,7 +49,7 @@ async function runUntil(options: Docker.ContainerCreateOptions, awaited: string)
   }
 }
 
-describe.skipIf(engine === null)('the images', () => {
+describe('the images', needs(whyNoEngine), () => {
   test('are not rebuilt, and report no progress, if nothing has changed', async () => {
     const first = await ensureImages(here);
     const output: string[] = [];
@@ -117,7 +118,7 @@ describe.skipIf(engine === null)('the images', () => {
   });
 });
 
-describe.skipIf(engine === null)('harness doctor with an engine', () => {
+describe('harness doctor with an engine', needs(whyNoEngine), () => {
   test('tries the faults on a trial node, and leaves nothing behind', async () => {
     const { usable, faults } = await dockerCapabilities({
       pull: 'never',

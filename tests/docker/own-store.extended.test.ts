@@ -1,10 +1,11 @@
 /** Tests a user-defined store in containers. It does not run as root, and its command changes after a restart. */
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { TempProject } from '../integration/temp-project.ts';
-import { engine } from './engine.ts';
+import { whyNoEngine } from './engine.ts';
 
-describe.skipIf(engine === null)('a store in containers', () => {
+describe('a store in containers', needs(whyNoEngine), () => {
   it('can write to its folder without being root, and gets a new command for each incarnation', async () => {
     using project = new TempProject();
     await project.harness('init');

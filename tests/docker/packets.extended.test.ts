@@ -6,10 +6,11 @@ import { milliseconds } from '../../src/core/time.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
 import type { Environment } from '../../src/environments/environment.ts';
 import type { Fault, PacketInterference } from '../../src/environments/faults.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { failed, ok, type TestCluster, clusterFixture } from '../contract/test-cluster.ts';
 import { TempProject } from '../integration/temp-project.ts';
 import { ledgerNode } from '../local/programs.ts';
-import { engine } from './engine.ts';
+import { engine, whyNoEngine } from './engine.ts';
 
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
 
@@ -39,7 +40,7 @@ async function reached(testCluster: TestCluster, length: number, within: number)
   return [...((await has(n2)) ? [n2] : []), ...((await has(n3)) ? [n3] : [])];
 }
 
-describe.skipIf(engine === null)('packets between containers', () => {
+describe('packets between containers', needs(whyNoEngine), () => {
   test('a rate limit is confirmed, throttles only its own link, and heals', async () => {
     expect(environment.faults.has('packets')).toBe(true);
     await run(await deploy(), async (testCluster) => {

@@ -4,15 +4,16 @@ import { nodeNames } from '../../src/core/ids.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
 import { type Engine, requireEngine } from '../../src/environments/docker/engine.ts';
 import type { Environment } from '../../src/environments/environment.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { clusterFixture } from '../contract/test-cluster.ts';
 import { splittingProxy } from '../fixtures/splitting-proxy.ts';
 import { ledgerNode } from '../local/programs.ts';
-import { engine } from './engine.ts';
+import { engine, whyNoEngine } from './engine.ts';
 
 let environment: Environment;
 const { deploy, run } = clusterFixture(() => environment);
 
-describe.skipIf(engine === null)('an engine that hijacks the connection after the headers', () => {
+describe('an engine that hijacks the connection after the headers', needs(whyNoEngine), () => {
   test("passes only the configuration to a node's standard input, in every incarnation", async () => {
     await using proxy = await splittingProxy((engine as Engine).facts.endpoint.replace('unix://', ''));
     const behind = await requireEngine({ variables: { DOCKER_HOST: proxy.host } });

@@ -8,10 +8,11 @@ import { type Engine, requireEngine } from '../../src/environments/docker/engine
 import { Sidecar } from '../../src/environments/docker/sidecar/sidecar.ts';
 import { TunnelListener } from '../../src/environments/docker/sidecar/tunnel-listener.ts';
 import type { Environment } from '../../src/environments/environment.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { type TestCluster, clusterFixture } from '../contract/test-cluster.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { ledgerNode } from '../local/programs.ts';
-import { engine as possibleEngine } from './engine.ts';
+import { engine as possibleEngine, whyNoEngine } from './engine.ts';
 
 const engine = possibleEngine as Engine;
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
@@ -38,7 +39,7 @@ async function everythingWorks(testCluster: TestCluster): Promise<void> {
   expect(await testCluster.peek(n1, 'k')).toEqual({ ok: true, value: 'x'.repeat(100_000) });
 }
 
-describe.skipIf(possibleEngine === null)('clients connect to the nodes', () => {
+describe('clients connect to the nodes', needs(whyNoEngine), () => {
   test.each(['published', 'tunnels'] as const)('with reach %s', async (reach) => {
     environment = await openDocker(engine, ledgerNode, { reach });
     await run(await deploy(), everythingWorks);

@@ -13,6 +13,7 @@ import type { Engine } from '../../src/environments/docker/engine.ts';
 import { findProgram, withLibraries } from '../../src/environments/docker/images/host-programs.ts';
 import type { Cluster, Environment } from '../../src/environments/environment.ts';
 import type { Link } from '../../src/environments/faults.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { expand } from '../../src/run/plan/expand.ts';
 import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
 import { run } from '../../src/run/run.ts';
@@ -20,7 +21,7 @@ import { catalogue } from '../../src/cli/catalogue.ts';
 import { redisIn } from '../fixtures/redis.ts';
 import { TestCluster } from '../contract/test-cluster.ts';
 import { ledgerNode } from '../local/programs.ts';
-import { engine as possibleEngine, ledgers } from './engine.ts';
+import { engine as possibleEngine, ledgers, whyNoEngine } from './engine.ts';
 
 const engine = possibleEngine as Engine;
 const redisServer = await findProgram('redis-server');
@@ -82,118 +83,127 @@ const readCommandLine = (pid: number): string => {
   }
 };
 
-describe.skipIf(possibleEngine === null || redisServer === null)('a service in a container', () => {
-  const [n1] = nodeNames(1) as [ReturnType<typeof nodeNames>[number]];
+describe(
+  'a service in a container',
+  needs(whyNoEngine ?? (redisServer === null ? 'redis-server is not installed.' : null)),
+  () => {
+    const [n1] = nodeNames(1) as [ReturnType<typeof nodeNames>[number]];
 
-  test('speaks its own protocol, and keeps acknowledged writes after a kill', async () => {
-    const testCluster = await deploy();
-    expect(await testCluster.inspect(n1)).toEqual({ ok: true, value: { role: 'leader', term: 1 } });
-    expect(await testCluster.request(n1, { type: 'write', key: 'k', value: 7 })).toEqual({
-      type: 'write_ok',
-      value: 7,
+    test('speaks its own protocol, and keeps acknowledged writes after a kill', async () => {
+      const testCluster = await deploy();
+      expect(await testCluster.inspect(n1)).toEqual({ ok: true, value: { role: 'leader', term: 1 } });
+      expect(await testCluster.request(n1, { type: 'write', key: 'k', value: 7 })).toEqual({
+        type: 'write_ok',
+        value: 7,
+      });
+      const { id, result } = await testCluster.inject({ kind: 'kill', nodes: [n1] });
+      expect(result).toMatchObject({ ok: true });
+      expect(await testCluster.request(n1, { type: 'read', key: 'k' })).toBe('undeliverable before');
+      expect(await testCluster.heal(id)).toEqual({ ok: true, value: 'n1: started (incarnation 2)' });
+      await expect
+        .poll(() => testCluster.request(n1, { type: 'read', key: 'k' }))
+        .toEqual({ type: 'read_ok', value: 7 });
+      await expect.poll(() => testCluster.peek(n1, 'k')).toEqual({ ok: true, value: 7 });
     });
-    const { id, result } = await testCluster.inject({ kind: 'kill', nodes: [n1] });
-    expect(result).toMatchObject({ ok: true });
-    expect(await testCluster.request(n1, { type: 'read', key: 'k' })).toBe('undeliverable before');
-    expect(await testCluster.heal(id)).toEqual({ ok: true, value: 'n1: started (incarnation 2)' });
-    await expect.poll(() => testCluster.request(n1, { type: 'read', key: 'k' })).toEqual({ type: 'read_ok', value: 7 });
-    await expect.poll(() => testCluster.peek(n1, 'k')).toEqual({ ok: true, value: 7 });
-  });
 
-  test('does not respond while paused, and completes pending requests once resumed', async () => {
-    const testCluster = await deploy();
-    const { id } = await testCluster.inject({ kind: 'pause', nodes: [n1] });
-    const asked = testCluster.request(n1, { type: 'write', key: 'k', value: 1 }, 10_000);
-    expect(await testCluster.request(n1, { type: 'read', key: 'k' }, 200)).toBe('silence');
-    expect(await testCluster.heal(id)).toEqual({ ok: true, value: 'n1: resumed' });
-    expect(await asked).toEqual({ type: 'write_ok', value: 1 });
-  });
-
-  test('that is stopped through the engine is an environment failure, not a finding', async () => {
-    await deploy();
-    const { runName } = cluster as DockerCluster;
-    await engine.docker.getContainer(`harness-${runName}-n1`).stop();
-    await expect.poll(() => cluster?.failures?.()).toHaveLength(1);
-    expect(cluster?.failures?.()[0]).toMatch(
-      /^n1 exited with code 0 after an external SIGTERM sent through the engine \(/,
-    );
-    expect(cluster?.findings()).toEqual([]);
-  });
-
-  test('that exits cleanly on a direct SIGTERM is an environment failure, not a finding', async ({ skip }) => {
-    await deploy();
-    const { runName } = cluster as DockerCluster;
-    const { State: state } = await engine.docker.getContainer(`harness-${runName}-n1`).inspect();
-    const isHere = readCommandLine(state.Pid).includes('redis-server');
-    skip(!isHere, "the engine's processes do not run on this machine");
-    process.kill(state.Pid, 'SIGTERM');
-    await expect.poll(() => cluster?.failures?.()).toHaveLength(1);
-    expect(cluster?.failures?.()[0]).toMatch(/^n1 exited with code 0, probably because it was stopped externally \(/);
-    expect(cluster?.findings()).toEqual([]);
-  });
-
-  test('that exceeds its memory limit is a finding that states the limit', async () => {
-    const memory = 64 * 2 ** 20;
-    const testCluster = await deploy(system, 1, await openDocker(engine, ledgerNode, { limits: { memory } }));
-    const asked = testCluster.request(n1, { type: 'write', key: 'k', value: 'x'.repeat(2 * memory) }, 30_000);
-    expect(await asked).toBe('undeliverable after');
-    await expect.poll(() => cluster?.findings()).toHaveLength(1);
-    expect(cluster?.findings()[0]?.text).toMatch(
-      /^n1 was killed because it used more memory than --node-memory allows \(64 MiB\)\./,
-    );
-    expect(cluster?.failures?.()).toEqual([]);
-  });
-
-  test('is partitioned even on established connections, and recovers after healing', async () => {
-    const testCluster = await deploy(system, 2);
-    const [, n2] = nodeNames(2) as [NodeId, NodeId];
-    // n2 has connected to n1, and receives the writes of n1 on that connection.
-    const write = (value: number): Promise<unknown> => testCluster.request(n1, { type: 'write', key: 'k', value });
-    const copied = (): Promise<unknown> => testCluster.peek(n2, 'k');
-    await write(1);
-    await expect.poll(copied).toEqual({ ok: true, value: 1 });
-    const cut: readonly Link[] = [[n1, n2], [n2, n1]]; // prettier-ignore
-    expect(await testCluster.inject({ kind: 'partition', cut: cut.slice(0, 1) })).toMatchObject({
-      result: { ok: false, error: expect.stringMatching(/^one-way partitions are not supported for stores/) as string },
+    test('does not respond while paused, and completes pending requests once resumed', async () => {
+      const testCluster = await deploy();
+      const { id } = await testCluster.inject({ kind: 'pause', nodes: [n1] });
+      const asked = testCluster.request(n1, { type: 'write', key: 'k', value: 1 }, 10_000);
+      expect(await testCluster.request(n1, { type: 'read', key: 'k' }, 200)).toBe('silence');
+      expect(await testCluster.heal(id)).toEqual({ ok: true, value: 'n1: resumed' });
+      expect(await asked).toEqual({ type: 'write_ok', value: 1 });
     });
-    const { id, result } = await testCluster.inject({ kind: 'partition', cut });
-    expect(result).toMatchObject({ ok: true });
-    expect(await write(2)).toEqual({ type: 'write_ok', value: 2 });
-    await testCluster.sleep(1_000);
-    expect(await copied()).toEqual({ ok: true, value: 1 });
-    expect(await testCluster.heal(id)).toMatchObject({ ok: true });
-    await expect.poll(copied).toEqual({ ok: true, value: 2 });
-  });
 
-  test('whose image does not exist is rejected with advice', async () => {
-    await expect(deploy(redisIn('harness-test-nowhere:1'))).rejects.toThrow(UsageError);
-    await expect(deploy(redisIn('harness-test-nowhere:1'))).rejects.toThrow(/has no image harness-test-nowhere:1/);
-  });
+    test('that is stopped through the engine is an environment failure, not a finding', async () => {
+      await deploy();
+      const { runName } = cluster as DockerCluster;
+      await engine.docker.getContainer(`harness-${runName}-n1`).stop();
+      await expect.poll(() => cluster?.failures?.()).toHaveLength(1);
+      expect(cluster?.failures?.()[0]).toMatch(
+        /^n1 exited with code 0 after an external SIGTERM sent through the engine \(/,
+      );
+      expect(cluster?.findings()).toEqual([]);
+    });
 
-  test('is run and checked like any other system', async () => {
-    const request = {
-      system: 'redis',
-      nodeCount: 1,
-      nemesis: 'kill',
-      timeLimit: 8,
-      nemesisInterval: 2,
-      seed: 1,
-      set: ['cas=0'],
-    };
-    const known = { ...catalogue, systems: { redis: system } };
-    const planned = expand(request, { ...environment, reason: 'tests' }, known);
-    const settings = {
-      test: planned,
-      environment,
-      resultsFolder: null,
-      version: '0',
-      program: 'harness',
-      limits: defaultCheckLimits,
-    };
-    const { report } = await run({ ...settings, signal: new AbortController().signal });
-    expect({ ...report.outcome, reasons: report.outcome.reasons }).toMatchObject({ exitCode: 0 });
-    expect(() => expand({ ...request, nemesis: 'clock' }, { ...environment, reason: '' }, known)).toThrow(
-      /The clocks of redis cannot be changed/,
-    );
-  });
-});
+    test('that exits cleanly on a direct SIGTERM is an environment failure, not a finding', async ({ skip }) => {
+      await deploy();
+      const { runName } = cluster as DockerCluster;
+      const { State: state } = await engine.docker.getContainer(`harness-${runName}-n1`).inspect();
+      const isHere = readCommandLine(state.Pid).includes('redis-server');
+      skip(!isHere, "the engine's processes do not run on this machine");
+      process.kill(state.Pid, 'SIGTERM');
+      await expect.poll(() => cluster?.failures?.()).toHaveLength(1);
+      expect(cluster?.failures?.()[0]).toMatch(/^n1 exited with code 0, probably because it was stopped externally \(/);
+      expect(cluster?.findings()).toEqual([]);
+    });
+
+    test('that exceeds its memory limit is a finding that states the limit', async () => {
+      const memory = 64 * 2 ** 20;
+      const testCluster = await deploy(system, 1, await openDocker(engine, ledgerNode, { limits: { memory } }));
+      const asked = testCluster.request(n1, { type: 'write', key: 'k', value: 'x'.repeat(2 * memory) }, 30_000);
+      expect(await asked).toBe('undeliverable after');
+      await expect.poll(() => cluster?.findings()).toHaveLength(1);
+      expect(cluster?.findings()[0]?.text).toMatch(
+        /^n1 was killed because it used more memory than --node-memory allows \(64 MiB\)\./,
+      );
+      expect(cluster?.failures?.()).toEqual([]);
+    });
+
+    test('is partitioned even on established connections, and recovers after healing', async () => {
+      const testCluster = await deploy(system, 2);
+      const [, n2] = nodeNames(2) as [NodeId, NodeId];
+      // n2 has connected to n1, and receives the writes of n1 on that connection.
+      const write = (value: number): Promise<unknown> => testCluster.request(n1, { type: 'write', key: 'k', value });
+      const copied = (): Promise<unknown> => testCluster.peek(n2, 'k');
+      await write(1);
+      await expect.poll(copied).toEqual({ ok: true, value: 1 });
+      const cut: readonly Link[] = [[n1, n2], [n2, n1]]; // prettier-ignore
+      expect(await testCluster.inject({ kind: 'partition', cut: cut.slice(0, 1) })).toMatchObject({
+        result: {
+          ok: false,
+          error: expect.stringMatching(/^one-way partitions are not supported for stores/) as string,
+        },
+      });
+      const { id, result } = await testCluster.inject({ kind: 'partition', cut });
+      expect(result).toMatchObject({ ok: true });
+      expect(await write(2)).toEqual({ type: 'write_ok', value: 2 });
+      await testCluster.sleep(1_000);
+      expect(await copied()).toEqual({ ok: true, value: 1 });
+      expect(await testCluster.heal(id)).toMatchObject({ ok: true });
+      await expect.poll(copied).toEqual({ ok: true, value: 2 });
+    });
+
+    test('whose image does not exist is rejected with advice', async () => {
+      await expect(deploy(redisIn('harness-test-nowhere:1'))).rejects.toThrow(UsageError);
+      await expect(deploy(redisIn('harness-test-nowhere:1'))).rejects.toThrow(/has no image harness-test-nowhere:1/);
+    });
+
+    test('is run and checked like any other system', async () => {
+      const request = {
+        system: 'redis',
+        nodeCount: 1,
+        nemesis: 'kill',
+        timeLimit: 8,
+        nemesisInterval: 2,
+        seed: 1,
+        set: ['cas=0'],
+      };
+      const known = { ...catalogue, systems: { redis: system } };
+      const planned = expand(request, { ...environment, reason: 'tests' }, known);
+      const settings = {
+        test: planned,
+        environment,
+        resultsFolder: null,
+        version: '0',
+        program: 'harness',
+        limits: defaultCheckLimits,
+      };
+      const { report } = await run({ ...settings, signal: new AbortController().signal });
+      expect({ ...report.outcome, reasons: report.outcome.reasons }).toMatchObject({ exitCode: 0 });
+      expect(() => expand({ ...request, nemesis: 'clock' }, { ...environment, reason: '' }, known)).toThrow(
+        /The clocks of redis cannot be changed/,
+      );
+    });
+  },
+);

@@ -1,14 +1,15 @@
 /** Tests a store with roles, groups and redirects in every environment that starts nodes. */
 import { copyFileSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { TempProject } from '../integration/temp-project.ts';
-import { engine } from './engine.ts';
+import { whyNoEngine } from './engine.ts';
 
-test.skipIf(engine === null).each([
+test.each([
   ['local', 'pause:router'],
   ['docker', 'partition:n1'],
   ['sim', 'kill:router'],
-])('a sharded store passes, and only its shards answer: %s, %s', async (environment, nemesis) => {
+])('a sharded store passes, and only its shards answer: %s, %s', needs(whyNoEngine), async (environment, nemesis) => {
   using project = new TempProject();
   copyFileSync(new URL('../fixtures/sharded-store.mjs.txt', import.meta.url), project.path('store.mjs'));
   const run = `test --system ./store.mjs --env ${environment} --nemesis ${nemesis}`;

@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
 import type { Environment } from '../../src/environments/environment.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { shortContract } from '../contract/short-contract.ts';
-import { ledgers } from './engine.ts';
+import { ledgers, whyNoEngine } from './engine.ts';
 
-test.skipIf(ledgers === null)('a Docker engine is available to start containers', () => {
+test('a Docker engine is available to start containers', needs(whyNoEngine), () => {
   expect(ledgers?.name).toBe('docker');
 });
 

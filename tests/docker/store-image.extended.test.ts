@@ -4,8 +4,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Engine } from '../../src/environments/docker/engine.ts';
 import { ensureImage } from '../../src/environments/docker/images/build.ts';
 import { ensureImages } from '../../src/environments/docker/images/images.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { type CommandResult, TempProject } from '../integration/temp-project.ts';
-import { engine as possibleEngine } from './engine.ts';
+import { engine as possibleEngine, whyNoEngine } from './engine.ts';
 
 const engine = possibleEngine as Engine;
 
@@ -30,7 +31,7 @@ require('node:http').createServer(({ url }, response) => {
   response.end(values.get(key) ?? 'null');
 }).listen(8080);`;
 
-describe.skipIf(possibleEngine === null)('a store whose /data belongs to user 999', () => {
+describe('a store whose /data belongs to user 999', needs(whyNoEngine), () => {
   let image: string;
   beforeAll(async () => {
     const { node } = await ensureImages(engine);

@@ -15,9 +15,10 @@ import {
   removeRun,
 } from '../../src/environments/docker/leftovers.ts';
 import type { Environment } from '../../src/environments/environment.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { containerDriver } from '../local/programs.ts';
-import { engine as possibleEngine, ledgers } from './engine.ts';
+import { engine as possibleEngine, ledgers, whyNoEngine } from './engine.ts';
 
 const engine = possibleEngine as Engine;
 
@@ -72,7 +73,7 @@ const remains = async (run: string): Promise<readonly number[]> => {
   return [found?.containers ?? [], found?.networks ?? [], found?.volumes ?? []].map(({ length }) => length);
 };
 
-describe.skipIf(possibleEngine === null)('on the engine', () => {
+describe('on the engine', needs(whyNoEngine), () => {
   test('a harness that is killed while a node is paused leaves nothing after ten seconds', async () => {
     const { run, kill } = await harness();
     expect(await remains(run)).toEqual([6, 1, 3]);

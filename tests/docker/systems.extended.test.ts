@@ -1,16 +1,17 @@
 /** Runs every registered system on real nodes. It is in this folder because these tests run one at a time. */
 import { describe, expect, it } from 'vitest';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { systems } from '../../systems/index.ts';
 import { TempProject } from '../integration/temp-project.ts';
 import { planTest } from '../scripts/runs.ts';
-import { engine } from './engine.ts';
+import { whyNoEngine } from './engine.ts';
 
 /** Returns partition and kill, except where they would exceed the assumptions of the system's claims. */
 const toleratedNemeses = (system: string): readonly string[] =>
   planTest({ system, nemesis: 'all', seed: 1 }).plan.nemeses.filter((name) => ['partition', 'kill'].includes(name));
 
 describe.each(['local', 'docker'])('with --env %s', (env) => {
-  it.skipIf(env === 'docker' && engine === null).each(Object.keys(systems))('%s passes', async (system) => {
+  it.each(Object.keys(systems))('%s passes', needs(env === 'docker' ? whyNoEngine : null), async (system) => {
     using project = new TempProject();
     const faults = `--nemesis ${toleratedNemeses(system).join(',') || 'none'} --nemesis-interval 3`;
     const words = `test --env ${env} --system ${system} ${faults} --time-limit 15 --seed 1`;

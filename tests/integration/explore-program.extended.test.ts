@@ -1,10 +1,12 @@
 /** `explore` and `replay` for a node program on virtual time. */
 import { readFileSync, rmSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { broadcastNode, flags, isSupported, writeProgram } from './gossip-program.ts';
+import { whyNoSupervisor } from '../../src/environments/supervisor/testing/facilities.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
+import { broadcastNode, flags, writeProgram } from './gossip-program.ts';
 import { TempProject } from './temp-project.ts';
 
-it.runIf(isSupported)('finds a lost message, and the script passes once the program is fixed', async () => {
+it('finds a lost message, and the script passes once the program is fixed', needs(whyNoSupervisor), async () => {
   using project = new TempProject();
   writeProgram(project, 'node.py', broadcastNode('sorted(fresh)'));
   writeProgram(project, 'fixed.py', broadcastNode('sorted(seen)'));
@@ -23,7 +25,7 @@ it.runIf(isSupported)('finds a lost message, and the script passes once the prog
   expect([missing.code, missing.err]).toEqual([254, expect.stringContaining('give its path with --bin')]);
 });
 
-it.runIf(isSupported)('does not blame a program whose runs differ', async () => {
+it('does not blame a program whose runs differ', needs(whyNoSupervisor), async () => {
   using project = new TempProject();
   // The file grows from run to run, and the simulation does not control it.
   const file = JSON.stringify(project.path('count'));
@@ -52,7 +54,7 @@ threading.Thread(target=work).start()
 threading.Event().wait()
 `;
 
-it.runIf(isSupported)('reports a stall with its dead thread, and the script passes after a fix', async () => {
+it('reports a stall with its dead thread, and the script passes after a fix', needs(whyNoSupervisor), async () => {
   using project = new TempProject();
   writeProgram(project, 'node.py', echoNode(3));
   writeProgram(project, 'fixed.py', echoNode(1e6));
@@ -67,7 +69,7 @@ it.runIf(isSupported)('reports a stall with its dead thread, and the script pass
   expect((await project.inProcess('replay', 'stall.json', '--bin', './fixed.py')).code).toBe(0);
 });
 
-it.runIf(isSupported)('reports a program that fails only when init is late as a finding', async () => {
+it('reports a program that fails only when init is late as a finding', needs(whyNoSupervisor), async () => {
   using project = new TempProject();
   const impatient = "\nimport select; assert select.select([0], [], [], 0.05)[0], 'no node id'\n";
   writeProgram(project, 'node.py', echoNode(1e6).replace('\n', impatient));

@@ -1,10 +1,9 @@
 /** `explore`, `shrink`, `replay` and `matrix` for a user's store. Needs Python, a C compiler and user namespaces. */
 import { beforeEach, expect, it } from 'vitest';
-import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
+import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { projectWith, replaceText } from './simulated-stores.ts';
 
-const limitation = findServerLimitation();
-beforeEach(({ skip }) => skip(limitation !== null, limitation ?? ''));
+beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
 const syncFirst = 'os.fsync(log.fileno())\n    except';
 const syncLater = 'threading.Thread(target=os.fsync, args=[log.fileno()]).start()\n    except';

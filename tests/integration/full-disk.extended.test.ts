@@ -3,7 +3,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, test } from 'vitest';
-import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
+import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { projectWith, replaceText } from './simulated-stores.ts';
 import { TempProject, program } from './temp-project.ts';
 import { SmallDisk, whyNoSmallDisk } from './small-disk.ts';
@@ -127,7 +128,7 @@ test('no space for the temporary copy of a history is a machine error, not a vio
   expect(exitCode).toBe(254);
 });
 
-test.runIf(findServerLimitation() === null)('a full temporary folder is not blamed on a simulated server', async () => {
+test('a full temporary folder is not blamed on a simulated server', needs(whyNoServers), async () => {
   using disk = new SmallDisk(1024);
   using own = await projectWith('Python', new TempProject({ TMPDIR: disk.path }));
   // The server's stores to mapped memory fail with SIGBUS, which looks like a crash.

@@ -24,7 +24,6 @@ while True:
 
 export const flags: readonly string[] =
   '--workload broadcast --nemesis partition --node-count 2 --seed 1 --reporter console'.split(' ');
-export const isSupported: boolean = process.platform === 'linux' && process.arch === 'x64';
 
 export function writeProgram(project: TempProject, name: string, source: string): void {
   writeFileSync(project.path(name), source, { mode: 0o755 });

@@ -3,7 +3,8 @@ import { existsSync, mkdirSync, readFileSync, readdirSync } from 'node:fs';
 import { basename } from 'node:path';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
-import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
+import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { projectWith, replaceText } from './simulated-stores.ts';
 import { program } from './temp-project.ts';
 
@@ -30,7 +31,7 @@ for is_daemon in (False, True):
         os.execlp("sleep", "${marker}", "100000")
 recover()`;
 
-it.runIf(findServerLimitation() === null)('SIGKILL of harness leaves no process, file or shared memory', async () => {
+it('SIGKILL of harness leaves no process, file or shared memory', needs(whyNoServers), async () => {
   using project = await projectWith('Python');
   const [marker, key] = [`${basename(project.folder)}-litter`, 0x48000000 + process.pid];
   replaceText(project, 'store.py', '\nrecover()', litter(marker, key));

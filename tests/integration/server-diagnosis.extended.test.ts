@@ -2,12 +2,11 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
-import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
+import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { doctor, projectWith, replaceText } from './simulated-stores.ts';
 import type { TempProject } from './temp-project.ts';
 
-const limitation = findServerLimitation();
-beforeEach(({ skip }) => skip(limitation !== null, limitation ?? ''));
+beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
 async function projectThatRuns(code: string): Promise<TempProject> {
   const project = await projectWith('Python');

@@ -1,9 +1,10 @@
 /** A simulated server that runs away is stopped at a stated limit, and the store is not blamed. */
 import { expect, it } from 'vitest';
-import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
+import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { projectWith, replaceText } from './simulated-stores.ts';
 
-it.runIf(findServerLimitation() === null).each([
+it.each([
   [
     'spins',
     'while True: pass',
@@ -15,7 +16,7 @@ it.runIf(findServerLimitation() === null).each([
     'for _ in range(300): os.fork() or (time.sleep(9), os._exit(0))',
     'it runs more than 128 processes at once.',
   ],
-])('a server that %s during the workload is stopped', async (_name, loop, reason) => {
+])('a server that %s during the workload is stopped', needs(whyNoServers), async (_name, loop, reason) => {
   using project = await projectWith('Python');
   const script = `\nimport threading, time\ndef run_away():\n    ${loop}\nthreading.Timer(1, run_away).start()\nrecover()`;
   replaceText(project, 'store.py', '\nrecover()', script);

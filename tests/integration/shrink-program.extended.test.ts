@@ -1,9 +1,11 @@
 /** `shrink` for a node program on virtual time. */
 import { expect, it } from 'vitest';
-import { broadcastNode, flags, isSupported, writeProgram } from './gossip-program.ts';
+import { whyNoSupervisor } from '../../src/environments/supervisor/testing/facilities.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
+import { broadcastNode, flags, writeProgram } from './gossip-program.ts';
 import { TempProject } from './temp-project.ts';
 
-it.runIf(isSupported)('reduces a lost message to one fault and one operation', async () => {
+it('reduces a lost message to one fault and one operation', needs(whyNoSupervisor), async () => {
   using project = new TempProject();
   writeProgram(project, 'node.py', broadcastNode('sorted(fresh)'));
   writeProgram(project, 'fixed.py', broadcastNode('sorted(seen)'));

@@ -10,11 +10,10 @@ import { Timeline } from '../../src/environments/simulation/runtime/timeline.ts'
 import { AuxiliaryService } from '../../src/environments/simulation/server/container/auxiliary-service.ts';
 import { Container, type ContainerSettings } from '../../src/environments/simulation/server/container/container.ts';
 import { ScratchFolder } from '../../src/environments/simulation/server/scratch-folder.ts';
-import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
 import { Streams } from '../../src/environments/simulation/server/streams.ts';
+import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 
-const limitation = findServerLimitation();
-beforeEach(({ skip }) => skip(limitation !== null, limitation ?? ''));
+beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
 const scratch = new ScratchFolder();
 const [root, outside] = [scratch.subfolder('image'), scratch.subfolder('outside')];

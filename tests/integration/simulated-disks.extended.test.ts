@@ -1,12 +1,11 @@
 /** End-to-end tests of power losses and disk faults of servers in simulation. Needs Python. */
 import { writeFileSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
+import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
 import { projectWith, replaceText, simulate } from './simulated-stores.ts';
 
-const limitation = findServerLimitation();
-beforeEach(({ skip }) => skip(limitation !== null, limitation ?? ''));
+beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
 const power = { kind: 'kill', nodes: ['n1'], power: true };
 const disk = (trouble: object): object => ({ kind: 'disk', nodes: ['n1'], trouble });

@@ -4,7 +4,7 @@ import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { sampleSize } from '../../knossos-ts/src/testing/sample-size.ts';
-import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
+import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import {
   confirmedFaults,
   doctor,
@@ -15,8 +15,7 @@ import {
   simulate,
 } from './simulated-stores.ts';
 
-const limitation = findServerLimitation();
-beforeEach(({ skip }) => skip(limitation !== null, limitation ?? ''));
+beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
 const seeds = Array.from({ length: sampleSize(2, 20, 100) }, (_, index) => index + 1);
 

@@ -1,12 +1,11 @@
 /** End-to-end tests of real servers in simulation. Needs etcd, Python, a C compiler and user namespaces. */
 import { execa } from 'execa';
 import { beforeEach, expect, it } from 'vitest';
-import { findServerLimitation } from '../../src/environments/simulation/server/server-support.ts';
+import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { confirmedFaults, doctor, expectRepeats, projectWith, replaceText, simulate } from './simulated-stores.ts';
 import { program } from './temp-project.ts';
 
-const limitation = findServerLimitation();
-beforeEach(({ skip }) => skip(limitation !== null, limitation ?? ''));
+beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
 it('etcd is linearizable under faults, and repeats from another folder and environment', async () => {
   const run = await expectRepeats('etcd', '--node-count 3 --nemesis partition,kill --time-limit 3');

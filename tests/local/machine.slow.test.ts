@@ -10,6 +10,7 @@ import { type NodeId, nodeNames } from '../../src/core/ids.ts';
 import type { Result, Fault } from '../../src/environments/faults.ts';
 import { local } from '../../src/environments/local/local.ts';
 import { buildNodeConfig } from '../../src/environments/real/build-node-config.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { clientId } from '../../src/protocol/wire.ts';
 import { exitCodes } from '../../src/environments/real/node/exit-codes.ts';
 import { ledger } from '../fixtures/ledger.ts';
@@ -83,23 +84,27 @@ test('deleting the socket folder is reported as a failure', async () => {
   ]);
 });
 
-test.skipIf(!existsSync('/dev/full'))('a node keeps running if its log cannot be written', async () => {
-  const socket = (name: string): string => `unix:${join(temporary, name)}`;
-  const config = buildNodeConfig(deploymentIn(null), {
-    self: n1,
-    life: 1,
-    epoch: Date.now(),
-    listen: { peers: socket('peers'), clients: socket('clients') },
-    peer: socket,
-    directory: join(temporary, 'data'),
-  });
-  const full = openSync('/dev/full', 'w');
-  const node = spawn(process.execPath, [fileURLToPath(ledgerNode), JSON.stringify(config)], {
-    stdio: ['pipe', full, 'ignore'],
-  });
-  const ended = once(node, 'exit');
-  closeSync(full);
-  await expect.poll(() => existsSync(join(temporary, 'clients')) || node.exitCode !== null).toBe(true);
-  node.stdin?.end();
-  expect(await ended).toEqual([exitCodes.orphaned, null]);
-});
+test(
+  'a node keeps running if its log cannot be written',
+  needs(existsSync('/dev/full') ? null : 'There is no /dev/full.'),
+  async () => {
+    const socket = (name: string): string => `unix:${join(temporary, name)}`;
+    const config = buildNodeConfig(deploymentIn(null), {
+      self: n1,
+      life: 1,
+      epoch: Date.now(),
+      listen: { peers: socket('peers'), clients: socket('clients') },
+      peer: socket,
+      directory: join(temporary, 'data'),
+    });
+    const full = openSync('/dev/full', 'w');
+    const node = spawn(process.execPath, [fileURLToPath(ledgerNode), JSON.stringify(config)], {
+      stdio: ['pipe', full, 'ignore'],
+    });
+    const ended = once(node, 'exit');
+    closeSync(full);
+    await expect.poll(() => existsSync(join(temporary, 'clients')) || node.exitCode !== null).toBe(true);
+    node.stdin?.end();
+    expect(await ended).toEqual([exitCodes.orphaned, null]);
+  },
+);

@@ -5,13 +5,14 @@ import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { needs } from '../../src/environments/testing/needs.ts';
 import { program } from '../../src/store-api/program.ts';
 import { reach } from '../../src/store-api/reach.ts';
 import { root } from '../layers/program.ts';
 
-const hasPython = spawnSync('python3', ['--version']).status === 0;
+const whyNoPython = spawnSync('python3', ['--version']).status === 0 ? null : 'python3 is not installed.';
 
-it.runIf(hasPython)('examples/client.py reads its own writes, and reports an unreachable store', async () => {
+it('examples/client.py reads its own writes, and reports an unreachable store', needs(whyNoPython), async () => {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;

@@ -6,6 +6,7 @@ import { chmodSync, copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test, vi } from 'vitest';
+import { needs, whyNoLinux } from '../../src/environments/testing/needs.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { stores } from '../../systems/stores/index.ts';
 import { listeningSockets } from '../fixtures/listening-sockets.ts';
@@ -54,32 +55,30 @@ const expected = { hosts: ['127.0.0.1'], version: expect.stringMatching(/^\d+\.\
 // Galera spends most of its time waiting, and takes about as long as all other stores together.
 vi.setConfig({ maxConcurrency: 2 });
 
-describe
-  .runIf(process.platform === 'linux')
-  .concurrent('listens on its own address, ignores the proxy and has a version:', () => {
-    // The second node of Galera opens the ports for state transfers.
-    test.each(Object.keys(stores))('%s', async (name) => {
-      using project = new TempProject();
-      const nodes = ['nats', 'redis-cluster'].includes(name) ? '3' : '2';
-      expect(await observedRun(project, '--system', name, '--node-count', nodes)).toMatchObject(expected);
-    });
-
-    test('examples/etcd.mjs', async () => {
-      using project = new TempProject();
-      copyFileSync(join(root, 'examples/etcd.mjs'), project.path('etcd.mjs'));
-      expect(await observedRun(project, '--system', './etcd.mjs', '--node-count', '1')).toMatchObject(expected);
-    });
-
-    test('the store created by harness init, whose version appears in every report', async () => {
-      using project = new TempProject();
-      await project.harness('init');
-      const { output, ...run } = await observedRun(project, '--node-count', '1', '--reporter', 'console,junit,json');
-      expect(run).toEqual({ hosts: ['127.0.0.1'], version: '1.0.0' });
-      const read = (path: string): string => readFileSync(project.path('store', path), 'utf8');
-      expect(output).toMatch(/tested +mystore 1\.0\.0/);
-      expect(read('latest/index.html')).toContain('version 1.0.0');
-      expect(read('junit.xml')).toContain('Tested: mystore 1.0.0');
-      expect(read('record.json')).toMatch(/"version": ?"1\.0\.0"/);
-      expect((await project.harness('analyze')).out).toMatch(/tested +mystore 1\.0\.0/);
-    });
+describe.concurrent('listens on its own address, ignores the proxy and has a version:', needs(whyNoLinux), () => {
+  // The second node of Galera opens the ports for state transfers.
+  test.each(Object.keys(stores))('%s', async (name) => {
+    using project = new TempProject();
+    const nodes = ['nats', 'redis-cluster'].includes(name) ? '3' : '2';
+    expect(await observedRun(project, '--system', name, '--node-count', nodes)).toMatchObject(expected);
   });
+
+  test('examples/etcd.mjs', async () => {
+    using project = new TempProject();
+    copyFileSync(join(root, 'examples/etcd.mjs'), project.path('etcd.mjs'));
+    expect(await observedRun(project, '--system', './etcd.mjs', '--node-count', '1')).toMatchObject(expected);
+  });
+
+  test('the store created by harness init, whose version appears in every report', async () => {
+    using project = new TempProject();
+    await project.harness('init');
+    const { output, ...run } = await observedRun(project, '--node-count', '1', '--reporter', 'console,junit,json');
+    expect(run).toEqual({ hosts: ['127.0.0.1'], version: '1.0.0' });
+    const read = (path: string): string => readFileSync(project.path('store', path), 'utf8');
+    expect(output).toMatch(/tested +mystore 1\.0\.0/);
+    expect(read('latest/index.html')).toContain('version 1.0.0');
+    expect(read('junit.xml')).toContain('Tested: mystore 1.0.0');
+    expect(read('record.json')).toMatch(/"version": ?"1\.0\.0"/);
+    expect((await project.harness('analyze')).out).toMatch(/tested +mystore 1\.0\.0/);
+  });
+});

@@ -11,14 +11,12 @@ import { checkFile } from './check-file.ts';
 const folder = process.env['KNOSSOS_RECORDED'] ?? fileURLToPath(new URL('../../../../shared/data/', import.meta.url));
 const manifest = `${folder}/MANIFEST.tsv`;
 const rows = existsSync(manifest) ? readFileSync(manifest, 'utf8').trim().split('\n').slice(1) : [];
-if (rows.length === 0) {
-  console.log('Recorded files are not tested: there is no ../shared/data/MANIFEST.tsv beside the project.');
-}
 
 const modelOf = (text: string): DataTypeName =>
   text.startsWith('cas-register') ? 'cas-register' : text.startsWith('multi') ? 'key-value' : 'append-string';
 
-test.skipIf(rows.length === 0)('there are recorded files of every format and verdict', () => {
+test('there are recorded files of every format and verdict', ({ skip }) => {
+  skip(rows.length === 0, 'The recorded histories in ../shared/data are missing.');
   const kinds = new Set(rows.flatMap((row) => row.split('\t').filter((_, column) => column === 1 || column === 3)));
   expect(kinds).toEqual(new Set(['porcupine-jepsen', 'porcupine-kv', 'jepsen-edn', 'ok', 'illegal']));
 });

@@ -22,11 +22,9 @@ const rows = existsSync(manifest)
       .map((row) => row.split('\t'))
       .slice(1)
   : [];
-if (rows.length === 0) {
-  console.log('Skipping recorded histories: ../shared/data/MANIFEST.tsv was not found next to the project.');
-}
 
-test.skipIf(rows.length === 0)('there are recorded histories of both verdicts', () => {
+test('there are recorded histories of both verdicts', ({ skip }) => {
+  skip(rows.length === 0, 'The recorded histories in ../shared/data are missing.');
   expect(new Set(rows.map(([, , , verdict]) => verdict))).toEqual(new Set(['ok', 'illegal']));
 });
 

@@ -7,7 +7,7 @@ import { type FaultSupport, type Capabilities, unusable } from '../../environmen
 import { localCapabilities } from '../../environments/local/local-capabilities.ts';
 import { simulatedCapabilities } from '../../environments/simulation/simulation.ts';
 import { describeSupervisor } from '../../environments/supervisor/supervised-process.ts';
-import { findServerLimitation } from '../../environments/simulation/server/server-support.ts';
+import { findServerLimitation } from '../../environments/supervisor/server-support.ts';
 import { wrap } from '../columns.ts';
 import { type FlagValues, readString } from '../flag-values.ts';
 import { isWindows, noNodesOnWindows } from '../program.ts';

@@ -2,12 +2,14 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { needs } from '../testing/needs.ts';
 import { IoGroup, whyNoIoLimits } from './io-group.ts';
 import { Namespace, whyNoNamespaces } from './namespace-network.ts';
 import { NodeDisk, whyNoDiskFaults } from './node-disk.ts';
 
-it.skipIf((whyNoNamespaces() ?? whyNoDiskFaults()) !== null)(
+it(
   'a power failure keeps only flushed writes, and a full disk rejects writes',
+  needs(whyNoNamespaces() ?? whyNoDiskFaults()),
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'disk-'));
     const namespace = new Namespace('10.0.0.1', true);
@@ -45,8 +47,9 @@ it.skipIf((whyNoNamespaces() ?? whyNoDiskFaults()) !== null)(
   },
 );
 
-it.skipIf((whyNoNamespaces() ?? whyNoDiskFaults() ?? whyNoIoLimits()) !== null)(
+it(
   'a slow disk delays every sync until the limit is removed',
+  needs(whyNoNamespaces() ?? whyNoDiskFaults() ?? whyNoIoLimits()),
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'disk-'));
     const namespace = new Namespace('10.0.0.1', true);

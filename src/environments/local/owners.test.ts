@@ -13,6 +13,7 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { needs } from '../testing/needs.ts';
 import type { Ownership } from './owners.ts';
 import { OwnerFile, reapDeadOwners } from './owners.ts';
 import type { ProcessIdentity } from '../real/process-table.ts';
@@ -115,14 +116,17 @@ describe('owner files', () => {
     expect([isAlive(identity), existsSync(folder)]).toEqual([true, true]);
   });
 
-  // Only root can change a folder's owner.
-  test.runIf(userInfo().uid === 0)('are ignored if their folder belongs to another user', () => {
-    const { identity } = sleeper();
-    const folder = written({ processes: [identity] });
-    chownSync(owners, 65_534, 65_534);
-    expect(reapDeadOwners(owners)).toEqual({ processes: 0, folders: [] });
-    expect([isAlive(identity), existsSync(folder)]).toEqual([true, true]);
-  });
+  test(
+    'are ignored if their folder belongs to another user',
+    needs(userInfo().uid === 0 ? null : "Only root can change a folder's owner."),
+    () => {
+      const { identity } = sleeper();
+      const folder = written({ processes: [identity] });
+      chownSync(owners, 65_534, 65_534);
+      expect(reapDeadOwners(owners)).toEqual({ processes: 0, folders: [] });
+      expect([isAlive(identity), existsSync(folder)]).toEqual([true, true]);
+    },
+  );
 
   test('that cannot be read are left alone', () => {
     writeFileSync(join(owners, 'half.json'), '{"harness":');

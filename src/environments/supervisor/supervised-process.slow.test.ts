@@ -5,11 +5,11 @@ import { pathToFileURL } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
 import { instant } from '../../core/time.ts';
+import { needs } from '../testing/needs.ts';
+import { whyNoSupervisor } from './testing/facilities.ts';
 import { describeNetwork } from './testing/network-suite.ts';
 import { describeServers } from './testing/server-suite.ts';
 import { describeProcesses, describeTime, useSupervisor } from './testing/supervisor-suite.ts';
-
-const isSupported = process.platform === 'linux' && process.arch === 'x64';
 
 /** Counts the live processes whose command line is `sleep SECONDS`. */
 const countSleepers = (seconds: string): number =>
@@ -21,7 +21,7 @@ const countSleepers = (seconds: string): number =>
     }
   }).length;
 
-describe.runIf(isSupported)('the supervisor with sanitizers', () => {
+describe('the supervisor with sanitizers', needs(whyNoSupervisor), () => {
   const runner = useSupervisor(['-O0', '-Werror', '-fsanitize=address,undefined', '-fno-sanitize-recover=all']);
   const { probe, start, run } = runner;
   describeTime(runner);
@@ -69,7 +69,7 @@ describe.runIf(isSupported)('the supervisor with sanitizers', () => {
   });
 });
 
-describe.runIf(isSupported)('a supervised program', () => {
+describe('a supervised program', needs(whyNoSupervisor), () => {
   const compiled = pathToFileURL('dist/src/environments/supervisor/supervised-process.js');
   const script = (seconds: string): string => `import('${compiled.href}').then(({ startSupervised }) => {
     const launch = { path: '/bin/sh', args: ['-c', 'sleep ${seconds}'], directory: '/usr' };

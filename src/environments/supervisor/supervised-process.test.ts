@@ -1,10 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import { needs } from '../testing/needs.ts';
 import { supervisedEnvironment } from './supervised-environment.ts';
+import { whyNoSupervisor } from './testing/facilities.ts';
 import { describeNetwork } from './testing/network-suite.ts';
 import { describeServers } from './testing/server-suite.ts';
 import { describeProcesses, describeTime, useSupervisor } from './testing/supervisor-suite.ts';
 
-describe.runIf(process.platform === 'linux' && process.arch === 'x64')('the supervisor', () => {
+describe('the supervisor', needs(whyNoSupervisor), () => {
   const runner = useSupervisor([]);
   describeTime(runner);
   describeProcesses(runner);

@@ -2,9 +2,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { needs } from '../testing/needs.ts';
 import { buildSupervisor } from './supervisor-build.ts';
+import { whyNoPlatform } from './testing/facilities.ts';
 
-describe.runIf(process.platform === 'linux' && process.arch === 'x64')('buildSupervisor', () => {
+describe('buildSupervisor', needs(whyNoPlatform), () => {
   let root = '';
   beforeEach(() => {
     root = mkdtempSync(join(tmpdir(), 'build-test-'));

@@ -1,5 +1,6 @@
 import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { needs, whyNoLinux } from '../../testing/needs.ts';
 import { findProgram, hostNode, parseLdd } from './host-programs.ts';
 
 describe('parseLdd', () => {
@@ -48,7 +49,7 @@ describe('findProgram', () => {
   });
 });
 
-describe.runIf(process.platform === 'linux')('hostNode', () => {
+describe('hostNode', needs(whyNoLinux), () => {
   it('moves a Node that is installed in /tmp, which containers cover with a mount', async () => {
     const folder = mkdtempSync('/tmp/node-');
     onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -2,16 +2,18 @@ import { readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { startSupervised } from '../../supervisor/supervised-process.ts';
+import { whyNoSupervisor } from '../../supervisor/testing/facilities.ts';
+import { needs } from '../../testing/needs.ts';
 import { ScratchFolder } from '../server/scratch-folder.ts';
 import { restoresSavedState } from './saved-state.ts';
 
-test.runIf(process.platform === 'linux' && process.arch === 'x64').each([
+test.each([
   ['reads its file', 'read line; sleep 0.5; cat saved >/dev/null', true],
   ['reads and replaces it', 'cat saved >new; mv new saved', true],
   ['only appends to it', 'test -e saved && date; echo started >>saved', false],
   ['rotates it', 'mv saved old && echo rotated >saved', false],
   ['resets it before reading it', 'echo 0 >saved; cat saved', false],
-])('whether a program restores state if it %s', (_title, script, expected) => {
+])('whether a program restores state if it %s', needs(whyNoSupervisor), (_title, script, expected) => {
   const scratch = new ScratchFolder();
   onTestFinished(() => scratch.remove());
   const files = scratch.subfolder('files');

@@ -8,6 +8,8 @@ import { sampleSize } from '../../../../knossos-ts/src/testing/sample-size.ts';
 import { seeded } from '../../../core/random.ts';
 import { seconds } from '../../../core/time.ts';
 import type { RequestEvent } from '../../supervisor/supervisor-channel.ts';
+import { whyNoServers } from '../../supervisor/testing/facilities.ts';
+import { needs } from '../../testing/needs.ts';
 import { SimulatedNetwork, reliableProfile } from '../runtime/network.ts';
 import { Timeline } from '../runtime/timeline.ts';
 import { ServerDisk } from './server-disk.ts';
@@ -62,7 +64,7 @@ function describeDifference(native: string, simulated: string): string {
   return [...expected.slice(0, index), `Linux:     ${expected[index]}`, `simulated: ${actual[index]}`].join('\n');
 }
 
-describe.runIf(process.platform === 'linux' && process.arch === 'x64')('random system calls', () => {
+describe('random system calls', needs(whyNoServers), () => {
   beforeAll(() => {
     const parent = [tmpdir(), '/var/tmp'].find((path) => statfsSync(path).type === ext4) ?? tmpdir();
     root = mkdtempSync(join(parent, 'linux-comparison-'));

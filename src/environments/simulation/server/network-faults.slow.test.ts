@@ -3,11 +3,12 @@ import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../../core/ids.ts';
 import { seeded } from '../../../core/random.ts';
 import { milliseconds, seconds } from '../../../core/time.ts';
+import { whyNoServers } from '../../supervisor/testing/facilities.ts';
+import { needs } from '../../testing/needs.ts';
 import { SimulatedNetwork, reliableProfile } from '../runtime/network.ts';
 import { Timeline } from '../runtime/timeline.ts';
 import type { StreamHost } from './host-links.ts';
 import { ScratchFolder } from './scratch-folder.ts';
-import { findServerLimitation } from './server-support.ts';
 import { Streams } from './streams.ts';
 import { SupervisedHost } from './testing/supervised-host.ts';
 
@@ -65,7 +66,7 @@ function run(client: string, server: string, faults: Record<number, Fault>, prof
   return programs.flatMap(({ output }) => output.split('\n').slice(0, -1));
 }
 
-describe.runIf(findServerLimitation() === null)('a simulated network', () => {
+describe('a simulated network', needs(whyNoServers), () => {
   const write = "sleep(2); s.send(b'a')";
   const keepalive = `s.setsockopt(SOL_SOCKET, SO_KEEPALIVE, 1)
 for option in TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT: s.setsockopt(SOL_TCP, option, 5)`;

@@ -1,9 +1,10 @@
 /** Compares power losses after random operations with an oracle that only knows the folder's earlier states. */
 import { describe, expect, it } from 'vitest';
 import { type Random, seeded } from '../../../core/random.ts';
+import { whyNoServers } from '../../supervisor/testing/facilities.ts';
+import { needs } from '../../testing/needs.ts';
 import { type ProbedDisk, useProbedDisks } from './testing/probed-disk.ts';
 
-const isSupported = process.platform === 'linux' && process.arch === 'x64';
 const sectorBytes = 512;
 const blockBytes = 4096;
 
@@ -80,7 +81,7 @@ function isMixOf(versions: readonly string[], text: string): boolean {
   return true;
 }
 
-describe.runIf(isSupported)('a power loss', () => {
+describe('a power loss', needs(whyNoServers), () => {
   const create = useProbedDisks();
 
   it('leaves a state that a file system may leave', () => {

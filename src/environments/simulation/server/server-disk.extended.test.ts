@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { whyNoServers } from '../../supervisor/testing/facilities.ts';
+import { needs } from '../../testing/needs.ts';
 import { useProbedDisks } from './testing/probed-disk.ts';
 
-describe.runIf(process.platform === 'linux' && process.arch === 'x64')('the disk of a server', () => {
+describe('the disk of a server', needs(whyNoServers), () => {
   const create = useProbedDisks();
 
   it('stops a server that fills it', () => {

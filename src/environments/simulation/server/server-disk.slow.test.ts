@@ -2,12 +2,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { constants } from 'node:os';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { milliseconds } from '../../../core/time.ts';
+import { whyNoServers } from '../../supervisor/testing/facilities.ts';
+import { needs } from '../../testing/needs.ts';
 import { useProbedDisks } from './testing/probed-disk.ts';
 
-const isSupported = process.platform === 'linux' && process.arch === 'x64';
 const { ENOSPC, EIO } = constants.errno;
 
-describe.runIf(isSupported)('the disk of a server', () => {
+describe('the disk of a server', needs(whyNoServers), () => {
   const create = useProbedDisks();
 
   /** Returns all states in which power losses leave the folder. Long runs of a character are shown as `a*512`. */

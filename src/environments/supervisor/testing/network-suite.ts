@@ -8,8 +8,10 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { instant } from '../../../core/time.ts';
+import { needs } from '../../testing/needs.ts';
 import { Supervisor } from '../supervised-process.ts';
 import { type RequestEvent, type ResponseEvent, eventKinds, standardStreams } from '../supervisor-channel.ts';
+import { whyNoServers } from './facilities.ts';
 import type { Runner } from './supervisor-suite.ts';
 
 const event = (kind: number, number: number, data: string | Buffer = ''): RequestEvent => ({ kind, number, data });
@@ -116,7 +118,7 @@ export function describeNetwork({ probe, launcher }: Runner): void {
     return runToEnd(new Supervisor(launcher(), { path: path(), args: [scenario], directory }, numbers, settings));
   };
 
-  describe('a program with a network', () => {
+  describe('a program with a network', needs(whyNoServers), () => {
     beforeAll(() => {
       execFileSync('cc', [fileURLToPath(new URL('./network-probe.c', import.meta.url)), '-w', '-o', path()]);
     });

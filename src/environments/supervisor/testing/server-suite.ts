@@ -4,6 +4,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { needs } from '../../testing/needs.ts';
+import { whyNoServers } from './facilities.ts';
 import type { Runner } from './supervisor-suite.ts';
 
 const probeSource = fileURLToPath(new URL('./server-probe.c', import.meta.url));
@@ -22,7 +24,7 @@ export function describeServers(runner: Runner): void {
   const probe = (): string => join(folder(), 'server-probe');
   const run: Runner['run'] = (command, settings) => runner.run(command, { ...settings, isServer: true });
 
-  describe('a server', () => {
+  describe('a server', needs(whyNoServers), () => {
     beforeAll(() => void execFileSync('cc', [probeSource, '-pthread', '-o', probe()]));
 
     // Each scenario runs twice, so that the second run would expose anything that the first has left on the machine.

@@ -1,9 +1,9 @@
 /** Finds out whether this machine can run servers on virtual time. */
 import { tmpdir } from 'node:os';
-import { UnsupportedError } from '../../../core/errors.ts';
-import { instant } from '../../../core/time.ts';
-import { supervise } from '../../supervisor/supervised-process.ts';
-import { eventKinds } from '../../supervisor/supervisor-channel.ts';
+import { UnsupportedError } from '../../core/errors.ts';
+import { instant } from '../../core/time.ts';
+import { supervise } from './supervised-process.ts';
+import { eventKinds } from './supervisor-channel.ts';
 
 /** Starts a shell as a server. Returns why that fails, in whole sentences, or null if it works. */
 export function findServerLimitation(): string | null {
