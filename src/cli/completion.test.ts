@@ -29,6 +29,7 @@ const cases: readonly (readonly [line: string, offers: readonly string[]])[] = [
   ['harness test --nemesis a', ['all', 'admin']],
   ['harness test --nemesis partition:ri', ['partition:ring']],
   ['harness test --nemesis kill,pause:m', ['kill,pause:minority', 'kill,pause:majority']],
+  ['harness test --nemesis admin,a', ['admin,all']],
   ['harness test --nemesis kill,k', []],
   ['harness test --nemesis partition:ring,partition:ri', []],
   ['harness test --nemesis kill,n', []],

@@ -116,7 +116,7 @@ function completeNemeses(value: string, together: string, nemeses: readonly Neme
     .filter(({ name }) => words.length === 0 || name !== 'none');
   const variants = left.flatMap(({ name, variants: all }) => all.map((variant) => `${name}:${variant.name}`));
   const names = [
-    ...(last.length === value.length ? ['all'] : []),
+    ...(words.includes('all') || words.includes('none') ? [] : ['all']),
     ...left.map(({ name }) => name),
     ...(left.length === 1 ? variants.filter((name) => !words.includes(name)) : []),
   ];

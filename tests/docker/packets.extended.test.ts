@@ -106,6 +106,13 @@ describe('packets between containers', needs(whyNoEngine), () => {
       expect(out).toBe('Environment: docker, because --env docker was given. Seed: 1.');
     });
 
+  test('a schedule of packet faults runs without --nemesis', async () => {
+    const flags = 'test --env docker --system raft --node-count 3 --time-limit 4 --seed 1'.split(' ');
+    await project.harness(...flags, '--nemesis', 'packets:rate', '--nemesis-interval', '1');
+    const { out, err } = await project.harness(...flags, '--schedule', 'store/latest/schedule.json');
+    expect(out + err).toMatch(/faults: \d injected.*\d packets/);
+  });
+
   test.each(['loss', 'duplicate', 'reorder', 'hold'])('packets:%s is rejected with the reason', async (name) => {
     const { code, out, err } = await project.harness(
       ...`test --env docker --system raft --nemesis packets:${name}`.split(' '),

@@ -123,8 +123,8 @@ describe('bad arguments', () => {
       'The nemesis partition:minority-third needs at least 4 nodes, but the cluster has 3.',
     ],
     [
-      test('--system raft --nemesis all,kill'),
-      '--nemesis all already includes every nemesis. Remove the other names, or list only the nemeses you want, for example partition:ring,kill.',
+      test('--system raft --nemesis all:kill'),
+      '--nemesis all has no variants. Name a nemesis, for example partition:ring.',
     ],
     [
       ['test', '--env', 'local', '--system', 'raft', '--nemesis', 'clock'],

@@ -28,7 +28,9 @@ const plan = (request: Partial<PlanRequest>, name: EnvironmentName = 'local') =>
 describe('plans', () => {
   test('only --nemesis all on real nodes defaults to quorum churn', () => {
     expect(repeatCommand(plan({ nemesis: 'all' }), 'harness')).toContain(' --fault-pattern churn ');
+    expect(plan({ nemesis: 'kill,all' }).plan).toEqual(plan({ nemesis: 'all' }).plan);
     for (const long of [
+      plan({ nemesis: 'all,partition:ring' }),
       plan({}),
       plan({ nemesis: 'all', timeLimit: 10 }),
       plan({ nemesis: 'all', timeLimit: 20, nemesisInterval: 1 }),

@@ -146,7 +146,7 @@ const nemesisSections = (): readonly string[] => [
   [
     '- `--nemesis partition,kill` combines several nemeses.',
     '- `--nemesis partition:ring` selects one variant.',
-    '- `--nemesis all` selects every fault that the environment and the system support and that the claims allow.',
+    '- `--nemesis all` selects every fault that the environment and the system support and that the claims allow. Add others by name: `--nemesis all,admin`.',
     `- If a system has roles, as craq does, a fault can target a role: \`kill:tail\`, \`partition:head\`.`,
     '- [Which faults work where](faults.md) depends on the environment and the kind of node.',
   ].join('\n'),

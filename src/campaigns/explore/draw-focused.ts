@@ -14,6 +14,7 @@ import { recoveryGuarantee } from '../../run/drive/recovery.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { maxDelay, parseNetwork } from '../../run/plan/network.ts';
 import { type Test, claimsOf } from '../../run/plan/plan.ts';
+import { includesAll } from '../../run/schedule/selection.ts';
 import { drawSystem, logUniform, needsAccurateTimeouts, nodeCountsFor, rounded, userSettings } from './draw-options.ts';
 import {
   type ChurnTuning,
@@ -170,7 +171,7 @@ function drawLateMessages(base: PlanRequest, widest: Test, drawn: PlanRequest, r
   const duplicates = { network: `${network},late-duplicate=0.15,late-duplicate-max=${drawTime(0.3, 8)}` };
   const kind = random.unit();
   if (!nemesis.split(',').includes('packets'))
-    return base.nemesis === 'all' && needsAccurateTimeouts(widest) && kind < 0.5 ? duplicates : {};
+    return includesAll(base.nemesis) && needsAccurateTimeouts(widest) && kind < 0.5 ? duplicates : {};
   // Skip the liveness phase, because no system claims progress while messages are held back.
   if (kind < 0.2)
     return { network: `${network},hold=${random.pick([0.03, 0.1])},hold-max=${drawTime(0.3, 5)}`, liveness: false };

@@ -6,6 +6,7 @@ import { type Random, seeded } from '../../core/random.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { longestTimeout, durationOptions } from '../../run/plan/options.ts';
 import { type Test, claimsOf } from '../../run/plan/plan.ts';
+import { namesNemesis } from '../../run/schedule/selection.ts';
 import {
   type Scaling,
   logUniform,
@@ -89,7 +90,7 @@ export function drawQuorumChurn(
   const breaking = widest.selections.filter(({ variants }) => variants.length > 0);
   const burstCapable = breaking.filter(({ nemesis }) => nemesis.shortFault !== undefined);
   // Quorum churn cannot use nemeses that have only long faults, so draw it less often if the user named such a nemesis.
-  const namesOthers = base.nemesis !== 'all' && burstCapable.length < breaking.length;
+  const namesOthers = breaking.some((one) => !burstCapable.includes(one) && namesNemesis(base.nemesis, one.nemesis));
   if (!random.chance(namesOthers ? 0.25 : tuning.probability)) return null;
   const drawn = drawChurnNemeses(
     burstCapable,

@@ -83,6 +83,7 @@ describe('the cells of a matrix', () => {
       'pre-ledger cut',
       'pre-ledger none',
     ]);
+    expect(lines(cells({ nemeses: ['all', 'none'], bug }))[0]).toMatch(/^ledger blot all/);
     expect(() => cells({ nemeses: ['none'], bug })).toThrow(
       'The bug blot of ledger needs a cell with cut faults. Add --nemesis cut, and include ledger in --system.',
     );

@@ -8,6 +8,7 @@ import type { Catalogue } from '../../run/plan/catalogue.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { systemOptionSets } from '../../run/plan/options.ts';
 import { type Test, claimsOf, defaultNodeCount } from '../../run/plan/plan.ts';
+import { includesAll } from '../../run/schedule/selection.ts';
 
 export interface Axes {
   readonly systems: readonly string[];
@@ -67,17 +68,20 @@ export function buildCells(plan: CellPlan): readonly Cell[] {
         (axes.workloads.length === 0 ? [null] : axes.workloads).flatMap((workload) =>
           axes.nemeses.map((faults) => {
             const nemesis = faults.replaceAll('+', ',');
-            const bug = planted !== null && system === planted.system && exposesBug(nemesis, planted.needs);
-            const labels = { system, bug: bug ? planted.name : null, set, workload, nemesis };
             const request: PlanRequest = {
               ...shared,
               system,
-              bug: labels.bug ?? undefined,
+              bug: undefined,
               workload: workload ?? undefined,
               nemesis,
               set: set === '' ? [] : [set],
             };
-            return { ...planCell(labels, request, plan), values: [system, requested, workload ?? '', faults] };
+            const bug = planted?.system === system && exposesBug(request, planted, plan) ? planted.name : undefined;
+            const labels = { system, bug: bug ?? null, set, workload, nemesis };
+            return {
+              ...planCell(labels, { ...request, bug }, plan),
+              values: [system, requested, workload ?? '', faults],
+            };
           }),
         ),
       ),
@@ -210,7 +214,14 @@ function resolveBug({ bug }: Axes, { systems }: Catalogue): Planted | null {
 
 const nemesisName = (choice: string): string => choice.split(':')[0] ?? choice;
 
-function exposesBug(nemesis: string, needs: readonly string[]): boolean {
-  const given = nemesis.split(',').map((choice) => nemesisName(choice.trim()));
+function exposesBug(request: PlanRequest, { name, needs }: Planted, { expand }: CellPlan): boolean {
+  let nemeses: readonly string[] = request.nemesis?.split(',') ?? [];
+  try {
+    if (includesAll(request.nemesis)) ({ nemeses } = expand({ ...request, bug: name }).plan);
+  } catch (error) {
+    // `planCell` reports why the cell is impossible.
+    if (!isUsageError(error) && !(error instanceof UnsupportedError)) throw error;
+  }
+  const given = nemeses.map((choice) => nemesisName(choice.trim()));
   return needs.every((choice) => given.includes(nemesisName(choice)));
 }

@@ -92,9 +92,9 @@ export async function batchCommand(command: TestCommand, count: number, signal: 
   const batch = await runWithProgress(command, count, print, signal);
   const seconds = (performance.now() - start) / 1000;
   const { report, totals, run, saveError } = batch;
-  if (json) terminal.print(JSON.stringify({ ...report, version: run?.report.versions.store, seconds }, null, 2));
-  else print(formatBatch(report, seconds, request.nemesis ?? 'none', run));
   const test = planTest(command, totals.count === 0 ? request.seed : representativeSeed(report, totals));
+  if (json) terminal.print(JSON.stringify({ ...report, version: run?.report.versions.store, seconds }, null, 2));
+  else print(formatBatch(report, seconds, test.plan.nemeses.join(','), run));
   const repeat = repeatCommand(test, programName(), customResultsFolder(command));
   if (report.failing !== null) print(`\nRepeat this seed with:\n  ${repeat}`);
   const identity = identifyTest(test, repeat);

@@ -1,5 +1,5 @@
 /** `harness explore`: runs many simulated seeds in parallel, each with randomly drawn options. */
-import { callsAdmin } from '../../run/schedule/selection.ts';
+import { callsAdmin, includesAll } from '../../run/schedule/selection.ts';
 import { availableParallelism } from 'node:os';
 import { printable } from 'knossos-ts';
 import { type Row, explanationRows } from '../../../reports/index.ts';
@@ -16,7 +16,7 @@ import { selectExamples } from '../../campaigns/failure-groups.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { describeUnrepeatable, repeatCommand } from '../../run/plan/command.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
-import { faultNemesisNames, randomPrimaryRemarks } from '../../run/plan/plan.ts';
+import { faultNemesisNames, primaryTargets, randomPrimaryRemarks } from '../../run/plan/plan.ts';
 import { formatShard, seedRange } from '../../run/plan/shard.ts';
 import { type Seeds, isOnlyExit, pastExits } from '../../campaigns/run-seeds.ts';
 import { type SeedResult, isFailing } from '../../campaigns/seed-result.ts';
@@ -103,7 +103,7 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
   // A program's faults depend on its calibration.
   if (kind !== 'program') announceOmitted();
   if (system?.leadership === 'leaderless')
-    for (const remark of randomPrimaryRemarks(request.system, request.nemesis.match(/[\w-]+:primary/g) ?? []))
+    for (const remark of randomPrimaryRemarks(request.system, primaryTargets(planTest(command, first))))
       announce(remark);
   for (const remark of campaignRemarks(planTest({ ...command, request: uncalibrated(first) }, first))) announce(remark);
   const options: Omit<ExploreOptions, 'draw'> = {
@@ -127,7 +127,8 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
     const { isDeep = false } = searches[parseSearch(flags)];
     const recovery = isDeep && !signal.aborted ? describeRecoveryTime(calibrated, system) : null;
     const results = [calibrated.note, recovery].flatMap((note) => note?.[verbose ? 'long' : 'short'] ?? []);
-    const addsKills = calibrated.restoresState === true && request.nemesis === 'all' && isDeep;
+    const mayKill = calibrated.restoresState === true && includesAll(request.nemesis) && isDeep;
+    const addsKills = mayKill && !faultNemesisNames(planTest(command, first)).includes('kill');
     if (addsKills) results.push('The program restores state from its files, so its nodes are also killed.');
     if (results.length > 0) announce(results.join(verbose ? '\n' : ' '));
     if (kind === 'program') announceOmitted(addsKills ? ['kill'] : []);

@@ -11,6 +11,7 @@ import { quote, repeatCommand } from '../../run/plan/command.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { belongsToShard } from '../../run/plan/shard.ts';
 import { removeRun } from '../../run/results/old-runs.ts';
+import { shapesPackets } from '../../run/schedule/selection.ts';
 import type { Cell } from '../../campaigns/matrix/cells.ts';
 import { limitJobs } from '../../campaigns/matrix/jobs.ts';
 import type { Progress } from '../../campaigns/matrix/progress.ts';
@@ -109,7 +110,9 @@ export const resumeCommand = (store: string): string => {
 };
 
 async function openEnvironment({ cells, progress, choice, pull, command, signal }: Matrix): Promise<ChosenEnvironment> {
-  const tryPackets = progress.left.some((index) => cells[index]?.labels.nemesis.includes('packets'));
+  const tryPackets = progress.left
+    .map((index) => cells[index])
+    .some((cell) => cell?.kind === 'possible' && cell.test.selections.some(shapesPackets));
   const environment = await choice.open({ tryPackets, pull, progress: command.terminal.note, signal });
   return { environment, reason: choice.reason };
 }

@@ -6,12 +6,13 @@ import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.
 import type { Progress } from '../../run/drive/phases.ts';
 import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
 import { quote } from '../../run/plan/command.ts';
-import { resolveToRun } from '../../run/plan/expand.ts';
+import { resolve, resolveToRun } from '../../run/plan/expand.ts';
 import type { RunPlan } from '../../run/plan/plan.ts';
 import { injectedFaults } from '../../run/plan/scheduled-faults.ts';
 import { instant } from '../../core/time.ts';
 import { readSavedSchedule } from '../../run/results/schedule-file.ts';
 import { type FinishedRun, run } from '../../run/run.ts';
+import { shapesPackets } from '../../run/schedule/selection.ts';
 import type { FaultSchedule } from '../../campaigns/shrink/fault-schedule.ts';
 import { type ChosenEnvironment, chooseEnvironment } from '../execution/environments.ts';
 import { progressView } from '../execution/progress.ts';
@@ -54,7 +55,7 @@ export function describeTargets({ faults }: FaultSchedule): readonly string[] {
 
 /** Opens the kind of environment in which the run took place. */
 export async function openEnvironment(
-  { plan }: SavedRun,
+  { plan, catalogue }: SavedRun,
   flags: FlagValues,
   { note }: Terminal,
   signal: AbortSignal,
@@ -67,7 +68,7 @@ export async function openEnvironment(
     const { nodes, faults } = plan.cluster;
     note(`Testing the running cluster at ${nodes}${faults === null ? '' : `, with the fault script ${faults}`}.`);
   }
-  const tryPackets = plan.nemeses.some((name) => /^packets\b/.test(name));
+  const tryPackets = resolve(plan, catalogue).selections.some(shapesPackets);
   return {
     environment: await choice.open({ tryPackets, pull, progress: note, signal }),
     reason: plan.environmentReason,

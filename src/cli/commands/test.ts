@@ -9,12 +9,14 @@ import {
   type RunPlan,
   type Test,
   defaultsOf,
+  faultNemesisNames,
   isProgramSource,
   primaryTargets,
   randomPrimaryRemarks,
 } from '../../run/plan/plan.ts';
 import { timeLimitFor } from '../../run/plan/scheduled-faults.ts';
 import { readSchedule } from '../../run/results/schedule-file.ts';
+import { includesAll, shapesPackets } from '../../run/schedule/selection.ts';
 import { summarizeRun } from '../../../reports/index.ts';
 import type { System } from '../../protocol/system.ts';
 import type { Reporter } from '../../report/reporter.ts';
@@ -74,7 +76,6 @@ export async function testCommand(
   for (const line of [...notes, ...describeServices(planned.system)]) announce(line);
   if (source?.flag === 'bin' && request.workload === undefined)
     announce(`Workload: ${plan.workload}, because no --workload was given.`);
-  if (request.nemesis?.trim() === 'all') announce(describeSelection(plan, catalogue));
   // A single run prints these remarks in its summary instead.
   if (count > 1) for (const remark of campaignRemarks(planned)) announce(remark);
   if (count > 1 && planned.system.leadership === 'leaderless')
@@ -84,7 +85,7 @@ export async function testCommand(
     const environment = await unlessAborted(
       () =>
         choice.open({
-          tryPackets: /\b(?:packets|all)\b/.test(request.nemesis ?? ''),
+          tryPackets: planned.selections.some(shapesPackets),
           pull,
           progress: terminal.note,
           signal,
@@ -97,6 +98,8 @@ export async function testCommand(
     const reports = [...configured, ...moreReports];
     const command: TestCommand = { request, chosen, catalogue, reports, store, json, terminal, rows, ...output };
     const test = planTest(command, request.seed);
+    // Only an open environment knows which faults it supports.
+    if (includesAll(request.nemesis)) announce(describeSelection(test, catalogue));
     return count === 1 ? runSingle(command, test, signal) : batchCommand(command, count, signal);
   });
 }
@@ -153,10 +156,13 @@ export function checkDefaults(defaults: readonly string[]): void {
 }
 
 /** Describes which nemeses `--nemesis all` has selected and skipped. */
-function describeSelection({ nemeses: selected, environment, source }: RunPlan, { nemeses }: Catalogue): string {
+function describeSelection(test: Test, { nemeses }: Catalogue): string {
+  const { nemeses: selected, environment, source } = test.plan;
   if (isProgramSource(source))
     return `Faults: ${selected.join(', ')}. A program gets kill, clock and packets:duplicate only if you name them.`;
-  const names = Object.keys(nemeses).filter((name) => nemeses[name]?.variants.length !== 0 && !selected.includes(name));
+  const names = Object.keys(nemeses).filter(
+    (name) => nemeses[name]?.variants.length !== 0 && !faultNemesisNames(test).includes(name),
+  );
   const skipped = ` Skipped: ${names.join(', ')} (unsupported, or beyond the claims' assumptions); name one with --nemesis to see why.`;
   const rest = names.length === 0 ? '' : skipped;
   return `Faults in the environment ${environment}: ${selected.join(', ')}.${rest}`;

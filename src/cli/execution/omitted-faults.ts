@@ -3,15 +3,16 @@ import { UnsupportedError } from '../../core/errors.ts';
 import { expandWidest } from '../../campaigns/explore/swarm.ts';
 import { type PlanRequest, nemesesFor, optInFaults } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
+import { includesAll, namesNemesis } from '../../run/schedule/selection.ts';
 import { type RunCommand, planTest } from './run-test.ts';
 
-/** Returns null if the user named the nemeses, or if none is left out. */
+/** Returns null if the user did not select `all`, or if no nemesis is left out. */
 export function describeOmittedFaults(
   command: Pick<RunCommand, 'request' | 'chosen' | 'catalogue'>,
   added: readonly string[] = [],
 ): string | null {
   const { request, catalogue } = command;
-  if (request.nemesis?.trim() !== 'all') return null;
+  if (!includesAll(request.nemesis)) return null;
   const expand = (one: PlanRequest): Test => planTest({ ...command, request: one }, one.seed);
   const { plan, system } = expandWidest(request, expand);
   const isSupported = (nemesis: string): boolean => {
@@ -22,15 +23,21 @@ export function describeOmittedFaults(
       return !(error instanceof UnsupportedError);
     }
   };
-  const omitted = Object.values(nemesesFor(system, catalogue)).flatMap(({ name, variants }) =>
-    variants.length === 0 || plan.nemeses.includes(name) || added.includes(name) ? [] : [name],
+  const selected = [...plan.nemeses, ...added].join(',');
+  const omitted = Object.values(nemesesFor(system, catalogue)).flatMap((nemesis) =>
+    nemesis.variants.length === 0 || namesNemesis(selected, nemesis) ? [] : [nemesis.name],
   );
   const unsupported = omitted.filter((name) => !isSupported(name));
   const optional = omitted.filter((name) => !unsupported.includes(name));
   const optIn: ReadonlySet<string> = optInFaults(system, plan.environment);
   const groups = [
     ...(system.kind === 'program'
-      ? [{ names: [...optional, 'packets:duplicate'], why: 'a node program need not tolerate them; add them by name' }]
+      ? [
+          {
+            names: [...optional, ...['packets:duplicate'].filter((name) => !plan.nemeses.includes(name))],
+            why: 'a node program need not tolerate them; add them by name',
+          },
+        ]
       : [
           { names: optional.filter((name) => !optIn.has(name)), why: "beyond the claims' assumptions" },
           { names: optional.filter((name) => optIn.has(name)), why: 'used only if named' },

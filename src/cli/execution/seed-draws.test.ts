@@ -9,6 +9,7 @@ import { createSwarm } from './seed-draws.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
+import { defineStore } from '../../store-api/define-store.ts';
 
 const [catalogue, chosen] = [programCatalogue('node', { path: '/node', args: [] }), simulated()];
 
@@ -96,6 +97,27 @@ describe('the swarm of a store', () => {
     const command = { chosen, catalogue: withStores };
     return Array.from({ length: 60 }, (_, seed) => planTest({ ...command, request: draw(seed) }, seed).plan);
   }
+
+  it("names the workload, so that a worker can plan a seed before it knows the client's functions", () => {
+    const load = (functions?: readonly ('enqueue' | 'dequeue' | 'drain')[]) => {
+      const definition = {
+        name: 'q',
+        claim: 'linearizable',
+        ports: { client: 1, peer: 2 },
+        command: () => ['q'],
+        client: () => ({}),
+      } as const;
+      return { ...own, systems: { q: defineStore({ ...definition, ...(functions && { functions }) }) } };
+    };
+    const draw = createSwarm({ system: 'q', nemesis: 'pause', seed: 0 }, chosen, load(['enqueue', 'dequeue', 'drain']));
+    for (let seed = 0; seed < 10; seed++)
+      expect(planTest({ request: draw(seed), chosen, catalogue: load() }, seed).plan.workload).toBe('queue');
+  });
+
+  it('adds the named nemeses to all', () => {
+    const used = new Set(drawPlans(1000, { nemesis: 'membership,all' }).flatMap(({ nemeses }) => nemeses));
+    expect([...used]).toEqual(expect.arrayContaining(['membership', 'partition', 'kill']));
+  });
 
   it('has quorum churn and fault bursts, which are timed by the failovers, and long faults', () => {
     const kinds = drawPlans(4000).map(

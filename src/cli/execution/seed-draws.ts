@@ -43,7 +43,10 @@ export function createSwarm(
   const isFixed = widest.system.kind === 'service' && widest.system.project !== undefined;
   const nodeCount = isFixed ? widest.plan.nodes.length : (request.nodeCount ?? widest.bug?.nodeCount);
   const nemesisInterval = request.nemesisInterval ?? widest.bug?.nemesisInterval;
-  const base = { ...request, nodeCount, nemesisInterval };
+  // The default workload of a store depends on its client's functions, which a worker thread does not know until it has
+  // started the store. The drawn options belong to this workload.
+  const workload = capabilitiesOf(widest.system).discoversOperations ? widest.plan.workload : request.workload;
+  const base = { ...request, workload, nodeCount, nemesisInterval };
   if (capabilitiesOf(widest.system).isSupervised)
     return (seed) => {
       const drawn = drawProgramRun(base, widest, seed, search, measured?.timeout);

@@ -9,7 +9,8 @@ import { hasRealShortFaults } from '../schedule/real/pattern.ts';
 import {
   type NemesisContext,
   forStore,
-  nemesisNames,
+  includesAll,
+  listNemeses,
   parseSelection,
   readSelection,
   withRoles,
@@ -135,7 +136,8 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   const claim = request.claim === undefined ? undefined : findModel(request.claim, workload);
   const nemesis = request.nemesis ?? nemesesInSchedule(request.schedule) ?? defaults.nemesis;
   const judged = claim === undefined ? claimsAbout(workload.functions(workloadOptions), claims) : [];
-  const selections = select(nemesis, { system, nodes, claims: judged, own: claims }, environment, catalogue);
+  const subject = { system, nodes, claims: judged, own: claims };
+  const { nemeses, selections } = select(nemesis, subject, environment, catalogue);
   const plan: RunPlan = {
     system: system.name,
     source: request.source ?? null,
@@ -144,7 +146,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     workload: workload.name,
     workloadOptions,
     // Store the names that `all` stands for, because a later version may have more nemeses.
-    nemeses: nemesis.trim() === 'all' ? nemesisNames(selections) : nemesis.split(',').map((value) => value.trim()),
+    nemeses,
     environment: environment.name,
     environmentReason: environment.reason,
     ...(request.cluster === undefined ? {} : { cluster: request.cluster }),
@@ -169,7 +171,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     ...(request.availability === undefined ? {} : { availability: request.availability }),
   };
   const parts = { plan, system: restricted, bug, workload, selections };
-  const test = withFaultPattern(parts, request.faultPattern, nemesis.trim() === 'all');
+  const test = withFaultPattern(parts, request.faultPattern, includesAll(nemesis));
   validate(test, environment);
   return test;
 }
@@ -243,13 +245,14 @@ interface Subject {
  * Selects the variants of these nemeses that are supported by both the environment and the system, and allowed by the
  * claims.
  */
-const select = (
+function select(
   nemesis: string,
   { system, nodes, claims, own }: Subject,
   environment: EnvironmentChoice,
   catalogue: Catalogue,
-): Test['selections'] =>
-  parseSelection(nemesis, nemesesFor(system, catalogue), {
+): Pick<RunPlan, 'nemeses'> & Pick<Test, 'selections'> {
+  const known = nemesesFor(system, catalogue);
+  const context = {
     nodeCount: nodes.length,
     environment: withStoreFaults(system, faultSupport(system, environment)),
     system: {
@@ -261,7 +264,10 @@ const select = (
       onlyByName: optInFaults(system, environment.name),
     },
     assumes: strictestAssumptions(claims),
-  });
+  };
+  const nemeses = listNemeses(nemesis, known, context);
+  return { nemeses, selections: parseSelection(nemeses.join(','), known, context) };
+}
 
 /** Adds the faults that work for stores wherever harness starts the nodes. */
 function withStoreFaults(system: System, support: NemesisContext['environment']): NemesisContext['environment'] {
@@ -373,7 +379,7 @@ export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
 export function resolveToRun(plan: RunPlan, environment: EnvironmentChoice, catalogue: Catalogue): Test {
   const test = resolve(plan, catalogue);
   const subject = { system: test.system, nodes: plan.nodes, claims: claimsOf(test), own: ownClaims(test) };
-  const selected = { ...test, selections: select(plan.nemeses.join(','), subject, environment, catalogue) };
+  const selected = { ...test, selections: select(plan.nemeses.join(','), subject, environment, catalogue).selections };
   validateSchedule(selected);
   return selected;
 }

@@ -9,7 +9,7 @@ import { type RunPlan, type Test, isFaulty } from './plan.ts';
 const supportsPatterns = ({ plan, system }: Test): boolean =>
   (plan.environment === 'local' || plan.environment === 'docker') && system.kind !== 'program';
 
-/** Returns the test with the requested pattern, or with the default. `isAll` means `--nemesis all`. */
+/** Returns the test with the requested pattern, or with the default. `isAll` means that `--nemesis` includes `all`. */
 export function withFaultPattern(test: Test, requested: string | undefined, isAll: boolean): Test {
   const { plan } = test;
   const named = requested === undefined ? undefined : findPattern(requested);
@@ -61,7 +61,8 @@ function withSimulatedPattern(test: Test, pattern: FaultPattern | undefined): Te
 function defaultPattern(test: Test, isAll: boolean): FaultPattern {
   if (!supportsPatterns(test) || test.plan.schedule !== undefined) return 'long';
   if (test.plan.faultBursts !== undefined) return 'bursts';
-  if (!isAll || !hasTimeForChurn(test)) return 'long';
+  // Churn chooses its own targets, so it would not inject a named variant.
+  if (!isAll || test.plan.nemeses.some((name) => name.includes(':')) || !hasTimeForChurn(test)) return 'long';
   return canChurn(test.selections.filter(hasRealShortFaults), test.plan.nodes.length) ? 'churn' : 'long';
 }
 

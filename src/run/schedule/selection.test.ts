@@ -5,7 +5,7 @@ import type { FaultKind, Link } from '../../environments/faults.ts';
 import { noLimits } from '../../nemesis/bounds.ts';
 import { between, majoritiesRing } from '../../nemesis/grudge.ts';
 import type { Assumptions, Nemesis, NemesisVariant } from '../../nemesis/nemesis.ts';
-import { type NemesisContext, nemesisNames, parseSelection, readSelection } from './selection.ts';
+import { type NemesisContext, listNemeses, parseSelection, readSelection } from './selection.ts';
 
 const nemesis = (
   name: string,
@@ -127,18 +127,21 @@ describe('all', () => {
 
   test('is the same as the list of its names', () => {
     const all = parseSelection('all', nemeses, context());
-    expect(parseSelection(nemesisNames(all).join(','), nemeses, context())).toEqual(all);
-    expect(readSelection(nemesisNames(all).join(','), nemeses, 5)).toEqual(all);
+    const names = listNemeses('all', nemeses, context()).join(',');
+    expect(parseSelection(names, nemeses, context())).toEqual(all);
+    expect(readSelection(names, nemeses, 5)).toEqual(all);
+  });
+
+  test.for(['all,many', 'many,all', 'few, all,many,all'])('is combined with the other names in "%s"', (text) => {
+    const killers = { few: killing('few', [1, 2, 3]), many: killing('many', [3, 4]) };
+    expect(read(text, { nemeses: killers, assumes: { maxDown: 2 } })).toEqual(['few: 1 2', 'many: 3 4 beyond']);
   });
 
   test.for([
-    ['all,kill', {}],
-    ['kill,all', {}],
-    ['all:one', {}],
-  ] as const)('cannot be combined or qualified: "%s" is rejected with advice', ([text, setup]) => {
-    expect(refusal(text, setup)).toBe(
-      '--nemesis all already includes every nemesis. Remove the other names, or list only the nemeses you want, for example partition:ring,kill.',
-    );
+    ['all:one', '--nemesis all has no variants. Name a nemesis, for example partition:ring.'],
+    ['all,none', 'The nemesis none injects no faults, so it cannot be combined with others.'],
+  ] as const)('"%s" is rejected', ([text, message]) => {
+    expect(refusal(text, {})).toBe(message);
   });
 
   test('is rejected if no nemesis is supported', () => {

@@ -78,6 +78,8 @@ export function forStore(known: Registry, adminFunctions: readonly string[]): Re
 
 export const callsAdmin = ({ nemesis }: Pick<NemesisSelection, 'nemesis'>): boolean => nemesis.ofAdmin !== undefined;
 
+export const shapesPackets = ({ nemesis }: NemesisSelection): boolean => nemesis.needs.includes('packets');
+
 export const changesMembers = ({ nemesis }: NemesisSelection): boolean => nemesis.needs.includes('membership');
 
 export const corruptsData = ({ nemesis }: NemesisSelection): boolean => nemesis.needs.includes('corrupt');
@@ -85,15 +87,23 @@ export const corruptsData = ({ nemesis }: NemesisSelection): boolean => nemesis.
 /** The name that selects every nemesis that the environment, the cluster size and the claims allow. */
 const everything = 'all';
 
+const splitNames = (text: string): readonly string[] => text.split(',').map((part) => part.trim());
+
+/** Whether a list of nemeses contains `all`. */
+export const includesAll = (text = ''): boolean => splitNames(text).includes(everything);
+
+/** Whether a list of nemeses names this one or one of its variants. `all` does not count. */
+export const namesNemesis = (text: string | undefined, { name }: Nemesis): boolean =>
+  splitNames(text ?? '').some((one) => one.split(':')[0] === name);
+
 /**
- * Parses a list such as `partition:ring,partition:bridge,kill`, or `all`. If a nemesis is named several times, its
+ * Parses a list such as `partition:ring,partition:bridge,kill` or `all,admin`. If a nemesis is named several times, its
  * variants are combined, and it still injects one fault at a time. Throws a UsageError for an unknown name, and an
  * UnsupportedError if the cluster size, the environment or the system does not support the selection.
  */
 export function parseSelection(text: string, known: Registry, context: NemesisContext): readonly NemesisSelection[] {
-  const names = text.split(',').map((part) => part.trim());
-  if (names.some((name) => name.split(':')[0] === everything)) return selectAll(names, known, context);
-  const requested = readSelection(text, known, context.nodeCount);
+  const names = listNemeses(text, known, context);
+  const requested = readSelection(names.join(','), known, context.nodeCount);
   for (const { nemesis, variants } of requested) {
     const named = variants.filter(({ name }) => names.includes(`${nemesis.name}:${name}`));
     const reason =
@@ -132,7 +142,7 @@ export function parseSelection(text: string, known: Registry, context: NemesisCo
 /** Like `parseSelection`, but skips the checks of the environment and the system. Used for stored runs. */
 export function readSelection(text: string, known: Registry, nodeCount: number): readonly NemesisSelection[] {
   const wanted = new Map<Nemesis, NemesisVariant[]>();
-  for (const entry of new Set(text.split(',').map((part) => part.trim()))) {
+  for (const entry of new Set(splitNames(text))) {
     const [name = '', variant] = entry.split(/:(.*)/s);
     const nemesis = Object.hasOwn(known, name) ? known[name] : undefined;
     if (nemesis === undefined) throw unknownName('nemesis', name, [everything, ...Object.keys(known)]);
@@ -150,16 +160,12 @@ export function readSelection(text: string, known: Registry, nodeCount: number):
   return selections;
 }
 
-/** Returns the names of the selected nemeses. For `all`, parsing these names gives the same selection. */
-export const nemesisNames = (selections: readonly NemesisSelection[]): readonly string[] =>
-  selections.map(({ nemesis }) => nemesis.name);
-
-function selectAll(names: readonly string[], known: Registry, context: NemesisContext): readonly NemesisSelection[] {
-  if (names.length > 1 || names[0] !== everything)
-    throw new UsageError(
-      `--nemesis ${everything} already includes every nemesis. Remove the other names, or list only the nemeses you ` +
-        'want, for example partition:ring,kill.',
-    );
+/** Splits a list of nemeses into its names. `all` is replaced by the names that it stands for, which come first. */
+export function listNemeses(text: string, known: Registry, context: NemesisContext): readonly string[] {
+  const named = splitNames(text).filter((name) => name !== everything);
+  if (named.some((name) => name.startsWith(`${everything}:`)))
+    throw new UsageError(`--nemesis ${everything} has no variants. Name a nemesis, for example partition:ring.`);
+  if (!includesAll(text)) return named;
   const supported = Object.keys(known).filter((name) => {
     const nemesis = known[name];
     if (nemesis === undefined || checkNemesis(nemesis, context) !== null) return false;
@@ -173,7 +179,7 @@ function selectAll(names: readonly string[], known: Registry, context: NemesisCo
     );
     return eligible.some((variant) => canStayWithin(variant, context) && !risksSuspicion(nemesis, variant, context));
   });
-  if (supported.length > 0) return parseSelection(supported.join(','), known, context);
+  if (supported.length + named.length > 0) return [...new Set([...supported, ...named])];
   const [remedy] = context.environment.faults.size === 0 ? (context.environment.limitations?.values() ?? []) : [];
   if (remedy !== undefined) throw new UnsupportedError(remedy);
   throw new UsageError(
