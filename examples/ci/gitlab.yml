@@ -20,8 +20,6 @@ harness:
     - apt-get update
     - apt-get install -y --no-install-recommends docker-cli docker-buildx docker-compose
     - npm ci
-    # The engine can mount only files in the builds folder, so harness must keep its copies of mounted files there.
-    - export TMPDIR="$CI_PROJECT_DIR.tmp/harness" && mkdir -p "$TMPDIR"
     # List the faults that your store supports. The job fails if one of them cannot be injected.
     # Remove --keep-data to upload the data files of failed runs too, which can take hundreds of MB each.
     - >-

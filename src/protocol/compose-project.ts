@@ -63,9 +63,25 @@ export type ComposeMount = { readonly target: string } & (
     }
   /** `source` is an absolute path on this machine. It may not exist, and must never be changed. */
   | { readonly kind: 'bind'; readonly source: string; readonly isReadOnly: boolean }
-  | { readonly kind: 'text'; readonly text: string }
+  | ComposeText
   | { readonly kind: 'tmpfs' }
 );
+
+/** A config or secret from `content` or `environment`. Unless the file says otherwise, it belongs to root. */
+export interface ComposeText {
+  readonly kind: 'text';
+  readonly target: string;
+  readonly text: string;
+  readonly uid?: number;
+  readonly gid?: number;
+  readonly mode?: number;
+}
+
+export const defaultTextMode = 0o444;
+
+/** The advice for a bind mount that cannot be copied. */
+export const uncopiedAdvice =
+  'To start without its files, mount a volume at the same target in a second file (--compose compose.yaml,test.yaml).';
 
 export interface RestartPolicy {
   readonly maxRestarts: number;

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -110,6 +110,55 @@ test('honors jobs, health checks, static addresses, aliases, configs and dollar 
   expect(read(project, 'store/latest/nodes/n1/node.log')).toContain('prepared\nfirst\n');
   expect(read(project, 'store/latest/nodes/n2/node.log')).toContain('healthy\n777\ncosts $5 http://leader:8080\n');
   expect(existsSync(project.path('missing'))).toBe(false);
+});
+
+test('copies unreadable files, keeps the owners and modes of secrets, and mounts nothing from TMPDIR', async () => {
+  const report = `
+    for (const path of process.argv.slice(1)) {
+      const { uid, gid, mode } = fs.statSync(path);
+      console.log(path, uid + ':' + gid, (mode & 0o777).toString(8), fs.readFileSync(path, 'utf8'));
+    }
+    console.log('from TMPDIR:', fs.readFileSync('/proc/self/mountinfo', 'utf8').includes('harness-docker'));`;
+  const job = (paths: readonly string[], more: object): object => ({
+    image,
+    command: ['node', '-e', report, ...paths],
+    configs: ['greeting'],
+    secrets: [{ source: 'key', uid: '1000', gid: '999', mode: 0o440 }],
+    ...more,
+  });
+  const files = ['/run/secrets/key', '/greeting'];
+  const volumes = ['./data:/data', './open:/open', './open/closed:/closed', './open/plain:/plain'];
+  const services = {
+    // Like Compose, harness writes inline files to the container, where they can be replaced.
+    kv: kv(`node -e "fs.renameSync('/greeting', '/moved')" || exit`, { configs: ['server.mjs', 'greeting'] }),
+    init: job([...files, '/data/log', '/open/closed', '/open/plain', '/closed', '/plain'], { volumes }),
+    setup: job(files, { read_only: true }),
+  };
+  using project = await withServices(services, { secrets: { key: { environment: 'KEY' } } });
+  for (const folder of ['data', 'open']) mkdirSync(project.path(folder));
+  for (const [file, mode] of Object.entries({ 'data/log': 0o600, 'open/closed': 0o040, 'open/plain': 0o640 }))
+    writeFileSync(project.path(file), file, { mode });
+  chmodSync(project.path('data'), 0o070);
+  // Without these capabilities, root is subject to permissions too.
+  const asUser = process.getuid?.() === 0 ? ['setpriv', '--bounding-set=-dac_override,-dac_read_search'] : [];
+  const [command, ...words] = [...asUser, process.execPath, program, 'test', ...composeFlags, '--time-limit', '3'];
+  const { exitCode, stderr } = await execa(command, words, { cwd: project.folder, reject: false, env: { KEY: 'k' } });
+  chmodSync(project.path('data'), 0o700);
+  expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
+  const inline = ['/run/secrets/key 1000:999 440 k', '/greeting 0:0 444 costs $5'];
+  const owner = `${process.getuid?.()}:${process.getgid?.()}`;
+  const log = (name: string): readonly string[] =>
+    read(project, `store/latest/nodes/service-${name}/node.log`).trim().split('\n');
+  expect(log('setup')).toEqual([...inline, 'from TMPDIR: false']);
+  expect(log('init')).toEqual([
+    ...inline,
+    `/data/log ${owner} 600 data/log`,
+    `/open/closed ${owner} 40 open/closed`,
+    `/open/plain ${owner} 640 open/plain`,
+    `/closed ${owner} 40 open/closed`,
+    `/plain ${owner} 640 open/plain`,
+    'from TMPDIR: false',
+  ]);
 });
 
 test.each(['published', 'tunnels'] as const)('a client reaches a service by name with reach %s', async (reach) => {

@@ -129,6 +129,15 @@ it("writes survive a restart except in a tmpfs, and change neither the image nor
   expect(readdirSync(root, { recursive: true })).toEqual(before);
 });
 
+it('a secret has its mode, and belongs to its reader', () => {
+  const mounts = [
+    { kind: 'text', text: '', target: '/run/secrets/key', uid: 999, gid: 999, mode: 0o400 },
+    { kind: 'text', text: '', target: '/config' },
+  ] as const;
+  const { lines } = run(['stat -c "%u %a" /run/secrets/key /config'], { mounts, user: 'kv' });
+  expect(lines).toEqual(['999 400', '999 444']);
+});
+
 it("the image's links do not lead to this machine's files", () => {
   const mounts = [
     { kind: 'volume', name: null, target: '/out/volume' },

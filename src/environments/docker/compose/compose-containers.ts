@@ -19,9 +19,10 @@ import type { ContainerOptions } from '../container-launcher.ts';
 import type { LauncherOptions, NodeContainers, RunContext, SidecarSettings } from '../node-containers.ts';
 import { type DataFolder, listVolumes } from '../save-data.ts';
 import type { Sidecar } from '../sidecar/sidecar.ts';
+import { writeText } from './copies.ts';
 import { projectImages } from './images.ts';
 import { projectModel } from './model.ts';
-import { createMounts } from './mounts.ts';
+import { createMounts, listWrittenFiles } from './mounts.ts';
 import { runGenerated } from './program.ts';
 import { containerName, runModel, serviceAddress, sidecarSettings } from './run-model.ts';
 import { ServiceContainer, firstLine } from './service-container.ts';
@@ -128,6 +129,8 @@ export class ComposeContainers implements NodeContainers {
         if (process !== null) janitor.register('compose', { kind: 'process', process });
       },
     });
+    for (const service of this.#project.services)
+      for (const file of listWrittenFiles(service)) await writeText(this.#engineContainer(service), file.target, file);
   }
 
   createLauncher(node: NodeId, options: LauncherOptions): NodeLauncher {

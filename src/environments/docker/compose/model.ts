@@ -29,6 +29,16 @@ export interface FileModel {
   readonly environment?: string;
 }
 
+/** A service's use of a config or a secret. */
+export interface FileReference {
+  readonly source: string;
+  readonly target?: string;
+  readonly uid?: string;
+  readonly gid?: string;
+  /** An octal string. Older versions of Compose print a number. */
+  readonly mode?: string | number;
+}
+
 export interface MountModel {
   readonly type: string;
   readonly source?: string;
@@ -83,8 +93,8 @@ export interface ServiceModel {
   readonly volumes?: readonly MountModel[];
   readonly volumes_from?: readonly string[];
   readonly tmpfs?: readonly string[];
-  readonly configs?: readonly { readonly source: string; readonly target?: string }[];
-  readonly secrets?: readonly { readonly source: string; readonly target?: string }[];
+  readonly configs?: readonly FileReference[];
+  readonly secrets?: readonly FileReference[];
 }
 
 export const projectModel = ({ model }: ComposeProject): Model => model as Model;

@@ -4,7 +4,7 @@ import { posix, relative } from 'node:path';
 import { UsageError } from '../../../core/errors.ts';
 import type { ComposeMount, ComposeProject, ComposeService, RestartPolicy } from '../../../protocol/compose-project.ts';
 import { parseRange } from '../../real/subnet.ts';
-import { type FileModel, type Model, type ServiceModel, findBuilder } from './model.ts';
+import { type FileModel, type FileReference, type Model, type ServiceModel, findBuilder } from './model.ts';
 import { runCompose } from './program.ts';
 
 const maxContainers = 99;
@@ -136,17 +136,28 @@ function listMounts(model: Model, service: ServiceModel): readonly ComposeMount[
       return type === 'tmpfs' ? [{ kind: 'tmpfs', target }] : [];
     }),
     ...tmpfs.map((entry): ComposeMount => ({ kind: 'tmpfs', target: entry.replace(/:.*/, '') })),
-    ...configs.map(({ source, target = source }) => toMount(model.configs?.[source], posix.resolve('/', target))),
-    ...secrets.map(({ source, target = source }) =>
-      toMount(model.secrets?.[source], posix.resolve('/run/secrets', target)),
-    ),
+    ...configs.map((config) => toMount(config, '/', model.configs?.[config.source])),
+    ...secrets.map((secret) => toMount(secret, '/run/secrets', model.secrets?.[secret.source])),
   ];
 }
 
-function toMount({ file, content, environment }: FileModel = {}, target: string): ComposeMount {
+function toMount(
+  reference: FileReference,
+  folder: string,
+  { file, content, environment }: FileModel = {},
+): ComposeMount {
+  const { source, uid, gid, mode } = reference;
+  const target = posix.resolve(folder, reference.target ?? source);
+  // Compose ignores the owner and mode of a file too.
   if (file !== undefined) return { kind: 'bind', source: file, target, isReadOnly: true };
+  if (!/^\d*$/.test(`${uid ?? ''}${gid ?? ''}`)) throw new UsageError(`The uid and gid of ${target} must be numbers.`);
+  const permissions = {
+    ...(uid === undefined ? {} : { uid: Number(uid) }),
+    ...(gid === undefined ? {} : { gid: Number(gid) }),
+    ...(mode === undefined ? {} : { mode: typeof mode === 'string' ? Number.parseInt(mode, 8) : mode }),
+  };
   const text = content ?? process.env[environment ?? ''];
-  if (text !== undefined) return { kind: 'text', text, target };
+  if (text !== undefined) return { kind: 'text', text, target, ...permissions };
   throw new UsageError(
     environment === undefined
       ? `${target} is an external config or secret, which needs a swarm. Give it a file instead.`

@@ -100,8 +100,8 @@ export class ContainerRoot {
     if (findStatus(real) === undefined) createFolder(real);
   }
 
-  mountText(path: string, text: string): void {
-    writeText(this.#addMount(path, 'writable'), text);
+  mountText(path: string, text: string, mode: number): void {
+    writeText(this.#addMount(path, 'writable'), text, mode);
   }
 
   /** Writes a file to the disk. */
@@ -109,7 +109,7 @@ export class ContainerRoot {
     const real = this.locate(path);
     if (!real.startsWith(`${this.disk}/`)) throw new Error(`${path} leads outside the node's volumes`);
     createFolder(dirname(real));
-    writeText(real, text);
+    writeText(real, text, 0o644);
   }
 
   /** Returns the targets of the mounts that are on the simulated disk. */
@@ -186,8 +186,8 @@ function createFolder(path: string): void {
   chmodSync(path, 0o755);
 }
 
-function writeText(path: string, text: string): void {
+function writeText(path: string, text: string, mode: number): void {
   rmSync(path, { force: true });
   writeFileSync(path, text, { flag: 'wx' });
-  chmodSync(path, 0o644);
+  chmodSync(path, mode);
 }

@@ -6,7 +6,13 @@ import { tmpdir } from 'node:os';
 import { posix } from 'node:path';
 import { UsageError, clauseOf } from '../../../../core/errors.ts';
 import { inTemporary, isExhausted, machineError } from '../../../../core/machine-error.ts';
-import type { ComposeMount, ComposeProject, ComposeService } from '../../../../protocol/compose-project.ts';
+import {
+  type ComposeMount,
+  type ComposeProject,
+  type ComposeService,
+  defaultTextMode,
+  uncopiedAdvice,
+} from '../../../../protocol/compose-project.ts';
 import type { ServiceLaunch } from '../../../../protocol/service.ts';
 import type { ProgramLaunch } from '../../../program-process.ts';
 import { type RequestEvent, eventKinds } from '../../../supervisor/supervisor-channel.ts';
@@ -92,7 +98,11 @@ export class Container {
     } catch (error) {
       if (isExhausted(error)) throw machineError(error, inTemporary(tmpdir()));
       const { name, image } = this.#options;
-      throw new UsageError(`${name} cannot start in the image ${image.name}: ${clauseOf(error)}.`, { cause: error });
+      const isDenied = (error as NodeJS.ErrnoException).code === 'EACCES';
+      const advice = isDenied ? ` The simulation copies each bind mount as your user. ${uncopiedAdvice}` : '';
+      throw new UsageError(`${name} cannot start in the image ${image.name}: ${clauseOf(error)}.${advice}`, {
+        cause: error,
+      });
     }
   }
 
@@ -118,10 +128,11 @@ export class Container {
   /** Returns one mount per target, outer ones first. */
   #listMounts({ mounts }: ContainerSettings): readonly ComposeMount[] {
     const { image, hostname, hosts } = this.#options;
+    const file = { kind: 'text', mode: 0o644 } as const;
     const all: readonly ComposeMount[] = [
-      { kind: 'text', target: '/etc/hosts', text: ['127.0.0.1 localhost', ...hosts, ''].join('\n') },
-      { kind: 'text', target: '/etc/hostname', text: `${hostname}\n` },
-      { kind: 'text', target: '/etc/resolv.conf', text: 'nameserver 127.0.0.1\n' },
+      { ...file, target: '/etc/hosts', text: ['127.0.0.1 localhost', ...hosts, ''].join('\n') },
+      { ...file, target: '/etc/hostname', text: `${hostname}\n` },
+      { ...file, target: '/etc/resolv.conf', text: 'nameserver 127.0.0.1\n' },
       ...image.volumes.map((target) => ({ kind: 'volume', name: null, target }) as const),
       ...mounts,
     ];
@@ -134,7 +145,7 @@ export class Container {
     const kind = 'isReadOnly' in mount && mount.isReadOnly ? 'readOnly' : isShared ? 'sharedDisk' : 'disk';
     switch (mount.kind) {
       case 'text':
-        return root.mountText(target, mount.text);
+        return root.mountText(target, mount.text, mount.mode ?? defaultTextMode);
       case 'tmpfs':
         return root.mountCopy(target, 'memory', null);
       case 'volume':
@@ -142,7 +153,7 @@ export class Container {
           throw new Error(`no finished job has created the subpath ${mount.subpath} of its volume ${mount.name}`);
         return root.mountCopy(target, kind, source ?? root.locateInImage(target));
       case 'bind': {
-        const own = existsSync(mount.source) ? realpathSync(mount.source) : null;
+        const own = statSync(mount.source, { throwIfNoEntry: false }) ? realpathSync(mount.source) : null;
         if (source !== undefined || own === null || !statSync(own).isDirectory())
           return root.mountCopy(target, kind, source ?? own);
         const hash = createHash('sha256');

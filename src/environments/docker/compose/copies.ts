@@ -1,0 +1,147 @@
+/**
+ * Copies files to the engine through its archive API. The API keeps owners and modes, and needs no folder that both
+ * this machine and the engine can see.
+ */
+import { type Hash, createHash } from 'node:crypto';
+import { type Stats, accessSync, constants, existsSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, posix, relative } from 'node:path';
+import { Readable } from 'node:stream';
+import type Docker from 'dockerode';
+import { Header, Pack, ReadEntry, create as createArchive } from 'tar';
+import { type ComposeText, defaultTextMode } from '../../../protocol/compose-project.ts';
+import type { RunContext } from '../node-containers.ts';
+
+const maxBytes = 2 ** 30;
+const maxFiles = 200_000;
+const tooLarge = `it has more than ${maxBytes / 2 ** 30} GiB or ${maxFiles.toLocaleString('en')} files`;
+
+/** The path of the mount in a temporary container. */
+const mountPath = '/copy';
+
+/** Writes a config or secret to a path in a container. */
+export async function writeText(container: Docker.Container, path: string, file: ComposeText): Promise<void> {
+  const { text, uid = 0, gid = 0, mode = defaultTextMode } = file;
+  const bytes = Buffer.from(text);
+  const header = new Header({ path: `.${path}`, type: 'File', size: bytes.length, uid, gid, mode, mtime: new Date() });
+  await upload(container, new Pack().end(new ReadEntry(header).end(bytes)), '/');
+}
+
+/** Writes a config or secret to a volume, under the base name of its target. */
+export const writeTextToVolume = (context: RunContext, volume: string, file: ComposeText): Promise<void> =>
+  withMount(context, { Type: 'volume', Source: volume }, (container) =>
+    writeText(container, posix.join(mountPath, posix.basename(file.target)), file),
+  );
+
+export interface Copy {
+  /** The name of a copied file in the volume. Empty for a folder, whose content fills the volume. */
+  readonly file: string;
+  /** Whether the source has changed since the copy started. */
+  readonly isStale: () => Promise<boolean>;
+}
+
+/** Copies a file or folder to a volume. The engine reads the parts that this user cannot, such as a server's data. */
+export async function copyToVolume(context: RunContext, volume: string, source: string): Promise<Copy> {
+  const root = realpathSync(source);
+  const file = lstatSync(root).isDirectory() ? '' : basename(root);
+  const cwd = file === '' ? root : dirname(root);
+  const { lastChange, unreadable } = scan(root);
+  const hashes = new Map(unreadable.map((path) => [path, createHash('sha256')]));
+  await withMount(context, { Type: 'volume', Source: volume }, async (container) => {
+    const filter = (entry: string, stats: Pick<Stats, 'mode'> | ReadEntry): boolean => {
+      // Engines on macOS give every user of a container the owner's access to a shared file.
+      if (process.platform === 'darwin' && stats.mode !== undefined) stats.mode |= ((stats.mode >> 6) & 0o7) * 0o11;
+      return !hashes.has(join(cwd, entry)) && !isResultsFolder(join(cwd, entry));
+    };
+    if (!hashes.has(root))
+      await upload(container, createArchive({ cwd, prefix: mountPath.slice(1), filter }, [`./${file}`]), '/');
+    for (const [path, hash] of hashes) {
+      const { dir, base } = posix.parse(posix.join(mountPath, relative(cwd, path)));
+      await readThroughEngine(context, { path, name: base, hash }, (archive) => upload(container, archive, dir));
+    }
+  });
+  const isStale = async (): Promise<boolean> => {
+    for (const [path, before] of hashes) {
+      const [name, hash] = [posix.basename(posix.join(mountPath, relative(cwd, path))), createHash('sha256')];
+      await readThroughEngine(context, { path, name, hash }, (archive) => archive.forEach(() => {}));
+      if (hash.digest('hex') !== before.digest('hex')) return true;
+    }
+    return scan(root).lastChange !== lastChange;
+  };
+  return { file, isStale };
+}
+
+/** Passes an archive of `path`, renamed to `name`, to `use`. Adds the archive's bytes to `hash`. */
+function readThroughEngine(
+  context: RunContext,
+  { path, name, hash }: { readonly path: string; readonly name: string; readonly hash: Hash },
+  use: (archive: Readable) => Promise<void>,
+): Promise<void> {
+  const target = posix.join(mountPath, name);
+  async function* read(container: Docker.Container): AsyncGenerator<Buffer> {
+    let bytes = 0;
+    for await (const chunk of (await container.getArchive({ path: target })) as AsyncIterable<Buffer>) {
+      if ((bytes += chunk.length) > maxBytes) throw new Error(tooLarge);
+      hash.update(chunk);
+      yield chunk;
+    }
+  }
+  const mount = { Type: 'bind', Source: path, Target: target, ReadOnly: true } as const;
+  return withMount(context, mount, (container) => use(Readable.from(read(container))));
+}
+
+/** The archive API reaches a mount only through a container, which need not run. */
+async function withMount(
+  { parts, labels }: RunContext,
+  mount: Pick<Docker.MountSettings, 'Type' | 'Source'> & Partial<Docker.MountSettings>,
+  use: (container: Docker.Container) => Promise<void>,
+): Promise<void> {
+  const container = await parts.engine.docker.createContainer({
+    Image: parts.images.holder,
+    Labels: labels,
+    HostConfig: { NetworkMode: 'none', Mounts: [{ Target: mountPath, ...mount }] },
+  });
+  // After a failure, the run's cleanup removes the container.
+  await use(container);
+  await container.remove();
+}
+
+function upload(container: Docker.Container, archive: Readable | Pack, path: string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const stream = archive as Readable;
+    stream.on('error', reject);
+    // By default, Podman gives the files to the container's user.
+    container.putArchive(stream, { path, copyUIDGID: false }).then(() => resolve(), reject);
+  });
+}
+
+/** The results folder is left out of a mounted project folder, because it grows with every run. */
+const isResultsFolder = (path: string): boolean =>
+  existsSync(join(path, 'latest/test.json')) ||
+  (existsSync(join(path, 'harness.log')) && existsSync(join(path, 'test.json')));
+
+/** Finds the time of the last change within a path, and the parts that this user cannot read. Enforces the limits. */
+function scan(root: string): { readonly lastChange: number; readonly unreadable: readonly string[] } {
+  let [lastChange, bytes, files] = [0, 0, 0];
+  const visit = (path: string): readonly string[] => {
+    const stats = lstatSync(path);
+    if (stats.isDirectory() && isResultsFolder(path)) return [];
+    lastChange = Math.max(lastChange, stats.mtimeMs);
+    if ((bytes += stats.size) > maxBytes || ++files > maxFiles) throw new Error(tooLarge);
+    if (!stats.isDirectory()) return stats.isFile() && !canAccess(path, constants.R_OK) ? [path] : [];
+    if (!canAccess(path, constants.R_OK | constants.X_OK)) return [path];
+    const unreadable = readdirSync(path).flatMap((entry) => visit(join(path, entry)));
+    // Another user's folder is read as a whole, because each read through the engine needs a container.
+    return unreadable.length > 0 && stats.uid !== process.getuid?.() ? [path] : unreadable;
+  };
+  const unreadable = visit(root);
+  return { lastChange, unreadable };
+}
+
+function canAccess(path: string, mode: number): boolean {
+  try {
+    accessSync(path, mode);
+    return true;
+  } catch {
+    return false;
+  }
+}
