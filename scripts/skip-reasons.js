@@ -7,7 +7,7 @@
  */
 export function findSkipReason(test) {
   const result = test.result();
-  return result.state === 'skipped' ? (result.note ?? Reflect.get(test.meta(), 'skipReason')) : undefined;
+  return result.state === 'skipped' ? (result.note ?? test.meta().skipReason) : undefined;
 }
 
 export default class SkipReasons {

@@ -30,7 +30,7 @@ const image = {
 };
 
 beforeAll(async () => {
-  if (limitation !== null) return;
+  if (whyNoServers !== null) return;
   for (const name of ['sh', 'cat', 'chown', 'id', 'ls', 'mkdir', 'rm', 'setpriv', 'sleep', 'stat']) {
     const program = (await findProgram(name)) ?? name;
     cpSync(realpathSync(program), join(root, 'bin', name));
