@@ -19,7 +19,7 @@ export { fileModels, type FileModel } from './invariants/catalogue.ts';
 export { checkEventualCounter, checkEventualSet } from './invariants/check-eventual.ts';
 export type { CounterAnalysis, FinalCount } from './invariants/eventual-counter.ts';
 export type { InventedElement, MissingElement, SetAnalysis } from './invariants/eventual-set.ts';
-export { minQuietPeriod } from './invariants/final-phase.ts';
+export { minQuietPeriod, QuietPeriodFinder } from './invariants/final-phase.ts';
 export type { Backlog, EventualAnalysis } from './invariants/last-reads.ts';
 export { PossibleSums } from './invariants/possible-sums.ts';
 export { TemporaryFileError } from './file/temporary-file-error.ts';

@@ -83,13 +83,17 @@ async function verdicts({ model, programs, workload }: Routes, steps: readonly S
   return found;
 }
 
-type Case = readonly [title: string, valid: Valid, steps: readonly Step[], finalReads: FinalReads];
+/** `unmarked` is the verdict if the final reads must be inferred. Default: `valid`. */
+type Case = readonly [title: string, valid: Valid, steps: readonly Step[], finalReads: FinalReads, unmarked?: Valid];
 
 const expectAgreement = (routes: Routes, cases: readonly Case[]): void =>
-  test.for(cases)('%s: %s', async ([, valid, steps, finalReads]) => {
+  test.for(cases)('%s: %s', async ([, valid, steps, finalReads, unmarked = valid]) => {
     const found = await verdicts(routes, steps, finalReads);
 
-    expect(found).toEqual(Object.fromEntries(Object.keys(found).map((route) => [route, valid])));
+    expect(found).toEqual({
+      ...Object.fromEntries(Object.keys(found).map((route) => [route, valid])),
+      'after a pause': unmarked,
+    });
   });
 
 // oxfmt-ignore
@@ -99,7 +103,7 @@ describe('a set', () => {
 
   expectAgreement({ model: 'eventual-set', programs: [gSet], workload: set }, [
     ['stale reads before complete final reads', true, adds, [[all], [all], [all]]],
-    ['the first final read is empty', false, adds, [[[]], [all], [all]]],
+    ['the first final read is empty', false, adds, [[[]], [all], [all]], 'unknown'],
     ['the last final read lacks an element', false, adds, [[all], [all], [[2]]]],
     ['an indeterminate add is absent', true, [...adds, ['add', 3, 'info']], [[all], [all]]],
     ['an indeterminate add was read and lost', false, [...adds, ['add', 3, 'info'], ['read', [3]]], [[all], [all]]],
@@ -119,7 +123,7 @@ describe('a counter', () => {
 
   expectAgreement({ model: 'eventual-counter', programs: [gCounter, pnCounter], workload: counter }, [
     ['stale reads before complete final reads', true, adds, [[6], [6]]],
-    ['the first final read lacks an add', false, adds, [[2], [6]]],
+    ['the first final read lacks an add', false, adds, [[2], [6]], 'unknown'],
     ['an indeterminate add counts at one node', true, [...adds, ['add', 3, 'info']], [[6], [9]]],
     ['a final read lies between the possible sums', false, [...adds, ['add', 3, 'info']], [[7], [7]]],
     ['an earlier read exceeds all adds', false, [...adds, ['read', 50]], [[6], [6]]],

@@ -83,6 +83,11 @@ export interface FileAnalysis extends ReadingFacts, Analysis {
   };
   /** Warnings about results that the model allows but that look suspicious. */
   readonly warnings?: readonly string[];
+  /**
+   * The index of the first final read, if the history marks none and they were inferred from a quiet period. Otherwise
+   * absent.
+   */
+  readonly inferredFinalPhase?: number;
   /** The parse error, if the last event is truncated and was ignored. */
   readonly torn?: string;
   /** Number of parts in which the file was checked; 1 if it fits in memory. */

@@ -77,7 +77,8 @@ export class EventualCounter extends EventualChecker<CounterAnalysis> {
     const facts = { finalReads: last.finalReads, invented, counts: last.areFinal ? counts : [] };
     if (invented !== undefined) return { ...facts, verdict: this.#reportInvented(invented) };
     const wrong = counts.filter(({ isAllowed }) => !isAllowed);
-    if (wrong[0] === undefined) return { ...facts, verdict: this.#verdictOnAllowed(counts) };
+    if (wrong[0] === undefined)
+      return { ...facts, verdict: this.#findDivergence(facts.counts) ?? this.#verdictOnAllowed(counts) };
     const isUnanimous = counts.every(({ value }) => value === wrong[0]?.value);
     const proven = wrong.find(({ read }) => last.provesLoss(read, isUnanimous));
     const { read, value, allowed, lastAdd } = proven ?? wrong[0];
@@ -123,6 +124,28 @@ export class EventualCounter extends EventualChecker<CounterAnalysis> {
     }
     const [value, allowed] = [valueOf(read), new PossibleSums(acknowledged, optional)];
     return { read, value, acknowledged, lastAdd, allowed, isAllowed: allowed.distance(value) === 0 };
+  }
+
+  /**
+   * Detects final reads that disagree about an indeterminate add. Such an add may take effect between two reads, but
+   * once a read has included it, later final reads must too. The verdict is `unknown`, because an earlier read may
+   * return the same sum by coincidence.
+   */
+  #findDivergence(counts: readonly FinalCount[]): Verdict | undefined {
+    for (const { value, acknowledged, allowed } of counts) {
+      const seen = this.#reads.find((one) => one.value === value)?.operation as Operation;
+      const later = counts.find(
+        (one) =>
+          one.acknowledged === acknowledged &&
+          this.#precedes(seen, one.read) &&
+          allowed.distance(sum(acknowledged, sum(one.value, -value))) !== 0,
+      );
+      if (later !== undefined)
+        return undecided(
+          `the final reads returned both ${value} and ${later.value}, and ${value} had been read first, so an indeterminate add may not have reached every node`,
+        );
+    }
+    return undefined;
   }
 
   /** Returns the verdict for a history in which no read returned an impossible sum. */

@@ -110,11 +110,12 @@ export class EventualSet extends EventualChecker<SetAnalysis> {
     }
   }
 
-  warnings(): readonly string[] {
+  override warnings(): readonly string[] {
     const { value = null, repeats } =
       [...this.#elements.values()].find((one) => (one.repeats?.copies ?? 0) > one.adds.length) ?? {};
-    if (repeats === undefined) return [];
+    if (repeats === undefined) return super.warnings();
     return [
+      ...super.warnings(),
       `Process ${repeats.process} read ${showValue(value)} more than once in one result, and more often than it was added. If duplicates are an error, use --model set.`,
     ];
   }

@@ -1,18 +1,45 @@
 /**
  * Finds the final reads of a history. Only a final read can prove that an eventually consistent object lost an update,
- * because any earlier read may be stale. The last reads of an interrupted test are not final.
+ * because any earlier read may be stale. Only a marker makes a read final for certain: a flag, or the final phase of a
+ * run. In a history without markers, the reads after a quiet period are inferred to be final.
  */
+import { noRealTime, overlappingCalls } from '../history/markers.ts';
 import type { HistoryEvent, Operation } from '../history/operation.ts';
-import { isList, valueKey, type ValueKey } from '../history/value.ts';
+import { isList } from '../history/value.ts';
 
-/** The minimum pause between client events, in nanoseconds, after which the following reads count as final. */
+/** The minimum pause between events, in nanoseconds, after which the following reads are inferred to be final. */
 export const minQuietPeriod = 5e9;
 
 /**
- * If a history starts with this many updates and no read, the test is assumed to read only at its end. With fewer
- * updates, the first read may be an ordinary read in a test that was interrupted.
+ * Finds the quiet period that Jepsen and Maelstrom insert before their final reads: a pause that follows all updates
+ * and all nemesis events, the last of which healed a fault.
  */
-const minUnreadUpdates = 100;
+export class QuietPeriodFinder<Event extends Pick<HistoryEvent, 'process' | 'type' | 'f' | 'time'>> {
+  /** The first invocation after the quiet period, if there is one. */
+  next: Event | undefined;
+  #lastTime = Infinity;
+  #pending = 0;
+  #isHealed = true;
+  #hasKilled = false;
+
+  add(event: Event, isUpdate: boolean): void {
+    const { process, type, f, time } = event;
+    if (process === 'nemesis') {
+      if (f === noRealTime || f === overlappingCalls) return;
+      this.#hasKilled ||= f.includes('kill');
+      // In Jepsen, `start` restarts killed nodes, and otherwise starts a fault.
+      this.#isHealed = /stop|heal|resume|recover|reset|restart/.test(f) || (f === 'start' && this.#hasKilled);
+      this.next = undefined;
+    } else if (type !== 'invoke') this.#pending--;
+    else {
+      // A gap with a pending call may be a stall of the system.
+      const isQuiet = this.#pending++ === 0 && this.#isHealed && time - this.#lastTime >= minQuietPeriod;
+      if (isUpdate) this.next = undefined;
+      else if (isQuiet) this.next ??= event;
+    }
+    this.#lastTime = time;
+  }
+}
 
 /**
  * Selects the final reads of a key. It receives the candidates in invocation order: the reads that are flagged as
@@ -34,15 +61,11 @@ export class FinalPhaseFinder {
    * events.
    */
   #run: { finalFrom: number | null; isComplete: boolean } | undefined;
-  #pausedAt: number | null = null;
-  #lastTime = Infinity;
-  #hasTimes = false;
-  #updates = 0;
-  #pending = 0;
-  readonly #readKeys = new Set<ValueKey>();
-  #hasEarlyRead = false;
+  readonly #quiet = new QuietPeriodFinder<HistoryEvent>();
 
-  addNemesis({ f, value }: HistoryEvent, position: number): void {
+  addNemesis(event: HistoryEvent, position: number): void {
+    const { f, value } = event;
+    this.#quiet.add(event, false);
     if (f !== 'phase' || typeof value !== 'object' || value === null || isList(value) || value['mark'] !== f) return;
     this.#run ??= { finalFrom: null, isComplete: false };
     if (value['phase'] === 'final') this.#run.finalFrom = position;
@@ -51,26 +74,10 @@ export class FinalPhaseFinder {
 
   /** Adds a client's event. `called` is the position of its invocation, and `name` the model's name for its function. */
   add(event: HistoryEvent, called: number, name: string): void {
-    const { type, f, key, time, index } = event;
+    const { f } = event;
     const isRead = name === 'read' || name === 'dequeue' || name === 'drain';
-    // A gap between events counts as a deliberate pause only if no call is pending. Otherwise the system may have
-    // stalled.
-    const isAfterPause = this.#pending === 0 && time - this.#lastTime >= minQuietPeriod;
-    this.#pending += type === 'invoke' ? 1 : -1;
-    this.#lastTime = time;
-    // Detect real timestamps by their distance from the index, because a history without timestamps uses its indices as
-    // times.
-    this.#hasTimes ||= Math.abs(time - index) > 1_000;
+    this.#quiet.add(event, !isRead);
     if (isRead && (event.final === true || /^final/i.test(f) || name === 'drain')) this.#flagged.add(called);
-    if (type !== 'invoke') return;
-    if (isRead) {
-      this.#readKeys.add(valueKey(key));
-      if (isAfterPause) this.#pausedAt ??= called - 1;
-      return;
-    }
-    this.#updates++;
-    this.#pausedAt = null;
-    this.#hasEarlyRead ||= this.#readKeys.has(valueKey(key));
   }
 
   /** Whether the history belongs to a run that is known to have ended early. */
@@ -88,15 +95,8 @@ export class FinalPhaseFinder {
     return (reads) => reads.filter((read) => this.isFlagged(read));
   }
 
-  /**
-   * The final phase that the history declares. If it declares none, the phase is inferred from the timing and order of
-   * the operations.
-   */
-  get inferred(): FinalPhase {
-    if (this.#run !== undefined || this.#flagged.size > 0) return this.declared;
-    if (this.#pausedAt !== null || this.#hasEarlyRead) return finalPhaseAfter(this.#pausedAt);
-    // The test reads only after all its updates, like Jepsen's `set` test, so every candidate read is final.
-    if (this.#updates >= minUnreadUpdates) return (reads) => reads;
-    return this.#hasTimes ? finalPhaseAfter(null) : (reads) => reads.filter(({ type }) => type === 'ok').slice(-1);
+  /** The index of the invocation that starts the inferred final phase. Undefined if the history has markers. */
+  get inferredStart(): number | undefined {
+    return this.#run === undefined && this.#flagged.size === 0 ? this.#quiet.next?.index : undefined;
   }
 }

@@ -8,7 +8,7 @@ import { valueKey, type ValueKey } from '../history/value.ts';
 import { createOperation } from '../intake/packed-operations.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import type { Analysis, Verdict } from '../verdict.ts';
-import { FinalPhaseFinder } from './final-phase.ts';
+import { FinalPhaseFinder, type FinalPhase } from './final-phase.ts';
 import { invariants, type InvariantName } from './catalogue.ts';
 import { undecided, type InvariantOptions, type KeyChecker } from './invariant.ts';
 
@@ -72,29 +72,32 @@ export class InvariantCheck {
   }
 
   /** Returns the analysis. Call this after adding the last event. */
-  judge(): Analysis & { readonly warnings?: readonly string[] } {
+  judge(): Analysis & { readonly warnings?: readonly string[]; readonly inferredFinalPhase?: number } {
     for (const { invocation, called } of this.#open.values())
       this.#dispatch(createOperation(invocation, undefined, { called, returned: Infinity }));
     this.#open.clear();
+    const start = invariants[this.#name].needsFinalReads === true ? this.#finalPhase.inferredStart : undefined;
     const keys = [...this.#keys.values()].map(({ key, operations, checker }) => ({
       key,
       operations,
-      verdict: this.#problem === undefined ? this.#verdict(checker as KeyChecker) : undecided(this.#problem),
+      verdict: this.#problem === undefined ? this.#verdict(checker as KeyChecker, start) : undecided(this.#problem),
     }));
     const warnings = new Set([...this.#keys.values()].flatMap(({ checker }) => checker?.warnings?.() ?? []));
     return {
       ...buildAnalysis(keys, 0, 0),
       ...(warnings.size === 0 ? {} : { warnings: [...warnings].slice(0, maxWarnings) }),
+      ...(start === undefined || this.#assumesFinalReads ? {} : { inferredFinalPhase: start }),
     };
   }
 
-  #verdict(checker: KeyChecker): Verdict {
+  #verdict(checker: KeyChecker, inferredStart: number | undefined): Verdict {
     const { needsFinalReads = false } = invariants[this.#name];
-    const phase = needsFinalReads ? this.#finalPhase.inferred : this.#finalPhase.declared;
-    const verdict = checker.verdict((reads) => {
-      const final = phase(reads);
+    const select: FinalPhase = (reads) => {
+      const final =
+        inferredStart === undefined ? this.#finalPhase.declared(reads) : reads.filter(({ id }) => id >= inferredStart);
       return final.length === 0 && this.#assumesFinalReads ? reads : final;
-    });
+    };
+    const verdict = checker.verdict(select, inferredStart !== undefined && !this.#assumesFinalReads);
     const isUnconfirmed = verdict.valid === true && needsFinalReads && this.#finalPhase.isInterrupted;
     return isUnconfirmed ? undecided('the run ended before its final reads were complete') : verdict;
   }

@@ -39,8 +39,9 @@ export interface KeyChecker {
    * @throws MalformedOperation when the input or the result cannot be interpreted.
    */
   add(operation: Operation, isFlagged: boolean): void;
-  verdict(phase: FinalPhase): Verdict;
-  /** Returns warnings about results that the invariant allows but that look suspicious. */
+  /** `isInferred` is set if the history does not declare the phase. */
+  verdict(phase: FinalPhase, isInferred: boolean): Verdict;
+  /** Returns warnings about results that the invariant allows but that look suspicious. Call it after `verdict`. */
   warnings?(): readonly string[];
 }
 

@@ -93,13 +93,13 @@ test.each<[string, Options, true | string]>([
 });
 
 test.each<[string, true | string]>([
-  ['add 1; info add 2; read -> []; read -> [1 1]', true],
+  ['add 1; info add 2; read -> []; final-read -> [1 1]', true],
   [
-    'add 1; add 2; read -> []',
+    'add 1; add 2; final-read -> []',
     "Element 1 was lost: process 0's add of it had been acknowledged, but process 2's final read misses it. In all, 2 elements were lost.",
   ],
   [
-    'info add 1; read -> [1]; read -> []',
+    'info add 1; read -> [1]; final-read -> []',
     "Element 1 was lost: process 1 had read it, but process 2's final read misses it.",
   ],
   [
@@ -110,17 +110,22 @@ test.each<[string, true | string]>([
   ['fail add 1; read -> [1]', "Process 1 read a set with 1, but process 0's add of it failed."],
   [
     'add 1; read -> []; add 2',
-    "unknown: process 1's last read misses 1, but it may be stale; if the read is final, use --final-reads, or else end the test with a read on every node, after a pause of 5 s or flagged with :final? true",
+    "unknown: process 1's last read misses 1, but it may be stale; if the read is final, use --final-reads, or else end the test with a read on every node, flagged with :final? true",
   ],
 ])('eventual-set: %s', (line, expected) => {
   expect(outcome('eventual-set', line)).toBe(expected);
 });
 
 test.each<[string, true | string]>([
-  ['add 2; info add 3; add -1; read -> 0; read -> 4', true],
+  ['add 2; info add 3; add -1; read -> 0; final-read -> 4', true],
+  ['add 4; info add 3; final-read -> 4; final-read -> 7', true],
+  [
+    'add 4; info add -3; read -> 1; final-read -> 4; final-read -> 1',
+    'unknown: the final reads returned both 1 and 4, and 1 had been read first, so an indeterminate add may not have reached every node',
+  ],
   ['add 2; read -> 3', 'Process 1 read 3, but the adds up to that point allow only 0 to 2.'],
   [
-    'add 2; add 3; read -> 2',
+    'add 2; add 3; final-read -> 2',
     "Process 2's final read returned 2, but with all acknowledged adds the count is 5, so an add was lost or miscounted.",
   ],
 ])('eventual-counter: %s', (line, expected) => {
@@ -134,6 +139,7 @@ test.each<[InvariantName, string, boolean | 'unknown']>([
   ['eventual-set', 'add 1; read -> []; add 2; final-read -> [1]; final-read -> [1 2]', false],
   ['eventual-set', 'add 1; read -> []; final-read -> [1]; fail final-read', 'unknown'],
   ['eventual-set', 'add 1; read -> []; info final-read; final-read -> [1]', true],
+  ['eventual-set', 'add 1; info final-read; info final-read; final-read -> [1]', 'unknown'],
   ['eventual-set', 'add 1; final-read -> [1]; add 2', 'unknown'],
   ['eventual-set', 'add 1; final-read -> [1]; info add 2', true],
   ['eventual-set', 'add 1; final-read -> []; add 2; final-read -> [1 2]', 'unknown'],
@@ -150,15 +156,29 @@ test.each<[InvariantName, string, boolean | 'unknown']>([
   expect(check.judge().verdict.valid).toBe(valid);
 });
 
-test.each([
-  [3, 'unknown'],
-  [100, false],
-])('a stale read right after %i adds that no read separates is %s', (adds, valid) => {
-  const line = [...Array.from({ length: adds }, () => 'add 1'), 'read -> 1'].join('; ');
-  const check = new InvariantCheck('eventual-counter', {});
-  for (const event of readHistory(sequentialEdn(line))) check.add({ ...event, time: event.index * 1e6 });
+test.each<[string, boolean | 'unknown', number | undefined]>([
+  ['add 1; read -> []', 'unknown', undefined],
+  ['add 1; pause; read -> []', false, 2],
+  ['add 1; pause; read -> [1]; read -> []', false, 2],
+  ['add 1; pause; read -> []; read -> [1]', 'unknown', 2],
+  ['add 1; pause; final-read -> []; final-read -> [1]', false, undefined],
+  ['nemesis start; add 1; pause; read -> []', 'unknown', undefined],
+  ['nemesis start; add 1; pause; read -> []; nemesis stop', 'unknown', undefined],
+  ['nemesis start; add 1; nemesis stop; pause; read -> []', false, 6],
+  ['nemesis kill; add 1; nemesis start; pause; read -> []', false, 6],
+])('%s is %s, and the final phase is inferred from %s', (line, valid, start) => {
+  const steps = line.split('; ');
+  const check = new InvariantCheck('eventual-set', {});
+  const calls = steps.filter((step) => step !== 'pause');
+  const text = sequentialEdn(calls.join('; ')).replaceAll(/\d+(.*) :nemesis, :value (\w+)/g, ':nemesis$1 :$2');
+  for (const event of readHistory(text, { independent: false }))
+    check.add({
+      ...event,
+      time: steps.includes('pause') && event.index >= 2 * steps.indexOf('pause') ? 6e9 + event.index : event.index,
+    });
+  const { verdict, inferredFinalPhase } = check.judge();
 
-  expect(check.judge().verdict.valid).toBe(valid);
+  expect([verdict.valid, inferredFinalPhase]).toEqual([valid, start]);
 });
 
 test.each([
@@ -169,6 +189,12 @@ test.each([
     ],
   ],
   ['add 1; add 1; read -> [1 1]', undefined],
+  [
+    'add 1; info final-read; final-read -> [1]',
+    [
+      "Process 1's final read is indeterminate, and the read of a new process was taken as its retry. To rule out that they ran on different nodes, record the node of each read.",
+    ],
+  ],
 ])('the warnings about %s', (line, warnings) => {
   const check = new InvariantCheck('eventual-set', {});
   for (const event of readHistory(sequentialEdn(line))) check.add(event);

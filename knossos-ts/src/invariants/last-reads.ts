@@ -4,7 +4,7 @@
  */
 import type { Operation } from '../history/operation.ts';
 import { reportsNoEffect } from '../history/results.ts';
-import { duration, pluralize } from '../text/format.ts';
+import { pluralize } from '../text/format.ts';
 import type { Verdict } from '../verdict.ts';
 import { minQuietPeriod, type FinalPhase } from './final-phase.ts';
 import { undecided, type KeyChecker } from './invariant.ts';
@@ -29,6 +29,14 @@ export interface Backlog {
 
 export const isAcknowledged = ({ type, output }: Operation): boolean => type === 'ok' && !reportsNoEffect(output);
 
+interface Process {
+  readonly first: Operation['called'];
+  node: string | undefined;
+}
+
+/** Whether reads are final by a marker, final by inference, or not final. */
+type Finality = 'declared' | 'inferred' | 'none';
+
 const isOk = ({ type }: Operation): boolean => type === 'ok';
 const byInvocation = (one: Operation, other: Operation): number => one.called - other.called;
 
@@ -45,6 +53,9 @@ export abstract class EventualChecker<Analysis extends EventualAnalysis> impleme
    * The reads that are flagged as final and started at least `minQuietPeriod` after all earlier updates had completed.
    */
   #afterPause: Operation[] = [];
+  /** The first operation of each process, and the last node that served it. */
+  readonly #processes = new Map<number, Process>();
+  #warning: string | undefined;
   #lastSuccess: Operation | undefined;
   #lastUpdateCalled = -1;
   #lastUpdateCompletedAt: number | undefined;
@@ -54,7 +65,10 @@ export abstract class EventualChecker<Analysis extends EventualAnalysis> impleme
 
   add(operation: Operation, isFlagged: boolean = false): void {
     this.record(operation);
-    const { f, type, called, invokedAt, completedAt } = operation;
+    const { process, node, f, type, called, invokedAt, completedAt } = operation;
+    const known = this.#processes.get(process);
+    if (known === undefined) this.#processes.set(process, { first: called, node });
+    else known.node = node ?? known.node;
     if (f === 'read') {
       if (isFlagged) this.#flagged.push(operation);
       else if (called > this.#lastUpdateCalled) this.#trailing.push(operation);
@@ -73,25 +87,32 @@ export abstract class EventualChecker<Analysis extends EventualAnalysis> impleme
    * Returns the verdict. It is stricter than that of `analyze`: the history does not pass if some reader's final read
    * never succeeded.
    */
-  verdict(phase: FinalPhase): Verdict {
-    const last = this.#select(phase);
-    const [{ verdict }, { unserved }] = [this.analyzeReads(last), last];
+  verdict(phase: FinalPhase, isInferred: boolean): Verdict {
+    const last = this.#select(phase, isInferred ? 'inferred' : 'declared');
+    const [{ verdict }, { unserved, retried }] = [this.analyzeReads(last), last.findUnserved()];
+    this.#warning =
+      retried &&
+      `Process ${retried.process}'s final read is indeterminate, and the read of a new process was taken as its retry. To rule out that they ran on different nodes, record the node of each read.`;
     if (verdict.valid !== true || unserved === undefined) return verdict;
     return undecided(`process ${unserved.process}'s final read did not succeed, so its node may have lost updates`);
   }
 
-  analyze(phase: FinalPhase): Analysis {
-    return this.analyzeReads(this.#select(phase));
+  warnings(): readonly string[] {
+    return this.#warning === undefined ? [] : [this.#warning];
   }
 
-  #select(phase: FinalPhase): LastReads {
+  analyze(phase: FinalPhase): Analysis {
+    return this.analyzeReads(this.#select(phase, 'declared'));
+  }
+
+  #select(phase: FinalPhase, finality: Finality): LastReads {
     const candidates = [...this.#trailing, ...this.#flagged].toSorted(byInvocation);
     const final = phase(candidates);
     const isPremature = (read: Operation): boolean =>
       read.called < this.#lastUpdateCalled && !this.#afterPause.includes(read);
-    if (final.length > 0) return new LastReads(final, true, isPremature);
+    if (final.length > 0) return new LastReads(final, finality, isPremature, this.#processes);
     const reads = candidates.length > 0 || this.#lastSuccess === undefined ? candidates : [this.#lastSuccess];
-    return new LastReads(reads, false, isPremature);
+    return new LastReads(reads, 'none', isPremature, this.#processes);
   }
 }
 
@@ -106,18 +127,25 @@ export class LastReads {
   readonly #isPremature: (read: Operation) => boolean;
   /** The attempted reads of each reader that retried and whose last attempt did not succeed. */
   readonly #failing: readonly (readonly Operation[])[];
+  readonly #isInferred: boolean;
+  readonly #processes: ReadonlyMap<number, Process>;
 
-  constructor(attempts: readonly Operation[], areFinal: boolean, isPremature: (read: Operation) => boolean) {
-    // Map each process to its node, because a read that timed out may not name the node itself.
-    const nodes = new Map(attempts.flatMap(({ process, node }) => (node === undefined ? [] : [[process, node]])));
+  constructor(
+    attempts: readonly Operation[],
+    finality: Finality,
+    isPremature: (read: Operation) => boolean,
+    processes: ReadonlyMap<number, Process>,
+  ) {
+    this.#processes = processes;
     const readers = new Map<string | number, Operation[]>();
     for (const read of attempts) {
-      const reader = read.node ?? nodes.get(read.process) ?? read.process;
+      const reader = this.#nodeOf(read) ?? read.process;
       if (readers.get(reader)?.push(read) === undefined) readers.set(reader, [read]);
     }
     this.#attempts = [...readers.values()];
     this.reads = this.#attempts.flatMap((own) => own.findLast(isOk) ?? []).toSorted(byInvocation);
-    this.areFinal = areFinal;
+    this.areFinal = finality !== 'none';
+    this.#isInferred = finality === 'inferred';
     this.#isPremature = isPremature;
     this.#failing = this.#attempts.filter((own) => own.length > 1 && own.at(-1)?.type !== 'ok');
   }
@@ -126,26 +154,43 @@ export class LastReads {
     return this.areFinal ? this.reads : [];
   }
 
+  /** A read that timed out may not name its node, so this falls back to the node of the process. */
+  #nodeOf({ node, process }: Operation): string | undefined {
+    return node ?? this.#processes.get(process)?.node;
+  }
+
   /**
-   * Returns a failed final read whose reader never got a result. A read that ended in `info` does not count if a new
-   * process retried it successfully.
+   * Finds a failed final read whose reader never got a result. A client continues as a new process after an `info`, so
+   * the successful read of a new process counts as the retry of one such read, unless both name their nodes. `retried`
+   * is a read that is excused in this way.
    */
-  get unserved(): Operation | undefined {
-    const served = this.#attempts.filter((own) => own.some(isOk));
-    const isRetried = ({ type, completedAt }: Operation): boolean =>
-      type === 'info' && served.some(([first]) => (first?.invokedAt ?? -1) >= completedAt);
+  findUnserved(): { readonly unserved?: Operation; readonly retried?: Operation } {
+    if (!this.areFinal) return {};
+    const newcomers = this.#attempts.flatMap((own) =>
+      own.some(isOk)
+        ? own.slice(0, 1).filter(({ process, called }) => this.#processes.get(process)?.first === called)
+        : [],
+    );
     const failed = this.#attempts.flatMap((own) => (own.some(isOk) ? [] : own.slice(-1)));
-    return this.areFinal ? failed.find((read) => !isRetried(read)) : undefined;
+    for (const read of failed.toSorted((one, other) => one.completedAt - other.completedAt || 0)) {
+      const isRetry = (retry: Operation): boolean =>
+        retry.invokedAt >= read.completedAt && (this.#nodeOf(read) === undefined || this.#nodeOf(retry) === undefined);
+      const at = read.type === 'info' ? newcomers.findIndex(isRetry) : -1;
+      if (at < 0) return { unserved: read };
+      newcomers.splice(at, 1);
+    }
+    return failed[0] === undefined ? {} : { retried: failed[0] };
   }
 
   /**
    * Whether an update that is missing from `read` counts as lost. It may only be delayed if some node's retried read
    * failed, because that node may be overloaded and not have propagated the update yet. For a read on a different node,
    * this excuse applies only if some node may have the update. `isUnanimous` means that the update is missing from all
-   * of `reads`.
+   * of `reads`. Of the inferred final reads, only the last proves a loss, because no later read can contradict it.
    */
   provesLoss(read: Operation, isUnanimous: boolean): boolean {
     const isNoExcuse = (own: readonly Operation[]): boolean => isUnanimous && own.some(isOk) && !own.includes(read);
+    if (this.#isInferred && read !== this.reads.at(-1)) return false;
     return this.areFinal && !this.#isPremature(read) && this.#failing.every(isNoExcuse);
   }
 
@@ -162,8 +207,10 @@ export class LastReads {
     if (!this.areFinal) return { verdict: undecided(`${problem}, but it may be stale; ${finalReadAdvice}`) };
     const failed = lost === undefined ? this.#failing[0]?.at(-1) : undefined;
     const read = failed ?? this.#findProgress(progress);
-    if (read === undefined)
-      return { verdict: lost ?? undecided(`${problem}, but it may be stale, because the adds had not ended`) };
+    const doubt = this.#isInferred
+      ? `, since it is only inferred to be final and a later read is complete; ${finalReadAdvice}`
+      : ', because the adds had not ended';
+    if (read === undefined) return { verdict: lost ?? undecided(`${problem}, but it may be stale${doubt}`) };
     const evidence = `process ${read.process}'s last ${read === failed ? 'attempt failed' : 'read showed progress'}`;
     return {
       verdict: undecided(`${problem}, but ${evidence}, so the nodes may only need more time`),
@@ -181,7 +228,8 @@ export class LastReads {
   }
 }
 
-const finalReadAdvice = `if the read is final, use --final-reads, or else end the test with a read on every node, after a pause of ${duration(minQuietPeriod)} or flagged with :final? true`;
+const finalReadAdvice =
+  'if the read is final, use --final-reads, or else end the test with a read on every node, flagged with :final? true';
 
 /**
  * Returns the earliest read with the best `progress` score, or undefined if no read scores better than the very first.

@@ -1,11 +1,12 @@
 /** Builds the notes and warnings that accompany the verdict on a history file. */
 import type { ModelsAnalysis } from '../consistency/verdict.ts';
-import { pluralize, listed, count } from './format.ts';
+import { pluralize, listed, count, duration } from './format.ts';
 import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
 import type { Detection, FileAnalysis } from '../file/file-options.ts';
 import { abridged, showKey, showValue } from '../history/value.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import { invariants, isInvariant, type FileModel } from '../invariants/catalogue.ts';
+import { minQuietPeriod } from '../invariants/final-phase.ts';
 import { usesRealTime } from '../transactions/isolation/levels.ts';
 import { initFlag } from './analysis-text.ts';
 
@@ -15,7 +16,7 @@ type FileFacts = Pick<
 > &
   Pick<ModelsFileAnalysis, 'initialRead'> &
   Requested &
-  Partial<Pick<FileAnalysis, 'tied' | 'events' | 'realTime' | 'ignoredFields'>>;
+  Partial<Pick<FileAnalysis, 'tied' | 'events' | 'realTime' | 'ignoredFields' | 'inferredFinalPhase'>>;
 
 /**
  * Returns one line per note. `holds` tells whether the history satisfies any model. Only then are warnings included
@@ -27,6 +28,7 @@ export function readingNotes(analysis: FileFacts, holds: boolean, ties?: TieRule
   return [
     detected === undefined || operations === 0 ? undefined : detectionNote(detected),
     suggested && `Note: the operations match --model ${suggested}. Omit --model to detect the model automatically.`,
+    analysis.inferredFinalPhase === undefined ? undefined : finalPhaseNote(analysis.inferredFinalPhase),
     initialRead && initialNote(initialRead),
     holds && ignoredResults !== undefined ? ignoredNote(ignoredResults) : undefined,
     ...(holds ? (analysis.warnings ?? []) : []).map((warning) => `Warning: ${warning}`),
@@ -58,6 +60,9 @@ const stricterModels: { readonly [model in FileModel]?: string } = {
   'eventual-counter': 'To check linearizability, use --model counter.',
   bank: 'To rule out negative balances as well, use --model bank.',
 };
+
+const finalPhaseNote = (start: number): string =>
+  `Note: no read is marked as final, so the final reads were inferred: those from operation ${start} on, which follow a pause of at least ${duration(minQuietPeriod)}. If the store may need longer to converge, they may be stale. Mark final reads with :final? true.`;
 
 function initialNote({ process, key, value }: NonNullable<FileFacts['initialRead']>): string {
   const [from, what] = key === null ? ['', 'the object'] : [` from key ${showKey(key)}`, 'every key'];

@@ -9,7 +9,7 @@ import { analyze } from '../judge/run-analysis.ts';
 import type { Catalogue } from '../plan/catalogue.ts';
 import { expand } from '../plan/expand.ts';
 import type { Test } from '../plan/plan.ts';
-import { convertHistory } from './convert-history.ts';
+import { convertHistory, isFlagged } from './convert-history.ts';
 
 interface ImportedCheck {
   readonly workload: ProgramWorkload;
@@ -46,7 +46,7 @@ export async function checkImported(
       test,
       events: convertHistory(events, workload),
       torn,
-      imported: { hasFinalPhase: workload.recorded.hasFinalPhase === true },
+      imported: { hasFinalPhase: workload.recorded.hasFinalPhase === true, hasFinalFlags: events.some(isFlagged) },
       name: '',
       startedAt: '',
       program: '',

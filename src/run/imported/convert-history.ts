@@ -2,7 +2,7 @@
  * Converts a history that Maelstrom recorded into the events and marks of a run. Each completion event is converted
  * back into the node's reply, so that the workload can validate and interpret that reply as it would in a live run.
  */
-import { type EdnEvent, HistoryError, type HistoryEvent, type Value, minQuietPeriod } from 'knossos-ts';
+import { type EdnEvent, HistoryError, type HistoryEvent, type Value, QuietPeriodFinder } from 'knossos-ts';
 import { noKey } from '../../core/ids.ts';
 import { type Json, brief, markNumber } from '../../core/json.ts';
 import { instant } from '../../core/time.ts';
@@ -41,14 +41,13 @@ export function convertHistory(
  * the pause that always precedes it.
  */
 function findFinalPhase(entries: readonly Entry[]): Entry | undefined {
-  const ofClients = entries.filter(({ process }) => process !== 'nemesis');
-  return (
-    ofClients.find(({ fields }) => fields['final?'] === true) ??
-    ofClients.findLast(
-      ({ type, time }, at) => type === 'invoke' && time - (ofClients[at - 1]?.time ?? time) >= minQuietPeriod,
-    )
-  );
+  const quiet = new QuietPeriodFinder<Entry>();
+  for (const entry of entries) quiet.add(entry, ['add', 'broadcast', 'send'].includes(entry.f));
+  return entries.find(isFlagged) ?? quiet.next;
 }
+
+export const isFlagged = ({ process, fields }: Pick<EdnEvent, 'process' | 'fields'>): boolean =>
+  process !== 'nemesis' && fields['final?'] === true;
 
 type ClientEntry = Entry & RecordedEvent;
 

@@ -69,7 +69,7 @@ export interface Recording {
   /** Whether the last line of the history was incomplete and ignored. */
   readonly torn: boolean;
   /** Set if Maelstrom recorded the history. The plan then describes only the workload and the claim. */
-  readonly imported?: { readonly hasFinalPhase: boolean };
+  readonly imported?: { readonly hasFinalPhase: boolean; readonly hasFinalFlags: boolean };
 }
 
 /** The minimum checking time per operation, in milliseconds. This raises the time limit for long runs. */
@@ -393,7 +393,11 @@ function measureConsistency(
 }
 
 /** Returns the remarks on a run. They do not affect the verdict. */
-function collectNotes({ test, torn }: Recording, injected: FaultCoverageInput, finalFrom: number): readonly string[] {
+function collectNotes(
+  { test, torn, imported }: Recording,
+  injected: FaultCoverageInput,
+  finalFrom: number,
+): readonly string[] {
   const { operations, marks, faults } = injected;
   const { system, workload, plan } = test;
   const pattern = activePattern(plan);
@@ -422,6 +426,9 @@ function collectNotes({ test, torn }: Recording, injected: FaultCoverageInput, f
     ...(missing.length === 0
       ? []
       : [`No ${missing.join(' or ')} fault was injected. Run longer, or select fewer nemeses.`]),
+    ...(imported?.hasFinalFlags === false && finalFrom !== Infinity
+      ? ['No operation is marked as final, so the final phase was inferred from the pause before it.']
+      : []),
     ...(torn ? ['The last line of the history is incomplete and was ignored.'] : []),
     ...(plan.claim === undefined
       ? []
