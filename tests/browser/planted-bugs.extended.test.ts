@@ -17,6 +17,7 @@ import {
 } from 'knossos-ts';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { needs } from '../../src/environments/testing/needs.ts';
+import { sampleSize } from '../../knossos-ts/src/testing/sample-size.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { systems } from '../../systems/index.ts';
 import { TempProject } from '../integration/temp-project.ts';
@@ -29,8 +30,11 @@ interface Planted {
   readonly nemesis: string;
 }
 
+/** The smallest sample has the first bug of each system. */
 const planted: readonly Planted[] = Object.values(systems).flatMap(({ name: system, bugs }) =>
-  bugs.map(({ name, nemeses }) => ({ system, bug: name, nemesis: nemeses.join(',') })),
+  bugs
+    .slice(0, sampleSize(1, Infinity, Infinity))
+    .map(({ name, nemeses }) => ({ system, bug: name, nemesis: nemeses.join(',') })),
 );
 
 /** The models that knossos-ts can check, and so confirm independently of the report. */

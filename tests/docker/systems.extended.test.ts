@@ -1,5 +1,6 @@
-/** Runs every registered system on real nodes. It is in this folder because these tests run one at a time. */
+/** Runs the registered systems on real nodes. It is in this folder because these tests run one at a time. */
 import { describe, expect, it } from 'vitest';
+import { sampleSize } from '../../knossos-ts/src/testing/sample-size.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
 import { systems } from '../../systems/index.ts';
 import { TempProject } from '../integration/temp-project.ts';
@@ -10,8 +11,15 @@ import { whyNoEngine } from './engine.ts';
 const toleratedNemeses = (system: string): readonly string[] =>
   planTest({ system, nemesis: 'all', seed: 1 }).plan.nemeses.filter((name) => ['partition', 'kill'].includes(name));
 
-describe.each(['local', 'docker'])('with --env %s', (env) => {
-  it.each(Object.keys(systems))('%s passes', needs(env === 'docker' ? whyNoEngine : null), async (system) => {
+const environments = ['local', 'docker'];
+
+describe.each(environments)('with --env %s', (env) => {
+  // The smallest sample runs each system in one of the two environments.
+  const names = Object.keys(systems).filter(
+    (_, index) => (index + environments.indexOf(env)) % sampleSize(2, 1, 1) === 0,
+  );
+
+  it.each(names)('%s passes', needs(env === 'docker' ? whyNoEngine : null), async (system) => {
     using project = new TempProject();
     const faults = `--nemesis ${toleratedNemeses(system).join(',') || 'none'} --nemesis-interval 3`;
     const words = `test --env ${env} --system ${system} ${faults} --time-limit 15 --seed 1`;

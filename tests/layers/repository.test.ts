@@ -47,8 +47,8 @@ describe('the repository', () => {
     expect(missing).toEqual([]);
   });
 
-  it('names a test *.random.test.ts if and only if it uses sampleSize', () => {
-    const tests = listFiles().filter((path) => path.endsWith('.test.ts') && !path.startsWith('compat/'));
+  it('names a test *.random.test.ts if and only if it uses sampleSize, unless it is an extended test', () => {
+    const tests = listFiles().filter((path) => /(?<!\.extended)\.test\.ts$/.test(path) && !path.startsWith('compat/'));
     const random = tests.filter((path) => /import .*\/sample-size\.ts'/.test(read(path)));
     expect(random).toEqual(tests.filter((path) => path.endsWith('.random.test.ts')));
   });
@@ -74,9 +74,12 @@ describe('the files', () => {
     expect(hasValidName('src/environments/real/node/peer-link.test.ts')).toBe(true);
   });
 
-  it('use named exports, except for configuration files', () => {
+  it('use named exports, except where Vitest needs a default export', () => {
     const candidates = sources.filter(({ path }) => /\bdefault\b|\bexport\s*=/.test(read(path)));
-    expect(candidates.filter(hasDefaultExport).map(({ path }) => path)).toEqual(['vitest.config.ts']);
+    expect(candidates.filter(hasDefaultExport).map(({ path }) => path)).toEqual([
+      'scripts/skip-reasons.js',
+      'vitest.config.ts',
+    ]);
     const forms = ['export default 1;', 'export default function f() {}', 'const a = 1;\nexport { a as default };'];
     using canaries = openCanaries(forms.map((text, index) => ({ path: `x${index}.ts`, text })));
     expect(canaries.sources.map(hasDefaultExport)).toEqual([true, true, true]);
