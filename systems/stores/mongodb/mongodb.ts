@@ -12,7 +12,8 @@ export const mongodb: ServiceSystem = defineStore({
   vocabulary: { leader: 'primary', follower: 'secondary' },
   title: 'MongoDB',
   summary: 'A MongoDB replica set: linearizable with majority writes and linearizable reads.',
-  image: 'mongo:8.0',
+  // MongoDB 8 refuses to start on Linux 6.19 to 7.0.13, which includes Ubuntu 26.04 (SERVER-121912).
+  image: 'mongo:7.0',
   user: 'mongodb',
   ports: { client: 27_017 },
   nodeCount: 3,
