@@ -1,4 +1,4 @@
-/** Runs the command-line programs of an engine: `docker build` and Compose. */
+/** Runs the command-line programs of an engine: `docker build`, `docker pull` and Compose. */
 import { stripVTControlCharacters } from 'node:util';
 import { execa } from 'execa';
 import { UsageError } from '../../core/errors.ts';

@@ -11,10 +11,12 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { findFaketime } from '../../real/faketime.ts';
 import type { Engine } from '../engine.ts';
-import { type BuildOptions, hashImage, pull } from './build.ts';
-import { debianImage, ensureDebian } from './debootstrap.ts';
+import { hashImage } from './build.ts';
+import { ensureDebian } from './debootstrap.ts';
 import { hostNode, hostTools, script, inImage } from './host-programs.ts';
+import { ensurePulled } from './pull.ts';
 import { type ContextEntry, type ImageRole, type Recipe, baseLabel } from './recipe.ts';
+import type { ImageSource } from './sources.ts';
 
 export const registryImage = 'node:22-bookworm-slim';
 
@@ -27,16 +29,7 @@ export interface BaseRecipes {
   readonly origin: string;
 }
 
-export interface BaseSource {
-  readonly name: string;
-  /**
-   * Returns the recipes without using the network or building anything. Returns null if a download is needed first.
-   * Throws if this source cannot work on this machine.
-   */
-  readonly resolveOffline: () => Promise<BaseRecipes | null>;
-  /** Downloads any missing parts and returns the recipes. Throws with the reason on failure. */
-  readonly fetch: (buildOptions: BuildOptions) => Promise<BaseRecipes>;
-}
+type BaseSource = ImageSource<BaseRecipes>;
 
 /**
  * Returns the sources of the base image to try, in order. `docker` is the folder with the Dockerfiles. `base` is the
@@ -58,26 +51,17 @@ export async function findPreviousBase({ docker }: Engine): Promise<string | nul
 
 function imageSource(engine: Engine, docker: string, reference: string, given: string | null): BaseSource {
   const style: Provenance = { origin: given === null ? reference : `${reference} (set with --base)`, base: given };
-  const resolveOffline = async (): Promise<BaseRecipes | null> => {
-    const identity = await hashImage(engine.docker, reference);
-    return identity === null ? null : debianRecipes(engine, docker, { name: reference, identity }, style, []);
-  };
   return {
     name: reference,
-    resolveOffline,
-    fetch: async (buildOptions) => {
-      const present = await resolveOffline();
-      if (present !== null) return present;
-      await pull(engine.docker, reference, buildOptions);
-      const pulled = await resolveOffline();
-      if (pulled === null) throw new Error('the engine still does not have the image after pulling it');
-      return pulled;
+    provide: async (options) => {
+      const identity = await ensurePulled(engine, reference, options);
+      return debianRecipes(engine, docker, { name: reference, identity }, style, []);
     },
   };
 }
 
 function hostSource(engine: Engine, docker: string): BaseSource {
-  const resolveOffline = async (): Promise<BaseRecipes> => {
+  const provide = async (): Promise<BaseRecipes> => {
     requireSamePlatform(engine);
     const faketime = findFaketime();
     const lack = faketime === null ? ', without libfaketime, so clock faults are unavailable' : '';
@@ -92,31 +76,24 @@ function hostSource(engine: Engine, docker: string): BaseSource {
       origin,
     };
   };
-  return { name: "this machine's own programs", resolveOffline, fetch: resolveOffline };
+  return { name: "this machine's own programs", provide };
 }
 
 function debianSource(engine: Engine, docker: string): BaseSource {
   const origin = "a debootstrap Debian system and this machine's node";
-  const from = async (identity: string): Promise<BaseRecipes> => {
-    const node: ContextEntry = {
-      kind: 'copy',
-      path: inImage('/usr/local/bin/node'),
-      from: process.execPath,
-      executable: true,
-    };
-    return debianRecipes(engine, docker, { name: debianImage(engine), identity }, { origin, base: null }, [node]);
+  const node: ContextEntry = {
+    kind: 'copy',
+    path: inImage('/usr/local/bin/node'),
+    from: process.execPath,
+    executable: true,
   };
   return {
     name: 'debootstrap',
-    resolveOffline: async () => {
+    provide: async (options) => {
       requireSamePlatform(engine);
-      const identity = await hashImage(engine.docker, debianImage(engine));
-      return identity === null ? null : from(identity);
-    },
-    fetch: async (buildOptions) => {
-      requireSamePlatform(engine);
-      const name = await ensureDebian(engine, buildOptions);
-      return from((await hashImage(engine.docker, name)) ?? name);
+      const name = await ensureDebian(engine, options);
+      const identity = (await hashImage(engine.docker, name)) ?? name;
+      return debianRecipes(engine, docker, { name, identity }, { origin, base: null }, [node]);
     },
   };
 }

@@ -1,9 +1,8 @@
-/** Finds, builds and pulls images on an engine. Every operation has a timeout. */
+/** Finds and builds images on an engine. Every operation has a timeout. */
 import { createHash } from 'node:crypto';
 import { stripVTControlCharacters } from 'node:util';
 import type Docker from 'dockerode';
 import { UsageError } from '../../../core/errors.ts';
-import type { Engine } from '../engine.ts';
 import { engineMessage } from '../engine-failure.ts';
 import type { PullPolicy } from './pull-policy.ts';
 import { type Recipe, buildContext, imageLabels, imageName } from './recipe.ts';
@@ -17,15 +16,11 @@ export interface BuildOptions {
 /** A progress event of a build or pull. */
 interface EngineEvent {
   readonly stream?: string;
-  readonly status?: string;
   readonly error?: string;
 }
 
 /** The timeout for a build. It is generous because downloading packages from a slow mirror takes minutes. */
 const buildTimeoutMs = 600_000;
-const pullTimeoutMs = 600_000;
-/** The timeout for the registry's first response. */
-const registryTimeoutMs = 6_000;
 
 /**
  * Returns a hash of an image's content, or null if the engine does not have the image. The hash uses the digests of the
@@ -87,55 +82,12 @@ async function build(docker: Docker, recipe: Recipe, name: string, { progress, s
   progress(`built ${name} in ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
 }
 
-/** Pulls an image. Fails fast if the registry is unreachable, but allows a slow download once it has responded. */
-export async function pull(docker: Docker, reference: string, buildOptions: BuildOptions): Promise<void> {
-  if (buildOptions.pull === 'never')
-    throw new Error('the engine does not have this image, and --pull or HARNESS_PULL is set to never');
-  const { progress, signal } = buildOptions;
-  progress(`pulling ${reference}`);
-  const registryTimeout = new AbortController();
-  const timer = setTimeout(
-    () => registryTimeout.abort(new Error(`the registry did not respond within ${registryTimeoutMs / 1000} s`)),
-    registryTimeoutMs,
-  );
-  const limited = AbortSignal.any([signal, registryTimeout.signal, AbortSignal.timeout(pullTimeoutMs)]);
-  try {
-    const stream = await docker.pull(reference, { abortSignal: limited });
-    const reported = new Set<string>();
-    await followProgress(docker, stream, limited, ({ status = '' }) => {
-      clearTimeout(timer);
-      if (status !== '' && !reported.has(status)) progress(`  ${status}`);
-      reported.add(status);
-    });
-  } catch (error) {
-    if (signal.aborted || registryTimeout.signal.aborted) throw limited.reason;
-    throw limited.aborted ? new Error(`the download did not finish within ${pullTimeoutMs / 60_000} minutes`) : error;
-  } finally {
-    clearTimeout(timer);
-  }
-}
-
-/**
- * Returns advice for an image that could not be pulled. The engine's CLI may still succeed, because it waits longer
- * than `pull` and sends credentials.
- */
-export function pullAdvice({ facts, location }: Engine, reference: string, policy: PullPolicy): string {
-  const program = facts.product === 'Podman' ? 'podman' : 'docker';
-  const command =
-    program === 'docker' && location.isUnknownToDocker === true ? `docker -H ${location.endpoint}` : program;
-  const pulling =
-    policy === 'never'
-      ? `Run "${command} pull ${reference}" first, or use --pull missing.`
-      : `If the registry is slow or needs a login, run "${command} pull ${reference}" first.`;
-  return `${pulling}\nWithout a registry, copy the image from another machine with ${program} save and ${program} load.`;
-}
-
 /** Resolves when the engine's stream ends without an error. */
-function followProgress(
+export function followProgress(
   docker: Docker,
   stream: NodeJS.ReadableStream,
   signal: AbortSignal,
-  onEvent: (event: EngineEvent) => void,
+  onEvent: (event: EngineEvent) => void = () => {},
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     const stop = (): void => {

@@ -3,13 +3,13 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError } from '../../../core/errors.ts';
 import type { Engine } from '../engine.ts';
-import { engineMessage } from '../engine-failure.ts';
 import { type BaseRecipes, findPreviousBase, registryImage, baseSources } from './bases.ts';
-import { type BuildOptions, ensureImage, hashImage, pullAdvice } from './build.ts';
+import { type BuildOptions, ensureImage } from './build.ts';
 import { packageRoot } from './package-root.ts';
 import { sidecarProgramPath, nodeProgram, programEntries } from './program.ts';
 import { type PullPolicy, resolvePullPolicy } from './pull-policy.ts';
-import { imageLabel, imageName } from './recipe.ts';
+import { imageLabel } from './recipe.ts';
+import { provideFirst } from './sources.ts';
 
 export interface Images {
   /**
@@ -88,51 +88,26 @@ interface BaseImages {
   readonly tools: string;
 }
 
-/**
- * Builds the base images from the first source that works. Existing images are preferred, so that offline runs do not
- * contact a registry every time.
- */
-async function ensureBaseImages(
+/** Builds the base images from the first source that works. */
+function ensureBaseImages(
   engine: Engine,
   docker: string,
   named: string | null,
   buildOptions: BuildOptions,
 ): Promise<BaseImages> {
-  const sources = baseSources(engine, docker, named);
-  for (const source of sources) {
-    const recipes = await source.resolveOffline().catch(() => null);
-    if (recipes === null) continue;
-    const base = await imageName(recipes.base);
-    const tools = await imageName(recipes.tools(base));
-    const there = await Promise.all([base, tools].map((name) => hashImage(engine.docker, name)));
-    if (there.every((identity) => identity !== null)) return { recipes, base, tools };
-  }
-  const reasons: string[] = [];
-  for (const source of sources) {
-    buildOptions.signal.throwIfAborted();
-    try {
-      const recipes = await source.fetch(buildOptions);
-      const base = await ensureImage(engine.docker, recipes.base, buildOptions);
-      return { recipes, base, tools: await ensureImage(engine.docker, recipes.tools(base), buildOptions) };
-    } catch (error) {
-      buildOptions.signal.throwIfAborted();
-      const reason = `${source.name}: ${engineMessage(error)}`;
-      buildOptions.progress(`cannot use ${reason.split('\n', 1)[0] ?? ''}`);
-      reasons.push(`  ${reason}`);
-    }
-  }
-  const wanted = named ?? registryImage;
-  // Advise pulling the base image only if the engine lacks it. Otherwise the build itself failed, and pulling would not
-  // help.
-  const isMissing = (await hashImage(engine.docker, wanted)) === null;
-  throw new UsageError(
-    [
-      'The images could not be built from any base:',
-      ...reasons,
-      ...(isMissing ? [pullAdvice(engine, wanted, buildOptions.pull)] : []),
-      'To use another base image that contains Node, run "harness images --base IMAGE".',
-    ].join('\n'),
-  );
+  const sources = baseSources(engine, docker, named).map(({ name, provide }) => ({
+    name,
+    provide: async (options: BuildOptions): Promise<BaseImages> => {
+      const recipes = await provide(options);
+      const base = await ensureImage(engine.docker, recipes.base, options);
+      return { recipes, base, tools: await ensureImage(engine.docker, recipes.tools(base), options) };
+    },
+  }));
+  return provideFirst(engine, sources, buildOptions, {
+    title: 'The images could not be built from any base:',
+    advice: 'To use another base image that contains Node, run "harness images --base IMAGE".',
+    image: named ?? registryImage,
+  });
 }
 
 /**

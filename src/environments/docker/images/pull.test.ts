@@ -1,5 +1,5 @@
 /** Tests the requests to an engine that lacks an image. The engine is a mock on a socket in a temporary folder. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type Server, type ServerResponse, createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,9 +7,11 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { messageOf } from '../../../core/errors.ts';
 import { clientFor } from '../engine-client.ts';
 import type { Engine, EngineFacts } from '../engine.ts';
-import { type BuildOptions, ensureImage, hashImage, pullAdvice } from './build.ts';
+import { type BuildOptions, ensureImage, hashImage } from './build.ts';
+import { debianImage } from './debootstrap.ts';
 import { ensureImages } from './images.ts';
 import { type PullPolicy, resolvePullPolicy } from './pull-policy.ts';
+import { pullAdvice } from './pull.ts';
 import { serviceImage } from './service-image.ts';
 
 let folder: string;
@@ -31,6 +33,8 @@ beforeEach(async () => {
     response.writeHead(found === undefined ? 404 : 200).end(JSON.stringify(found ?? {}));
   });
   folder = mkdtempSync(join(tmpdir(), 'harness-pull-'));
+  // Hide this machine's docker and podman, which would contact a registry.
+  vi.stubEnv('PATH', folder);
   const socket = join(folder, 'engine.sock');
   await new Promise<void>((resolve) => server.listen(socket, resolve));
   const location = { endpoint: `unix://${socket}`, tls: null, because: '', advice: '' };
@@ -40,7 +44,7 @@ beforeEach(async () => {
 });
 
 afterEach(() => {
-  vi.useRealTimers();
+  vi.unstubAllEnvs();
   server.closeAllConnections();
   server.close();
   rmSync(folder, { recursive: true });
@@ -92,39 +96,57 @@ describe('with --pull never', () => {
   });
 });
 
-describe('the advice is to pull the image first', () => {
-  test('if its registry needs a login', async () => {
-    expect(await storeImageError('missing')).toMatchInlineSnapshot(`
-      "The engine has no image kv:1, and it could not be pulled or built:
-        kv:1: no basic auth credentials
-      If the registry is slow or needs a login, run "docker pull kv:1" first.
-      Without a registry, copy the image from another machine with docker save and docker load.
-      To run the store without containers, use --env local."
-    `);
-    expect(posts).toEqual(['/images/create']);
-  });
+test('without a CLI, a pull is anonymous, and is tried only once', async () => {
+  await storeImageError('missing');
+  expect(await storeImageError('missing')).toMatchInlineSnapshot(`
+    "The engine has no image kv:1, and it could not be pulled or built:
+      kv:1: no basic auth credentials
+    If the registry needs a login, run "docker login" for it.
+    Without a registry, copy the image from another machine with docker save and docker load.
+    To run the store without containers, use --env local."
+  `);
+  expect(posts).toEqual(['/images/create']);
+});
 
-  test('if its registry is slow', async () => {
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-    answerPull = () => vi.advanceTimersByTime(6_000);
-    expect(await storeImageError('missing')).toMatchInlineSnapshot(`
-      "The engine has no image kv:1, and it could not be pulled or built:
-        kv:1: the registry did not respond within 6 s
-      If the registry is slow or needs a login, run "docker pull kv:1" first.
-      Without a registry, copy the image from another machine with docker save and docker load.
-      To run the store without containers, use --env local."
-    `);
+test.each([
+  ['Docker', 'kv:1', 'pull --quiet kv:1'],
+  ['Podman', 'team/kv:1', '--url SOCKET pull --quiet docker.io/team/kv:1'],
+  ['Podman', 'localhost:5000/kv', '--url SOCKET pull --quiet localhost:5000/kv'],
+] as const)("%s's CLI pulls %s, because it has the credentials", async (product, image, words) => {
+  writeFileSync(join(folder, product.toLowerCase()), '#!/bin/sh\necho "$*" >"$0.args"\n', { mode: 0o755 });
+  const other = { ...engine, facts: { ...engine.facts, product } };
+  await serviceImage(other, { image, packages: [] }, buildOptions('missing')).catch(() => {});
+  expect({ posts, args: readFileSync(join(folder, `${product.toLowerCase()}.args`), 'utf8') }).toEqual({
+    posts: [],
+    args: `${words.replace('SOCKET', engine.location.endpoint)}\n`,
   });
+});
 
-  test('with a command that reaches the same engine', () => {
-    const podman: Engine = { ...engine, facts: { ...engine.facts, product: 'Podman' } };
-    const rootless: Engine = {
-      ...engine,
-      location: { ...engine.location, endpoint: 'unix:///r', isUnknownToDocker: true },
-    };
-    expect(pullAdvice(podman, 'kv:1', 'missing')).toContain('"podman pull kv:1"');
-    expect(pullAdvice(rootless, 'kv:1', 'missing')).toContain('"docker -H unix:///r pull kv:1"');
-  });
+test('the next command pulls again, although a fallback image exists', async () => {
+  const fallback = debianImage(engine, ['kv']);
+  const provide = () => serviceImage({ ...engine }, { image: 'kv:1', packages: ['kv'] }, buildOptions('missing'));
+  images.set(fallback, { RootFS: {} });
+  expect(await provide()).toBe(fallback);
+  answerPull = (response) => (images.set('kv:1', { RootFS: {} }), response.end('{}'));
+  expect(await provide()).toBe('kv:1');
+});
+
+test('the base is pulled, although images from this machine exist', async () => {
+  vi.spyOn(images, 'get').mockImplementation((name) => (name.startsWith('harness-') ? { RootFS: {} } : undefined));
+  const local = { ...engine, facts: { ...engine.facts, architecture: process.arch } };
+  // Only Linux has a fallback.
+  await ensureImages(local, { pull: 'missing' }).catch(() => {});
+  expect(posts).toEqual(['/images/create']);
+});
+
+test('the advice names a command that reaches the same engine', () => {
+  const podman: Engine = { ...engine, facts: { ...engine.facts, product: 'Podman' } };
+  const rootless: Engine = {
+    ...engine,
+    location: { ...engine.location, endpoint: 'unix:///r', isUnknownToDocker: true },
+  };
+  expect(pullAdvice(podman, 'kv:1', 'never')).toContain('"podman pull kv:1"');
+  expect(pullAdvice(rootless, 'kv:1', 'never')).toContain('"docker -H unix:///r pull kv:1"');
 });
 
 test('the identity of an image is the same in both image stores, and changes with its layers and settings', async () => {

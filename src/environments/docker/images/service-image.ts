@@ -5,21 +5,16 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError } from '../../../core/errors.ts';
 import { runEngineCommand } from '../engine-command.ts';
-import { engineMessage } from '../engine-failure.ts';
 import type { Engine } from '../engine.ts';
-import { type BuildOptions, ensureImage, hashImage, pull, pullAdvice } from './build.ts';
+import { type BuildOptions, ensureImage } from './build.ts';
 import { debianImage, ensureDebian } from './debootstrap.ts';
 import { inImage, script } from './host-programs.ts';
 import { packageRoot } from './package-root.ts';
+import { ensurePulled } from './pull.ts';
 import { imageLabel } from './recipe.ts';
+import { type ImageSource, provideFirst } from './sources.ts';
 
 const registryImage = 'debian:bookworm-slim';
-
-/**
- * One way to obtain the image: a description for error messages, and a function that obtains the image and returns its
- * name.
- */
-type Attempt = readonly [what: string, make: () => Promise<string>];
 
 interface ImageOrigin {
   readonly image: string | undefined;
@@ -30,8 +25,7 @@ interface ImageOrigin {
 
 /**
  * Returns the name of an image that contains the service's program. Returns null if the service specifies neither an
- * image nor packages, in which case it runs in the node image. An existing image is preferred, so that offline runs
- * need no network.
+ * image nor packages, in which case it runs in the node image.
  */
 export async function serviceImage(
   engine: Engine,
@@ -39,41 +33,26 @@ export async function serviceImage(
   buildOptions: BuildOptions,
 ): Promise<string | null> {
   if (build !== undefined) return await buildFolder(engine, build, buildOptions);
-  const made = debianImage(engine, packages);
-  for (const name of [image, ...(packages.length === 0 ? [] : [made])])
-    if (name !== undefined && (await hashImage(engine.docker, name)) !== null) return name;
-  const attempts: readonly Attempt[] = [
-    ...(image === undefined ? [] : [[image, () => pullImage(engine, image, buildOptions)] satisfies Attempt]),
-    ...(packages.length === 0
-      ? []
-      : ([
-          [`${registryImage} with ${packages.join(', ')}`, () => installPackages(engine, packages, buildOptions)],
-          [`debootstrap with ${packages.join(', ')}`, () => ensureDebian(engine, buildOptions, packages)],
-        ] satisfies Attempt[])),
-  ];
-  if (attempts.length === 0) return null;
-  const reasons: string[] = [];
-  for (const [what, make] of attempts)
-    try {
-      return await make();
-    } catch (error) {
-      buildOptions.signal.throwIfAborted();
-      const reason = `${what}: ${engineMessage(error)}`;
-      buildOptions.progress(`cannot use ${reason.split('\n', 1)[0] ?? ''}`);
-      reasons.push(`  ${reason}`);
-    }
-  const wanted = image ?? registryImage;
-  // Advise pulling the image only if the engine lacks it. If the engine has the Debian image, installing the packages
-  // failed, and pulling would not help.
-  const isMissing = (await hashImage(engine.docker, wanted)) === null;
-  throw new UsageError(
-    [
-      `The engine has no image ${image ?? made}, and it could not be pulled or built:`,
-      ...reasons,
-      ...(isMissing ? [pullAdvice(engine, wanted, buildOptions.pull)] : []),
-      'To run the store without containers, use --env local.',
-    ].join('\n'),
-  );
+  const sources: ImageSource<string>[] = [];
+  if (image !== undefined)
+    sources.push({ name: image, provide: (options) => ensurePulled(engine, image, options).then(() => image) });
+  if (packages.length > 0)
+    sources.push(
+      {
+        name: `${registryImage} with ${packages.join(', ')}`,
+        provide: (options) => installPackages(engine, packages, options),
+      },
+      {
+        name: `debootstrap with ${packages.join(', ')}`,
+        provide: (options) => ensureDebian(engine, options, packages),
+      },
+    );
+  if (sources.length === 0) return null;
+  return await provideFirst(engine, sources, buildOptions, {
+    title: `The engine has no image ${image ?? debianImage(engine, packages)}, and it could not be pulled or built:`,
+    advice: 'To run the store without containers, use --env local.',
+    image: image ?? registryImage,
+  });
 }
 
 /** Names the image that is built from these settings. The image is kept, because it is the next build's cache. */
@@ -95,18 +74,12 @@ async function buildFolder(engine: Engine, folder: string, { progress, signal }:
   return name;
 }
 
-async function pullImage(engine: Engine, image: string, buildOptions: BuildOptions): Promise<string> {
-  await pull(engine.docker, image, buildOptions);
-  return image;
-}
-
 async function installPackages(
   engine: Engine,
   packages: readonly string[],
   buildOptions: BuildOptions,
 ): Promise<string> {
-  if ((await hashImage(engine.docker, registryImage)) === null) await pullImage(engine, registryImage, buildOptions);
-  const identity = (await hashImage(engine.docker, registryImage)) ?? registryImage;
+  const identity = await ensurePulled(engine, registryImage, buildOptions);
   const docker = join(await packageRoot(), 'docker');
   return await ensureImage(
     engine.docker,
