@@ -1,45 +1,68 @@
-# Tests every system in containers under every nemesis, using the commands in the README, and runs many new seeds in
+# Tests the systems in containers under every nemesis, using the commands in the README, and searches new seeds in
 # simulation. The results are uploaded, so that a failure can be inspected later and reproduced with the command in its
-# report.
+# report. A private repository pays for its minutes, so its scheduled runs take turns; docs/ci.md has the costs.
 name: nightly
 
 on:
   schedule:
     - cron: '17 2 * * *'
   workflow_dispatch:
+    inputs:
+      samples:
+        description: The sample sizes of the extended checks. With more, they take about 3 hours.
+        type: choice
+        options: [few, more]
 
 permissions:
   contents: read
 
+env:
+  # The duration of each search in simulation.
+  SEARCH_TIME: ${{ github.event.repository.visibility == 'public' && '1h' || '5m' }}
+  # Each night uses a new range of seeds.
+  FIRST_SEARCH_SEED: ${{ github.run_number }}000000
+
 jobs:
-  registry:
-    name: list the systems
-    runs-on: ubuntu-latest
+  plan:
+    name: choose the jobs
+    runs-on: ubuntu-24.04
     timeout-minutes: 10
+    env:
+      IS_FULL: ${{ github.event.repository.visibility == 'public' || github.event_name == 'workflow_dispatch' }}
     outputs:
-      systems: ${{ steps.list.outputs.systems }}
+      systems: ${{ steps.plan.outputs.systems }}
+      stores: ${{ steps.plan.outputs.stores }}
+      weekly: ${{ steps.plan.outputs.weekly }}
+      full: ${{ steps.plan.outputs.full }}
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
           node-version: 20
       - run: npm ci
-      - id: list
+      # A full run has every job. Other runs have one system and one store, and the weekly jobs on every seventh night.
+      - id: plan
         run: |
-          systems=$(./bin/harness list --json | node -p '
+          ./bin/harness list --json | node -e '
             const { systems } = JSON.parse(fs.readFileSync(0, "utf8"));
-            JSON.stringify(systems.filter(({ kind }) => kind === "protocol").map(({ name }) => name))')
-          echo "systems=$systems" >>"$GITHUB_OUTPUT"
+            const [full, night] = [process.env.IS_FULL === "true", Number(process.env.GITHUB_RUN_NUMBER)];
+            const choose = (wanted) => {
+              const names = systems.filter(({ kind, name }) => kind === wanted && name !== "mongodb").map(({ name }) => name);
+              return full ? names : [names[night % names.length]];
+            };
+            const plan = { systems: choose("protocol"), stores: choose("service"), weekly: full || night % 7 === 0, full };
+            for (const [name, value] of Object.entries(plan)) console.log(name + "=" + JSON.stringify(value));
+          ' >>"$GITHUB_OUTPUT"
 
-  containers:
-    name: ${{ matrix.system }} in containers
-    needs: registry
-    runs-on: ubuntu-latest
-    timeout-minutes: 45
+  systems:
+    name: ${{ matrix.system }} in containers and in simulation
+    needs: plan
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
-        system: ${{ fromJSON(needs.registry.outputs.systems) }}
+        system: ${{ fromJSON(needs.plan.outputs.systems) }}
     env:
       # The job summary points to this artifact for the reports.
       HARNESS_ARTIFACT: reports-${{ matrix.system }}
@@ -57,6 +80,10 @@ jobs:
           key: history-${{ matrix.system }}-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: history-${{ matrix.system }}-
       - run: .ci/nightly ${{ matrix.system }}
+      - if: ${{ !cancelled() }}
+        run: >-
+          ./bin/harness explore --system ${{ matrix.system }} --nemesis all --for "$SEARCH_TIME"
+          --seed "$FIRST_SEARCH_SEED" --keep-going --past-results "$HISTORY"
       - uses: actions/cache/save@v6
         if: always()
         with:
@@ -74,48 +101,15 @@ jobs:
           if-no-files-found: error
           retention-days: 30
 
-  simulation:
-    name: ${{ matrix.system }} in simulation, shard ${{ matrix.shard }}
-    needs: registry
-    runs-on: ubuntu-latest
-    # A seed of pbft takes over half a CPU second.
-    timeout-minutes: 180
-    strategy:
-      fail-fast: false
-      matrix:
-        system: ${{ fromJSON(needs.registry.outputs.systems) }}
-        shard: [1, 2, 3, 4, 5]
-    env:
-      SEEDS: 100000
-      # Each night uses a new range of seeds.
-      FIRST: ${{ github.run_number }}000000
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 20
-      - run: npm ci
-      - run: >-
-          ./bin/harness explore --system ${{ matrix.system }} --nemesis all --seeds "$SEEDS" --seed "$FIRST"
-          --shard ${{ matrix.shard }}/5 --keep-going
-      - uses: actions/upload-artifact@v7
-        if: always()
-        with:
-          name: simulated-${{ matrix.system }}-${{ matrix.shard }}
-          path: |
-            store
-            !store/latest
-            !store/*/latest
-          retention-days: 30
-
   stores:
     name: known results of ${{ matrix.store }}
-    runs-on: ubuntu-latest
+    needs: plan
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
-        store: [etcd, galera, nats, postgres, redis, redis-cluster, zookeeper]
+        store: ${{ fromJSON(needs.plan.outputs.stores) }}
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -137,7 +131,9 @@ jobs:
 
   mongodb:
     name: known results of mongodb
-    runs-on: ubuntu-latest
+    needs: plan
+    if: needs.plan.outputs.weekly == 'true'
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
@@ -166,18 +162,13 @@ jobs:
           retention-days: 30
 
   etcd:
-    name: etcd in simulation, shard ${{ matrix.shard }}
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        shard: [1, 2, 3, 4]
+    name: etcd in simulation
+    needs: plan
+    if: needs.plan.outputs.weekly == 'true'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
     env:
-      HARNESS_ARTIFACT: reports-simulated-etcd-${{ matrix.shard }}
-      SEEDS: 600
-      # Each night uses a new range of seeds.
-      FIRST: ${{ github.run_number }}000
+      HARNESS_ARTIFACT: reports-simulated-etcd
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -189,9 +180,7 @@ jobs:
       # Simulated servers run in user namespaces, which Ubuntu restricts by default.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: ./bin/harness doctor --system etcd
-      - run: >-
-          ./bin/harness explore --system etcd --nemesis all --seeds "$SEEDS" --seed "$FIRST"
-          --shard ${{ matrix.shard }}/4 --keep-going
+      - run: ./bin/harness explore --system etcd --nemesis all --for "$SEARCH_TIME" --seed "$FIRST_SEARCH_SEED" --keep-going
       - uses: actions/upload-artifact@v7
         if: always()
         with:
@@ -204,7 +193,9 @@ jobs:
 
   random:
     name: random tests with many cases
-    runs-on: ubuntu-latest
+    needs: plan
+    if: needs.plan.outputs.full == 'true'
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -217,8 +208,12 @@ jobs:
 
   extended:
     name: extended checks
-    runs-on: ubuntu-latest
-    timeout-minutes: 180
+    needs: plan
+    if: needs.plan.outputs.weekly == 'true'
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ inputs.samples == 'more' && 300 || 120 }}
+    env:
+      SAMPLES: ${{ inputs.samples || 'few' }}
     steps:
       - uses: actions/checkout@v7
         with:
@@ -234,43 +229,4 @@ jobs:
       # Simulated servers run in user namespaces, which Ubuntu restricts by default.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # Needs root to install missing packages and to inject network faults.
-      - run: sudo env "PATH=$PATH" .ci/run --extended
-
-  merge:
-    name: merge the simulation shards
-    needs: simulation
-    if: always()
-    runs-on: ubuntu-latest
-    timeout-minutes: 15
-    env:
-      HARNESS_ARTIFACT: reports-simulation
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 20
-      - run: npm ci
-      - uses: actions/cache/restore@v6
-        with:
-          path: history
-          key: history-simulation-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: history-simulation-
-      - uses: actions/download-artifact@v8
-        with:
-          pattern: simulated-*
-          path: shards
-      - run: ./bin/harness merge shards/* --past-results history
-      - uses: actions/cache/save@v6
-        if: always()
-        with:
-          path: history
-          key: history-simulation-${{ github.run_id }}-${{ github.run_attempt }}
-      - uses: actions/upload-artifact@v7
-        if: always()
-        with:
-          name: ${{ env.HARNESS_ARTIFACT }}
-          path: |
-            store
-            !store/latest
-            !store/*/latest
-          retention-days: 30
+      - run: sudo env "PATH=$PATH" "SAMPLES=$SAMPLES" .ci/run --extended

@@ -12,7 +12,7 @@ permissions:
 jobs:
   packages:
     name: build the packages
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
@@ -28,13 +28,13 @@ jobs:
               exit 1
             fi
           done
+      # Ubuntu restricts user namespaces by default. Without them, the supervisor's tests are skipped.
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm ci
       - run: npm run check
       - run: npm test
       - run: npm pack --workspace knossos-ts --include-workspace-root
       - run: .ci/lint-packages ./*.tgz
-      # The simulation uses user namespaces, which Ubuntu restricts by default.
-      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/installed "$PWD"/harness-ts-*.tgz guides
       # npm refuses a prerelease version without a --tag.
       - run: for tarball in ./*.tgz; do npm publish --dry-run --tag next "$tarball"; done

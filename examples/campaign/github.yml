@@ -1,5 +1,6 @@
-# Runs ten million seeds in 25 jobs, then merges their results. Copy this file to .github/workflows/
+# Searches new seeds for an hour in each of four jobs, then merges their results. Copy this file to .github/workflows/
 # of a repository that has harness in its package.json, and replace raft with your system.
+# A private repository pays for every job's minutes; see docs/ci.md before you add shards or time.
 name: campaign
 
 on: workflow_dispatch
@@ -9,12 +10,13 @@ permissions:
 
 jobs:
   explore:
-    runs-on: ubuntu-latest
-    timeout-minutes: 350
+    runs-on: ubuntu-24.04
+    # Leave time after --for to shrink a failure and to upload the results.
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25]
+        shard: [1, 2, 3, 4]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -22,7 +24,7 @@ jobs:
           node-version: 24
       - run: npm ci
       - run: >-
-          npx harness explore --system raft --nemesis all --seeds 10000000 --seed 1
+          npx harness explore --system raft --nemesis all --for 1h --seed ${{ github.run_number }}000000
           --shard ${{ matrix.shard }}/${{ strategy.job-total }} --keep-going
       - uses: actions/upload-artifact@v7
         if: always()
@@ -33,7 +35,8 @@ jobs:
   merge:
     needs: explore
     if: always()
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7

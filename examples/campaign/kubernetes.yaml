@@ -1,4 +1,5 @@
-# Runs ten million seeds in 100 shards, 50 at a time. Build the image from the Dockerfile in this folder.
+# Searches for an hour in each of 100 shards, 50 at a time, which takes 400 CPU hours. Change --seed for new seeds.
+# Build the image from the Dockerfile in this folder.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -36,7 +37,7 @@ spec:
           # The index starts at 0, and shards at 1.
           args:
             - >-
-              exec harness explore --system raft --nemesis all --seeds 10000000 --seed 1
+              exec harness explore --system raft --nemesis all --for 1h --seed 1
               --shard $((JOB_COMPLETION_INDEX + 1))/100 --keep-going --store /results/shards/$JOB_COMPLETION_INDEX
           resources:
             requests: { cpu: '4', memory: 4Gi }

@@ -18,7 +18,7 @@ env:
 jobs:
   nightly:
     # This runner has Docker and Compose.
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7

@@ -1,5 +1,5 @@
-/** Runs the simulation commands of the nightly workflow with few seeds, using folders in place of artifacts. */
-import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+/** Runs the searches of the nightly workflow and of the example campaign briefly, using folders in place of artifacts. */
+import { cpSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
@@ -9,46 +9,48 @@ import { TempProject } from './temp-project.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
-interface Job {
-  readonly env: { readonly [name: string]: string | number };
-  readonly strategy?: { readonly matrix: { readonly shard: readonly number[] } };
-  readonly steps: readonly { readonly run?: string }[];
+interface Workflow {
+  readonly jobs: { readonly [name: string]: { readonly steps: readonly { readonly run?: string }[] } };
 }
 
-const { simulation, merge } = (
-  parse(readFileSync(join(root, '.github/workflows/nightly.yml'), 'utf8')) as {
-    readonly jobs: { readonly simulation: Job; readonly merge: Job };
-  }
-).jobs;
-
-/** Runs the job's command that follows `npm ci`, and returns its output. */
-async function runJob({ env, steps }: Job, folder: string, context: { readonly [name: string]: string }) {
-  const filled = (text: string | number): string =>
-    String(text).replaceAll(/\$\{\{ ([\w.]+) \}\}/g, (_, name: string) => context[name] ?? `no ${name}`);
-  const variables = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, filled(value)]));
-  const commands = steps.flatMap(({ run }) => (run === undefined || run === 'npm ci' ? [] : filled(run)));
-  expect(commands).toHaveLength(1);
-  const { stdout } = await execa('bash', ['-e', '-c', commands.join('\n')], {
-    cwd: folder,
-    env: { ...variables, SEEDS: '6', CI: 'true' },
-  });
-  return stdout;
+/** Runs the last command of a job in the project, after replacing some of its words. */
+async function runJob(project: TempProject, file: string, job: string, words: { readonly [word: string]: string }) {
+  const { jobs } = parse(readFileSync(join(root, file), 'utf8')) as Workflow;
+  const command = Object.entries(words).reduce(
+    (text, [word, replacement]) => text.replaceAll(word, replacement),
+    jobs[job]?.steps.flatMap(({ run }) => run ?? []).at(-1) ?? '',
+  );
+  const env = { CI: 'true', SEARCH_TIME: '1s', FIRST_SEARCH_SEED: '7000000', HISTORY: 'history' };
+  await execa('bash', ['-e', '-c', command], { cwd: project.folder, env });
 }
 
-test('the nightly shards run each seed once, and are merged', async () => {
+const readSeeds = (folder: string) => readRecordsIn(folder).flatMap(({ rows }) => rows.map(({ seeds }) => seeds));
+
+test('the nightly search starts at the seed of its night, and keeps its result', async () => {
   using project = new TempProject();
   symlinkSync(join(root, 'bin'), project.path('bin'));
-  mkdirSync(project.path('shards'));
-  for (const shard of simulation.strategy?.matrix.shard ?? []) {
-    await runJob(simulation, project.folder, {
-      'matrix.system': 'quorum',
-      'matrix.shard': String(shard),
-      'github.run_number': '7',
+  await runJob(project, '.github/workflows/nightly.yml', 'systems', { '${{ matrix.system }}': 'quorum' });
+  expect(readSeeds(project.path('history'))).toMatchObject([{ first: 7_000_000, failed: 0 }]);
+});
+
+test("a campaign's shards search their own seeds until their time is up, and are merged", async () => {
+  using project = new TempProject();
+  const [file, program] = ['examples/campaign/github.yml', { 'npx harness': join(root, 'bin/harness') }];
+  const shards = [];
+  for (const shard of ['1', '2']) {
+    await runJob(project, file, 'explore', {
+      ...program,
+      '--for 1h': '--for 1s',
+      '${{ github.run_number }}': '7',
+      '${{ matrix.shard }}': shard,
+      '${{ strategy.job-total }}': '2',
     });
-    cpSync(project.path('store'), project.path('shards', `simulated-quorum-${shard}`), { recursive: true });
+    shards.push(...readSeeds(project.path('store/records')));
+    cpSync(project.path('store'), project.path('shards', shard), { recursive: true });
     rmSync(project.path('store'), { recursive: true });
   }
-  expect(await runJob(merge, project.folder, {})).toMatch(/^✓ quorum × all .*, 6 seeds, /m);
-  const [record] = readRecordsIn(project.path('history'));
-  expect(record?.rows.map(({ seeds }) => seeds)).toEqual([{ first: 7_000_000, count: 6, failed: 0 }]);
+  await runJob(project, file, 'merge', program);
+  expect(shards.map(({ first }) => first)).toEqual([7_000_000, 1_007_000_000]);
+  const count = shards.reduce((sum, shard) => sum + shard.count, 0);
+  expect(readSeeds(project.path('store/records'))).toEqual([{ first: 7_000_000, count, failed: 0 }]);
 });

@@ -21,36 +21,59 @@ interface Step {
 interface Workflow {
   readonly on: { readonly schedule: readonly { readonly cron: string }[] };
   readonly jobs: {
-    readonly registry: { readonly outputs: object; readonly steps: readonly Step[] };
-    readonly containers: { readonly steps: readonly Step[] };
-    readonly simulation: object;
+    readonly plan: { readonly outputs: object; readonly steps: readonly Step[] };
+    readonly systems: { readonly steps: readonly Step[] };
     readonly etcd: { readonly steps: readonly Step[] };
     readonly mongodb: { readonly steps: readonly Step[] };
-    readonly stores: { readonly strategy: { readonly matrix: { readonly store: readonly string[] } } };
+    readonly stores: object;
   };
 }
 
 const text = readFileSync(join(root, '.github/workflows/nightly.yml'), 'utf8');
 const workflow = parse(text) as Workflow;
-const { steps } = workflow.jobs.containers;
+const { steps } = workflow.jobs.systems;
 
-test('every system has its own nightly job, and a failing job does not cancel the others', () => {
-  const { registry, containers, simulation } = workflow.jobs;
+/** Runs the script that chooses the jobs, and returns its outputs. */
+function plan(night: number, isFull: boolean): { readonly [name: string]: unknown } {
   using project = new TempProject();
-  const script = registry.steps.find(({ id }) => id === 'list')?.run ?? '';
-  execaSync('bash', ['-e', '-c', script], { cwd: root, env: { GITHUB_OUTPUT: project.path('output') } });
-  expect(readFileSync(project.path('output'), 'utf8')).toBe(`systems=${JSON.stringify(Object.keys(systems))}\n`);
-  expect(registry.outputs).toEqual({ systems: '${{ steps.list.outputs.systems }}' });
-  for (const job of [containers, simulation])
-    expect(job).toMatchObject({
-      needs: 'registry',
-      strategy: { 'fail-fast': false, matrix: { system: '${{ fromJSON(needs.registry.outputs.systems) }}' } },
+  const script = workflow.jobs.plan.steps.find(({ id }) => id === 'plan')?.run ?? '';
+  const env = { GITHUB_OUTPUT: project.path('output'), GITHUB_RUN_NUMBER: String(night), IS_FULL: String(isFull) };
+  execaSync('bash', ['-e', '-c', script], { cwd: root, env });
+  const lines = readFileSync(project.path('output'), 'utf8').trim().split('\n');
+  return Object.fromEntries(
+    lines.map((line) => line.split('=')).map(([name, value = '']) => [name, JSON.parse(value)]),
+  );
+}
+
+const systemNames = Object.keys(systems);
+const storeNames = Object.keys(stores).filter((name) => name !== 'mongodb');
+
+test('in a full run, every system and store has its own job, and a failing job does not cancel the others', () => {
+  const outputs = plan(1, true);
+  expect(outputs).toEqual({ systems: systemNames, stores: storeNames, weekly: true, full: true });
+  expect(workflow.jobs.plan.outputs).toEqual(
+    Object.fromEntries(Object.keys(outputs).map((name) => [name, `\${{ steps.plan.outputs.${name} }}`])),
+  );
+  for (const [job, axis] of [
+    ['systems', 'system'],
+    ['stores', 'store'],
+  ] as const)
+    expect(workflow.jobs[job]).toMatchObject({
+      needs: 'plan',
+      strategy: { 'fail-fast': false, matrix: { [axis]: `\${{ fromJSON(needs.plan.outputs.${job}) }}` } },
     });
   expect(workflow.on.schedule.map(({ cron }) => cron.split(' '))).toEqual([['17', '2', '*', '*', '*']]);
 });
 
-test('every existing store has its own job', () => {
-  expect([...workflow.jobs.stores.strategy.matrix.store, 'mongodb'].toSorted()).toEqual(Object.keys(stores).toSorted());
+test('in other runs, the systems and stores take turns', () => {
+  const cycle = 7 * systemNames.length * storeNames.length;
+  expect([plan(cycle, false), plan(cycle + 1, false)]).toEqual([
+    { systems: [systemNames[0]], stores: [storeNames[0]], weekly: true, full: false },
+    { systems: [systemNames[1]], stores: [storeNames[1]], weekly: false, full: false },
+  ]);
+});
+
+test('MongoDB has a job of its own', () => {
   // Without root, the job would skip every case with a partition.
   expect(workflow.jobs.mongodb.steps).toContainEqual({
     run: expect.stringMatching(/^sudo .* npm run bench:stores -- --store mongodb --env local /) as string,
@@ -68,7 +91,11 @@ test('the job that explores etcd allows user namespaces first', () => {
 
 test('a job runs the commands in the README', () => {
   const commands = steps.flatMap(({ run }) => run ?? []);
-  expect(commands).toEqual(['npm ci', '.ci/nightly ${{ matrix.system }}']);
+  expect(commands).toEqual([
+    'npm ci',
+    '.ci/nightly ${{ matrix.system }}',
+    expect.stringMatching(/^\.\/bin\/harness explore /),
+  ]);
   const readme = readFileSync(join(root, 'README.md'), 'utf8');
   expect(readme).toContain('npm ci');
   expect(readme).toContain('.ci/nightly quorum');

@@ -14,15 +14,37 @@ interface Workflow {
 }
 
 interface Job {
-  readonly 'timeout-minutes'?: number;
+  readonly 'runs-on': string;
+  readonly 'timeout-minutes'?: number | string;
   readonly strategy?: { readonly matrix: { readonly [axis: string]: readonly (string | number)[] } };
   readonly steps: readonly { readonly uses?: string; readonly run?: string }[];
 }
 
 const folder = '.github/workflows';
-const paths = [...readdirSync(join(root, folder)).map((name) => join(folder, name)), 'examples/ci/github.yml'];
+const paths = [
+  ...readdirSync(join(root, folder)).map((name) => join(folder, name)),
+  'examples/ci/github.yml',
+  'examples/campaign/github.yml',
+];
 const workflows = new Map(paths.map((path) => [path, parse(readFileSync(join(root, path), 'utf8')) as Workflow]));
 const jobs = [...workflows.values()].flatMap((workflow) => Object.values(workflow.jobs));
+
+const allowNamespaces = 'sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0';
+
+test('every job runs on the same release of Ubuntu', () => {
+  expect(new Set(jobs.map((job) => job['runs-on']))).toEqual(new Set(['ubuntu-24.04']));
+});
+
+test("jobs allow user namespaces before they run tests, which would otherwise skip the supervisor's", () => {
+  const scripts = jobs.map(({ steps }) => steps.flatMap(({ run }) => run ?? []).join('\n'));
+  const restricted = scripts.map((script) => script.split(allowNamespaces)[0] ?? '');
+  expect(restricted.filter((script) => /npm (?:run )?test|\.ci\/(?:run|installed)/.test(script))).toEqual([]);
+});
+
+test("every search has a time budget, because a number of seeds may not fit in the job's timeout", () => {
+  const commands = jobs.flatMap(({ steps }) => steps.flatMap(({ run }) => run ?? []));
+  expect(commands.filter((command) => command.includes('harness explore') && !command.includes(' --for '))).toEqual([]);
+});
 
 test('no workflow may write to the repository, and every job has a timeout', () => {
   expect([...workflows.values()].map(({ permissions }) => permissions)).toEqual(
@@ -44,8 +66,8 @@ test('every change is tested on each major version of Node that harness supports
   expect(tests?.strategy?.matrix).toEqual({ node: [20, 22, 24, 26] });
   const commands = [tests, everything].map((job) => job?.steps.flatMap(({ run }) => run ?? []));
   expect(commands).toEqual([
-    ['npm ci', 'npm test'],
-    ['sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0', 'sudo env "PATH=$PATH" .ci/run'],
+    [allowNamespaces, 'npm ci', 'npm test'],
+    [allowNamespaces, 'sudo env "PATH=$PATH" .ci/run'],
   ]);
 });
 
