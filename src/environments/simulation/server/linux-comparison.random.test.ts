@@ -17,19 +17,21 @@ import { Streams } from './streams.ts';
 import { SupervisedHost } from './testing/supervised-host.ts';
 
 const sources = 'src/environments/supervisor/testing/differential';
-const kinds = ['files', 'polls', 'timers', 'futexes', 'sockets'];
+const kinds = ['files', 'polls', 'timers', 'futexes', 'sockets', 'ids'];
 const sequencesPerKind = sampleSize(100, 500, 20_000);
 const sequencesPerProcess = 100;
 const firstSeed = Number(process.env['FIRST_SEED'] ?? 1);
 /** Real threads and packets can race, so a difference counts only if it shows in this many further native runs. */
 const confirmations = 5;
 const ext4 = 0xef53;
+/** Above the kernel's largest pid. To a simulated server, the pid of this test must look the same. */
+const noProcess = 2 ** 22;
 
 let root = '';
 
 function runNatively(args: readonly string[]): string {
   const cwd = mkdtempSync(join(root, 'native-'));
-  return execFileSync(join(root, 'fuzzer'), ['native', ...args], {
+  return execFileSync(join(root, 'fuzzer'), ['native', ...args, `${noProcess}`], {
     cwd,
     encoding: 'utf8',
     maxBuffer: 2 ** 28,
@@ -48,7 +50,7 @@ function runSimulated(args: readonly string[], seed: number): string {
   const refusals: string[] = [];
   const onRefusal = (call: string): void => void refusals.push(`refused: ${call}\n`);
   const program = new SupervisedHost(
-    { path: join(root, 'fuzzer'), args: ['supervised', ...args], directory: folder, onRefusal },
+    { path: join(root, 'fuzzer'), args: ['supervised', ...args, `${process.pid}`], directory: folder, onRefusal },
     { host, timeline, streams, seed, disk },
   );
   while (timeline.advance(seconds(10_000)));

@@ -114,7 +114,15 @@ static void probes(void) {
 static void refusals(void) {
   const struct sockaddr_in address = {AF_INET, htons(7000), {htonl(INADDR_BROADCAST)}};
   for (int i = 0; i < 2; i++) sendto(socket(AF_INET, SOCK_DGRAM, 0), "a", 1, 0, (void *)&address, sizeof address);
+  int pair[2];
+  socketpair(AF_UNIX, SOCK_STREAM, 0, pair);
+  setsockopt(pair[0], SOL_SOCKET, SO_PASSCRED, &(int){1}, sizeof(int));
   splice(open("/bin/sh", O_RDONLY), NULL, STDOUT_FILENO, NULL, 1, 0);
+  struct {
+    struct cmsghdr header;
+    struct ucred sender;
+  } control = {{CMSG_LEN(sizeof(struct ucred)), SOL_SOCKET, SCM_CREDENTIALS}, {getpid(), getuid(), getgid()}};
+  sendmsg(pair[1], &(struct msghdr){NULL, 0, &(struct iovec){"a", 1}, 1, &control, sizeof control, 0}, 0);
   pwritev2(creat("file", 0600), &(struct iovec){"a", 1}, 1, 0, RWF_DSYNC);
 }
 

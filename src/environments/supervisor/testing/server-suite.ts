@@ -54,7 +54,7 @@ export function describeServers(runner: Runner): void {
       };
       expect([refusals(probe(), 'probes'), refusals(probe(), 'refusals')]).toEqual([
         [],
-        ['a UDP broadcast or multicast', 'splice', 'pwritev2 with flags'],
+        ['a UDP broadcast or multicast', 'SCM_CREDENTIALS', 'splice', 'SCM_CREDENTIALS', 'pwritev2 with flags'],
       ]);
     });
 

@@ -77,7 +77,7 @@ typedef struct {
 typedef struct {
   pid_t pid;
   pid_t id;        // The virtual id, which the program sees.
-  pid_t parent_id; // The virtual id of the process that created it.
+  pid_t parent_id; // The virtual id of its parent.
   Time started_at;
   Address vdso;
   CpuSample cpu_sample;
@@ -88,6 +88,7 @@ typedef struct {
   Thread *vfork_parent; // The thread that waits until this process calls exec or exits.
   bool stops_at_output; // See filter_stop_at_output.
   bool may_have_signal; // Whether a signal may be pending.
+  bool owns_file;       // Whether the kernel may send it SIGIO or SIGURG. See F_SETOWN in fcntl(2).
   bool gone;
 } Process;
 

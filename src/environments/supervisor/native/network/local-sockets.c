@@ -57,6 +57,29 @@ bool local_may_reach(const Thread *thread, Address address, socklen_t length) {
   return false;
 }
 
+static bool refuse_credentials(void) {
+  report_refusal("SCM_CREDENTIALS");
+  return true;
+}
+
+bool local_refuse_passcred(const Thread *thread) {
+  int value = 0;
+  return (int)argument(thread, 1) == SOL_SOCKET && (int)argument(thread, 2) == SO_PASSCRED &&
+         memory_read(thread, argument(thread, 3), &value, sizeof value) && value != 0 && refuse_credentials();
+}
+
+bool local_refuse_credentials(const Thread *thread, const struct msghdr *header) {
+  struct cmsghdr part;
+  for (size_t offset = 0; offset + sizeof part <= header->msg_controllen; offset += CMSG_ALIGN(part.cmsg_len)) {
+    // The kernel reports a malformed message.
+    if (!memory_read(thread, (Address)header->msg_control + offset, &part, sizeof part) ||
+        part.cmsg_len < sizeof part || part.cmsg_len > INT32_MAX)
+      return false;
+    if (part.cmsg_level == SOL_SOCKET && part.cmsg_type == SCM_CREDENTIALS) return refuse_credentials();
+  }
+  return false;
+}
+
 bool local_peer_credentials(int copy, struct ucred *peer) {
   if (getsockopt(copy, SOL_SOCKET, SO_PEERCRED, peer, &(socklen_t){sizeof *peer}) != 0) return false;
   for (size_t i = 0; i < thread_count && root_is_enabled(); i++) {

@@ -220,6 +220,10 @@ void udp_handle(const Event *event);
 void local_bind(Thread *thread);
 // Returns false if the socket address is a path that the program has not bound.
 bool local_may_reach(const Thread *thread, Address address, socklen_t length);
+// These report a refusal and return true if the current setsockopt, or a message to send, would exchange credentials.
+// The kernel would use real pids in them.
+bool local_refuse_passcred(const Thread *thread);
+bool local_refuse_credentials(const Thread *thread, const struct msghdr *header);
 // Returns false if the kernel has no credentials for the descriptor.
 bool local_peer_credentials(int copy, struct ucred *peer);
 

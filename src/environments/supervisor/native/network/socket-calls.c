@@ -201,5 +201,8 @@ static int set_option(const Thread *thread, Socket *socket) {
 
 void on_setsockopt(Thread *thread) {
   Socket *socket = first_argument(thread).socket;
-  if (socket != NULL) call_return(thread, -set_option(thread, socket));
+  if (socket != NULL)
+    call_return(thread, -set_option(thread, socket));
+  else if (local_refuse_passcred(thread))
+    call_return(thread, -ENOPROTOOPT);
 }

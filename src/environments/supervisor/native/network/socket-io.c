@@ -11,6 +11,7 @@
 static long transfer_locally(Thread *thread, int copy, short direction, const Message *message) {
   if (direction == POLLOUT && !local_may_reach(thread, (Address)message->header.msg_name, message->header.msg_namelen))
     return -ENOENT;
+  if (direction == POLLOUT && local_refuse_credentials(thread, &message->header)) return -EPERM;
   long number = direction == POLLIN ? SYS_recvmsg : SYS_sendmsg;
   uint64_t arguments[6] = {argument(thread, 0), message->header_address, message->flags | MSG_DONTWAIT};
   long result = call_inject(thread, number, arguments);

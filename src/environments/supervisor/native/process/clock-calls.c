@@ -47,8 +47,14 @@ void on_clock_gettime(Thread *thread) {
 }
 
 void on_clock_getres(Thread *thread) {
-  if (!is_clock((clockid_t)argument(thread, 0))) return;
-  call_return(thread, time_write(thread, argument(thread, 1), 1, 1) ? 0 : -EFAULT);
+  clockid_t clock = (clockid_t)argument(thread, 0);
+  if (!is_clock(clock)) return;
+  // A negative clock contains the id of a process or thread. clock_getcpuclockid checks that id with this call.
+  pid_t id = clock < 0 ? ~clock >> 3 : 0;
+  if (id != 0 && id_to_real(id) == 0)
+    call_return(thread, -EINVAL);
+  else
+    call_return(thread, time_write(thread, argument(thread, 1), 1, 1) ? 0 : -EFAULT);
 }
 
 void on_gettimeofday(Thread *thread) {

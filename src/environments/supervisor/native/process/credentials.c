@@ -96,8 +96,16 @@ void on_capget(Thread *thread) {
   struct __user_cap_header_struct header = {0};
   memory_read(thread, argument(thread, 0), &header, sizeof header);
   // The kernel answers probes for the version.
-  if (header.version != _LINUX_CAPABILITY_VERSION_3 || argument(thread, 1) == 0) return;
-  uint32_t set = is_privileged(thread) ? CAPABILITIES : 0;
+  if (header.version != _LINUX_CAPABILITY_VERSION_3 || argument(thread, 1) == 0) {
+    on_capabilities(thread);
+    return;
+  }
+  const Thread *target = header.pid == 0 ? thread : id_find_thread(header.pid);
+  if (target == NULL) {
+    call_return(thread, -ESRCH);
+    return;
+  }
+  uint32_t set = is_privileged(target) ? CAPABILITIES : 0;
   const struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {{set, set, 0}};
   call_return_bytes(thread, 0, argument(thread, 1), sets, sizeof sets);
 }

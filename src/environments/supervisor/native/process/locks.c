@@ -28,13 +28,4 @@ void on_fcntl(Thread *thread) {
   int command = (int)argument(thread, 1);
   if (command == F_SETLKW) try_lock(thread, F_SETLK);
   if (command == F_OFD_SETLKW) try_lock(thread, F_OFD_SETLK);
-  if (command != F_GETLK) return;
-  struct flock lock;
-  long result = call_with(thread, 1, command);
-  if (result == 0 && memory_read(thread, argument(thread, 2), &lock, sizeof lock) && lock.l_type != F_UNLCK &&
-      lock.l_pid > 0) {
-    lock.l_pid = id_to_virtual(lock.l_pid);
-    memory_write(thread, argument(thread, 2), &lock, sizeof lock);
-  }
-  call_return(thread, result);
 }

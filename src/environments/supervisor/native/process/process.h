@@ -28,7 +28,9 @@ Handler on_sched_yield, on_clock_gettime, on_clock_getres, on_gettimeofday, on_t
 
 // id-calls.c
 
-Handler on_set_tid_address, on_getpid, on_gettid, on_getppid, on_process_group, on_call_with_pid, on_wait4, on_waitid;
+Handler on_set_tid_address, on_getpid, on_gettid, on_getppid, on_process_group, on_call_with_pid, on_wait4, on_waitid,
+    on_kcmp, on_get_priority, on_capabilities, on_set_owner, on_set_owner_ex, on_get_owner, on_get_owner_ex,
+    on_ioctl_set_id, on_ioctl_get_id, on_get_lock, on_shared_memory_status;
 
 // credentials.c
 
@@ -44,6 +46,9 @@ Handler on_get_real_id, on_get_effective_id, on_get_all_ids, on_set_id, on_set_t
 void signal_send(Process *process, pid_t tid, const siginfo_t *info);
 // Records that a signal may be pending.
 void signals_expect(Process *process);
+// Records that a thread, a process or, if negative, a process group now owns a descriptor. The kernel sends it SIGIO
+// without a stop at which the supervisor could notice.
+void signals_watch_owner(pid_t owner);
 // The signals that are pending for a thread or its process.
 uint64_t signals_pending(pid_t tid);
 // Replaces the real pid and CPU times in `info` with virtual values. A signal that the supervisor sent appears to come

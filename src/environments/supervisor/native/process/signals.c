@@ -18,6 +18,7 @@ enum { STATUS_BYTES = 8192 };
 
 // Whether any process may have a pending signal.
 static bool may_be_pending;
+static bool has_file_owners;
 
 static void set_ready(int copy, bool ready) {
   eventfd_t count = 0;
@@ -86,6 +87,8 @@ static bool has_signal_to_handle(const Thread *thread) {
 }
 
 Thread *signals_wake_thread(void) {
+  for (size_t i = 0; has_file_owners && i < thread_count; i++)
+    if (threads[i]->state != GONE && threads[i]->process->owns_file) signals_expect(threads[i]->process);
   if (!may_be_pending) return NULL;
   for (size_t i = 0; i < thread_count; i++) {
     Thread *thread = threads[i];
@@ -142,39 +145,63 @@ void signals_interrupt_with_mask(Thread *thread) {
   registers_store(thread, &original);
 }
 
+// Whether a process is the one with this thread or process id or, if the id is negative, is in that process group.
+static bool is_named(const Process *process, pid_t id) {
+  if (id < 0) return id != INT32_MIN && getpgid(process->pid) == id_to_real(-id);
+  const Thread *thread = id_find_thread(id);
+  return thread != NULL && thread->process == process;
+}
+
+void signals_watch_owner(pid_t owner) {
+  for (size_t i = 0; i < thread_count; i++)
+    if (threads[i]->state != GONE && is_named(threads[i]->process, owner))
+      has_file_owners = threads[i]->process->owns_file = true;
+}
+
 static bool is_target(const Thread *sender, const Process *process, pid_t target) {
-  if (target > 0) return process->id == target;
   if (target == -1) return process != sender->process;
-  return getpgid(process->pid) == (target == 0 ? getpgid(sender->process->pid) : id_to_real(-target));
+  return target == 0 ? getpgid(process->pid) == getpgid(sender->process->pid) : is_named(process, target);
+}
+
+// Like signal_send. The sender itself signals another process, so that si_pid names the sender.
+static void send_from(Thread *sender, Process *process, pid_t tid, int signal) {
+  if (process == sender->process || sender->state == GONE || signal == SIGKILL || signal == SIGSTOP) {
+    signal_send(process, tid, &(siginfo_t){.si_signo = signal, .si_code = tid == 0 ? SI_USER : SI_TKILL});
+    return;
+  }
+  call_inject(sender, tid == 0 ? SYS_kill : SYS_tgkill,
+              (const uint64_t[6]){process->pid, tid == 0 ? signal : tid, signal});
+  signals_expect(process);
 }
 
 // Handles kill. The program can signal only its own processes.
 void on_kill(Thread *thread) {
   pid_t target = (pid_t)argument(thread, 0);
-  const siginfo_t info = {.si_signo = (int)argument(thread, 1), .si_code = SI_USER};
   long result = -ESRCH;
   for (size_t i = 0; i < thread_count; i++) {
     Process *process = threads[i]->process;
     if (threads[i]->state == GONE || threads[i]->tid != process->pid || !is_target(thread, process, target)) continue;
-    signal_send(process, 0, &info);
+    send_from(thread, process, 0, (int)argument(thread, 1));
     result = 0;
   }
-  call_return(thread, result);
+  bool is_zombie = result != 0 && target > 0 && read_proc_state(id_to_real(target)) == 'Z';
+  call_return(thread, is_zombie ? 0 : result);
 }
 
-static void kill_thread(Thread *sender, pid_t id, int signal) {
-  for (size_t i = 0; i < thread_count; i++) {
-    if (threads[i]->id != id || threads[i]->state == GONE) continue;
-    signal_send(threads[i]->process, threads[i]->tid, &(siginfo_t){.si_signo = signal, .si_code = SI_TKILL});
-    call_return(sender, 0);
-    return;
-  }
-  call_return(sender, -ESRCH);
+static void kill_thread(Thread *sender, Thread *target, int signal) {
+  if (target != NULL) send_from(sender, target->process, target->tid, signal);
+  call_return(sender, target != NULL ? 0 : -ESRCH);
 }
 
-void on_tkill(Thread *thread) { kill_thread(thread, (pid_t)argument(thread, 0), (int)argument(thread, 1)); }
+void on_tkill(Thread *thread) {
+  kill_thread(thread, id_find_thread((pid_t)argument(thread, 0)), (int)argument(thread, 1));
+}
 
-void on_tgkill(Thread *thread) { kill_thread(thread, (pid_t)argument(thread, 1), (int)argument(thread, 2)); }
+void on_tgkill(Thread *thread) {
+  Thread *target = id_find_thread((pid_t)argument(thread, 1));
+  bool is_in_process = target != NULL && target->process->id == (pid_t)argument(thread, 0);
+  kill_thread(thread, is_in_process ? target : NULL, (int)argument(thread, 2));
+}
 
 // Waits for a signal. Once a signal is pending, the kernel executes the call, which then returns at once.
 void on_pause(Thread *thread) {

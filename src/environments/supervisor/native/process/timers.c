@@ -214,10 +214,15 @@ void on_timer_create(Thread *thread) {
   // The kernel reports invalid arguments.
   if (!clock_has_timers((clockid_t)argument(thread, 0)) || (unsigned)event.notify > SIGEV_THREAD_ID) return;
   if (event.notify != SIGEV_NONE && (event.signal <= 0 || event.signal >= NSIG)) return;
+  const Thread *target = event.notify == SIGEV_THREAD_ID ? id_find_thread(event.thread_id) : thread;
+  if (target == NULL || target->process != thread->process) {
+    call_return(thread, -EINVAL);
+    return;
+  }
   Timer *timer = add_timer(thread->process, TIMER_POSIX, id, (clockid_t)argument(thread, 0));
   timer->signal = event.notify == SIGEV_NONE ? 0 : event.signal;
   timer->value = event.value;
-  timer->tid = event.notify == SIGEV_THREAD_ID ? id_to_real(event.thread_id) : 0;
+  timer->tid = event.notify == SIGEV_THREAD_ID ? target->tid : 0;
   call_return_bytes(thread, 0, argument(thread, 2), &id, sizeof id);
 }
 

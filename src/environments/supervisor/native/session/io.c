@@ -155,7 +155,10 @@ void on_sendto(Thread *thread) { send_to(thread, argument(thread, 4), argument(t
 void on_sendmsg(Thread *thread) {
   struct msghdr message = {0};
   memory_read(thread, argument(thread, 1), &message, sizeof message);
-  send_to(thread, (Address)message.msg_name, message.msg_namelen, (int)argument(thread, 2));
+  if (local_refuse_credentials(thread, &message))
+    call_return(thread, -EPERM);
+  else
+    send_to(thread, (Address)message.msg_name, message.msg_namelen, (int)argument(thread, 2));
 }
 
 // Refuses every connection, because local services such as nscd run on real time. The C library works without them if

@@ -28,9 +28,7 @@ const char *launch_check(void) {
   enum { ALLOWED, NO_PTRACE, NO_SECCOMP };
   pid_t pid = fork();
   if (pid == 0) {
-    int result = ptrace(PTRACE_TRACEME, 0, 0, 0) != 0     ? NO_PTRACE
-                 : filter_install(syscalls_filter_action) ? ALLOWED
-                                                          : NO_SECCOMP;
+    int result = ptrace(PTRACE_TRACEME, 0, 0, 0) != 0 ? NO_PTRACE : syscalls_install_filter() ? ALLOWED : NO_SECCOMP;
     syscall(SYS_exit_group, result);
   }
   int status = 0;
@@ -76,7 +74,7 @@ static _Noreturn void become_program(const Launch *launch, const int ends[STREAM
   // accordingly.
   if (network_is_enabled()) setrlimit(RLIMIT_NOFILE, &(struct rlimit){SERVER_DESCRIPTORS, SERVER_DESCRIPTORS});
   personality(ADDR_NO_RANDOMIZE);
-  if (ptrace(PTRACE_TRACEME, 0, 0, 0) == 0 && raise(SIGSTOP) == 0 && filter_install(syscalls_filter_action)) {
+  if (ptrace(PTRACE_TRACEME, 0, 0, 0) == 0 && raise(SIGSTOP) == 0 && syscalls_install_filter()) {
     prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
     execute(launch);
   }

@@ -11,8 +11,8 @@ Handler on_read, on_receive, on_write, on_sendto, on_sendmsg, on_connect;
 
 // syscalls.c
 
-// Returns what the seccomp filter does with a call.
-uint32_t syscalls_filter_action(unsigned number);
+// Makes the calling process stop at the calls that the supervisor handles.
+bool syscalls_install_filter(void);
 // The result is valid until the next call.
 const char *syscalls_name(unsigned long number);
 // Whether the current call only looks up a path or probes for a feature. Such calls are never preempted: their number

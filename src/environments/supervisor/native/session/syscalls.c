@@ -2,8 +2,12 @@
 #include "session.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <linux/seccomp.h>
 #include <stdio.h>
+#include <sys/ioctl.h>
+#include <sys/prctl.h>
+#include <sys/shm.h>
 #include <sys/syscall.h>
 
 // The numbers of system calls that older C libraries do not define.
@@ -19,6 +23,9 @@
 #ifndef SYS_epoll_pwait2
 #define SYS_epoll_pwait2 441
 #endif
+#ifndef PR_SCHED_CORE
+#define PR_SCHED_CORE 62
+#endif
 
 typedef struct {
   const char *name;
@@ -26,7 +33,7 @@ typedef struct {
   int error;
 } Call;
 
-static Handler on_unsupported, on_missing, on_pwritev2;
+static Handler on_ignored, on_unsupported, on_missing, on_pwritev2;
 
 #define HANDLE(name, handler) [SYS_##name] = {#name, handler, 0}
 #define UNSUPPORTED(name) [SYS_##name] = {#name, on_unsupported, 0}
@@ -83,11 +90,26 @@ static const Call calls[LAST_KNOWN_CALL + 1] = {
     HANDLE(prlimit64, on_call_with_pid),
     HANDLE(sched_getparam, on_call_with_pid),
     HANDLE(sched_getscheduler, on_call_with_pid),
+    HANDLE(sched_getattr, on_call_with_pid),
+    HANDLE(sched_rr_get_interval, on_call_with_pid),
+    HANDLE(get_robust_list, on_call_with_pid),
+    HANDLE(process_vm_readv, on_call_with_pid),
+    HANDLE(process_vm_writev, on_call_with_pid),
+    HANDLE(migrate_pages, on_call_with_pid),
+    HANDLE(move_pages, on_call_with_pid),
+    HANDLE(kcmp, on_kcmp),
+    HANDLE(getpriority, on_get_priority),
+    HANDLE(ioprio_get, on_get_priority),
+    HANDLE(capget, on_capabilities),
+    HANDLE(capset, on_capabilities),
+    IGNORE(sched_setattr),
     IGNORE(sched_setparam),
     IGNORE(sched_setscheduler),
     IGNORE(sched_setaffinity),
     IGNORE(setpriority),
+    IGNORE(ioprio_set),
     REFUSE(pidfd_open, ENOSYS),
+    MISSING(pidfd_send_signal, ENOSYS),
     REFUSE(rseq, ENOSYS),
     UNSUPPORTED(ptrace),
 
@@ -156,10 +178,14 @@ static const Call calls[LAST_KNOWN_CALL + 1] = {
     HANDLE(times, on_times),
     HANDLE(sysinfo, on_sysinfo),
     REFUSE(perf_event_open, ENOSYS),
+    REFUSE(bpf, EPERM),
+    REFUSE(fanotify_init, EPERM),
 
     // Communication with processes outside the program.
     UNSUPPORTED(msgget),
+    UNSUPPORTED(msgctl),
     UNSUPPORTED(semget),
+    UNSUPPORTED(semctl),
     UNSUPPORTED(mq_open),
 };
 
@@ -233,6 +259,31 @@ static const Call lookup_calls[LAST_KNOWN_CALL + 1] = {
     HANDLE(execve, on_execve),
 };
 
+// The commands that take or return a process id. They take precedence over the tables above.
+static const Command id_commands[] = {
+    {SYS_fcntl, 1, F_SETOWN, on_set_owner},
+    {SYS_fcntl, 1, F_GETOWN, on_get_owner},
+    {SYS_fcntl, 1, F_SETOWN_EX, on_set_owner_ex},
+    {SYS_fcntl, 1, F_GETOWN_EX, on_get_owner_ex},
+    {SYS_fcntl, 1, F_GETLK, on_get_lock},
+    {SYS_fcntl, 1, F_OFD_GETLK, on_get_lock},
+    {SYS_ioctl, 1, FIOSETOWN, on_ioctl_set_id},
+    {SYS_ioctl, 1, SIOCSPGRP, on_ioctl_set_id},
+    {SYS_ioctl, 1, TIOCSPGRP, on_ioctl_set_id},
+    {SYS_ioctl, 1, FIOGETOWN, on_ioctl_get_id},
+    {SYS_ioctl, 1, SIOCGPGRP, on_ioctl_get_id},
+    {SYS_ioctl, 1, TIOCGPGRP, on_ioctl_get_id},
+    {SYS_ioctl, 1, TIOCGSID, on_ioctl_get_id},
+    {SYS_getsockopt, 2, SO_PEERCRED, on_getsockopt},
+    {SYS_setsockopt, 2, SO_PASSCRED, on_setsockopt},
+    {SYS_shmctl, 1, IPC_STAT, on_shared_memory_status},
+    {SYS_shmctl, 1, SHM_STAT, on_shared_memory_status},
+    {SYS_shmctl, 1, SHM_STAT_ANY, on_shared_memory_status},
+    {SYS_prctl, 0, PR_SET_PTRACER, on_ignored},
+    {SYS_prctl, 0, PR_SCHED_CORE, on_ignored},
+    {0},
+};
+
 static const Call *find_call(unsigned long number) {
   static const Call unknown = {.error = ENOSYS};
   if (number > LAST_KNOWN_CALL) return &unknown;
@@ -240,6 +291,8 @@ static const Call *find_call(unsigned long number) {
   if (root_is_enabled() && image_calls[number].name != NULL) return &image_calls[number];
   return network_is_enabled() && server_calls[number].name != NULL ? &server_calls[number] : &calls[number];
 }
+
+static void on_ignored(Thread *thread) { call_return(thread, 0); }
 
 static void on_unsupported(Thread *thread) {
   unsupported("it uses the system call %s, which the supervisor does not emulate",
@@ -282,6 +335,11 @@ static void remember_if_declined(unsigned long number, int error) {
 }
 
 static void dispatch(Thread *thread, unsigned long number) {
+  for (const Command *command = id_commands; command->handler != NULL; command++) {
+    if (command->number != number || (uint32_t)argument(thread, (int)command->index) != command->value) continue;
+    command->handler(thread);
+    return;
+  }
   if (number <= LAST_KNOWN_CALL && disk_handle(thread)) return;
   const Call *call = find_call(number);
   if (call->handler != NULL)
@@ -298,7 +356,7 @@ void syscalls_handle(Thread *thread) {
   remember_if_declined(number, thread->error);
 }
 
-uint32_t syscalls_filter_action(unsigned number) {
+static uint32_t filter_action(unsigned number) {
   if (disk_tracks_call(number)) return SECCOMP_RET_TRACE;
   const Call *call = find_call(number);
   if (call->name == NULL) return SECCOMP_RET_ALLOW;
@@ -306,3 +364,5 @@ uint32_t syscalls_filter_action(unsigned number) {
   if (disk_is_enabled() && call->error != 0 && number != SYS_rseq) return SECCOMP_RET_TRACE;
   return call->handler != NULL ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO | call->error;
 }
+
+bool syscalls_install_filter(void) { return filter_install(filter_action, id_commands); }

@@ -46,9 +46,8 @@ static const struct sock_filter special_cases[] = {
     RETURN(SECCOMP_RET_TRACE),
 
     // The commands of fcntl, except for those that locks.c handles.
-    JUMP(BPF_JEQ, SYS_fcntl, 0, 6),
+    JUMP(BPF_JEQ, SYS_fcntl, 0, 5),
     LOAD(args[1]),
-    JUMP(BPF_JEQ, F_GETLK, 3, 0),
     JUMP(BPF_JEQ, F_SETLKW, 2, 0),
     JUMP(BPF_JEQ, F_OFD_SETLKW, 1, 0),
     RETURN(SECCOMP_RET_ALLOW),
@@ -97,10 +96,17 @@ static const struct sock_filter all_writes[] = {
 };
 // clang-format on
 
-bool filter_install(uint32_t (*action_for)(unsigned number)) {
-  struct sock_filter filter[COUNT(special_cases) + COUNT(server_cases) + 2 * (size_t)(LAST_KNOWN_CALL + 1) + 1];
-  memcpy(filter, special_cases, sizeof special_cases);
-  unsigned short length = COUNT(special_cases);
+bool filter_install(uint32_t (*action_for)(unsigned number), const Command *commands) {
+  static struct sock_filter filter[BPF_MAXINSNS];
+  unsigned short length = 0;
+  for (const Command *command = commands; command->handler != NULL; command++) {
+    const struct sock_filter test[] = {LOAD(nr), JUMP(BPF_JEQ, command->number, 0, 3), LOAD(args[command->index]),
+                                       RETURN_IF(BPF_JEQ, command->value, SECCOMP_RET_TRACE)};
+    memcpy(filter + length, test, sizeof test);
+    length += COUNT(test);
+  }
+  memcpy(filter + length, special_cases, sizeof special_cases);
+  length += COUNT(special_cases);
   if (network_is_enabled()) {
     memcpy(filter + length, server_cases, sizeof server_cases);
     length += COUNT(server_cases);

@@ -1,8 +1,10 @@
 // Virtual process and thread ids.
 //
-// The ids are translated here because pid namespaces are often forbidden. They lie above the kernel's largest id, so a
-// call that is not translated cannot reach another process.
+// The ids are translated here because pid namespaces are often forbidden. They lie above the kernel's largest id, so
+// they cannot be mistaken for real ones.
 #include "tracing.h"
+
+#include <unistd.h>
 
 enum { REMEMBERED_PROCESSES = 1024, MAX_ZOMBIES = 1000 };
 
@@ -46,10 +48,34 @@ pid_t id_to_virtual(pid_t real) {
   return id;
 }
 
-pid_t id_to_real(pid_t id) {
+Thread *id_find_thread(pid_t id) {
   for (size_t i = 0; i < thread_count; i++)
-    if (threads[i]->id == id && threads[i]->state != GONE) return threads[i]->tid;
+    if (threads[i]->id == id && threads[i]->state != GONE) return threads[i];
+  return NULL;
+}
+
+pid_t id_to_last_real(pid_t id) {
+  const Thread *thread = id_find_thread(id);
+  if (thread != NULL) return thread->tid;
   for (size_t i = 0; i < REMEMBERED_PROCESSES; i++)
     if (recent[i].id == id) return recent[i].real;
   return 0;
+}
+
+// Whether the pid of a dead process still belongs to the program: as a zombie, a process group or a session. Otherwise
+// the kernel may have given it to any process of the machine.
+static bool is_reserved(pid_t real) {
+  pid_t parent = read_proc_parent(real);
+  for (size_t i = 0; i < thread_count; i++) {
+    pid_t pid = threads[i]->process->pid;
+    if (threads[i]->state != GONE && threads[i]->tid == pid &&
+        (pid == parent || getpgid(pid) == real || getsid(pid) == real))
+      return true;
+  }
+  return false;
+}
+
+pid_t id_to_real(pid_t id) {
+  pid_t real = id_to_last_real(id);
+  return real == 0 || id_find_thread(id) != NULL || (id_to_virtual(real) == id && is_reserved(real)) ? real : 0;
 }

@@ -69,6 +69,12 @@ static void record_death(Thread *thread, int status) {
   report_death(thread, status);
   if (!process->gone) return;
   process_release_vfork_parent(process);
+  // An orphan is adopted by a subreaper of the program, or else by the supervisor, which appears as process 1.
+  for (size_t i = 0; i < process_count; i++) {
+    if (processes[i]->gone || processes[i]->parent_id != process->id) continue;
+    pid_t parent_id = id_to_virtual(read_proc_parent(processes[i]->pid));
+    processes[i]->parent_id = parent_id != 0 ? parent_id : 1;
+  }
   for (size_t i = 0; i < thread_count; i++)
     if (threads[i]->state == WAITS_FOR_CHILD) thread_wake(threads[i], WAKE_READY);
 }
@@ -153,7 +159,8 @@ void thread_cloned(Thread *parent) {
   ptrace(PTRACE_GETEVENTMSG, parent->tid, 0, &tid);
   registers_load(parent);
   CloneArguments clone = read_clone_arguments(parent);
-  Process *process = clone.flags & CLONE_THREAD ? parent->process : add_process((pid_t)tid, parent->process->id);
+  pid_t parent_id = clone.flags & CLONE_PARENT ? parent->process->parent_id : parent->process->id;
+  Process *process = clone.flags & CLONE_THREAD ? parent->process : add_process((pid_t)tid, parent_id);
   process->vdso = parent->process->vdso;
   process->credentials = parent->process->credentials;
   process->stops_at_output = parent->process->stops_at_output;

@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/ptrace.h>
 #include <sys/uio.h>
@@ -61,6 +62,13 @@ int read_proc_state(pid_t tid) {
   read_proc_file(tid, "stat", stat, sizeof stat);
   const char *name_end = strrchr(stat, ')');
   return name_end == NULL ? 0 : name_end[2];
+}
+
+pid_t read_proc_parent(pid_t tid) {
+  char stat[256];
+  read_proc_file(tid, "stat", stat, sizeof stat);
+  const char *name_end = strrchr(stat, ')');
+  return name_end == NULL ? 0 : (pid_t)strtol(name_end + strlen(") S"), NULL, 10);
 }
 
 const char *thread_name(const Thread *thread) {

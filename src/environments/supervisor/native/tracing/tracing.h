@@ -21,6 +21,8 @@ bool memory_read_string(const Thread *thread, Address address, char *text, size_
 void read_proc_file(pid_t tid, const char *name, char *text, size_t size);
 // Returns the letter for the state of a thread in /proc/TID/stat, or 0.
 int read_proc_state(pid_t tid);
+// Returns the real pid of the parent, or 0.
+pid_t read_proc_parent(pid_t tid);
 // The result is valid until the next call.
 const char *thread_name(const Thread *thread);
 
@@ -70,9 +72,13 @@ enum { FIRST_ID = 4200000 };
 
 void ids_start(int offset);
 pid_t id_assign(pid_t real, bool is_process);
-// These return 0 for an unknown id.
+// Returns null unless the thread is alive.
+Thread *id_find_thread(pid_t id);
+// These return 0 for an id that does not belong to the program.
 pid_t id_to_virtual(pid_t real);
 pid_t id_to_real(pid_t id);
+// Like id_to_real, but also for a process that has been reaped. The result may name a process outside the program.
+pid_t id_to_last_real(pid_t id);
 
 // watchdog.c
 
@@ -139,7 +145,16 @@ void call_return_bytes(Thread *thread, long result, Address address, const void 
 // System calls with a higher number than epoll_pwait2 fail with ENOSYS, as on an older kernel.
 enum { LAST_KNOWN_CALL = 441 };
 
-bool filter_install(uint32_t (*action_for)(unsigned number));
+// A system call whose argument `index` has this value, such as a command of fcntl.
+typedef struct {
+  uint32_t number;
+  uint32_t index;
+  uint32_t value;
+  Handler *handler;
+} Command;
+
+// The commands always stop the thread. Their list ends with one that has no handler.
+bool filter_install(uint32_t (*action_for)(unsigned number), const Command *commands);
 // Makes the process and its future children stop at writes to descriptors 1 and 2. This is needed once these
 // descriptors may have been redirected.
 void filter_stop_at_output(Thread *thread);

@@ -1,4 +1,4 @@
-// Usage: fuzzer native|supervised KIND FIRST_SEED COUNT
+// Usage: fuzzer native|supervised KIND FIRST_SEED COUNT OUTSIDER
 #include "fuzzer.h"
 
 #include <errno.h>
@@ -20,14 +20,13 @@
 static const struct {
   const char *name;
   void (*run)(void);
-} kinds[] = {{"files", run_files},
-             {"polls", run_polls},
-             {"timers", run_timers},
-             {"futexes", run_futexes},
-             {"sockets", run_sockets}};
+} kinds[] = {{"files", run_files},     {"polls", run_polls},     {"timers", run_timers},
+             {"futexes", run_futexes}, {"sockets", run_sockets}, {"ids", run_ids}};
 
 _Alignas(4096) char pattern[BUFFER_BYTES];
 _Alignas(4096) char received[BUFFER_BYTES];
+
+int outsider;
 
 static bool is_native;
 
@@ -146,8 +145,9 @@ static void isolate(void) {
 }
 
 int main(int count, char **arguments) {
-  if (count != 5) return 2;
+  if (count != 6) return 2;
   is_native = strcmp(arguments[1], "native") == 0;
+  outsider = atoi(arguments[5]);
   if (is_native) isolate();
   signal(SIGPIPE, SIG_IGN);
   sigaction(SIGUSR1, &(struct sigaction){.sa_handler = do_nothing}, NULL);

@@ -19,6 +19,9 @@ enum { BUFFER_BYTES = 1 << 18, FAR_SECONDS = 100000 };
 extern char pattern[BUFFER_BYTES];
 extern char received[BUFFER_BYTES];
 
+// An id that names no process of the fuzzer. Under the supervisor it is the real pid of a process outside the program.
+extern int outsider;
+
 long below(long bound);
 // Prints a call with its result, or with errno if the result is -1. Returns the result.
 long show(long result, const char *format, ...) __attribute__((format(printf, 2, 3)));
@@ -40,5 +43,6 @@ void run_polls(void);
 void run_timers(void);
 void run_futexes(void);
 void run_sockets(void);
+void run_ids(void);
 
 #endif
