@@ -9,6 +9,7 @@ import { describeLocation } from '../data-types/phrase.ts';
 import type { Operation } from '../history/operation.ts';
 import { count } from '../text/format.ts';
 import type { Verdict } from '../verdict.ts';
+import type { FinalPhase } from './final-phase.ts';
 import { undecided, violation, type Invariant, type InvariantOptions } from './invariant.ts';
 import { EventualChecker, isAcknowledged, uncheckedAdds, type EventualAnalysis, type LastReads } from './last-reads.ts';
 import { maxRanges, PossibleSums, showRange, type SumRange } from './possible-sums.ts';
@@ -69,6 +70,11 @@ export class EventualCounter extends EventualChecker<CounterAnalysis> {
     if (f === 'read' && type === 'ok') this.#reads.push({ operation, value: valueOf(operation) });
   }
 
+  override verdict(phase: FinalPhase, isInferred: boolean): Verdict {
+    const verdict = super.verdict(phase, isInferred);
+    return verdict.valid === true ? (this.#findDivergence(this.analyze(phase).counts) ?? verdict) : verdict;
+  }
+
   protected analyzeReads(last: LastReads): CounterAnalysis {
     this.#adds.sort((one, other) => one.operation.called - other.operation.called);
     this.#reads.sort((one, other) => one.operation.returned - other.operation.returned);
@@ -77,8 +83,7 @@ export class EventualCounter extends EventualChecker<CounterAnalysis> {
     const facts = { finalReads: last.finalReads, invented, counts: last.areFinal ? counts : [] };
     if (invented !== undefined) return { ...facts, verdict: this.#reportInvented(invented) };
     const wrong = counts.filter(({ isAllowed }) => !isAllowed);
-    if (wrong[0] === undefined)
-      return { ...facts, verdict: this.#findDivergence(facts.counts) ?? this.#verdictOnAllowed(counts) };
+    if (wrong[0] === undefined) return { ...facts, verdict: this.#verdictOnAllowed(counts) };
     const isUnanimous = counts.every(({ value }) => value === wrong[0]?.value);
     const proven = wrong.find(({ read }) => last.provesLoss(read, isUnanimous));
     const { read, value, allowed, lastAdd } = proven ?? wrong[0];
