@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { convertFile } from '../file/convert-file.ts';
 import { withPlainFile } from '../file/plain-file.ts';
 import { TemporaryFileError } from '../file/temporary-file-error.ts';
+import { Interpretations } from '../formats/interpretations.ts';
 import { formatNames } from '../formats/catalogue.ts';
 import { printable, printableLines } from '../history/printable.ts';
 import { tornWarning } from '../text/reading-notes.ts';
@@ -46,7 +47,8 @@ async function run(request: Request, terminal: Terminal): Promise<number> {
 }
 
 async function convertCommand(path: string, flags: Flags, terminal: Terminal): Promise<number> {
-  const options = parseReadFlags(flags);
+  const interpretations = new Interpretations();
+  const options = { ...parseReadFlags(flags), onInterpretation: interpretations.add };
   const to = parseChoice('format', flags.to, formatNames);
   if (to === undefined) throw new UsageError(`Specify the output format: --to ${formatNames.join(', --to ')}.`);
   // Escape control characters only on a terminal. Redirected output must stay unchanged.
@@ -54,6 +56,7 @@ async function convertCommand(path: string, flags: Flags, terminal: Terminal): P
   const { torn, disorder } = await withHistoryFile(path, terminal.input, (file) =>
     withPlainFile(file, (plain) => convertFile(plain, options, to, print)),
   );
+  for (const sentence of interpretations.sentences()) terminal.note(`Note: ${sentence}`);
   if (torn !== undefined) terminal.note(tornWarning(torn));
   if (disorder !== undefined) terminal.note(`Warning: ${disorder}. The output is sorted by timestamp.`);
   return exitCodes.success;

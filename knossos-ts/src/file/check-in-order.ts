@@ -8,6 +8,7 @@
  */
 import type { Budget } from '../check/options.ts';
 import { filePieces } from '../formats/history-file.ts';
+import { Interpretations } from '../formats/interpretations.ts';
 import { readHistory, type HistoryReading, type ReadOptions } from '../formats/read-history.ts';
 import { BrokenRule } from '../formats/well-formed.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
@@ -64,7 +65,24 @@ interface OrderCheck<Result> extends Pick<HistoryCheck<Result>, 'isViolated' | '
 export async function judgeInOrder<Result extends object>(
   path: string,
   options: SourceOptions,
-  { startedAt, limit = heapLimit() / 32 }: { readonly startedAt: number; readonly limit?: number },
+  limits: Limits,
+  check: HistoryCheck<Result>,
+): Promise<Result & ReadingFacts> {
+  const found = new Interpretations();
+  const result = await judgeSorted(path, { ...options, onInterpretation: found.add }, limits, check);
+  const interpretations = found.sentences();
+  return interpretations.length === 0 ? result : { ...result, interpretations };
+}
+
+interface Limits {
+  readonly startedAt: number;
+  readonly limit?: number;
+}
+
+async function judgeSorted<Result extends object>(
+  path: string,
+  options: SourceOptions,
+  { startedAt, limit = heapLimit() / 32 }: Limits,
   { judge, unread, ...combination }: HistoryCheck<Result>,
 ): Promise<Result & ReadingFacts> {
   const pace = { deadline: startedAt + (options.budget?.milliseconds ?? Infinity), signal: options.signal };

@@ -52,6 +52,8 @@ export interface ReadingFacts {
   readonly realTime?: false;
   /** The names of unknown operation fields, which were ignored. */
   readonly ignoredFields?: readonly string[];
+  /** Sentences that say where the reader ignored or reinterpreted other data. Absent if there are none. */
+  readonly interpretations?: readonly string[];
 }
 
 export interface FileAnalysis extends ReadingFacts, Analysis {

@@ -97,7 +97,7 @@ function interpretEntries(
     torn,
     *[Symbol.iterator]() {
       const interpret = formats[format].interpret({ ...options, independent, versioned });
-      const rules = new WellFormed(format);
+      const rules = new WellFormed(format, options);
       for (const entry of entries) {
         const fields = parseFields(entry);
         yield rules.checked(interpret(fields), fields.line);

@@ -11,7 +11,7 @@ import { writtenTime } from './exact-times.ts';
 import { excerpt } from './excerpt.ts';
 import { FormCutter, rejectTrailing, type Cut } from './form-cutter.ts';
 import { maxEventLength, type EventReader, type Format, type FormatOptions, type ReaderOptions } from './format.ts';
-import { JepsenEvents, jepsenFields, resultsFileError, type JepsenMap } from './jepsen-events.ts';
+import { JepsenEvents, jepsenFields, reportIgnored, resultsFileError, type JepsenMap } from './jepsen-events.ts';
 import { asJepsen, withInvocations } from './jepsen-output.ts';
 import type { LineOrder } from './line-order.ts';
 import { decodePiece, type Piece } from './piece.ts';
@@ -49,7 +49,7 @@ export function parseEdn(text: string, options: FormatOptions = {}): HistoryEven
 class EdnReader implements EventReader, LineReader<JepsenMap> {
   readonly #cutter = new FormCutter({ hasComments: true });
   readonly #events: JepsenEvents;
-  readonly #allFields: boolean;
+  readonly #options: ReaderOptions;
   /**
    * Text that must wait for more input, because it ends with something that precedes a form, such as a discarded form
    * (`#_`).
@@ -61,7 +61,7 @@ class EdnReader implements EventReader, LineReader<JepsenMap> {
 
   constructor(options: ReaderOptions) {
     this.#events = new JepsenEvents(options, keyword);
-    this.#allFields = options.allFields === true;
+    this.#options = options;
   }
 
   get order(): LineOrder {
@@ -131,7 +131,7 @@ class EdnReader implements EventReader, LineReader<JepsenMap> {
       if (Array.isArray(inner)) yield* this.#eventsOf(inner as readonly Edn[], cut);
       else if (inner instanceof EdnMap) {
         this.line = inner.line;
-        const event = this.#events.event(toJepsenMap(inner, this.#allFields));
+        const event = this.#events.event(toJepsenMap(inner, this.#options));
         if (!this.#events.isAsWritten && mayBeIncomplete(cut.text)) rejectUnprinted(event, inner.line);
         yield event;
       } else throw notAMap(inner, cut);
@@ -152,16 +152,20 @@ function notAMap(form: Edn, { text, line }: Cut): HistoryError {
 /** Jepsen tags its operations: `#jepsen.history.Op{...}`. */
 const withoutTag = (form: Edn): Edn => (form instanceof Tagged ? withoutTag(form.form) : form);
 
-function toJepsenMap({ entries, line }: EdnMap, allFields: boolean): JepsenMap {
+function toJepsenMap({ entries, line }: EdnMap, options: ReaderOptions): JepsenMap {
+  const { allFields = false } = options;
+  const ignored: string[] = [];
   const fields: { [name: string]: Value } & JepsenMap = { line };
   for (const [key, form] of entries) {
-    if (!(key instanceof Keyword) || !(allFields ? key.name !== 'line' : jepsenFields.has(key.name))) continue;
+    if (!(key instanceof Keyword)) continue;
+    if (!(allFields ? key.name !== 'line' : jepsenFields.has(key.name))) ignored.push(key.name);
     // Keep the time as text, so that none of its digits are lost.
-    if (key.name === 'time' && form instanceof Literal) fields.time = form.text;
+    else if (key.name === 'time' && form instanceof Literal) fields.time = form.text;
     else fields[key.name] = ednToValue(form instanceof Tagged && isTuple(form) ? form.form : form);
   }
   if (fields.process === undefined && entries.some(([key]) => key instanceof Keyword && key.name === 'valid?'))
     throw resultsFileError(line);
+  reportIgnored(fields.process, ignored, line, options);
   return fields;
 }
 

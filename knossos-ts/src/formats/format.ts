@@ -3,6 +3,7 @@
  * written line by line.
  */
 import type { HistoryEvent, Value } from '../history/operation.ts';
+import type { OnInterpretation } from './interpretations.ts';
 import type { LineOrder } from './line-order.ts';
 import type { Piece } from './piece.ts';
 
@@ -30,6 +31,8 @@ export interface FormatOptions {
    * ignore. Default false.
    */
   readonly nilReadsMatchAnything?: boolean;
+  /** Called wherever the reader ignores or reinterprets data in a way that could change the verdict. */
+  readonly onInterpretation?: OnInterpretation;
 }
 
 export interface ReaderOptions extends FormatOptions {

@@ -50,6 +50,7 @@ export function historyTextKind(head: string): TextKind | undefined {
 export class HistoryText implements EventReader {
   readonly #lines = new TextLines();
   readonly #events: JepsenEvents;
+  readonly #options: FormatOptions;
   /** The pattern that finds the operation in a log line. Undefined for history.txt. */
   readonly #logged: RegExp | undefined;
   /** Whether the previous event had an error, which may continue over several lines. */
@@ -58,6 +59,7 @@ export class HistoryText implements EventReader {
 
   constructor(kind: TextKind, options: FormatOptions) {
     this.#logged = { history: undefined, log: afterLogger, 'unnamed-log': afterPrefix }[kind];
+    this.#options = options;
     this.#events = new JepsenEvents(options, (name) => `:${name}`);
   }
 
@@ -83,6 +85,7 @@ export class HistoryText implements EventReader {
     const entry = this.#logged === undefined ? text : this.#logged.exec(text)?.[1];
     const [, process = '', type = '', f = '', data = ''] = operation.exec(entry ?? '') ?? [];
     if (type === '') {
+      if (this.#logged !== undefined && entry !== undefined) this.#options.onInterpretation?.('logLines', this.line);
       if (this.#logged !== undefined || text.trim() === '' || (this.#isAfterError && !/^(\d+|:nemesis)\s+:/.test(text)))
         return;
       throw this.#error(`expected an operation such as 0 :invoke :read nil, found ${excerpt(text)}`);

@@ -11,7 +11,7 @@ import { isList, sameValue, showValue } from '../history/value.ts';
 import { ByProcess } from './by-process.ts';
 import { ExactTimes, isNoTime, withWrittenTime } from './exact-times.ts';
 import { missingField, invalidFieldHint } from './field-hints.ts';
-import type { EventFields, ReaderOptions } from './format.ts';
+import type { EventFields, FormatOptions, ReaderOptions } from './format.ts';
 import { LineOrder } from './line-order.ts';
 import { isNonClient, mutators, keywordName, readers } from './names.ts';
 import { observed } from './observations.ts';
@@ -51,7 +51,25 @@ export const jepsenFields: ReadonlySet<string> = new Set([
   'node',
   'result',
   'final?',
+  'final',
 ]);
+
+/** The fields that Jepsen adds for diagnosis, and `line`, which the readers add. */
+const remarkFields: ReadonlySet<string> = new Set(['exception', 'debug', 'trace', 'latency', 'line']);
+
+/** Reports the unknown fields of a client's event, or a named process other than the nemesis. */
+export function reportIgnored(
+  process: Value | undefined,
+  fields: readonly string[],
+  line: number,
+  { onInterpretation }: FormatOptions,
+): void {
+  const named = keywordName(process);
+  if (named !== undefined && named !== 'nemesis') onInterpretation?.('processes', line, named);
+  if (named !== undefined) return;
+  for (const name of fields)
+    if (!jepsenFields.has(name) && !remarkFields.has(name)) onInterpretation?.('fields', line, name);
+}
 
 /** The fields that are parsed even with `asWritten`: the position, time, process and type of an event. */
 type Frame = Pick<HistoryEvent, 'index' | 'time' | 'process' | 'type'>;
@@ -127,6 +145,7 @@ export class JepsenEvents {
       return { index, time, process: 'nemesis', type, f, key: null, value: given };
     }
     const value = this.#options.versioned === true ? withoutVersion(f, given) : given;
+    if (value !== given) this.#options.onInterpretation?.('versions', map.line);
     const recorded =
       type === 'invoke' ? (f === 'txn' ? withReadPlaceholders(value) : value) : type === 'ok' ? value : null;
     const event = withRest({ index, time, process, type, f, key, value: recorded }, map);
@@ -171,8 +190,10 @@ export class JepsenEvents {
   #process(map: JepsenMap): number | 'nemesis' {
     const { process = null } = map;
     if (isCount(process)) return process;
-    if (isNonClient(process, map.f, map.value)) return 'nemesis';
-    throw this.#malformed(map, 'process', `a non-negative integer or ${this.#label('nemesis')}`);
+    if (!isNonClient(process, map.f, map.value))
+      throw this.#malformed(map, 'process', `a non-negative integer or ${this.#label('nemesis')}`);
+    reportIgnored(process, [], map.line, this.#options);
+    return 'nemesis';
   }
 
   /** Separates the key from the value. A completion without a key inherits the key of its invocation. */
@@ -211,7 +232,7 @@ export class JepsenEvents {
     throw this.#malformed(map, 'value', 'a pair [key value]', singleObjectHint);
   }
 
-  #completed(event: HistoryEvent, process: number, { result, error = null }: JepsenMap): HistoryEvent {
+  #completed(event: HistoryEvent, process: number, { result, error = null, line }: JepsenMap): HistoryEvent {
     const invocation = this.#inputs.get(process);
     this.#inputs.set(process, undefined);
     const isNothing = event.f === 'read' && event.type === 'ok' && event.value === null;
@@ -220,7 +241,7 @@ export class JepsenEvents {
     }
     const completion = withValue(event, result === undefined ? extractResult(event, invocation) : result);
     const whole = event.f === 'drain' ? this.#drains.completed(completion, process) : completion;
-    return invocation === undefined ? whole : observed(whole, invocation, error);
+    return invocation === undefined ? whole : observed(whole, invocation, error, line, this.#options);
   }
 }
 

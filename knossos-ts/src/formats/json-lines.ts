@@ -7,6 +7,7 @@ import type { HistoryEvent, Value } from '../history/operation.ts';
 import { invalidEventError, isEvent, isRecord, isType, type Fields } from './event-rules.ts';
 import { ExactTimes, withWrittenTime, writtenTime, type WrittenTime } from './exact-times.ts';
 import { maxValueDepth, type EventFields, type EventReader, type Format, type ReaderOptions } from './format.ts';
+import { reportIgnored } from './jepsen-events.ts';
 import { JsonLineScanner } from './json-line-scanner.ts';
 import { JsonObjects } from './json-objects.ts';
 import { describeInvalidJson, isTooDeep, readLooseJson, writeJson, writtenNumber } from './json-text.ts';
@@ -141,12 +142,14 @@ const notJson = (piece: string, line: number): HistoryError =>
 
 export class OwnEvents {
   readonly #times: Times;
+  readonly #options: ReaderOptions;
   /** Whether the `value` of each event is its `EventFields`. */
   readonly areAsWritten: boolean;
 
-  constructor({ asWritten = false }: ReaderOptions, times: Times = new ExactTimes()) {
+  constructor(options: ReaderOptions, times: Times = new ExactTimes()) {
     this.#times = times;
-    this.areAsWritten = asWritten;
+    this.#options = options;
+    this.areAsWritten = options.asWritten === true;
   }
 
   /** `text` is the source from which `record` was parsed. */
@@ -154,6 +157,8 @@ export class OwnEvents {
     const times = this.#times;
     const time = writtenNumber(text, 'time', record['time'], times.hasFractions);
     const event = toEvent(record, time, line, times);
+    reportIgnored(record['process'] as Value, Object.keys(record), line, this.#options);
+    if ('result' in record) this.#options.onInterpretation?.('fields', line, 'result');
     return this.areAsWritten ? { ...event, value: { ...record, time, line } as EventFields } : event;
   }
 

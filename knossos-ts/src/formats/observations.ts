@@ -6,6 +6,7 @@
 import { parseCasResult, parseInsertResult } from '../history/results.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList, sameValue } from '../history/value.ts';
+import type { FormatOptions } from './format.ts';
 import { withValue } from './with-value.ts';
 
 type Finding = 'absent' | 'present' | 'refused' | 'empty';
@@ -86,13 +87,20 @@ export const encodeCurrent = (current: Value): Value =>
   typeof current === 'number' || typeof current === 'bigint' ? current : { current };
 
 /** Converts a completion to the form of our own events. `error` is the error as written. */
-export function observed(event: HistoryEvent, invocation: HistoryEvent, error: Value): HistoryEvent {
+export function observed(
+  event: HistoryEvent,
+  invocation: HistoryEvent,
+  error: Value,
+  line: number,
+  { onInterpretation }: FormatOptions,
+): HistoryEvent {
   const { f, type } = event;
   if (type === 'ok') return withValue(event, normalizeResult(f, event.value, invocation.value));
   // An indeterminate mutation may have taken effect before the store reported the error.
   if (error === null || (type === 'info' && f !== 'read' && f !== 'get')) return event;
   const value = impliedResult(error, f, invocation.value);
   if (value === undefined) return event;
+  onInterpretation?.('observation', line);
   const { error: _, ...rest } = event;
   return { ...rest, type: 'ok', value };
 }

@@ -17,7 +17,7 @@ import { checkMemory } from './whole-file.ts';
 
 /** An operation and the process assigned to it. */
 interface Call {
-  readonly operation: RecordedOperation;
+  operation: RecordedOperation;
   process: number;
   isOpen: boolean;
   /**
@@ -30,6 +30,7 @@ interface Call {
 export class OperationEvents {
   readonly #records = new OperationRecords();
   readonly #events: JepsenEvents;
+  readonly #options: FormatOptions;
   readonly #calls: Call[] = [];
   /** The last call in the session of each client. */
   readonly #sessions = new Map<ValueKey, Call>();
@@ -40,8 +41,9 @@ export class OperationEvents {
   /** The line of the last event. */
   line = 0;
 
-  constructor({ nilReadsMatchAnything = false }: FormatOptions) {
-    this.#events = new JepsenEvents({ independent: false, nilReadsMatchAnything }, (name) => `"${name}"`);
+  constructor(options: FormatOptions) {
+    this.#options = options;
+    this.#events = new JepsenEvents({ ...options, independent: false }, (name) => `"${name}"`);
   }
 
   get ignoredFields(): readonly string[] {
@@ -60,6 +62,7 @@ export class OperationEvents {
   /** Yields all events in time order. Call it after the last record. */
   *events(): Generator<HistoryEvent> {
     this.#checkKeys();
+    this.#resolveDoubts();
     const calls = this.#calls.splice(0).toSorted(byCall);
     const returns = calls.filter(({ operation }) => operation.returned < Infinity).toSorted(byReturn);
     let next = 0;
@@ -91,6 +94,20 @@ export class OperationEvents {
       `Line ${first.line}: found no field "key", and unknown fields: ${showValue(ignoredFields).slice(1, -1)}; rename the one that holds the key to "key", or remove them if there is only one object`,
       { line: first.line },
     );
+  }
+
+  /**
+   * Reports unclear records. In Porcupine's register test only a cas sets `Ok`, so if no other operation is ok, those
+   * that are not unknown either have succeeded.
+   */
+  #resolveDoubts(): void {
+    const isOkUsed = this.#calls.some(({ operation: { f, type } }) => f !== 'cas' && type === 'ok');
+    for (const call of this.#calls) {
+      const { doubt, line } = call.operation;
+      if (doubt === undefined) continue;
+      if (doubt === 'okOnlyForCas' && !isOkUsed) call.operation = { ...call.operation, type: 'ok' };
+      this.#options.onInterpretation?.(doubt === 'okOnlyForCas' && isOkUsed ? 'unclearOutcome' : doubt, line);
+    }
   }
 
   /**

@@ -7,6 +7,7 @@ import { HistoryError } from '../history/history-error.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, showValue } from '../history/value.ts';
 import { ExactTimes, type WrittenTime } from './exact-times.ts';
+import type { Interpretation } from './interpretations.ts';
 import { keywordName, readers } from './names.ts';
 import { isRefusal } from './observations.ts';
 import { FieldNames, type OperationFields, type Written } from './operation-fields.ts';
@@ -22,6 +23,11 @@ export interface RecordedOperation {
   /** The operation's input, or undefined if the record has none. */
   readonly input: Value | undefined;
   readonly type: Operation['type'];
+  /**
+   * Set if the record leaves room for interpretation. `okOnlyForCas` marks a read or write that says it is neither ok
+   * nor unknown. Its type is `info`, because only the whole file shows whether that means success.
+   */
+  readonly doubt: Extract<Interpretation, 'unclearOutcome' | 'okOnlyForCas' | 'notFound'> | undefined;
   /** The operation's result, or undefined if the record has none. */
   readonly result: Value | undefined;
   readonly error: Value;
@@ -33,6 +39,10 @@ export interface RecordedOperation {
   readonly writtenReturn: WrittenTime;
 }
 
+const indeterminateWords = ['info', 'unknown', 'indeterminate', 'timeout', 'timedout', 'pending'];
+
+const plainWord = (status: string): string => status.toLowerCase().replaceAll(/[:\s_-]/g, '');
+
 /**
  * Maps status words to outcomes. The words `failed` and `error` map to an indeterminate outcome, because programs also
  * use them for timeouts.
@@ -42,15 +52,13 @@ const outcomes: ReadonlyMap<string, Operation['type']> = new Map([
     (word) => [word, 'ok'] as const,
   ),
   ...['fail', 'aborted', 'abort', 'rejected'].map((word) => [word, 'fail'] as const),
-  ...'info unknown indeterminate timeout timedout pending error err failed failure false no'
-    .split(' ')
-    .map((word) => [word, 'info'] as const),
+  ...[...indeterminateWords, 'error', 'err', 'failed', 'failure', 'false', 'no'].map((word) => [word, 'info'] as const),
 ]);
 
 function parseOutcome(status: Value | undefined): Operation['type'] | undefined {
   if (typeof status !== 'string' && typeof status !== 'boolean') return undefined;
   const word = String(status);
-  const known = outcomes.get(word) ?? outcomes.get(word.toLowerCase().replaceAll(/[:\s_-]/g, ''));
+  const known = outcomes.get(word) ?? outcomes.get(plainWord(word));
   return known ?? (isRefusal(status) ? 'fail' : undefined);
 }
 
@@ -108,6 +116,7 @@ export class OperationRecords {
       key: request.key ?? fields.key ?? null,
       input: extractInput(f, given, request),
       type,
+      doubt: error === null ? findDoubt(f, type, response, isOpen) : undefined,
       result: extractResult(f, response, isNested ? noFields : fields),
       error: type === 'ok' ? null : isRefusal(status) ? status : error,
       node,
@@ -193,6 +202,20 @@ const normalizeClient = (client: Value): Value =>
   client === '' ? null : typeof client === 'string' && /^(0|[1-9]\d{0,13})$/.test(client) ? Number(client) : client;
 
 const isSet = (flag: Value | undefined): boolean => flag === true || flag === 1;
+
+function findDoubt(
+  f: string,
+  type: Operation['type'],
+  response: OperationFields,
+  isOpen: boolean,
+): RecordedOperation['doubt'] {
+  const { status, unknown, found, result } = response;
+  if (type === 'ok') return readers.has(f) && found === false && !isZero(result) ? 'notFound' : undefined;
+  const isStated = isSet(unknown) || (typeof status === 'string' && indeterminateWords.includes(plainWord(status)));
+  if (type === 'fail' || isStated || isOpen) return undefined;
+  const isPlain = readers.has(f) || withoutResult.has(f);
+  return isPlain && status === false && unknown === false ? 'okOnlyForCas' : 'unclearOutcome';
+}
 
 function extractInput(f: string, given: Value | undefined, request: OperationFields): Value | undefined {
   if (readers.has(f)) return null;

@@ -10,14 +10,14 @@ import { isList, showValue } from '../history/value.ts';
 import { readEdn } from './edn-text.ts';
 import { ednToValue, writeEdn } from './edn-values.ts';
 import { excerpt } from './excerpt.ts';
-import { cannotBeSorted, type EventReader, type Format } from './format.ts';
+import { cannotBeSorted, type EventReader, type Format, type FormatOptions } from './format.ts';
 import { asJepsen, withInvocations } from './jepsen-output.ts';
 import type { Piece } from './piece.ts';
 import { TextLines } from './text-lines.ts';
 
 export const porcupineJepsen: Format = {
   title: "Jepsen's logs of etcd, as used by Porcupine's tests: read, write and cas on one register",
-  read: () => new LogReader(),
+  read: (options) => new LogReader(options),
   interpret: cannotBeSorted,
   write: function* (events) {
     for (const [event, invocation] of withInvocations(events)) yield formatLine(event, invocation);
@@ -31,8 +31,13 @@ const other = /^(TRACE|DEBUG|INFO|WARN|ERROR|FATAL)\s+\S+\s+-\s+(?!\d|:)|^\s*$/;
 
 class LogReader implements EventReader {
   readonly #lines = new TextLines();
+  readonly #options: FormatOptions;
   #index = 0;
   torn: HistoryError | undefined;
+
+  constructor(options: FormatOptions) {
+    this.#options = options;
+  }
 
   get line(): number {
     return this.#lines.number;
@@ -83,7 +88,10 @@ class LogReader implements EventReader {
     if (process === ':nemesis') return { ...base, process: 'nemesis', type, value };
     const event = { ...base, process: Number(process), type };
     if (type === 'invoke') return { ...event, value: f === 'read' ? null : value };
-    if (f === 'cas' && type === 'fail' && isList(value)) return { ...event, type: 'ok', value: { swapped: false } };
+    if (f === 'cas' && type === 'fail' && isList(value)) {
+      this.#options.onInterpretation?.('observation', this.line);
+      return { ...event, type: 'ok', value: { swapped: false } };
+    }
     return { ...event, value: type === 'ok' ? value : null };
   }
 }

@@ -11,8 +11,8 @@ import type { HistoryEvent } from '../history/operation.ts';
 
 export const porcupineKv: Format = {
   title: "Porcupine's key-value logs: get, put and append of strings",
-  read: ({ asWritten = false }) => edn.read({ independent: false, asWritten }),
-  interpret: () => edn.interpret({ independent: false }),
+  read: (options) => edn.read({ ...options, independent: false, nilReadsMatchAnything: false }),
+  interpret: (options) => edn.interpret({ ...options, independent: false, nilReadsMatchAnything: false }),
   write: function* (events) {
     for (const [event, invocation] of withInvocations(events)) yield formatLine(event, invocation);
   },

@@ -51,7 +51,7 @@ export class HistoryReading implements Iterable<HistoryEvent> {
     const head = { text, piece: this.#withNewlines(piece) };
     this.#head = head.piece;
     this.format = format ?? detectFormat(text);
-    this.#rules = new WellFormed(this.format);
+    this.#rules = new WellFormed(this.format, options);
     this.independent = options.independent ?? detectIndependent(this.format, head) ?? true;
     const { independent } = this;
     this.versioned = independent && detectVersions(this.format, head);

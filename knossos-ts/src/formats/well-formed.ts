@@ -5,7 +5,7 @@
  */
 import { ByProcess } from './by-process.ts';
 import { withWrittenTime, writtenTime } from './exact-times.ts';
-import type { FormatName } from './format.ts';
+import type { FormatName, FormatOptions } from './format.ts';
 import { observed } from './observations.ts';
 import { TransactionNames } from './transaction-names.ts';
 import { withReadPlaceholders } from './transaction-values.ts';
@@ -24,10 +24,12 @@ export class WellFormed {
   #lastIndex = -1;
   readonly #names = new TransactionNames();
   readonly #format: FormatName;
+  readonly #options: FormatOptions;
   /** False once the `noRealTime` marker has been seen. */
   hasRealTime = true;
 
-  constructor(format: FormatName) {
+  constructor(format: FormatName, options: FormatOptions) {
+    this.#options = options;
     this.#format = format;
   }
 
@@ -57,7 +59,8 @@ export class WellFormed {
       return timed(normalized, written);
     }
     if (invocation === undefined) throw uninvoked(process, f, line);
-    const event = observed(named, invocation, written.error ?? null);
+    if (type === 'ok' && (written.error?.text ?? '') !== '') this.#options.onInterpretation?.('okWithError', line);
+    const event = observed(named, invocation, written.error ?? null, line, this.#options);
     if (f !== invocation.f || event.key !== invocation.key || f === 'cas') this.#compare(event, invocation, line);
     this.#open.set(process, event.type === 'info' ? null : undefined);
     return timed(event.key !== null || invocation.key === null ? event : { ...event, key: invocation.key }, written);

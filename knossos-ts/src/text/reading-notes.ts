@@ -16,7 +16,9 @@ type FileFacts = Pick<
 > &
   Pick<ModelsFileAnalysis, 'initialRead'> &
   Requested &
-  Partial<Pick<FileAnalysis, 'tied' | 'events' | 'realTime' | 'ignoredFields' | 'inferredFinalPhase'>>;
+  Partial<
+    Pick<FileAnalysis, 'tied' | 'events' | 'realTime' | 'ignoredFields' | 'interpretations' | 'inferredFinalPhase'>
+  >;
 
 /**
  * Returns one line per note. `holds` tells whether the history satisfies any model. Only then are warnings included
@@ -35,6 +37,7 @@ export function readingNotes(analysis: FileFacts, holds: boolean, ties?: TieRule
     torn === undefined ? undefined : tornWarning(torn),
     orderWarning(disorder === undefined ? {} : { disorder }),
     analysis.ignoredFields && ignoredFieldsWarning(analysis.ignoredFields),
+    ...(analysis.interpretations ?? []).map((sentence) => `Note: ${sentence}`),
     analysis.realTime === false ? realTimeNote(analysis) : tieWarning({ tied, events }, ties),
     holds && observed === false
       ? `Note: ${pluralize(operations, 'operation')}; no read observed another process's write, so little was tested.`

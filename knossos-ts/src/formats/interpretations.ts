@@ -1,0 +1,46 @@
+/** Records where a reader ignored or reinterpreted data in a way that could change the verdict. */
+import { abridged, showValue } from '../history/value.ts';
+
+/** Each sentence receives the names that were reported with it. */
+const sentences = {
+  versions: () =>
+    'Register values were read as [version value], and the versions were ignored, so a read of an old version with the current value goes unnoticed',
+  observation: () =>
+    'Failures that reveal the state, such as a missing key or a rejected cas, were checked as observations',
+  okWithError: () => 'Operations of type ok that have an error were taken as successful',
+  unclearOutcome: () =>
+    'Operations without a clear outcome were taken as indeterminate, which may hide a violation; give them the status ok or fail',
+  okOnlyForCas: () =>
+    'Only cas operations have ok: true, so other operations with ok: false and unknown: false were taken as successful',
+  notFound: () => 'Reads with found: false were taken as reads of null, although they have a value',
+  fields: (names: string) => `Unknown fields were ignored: ${names}`,
+  processes: (names: string) => `The events of named processes were ignored: ${names}`,
+  logLines: () => 'Log lines with an incomplete operation were ignored',
+} as const;
+
+export type Interpretation = keyof typeof sentences;
+
+/** Reports an interpretation. `name` is that of a field or a process. */
+export type OnInterpretation = (kind: Interpretation, line: number, name?: string) => void;
+
+/** Bounds the memory for files whose field names contain data. */
+const maxNames = 100;
+
+/** Collects interpretations. Reading a file again adds nothing new. */
+export class Interpretations {
+  readonly #found = new Map<Interpretation, { line: number; readonly names: Set<string> }>();
+
+  readonly add: OnInterpretation = (kind, line, name) => {
+    const found = this.#found.get(kind) ?? { line, names: new Set() };
+    found.line = Math.min(found.line, line);
+    if (name !== undefined && found.names.size < maxNames) found.names.add(name);
+    this.#found.set(kind, found);
+  };
+
+  /** Returns one sentence for each kind, in line order. */
+  sentences(): readonly string[] {
+    return [...this.#found]
+      .toSorted(([, one], [, other]) => one.line - other.line)
+      .map(([kind, { line, names }]) => `${sentences[kind](abridged([...names], showValue))} (first on line ${line}).`);
+  }
+}
