@@ -21,6 +21,7 @@ import { normalizeResults } from './index/normalize-results.ts';
 import { levelsSummary, levelVerdict } from './level-verdicts.ts';
 import { consistencyModels, realTimeModels, type ConsistencyModel } from './models.ts';
 import { type ModelsOptions, requestedLevels, requestedModels, wantsRealTime } from './options.ts';
+import { buildRegularIndex } from './regular.ts';
 import { addVerdicts, judgeTransactional, notForTransactions, transactionOptions } from './transactional.ts';
 import { type ModelsAnalysis, type ModelVerdict, Verdicts, withoutSessions } from './verdict.ts';
 
@@ -312,7 +313,7 @@ export class ModelsCheck {
     const { isLate } = this.#time;
     try {
       const operations = normalizeResults(pairWithTies(this.events, ties, createWatch(isLate)).operations);
-      const built = buildIndex(operations, initial, createWatch(isLate));
+      const built = buildRegularIndex(operations, initial, createWatch(isLate));
       if (built.kind === 'ambiguous') {
         this.#verdicts.put('regular', { valid: 'unknown', reason: 'ambiguous', detail: built.detail });
         return;

@@ -9,6 +9,7 @@ import { flattenEdges } from './evidence/verify.ts';
 import { buildIndex } from './index/build-index.ts';
 import type { HistoryIndex } from './index/history-index.ts';
 import type { ConsistencyModel } from './models.ts';
+import { buildRegularIndex } from './regular.ts';
 import { findDoubleSwap } from './sequential/double-swap.ts';
 import type { Verdicts } from './verdict.ts';
 import { MalformedOperation } from '../data-types/malformed.ts';
@@ -67,7 +68,7 @@ function refute(
   { initial, isLate, bytes }: SearchContext,
 ): Refuted<ModelCounterexample> | undefined {
   try {
-    const built = buildIndex(history, initial, createWatch(isLate));
+    const built = (model === 'regular' ? buildRegularIndex : buildIndex)(history, initial, createWatch(isLate));
     if (built.kind === 'ambiguous') return undefined;
     if (built.kind === 'impossible') {
       const { operation, others } = built.impossible;

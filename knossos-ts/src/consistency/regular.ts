@@ -10,13 +10,48 @@
  * After sorting the writes, a register read takes one binary search, and a list read one pass over its elements.
  */
 import type { Watch } from '../check/watch.ts';
-import type { Operation } from '../history/operation.ts';
+import type { Operation, Value } from '../history/operation.ts';
+import { sameValue, valueKey, type ValueKey } from '../history/value.ts';
 import { formatGap } from '../transactions/graph/describe.ts';
 import type { Edge } from './evidence/edges.ts';
 import { Explainer } from './evidence/explainer.ts';
+import { buildIndex, isListHistory, KeyNumbers, toDraft, type Draft } from './index/build-index.ts';
 import { buildGraph } from './index/graph.ts';
-import { type HistoryIndex, initially, isList, nothing } from './index/history-index.ts';
+import { type HistoryIndex, type Indexed, initially, isList, nothing, type Source } from './index/history-index.ts';
 import { holds, type Outcome } from './verdict.ts';
+
+const writeKey = ({ key }: Draft, value: Value = null): ValueKey => valueKey([key, value]);
+
+/**
+ * Builds the index for `checkRegular`. If several writes have the value that a read returned, its source is the one
+ * that returned last among those invoked before the read returned. If the read is illegal with that source, it is
+ * illegal with every source.
+ * @throws TimeUp
+ */
+export function buildRegularIndex(operations: readonly Operation[], initial: Value, watch: Watch): Indexed {
+  const built = buildIndex(operations, initial, watch);
+  if (built.kind !== 'ambiguous' || isListHistory(operations)) return built;
+  const keys = new KeyNumbers();
+  const drafts = operations.flatMap((operation) => toDraft(operation, keys, false) ?? []);
+  const writes = drafts.filter(({ produced }) => produced !== undefined);
+  const first = new Map(writes.toReversed().map((write) => [writeKey(write, write.produced), write.operation]));
+  const latest = new Map<ValueKey, Operation>();
+  const assumed = new Map<number, Source>();
+  let next = 0;
+  for (const read of drafts.toSorted((one, other) => one.operation.returned - other.operation.returned || 0)) {
+    watch();
+    if (read.observed === undefined) continue;
+    for (let write = writes[next]; write && write.operation.called <= read.operation.returned; write = writes[++next]) {
+      const name = writeKey(write, write.produced);
+      if (write.operation.returned > (latest.get(name)?.returned ?? -1)) latest.set(name, write.operation);
+    }
+    const name = writeKey(read, read.observed);
+    const source = latest.get(name) ?? (sameValue(read.observed, initial) ? undefined : first.get(name));
+    // An indeterminate cas is no safe choice, because its own read would then have to be legal too.
+    if (source?.f !== 'cas' || source.type === 'ok') assumed.set(read.operation.id, source?.id ?? 'initial');
+  }
+  return buildIndex(operations, initial, watch, assumed);
+}
 
 /** @throws TimeUp */
 export function checkRegular(index: HistoryIndex, watch: Watch): Outcome {

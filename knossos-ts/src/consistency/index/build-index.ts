@@ -269,7 +269,7 @@ export class KeyNumbers {
 }
 
 /** Returns undefined for operations that carry no information: failed operations and reads without a result. */
-function toDraft(operation: Operation, keys: KeyNumbers, isOfLists: boolean): Draft | undefined {
+export function toDraft(operation: Operation, keys: KeyNumbers, isOfLists: boolean): Draft | undefined {
   const { type, f } = operation;
   if (type === 'fail' || (f === 'read' && type !== 'ok')) return undefined;
   // A write or cas has no defined meaning in a history of append-only lists.
@@ -324,8 +324,8 @@ export class Producers {
   readonly #initial: ValueKey | undefined;
   readonly #drafts: readonly Draft[];
   readonly #failed: readonly Operation[];
-  /** The draft numbers of the operations that write null, by id. */
-  readonly #deletes = new Map<number, number>();
+  /** The draft numbers by operation id. Built on first use, because few histories need assumptions. */
+  #numbers: ReadonlyMap<number, number> | undefined;
   /**
    * The keys on which a cas writes null. No source is assumed for reads of null on these keys: assuming that a read saw
    * the cas would also require an assumption about which write the cas saw.
@@ -340,9 +340,8 @@ export class Producers {
     this.#drafts = drafts;
     this.#failed = failed;
     this.#initial = initial === undefined ? undefined : valueKey(initial);
-    drafts.forEach(({ operation, key, observed, produced }, number) => {
+    drafts.forEach(({ key, observed, produced }, number) => {
       if (produced === undefined) return;
-      if (produced === null) this.#deletes.set(operation.id, number);
       if (produced === null && observed !== undefined) this.#swappedToNull.add(key);
       const values = (this.#byKey[key] ??= new Map<ValueKey, number>());
       const value = valueKey(produced);
@@ -351,17 +350,21 @@ export class Producers {
   }
 
   /**
-   * Returns the number of the draft that wrote the value, or `initially` for the initial value. If `assumed` is
-   * given and a null has several possible writers, returns the assumed one, or else `nothing`.
+   * Returns the number of the draft that wrote the value, or `initially` for the initial value. Of several possible
+   * writers, returns the assumed one. If `assumed` is given but has none for a null, returns `nothing`.
    * @throws IndexingAborted if the value has no writer or, in all other cases, several possible writers.
    */
   of(observer: Draft, value: Value, assumed?: Assumed): number {
     const found = this.#find(observer.key, value);
     if (found !== undefined && found !== several) return found;
-    if (found === several && value === null && assumed !== undefined && !this.#swappedToNull.has(observer.key)) {
-      const source = assumed.get(observer.operation.id);
-      return source === 'initial' ? initially : (this.#deletes.get(source ?? -1) ?? nothing);
+    const source = found === several ? assumed?.get(observer.operation.id) : undefined;
+    if (source === 'initial') return initially;
+    if (source !== undefined) {
+      this.#numbers ??= new Map(this.#drafts.map(({ operation }, number) => [operation.id, number]));
+      return this.#numbers.get(source) ?? nothing;
     }
+    if (found === several && value === null && assumed !== undefined && !this.#swappedToNull.has(observer.key))
+      return nothing;
     if (found === several) throw new IndexingAborted({ kind: 'ambiguous', detail: this.#ambiguity(observer, value) });
     throw this.#thinAir(observer, value);
   }

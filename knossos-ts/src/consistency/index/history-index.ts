@@ -20,7 +20,7 @@ export const nothing = -2;
 /** The id of the write that a read saw. */
 export type Source = number | 'initial';
 
-/** Maps the id of each read of null to the source that it is assumed to have seen. */
+/** Maps the id of a read with several possible sources to the one that it is assumed to have seen. */
 export type Assumed = ReadonlyMap<number, Source>;
 
 export interface HistoryIndex {
