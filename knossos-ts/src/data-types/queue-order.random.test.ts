@@ -80,7 +80,7 @@ test('indeterminate dequeues on many repeated values exceed the limit, and the v
 
   expect(checkSync(script.events, { model: 'unordered-queue' }).keys[0]?.verdict).toMatchInlineSnapshot(`
     {
-      "detail": "indeterminate dequeues may have taken any of 299 values, which leaves too many possible contents to check; enqueue each value only once to avoid this",
+      "detail": "indeterminate dequeues or drains may have taken any of 299 values, which leaves too many possible contents to check; --model total-queue checks only for lost and invented values, and has no such limit",
       "reason": "memory",
       "valid": "unknown",
     }

@@ -97,7 +97,7 @@ function checkWorkLimit(state: Possibilities): void {
   const [{ length } = []] = state;
   if (state.length * length * length <= maxWork) return;
   throw new TooLarge(
-    `indeterminate dequeues may have taken any of ${length} values, which leaves too many possible contents to check; enqueue each value only once to avoid this`,
+    `indeterminate dequeues or drains may have taken any of ${length} values, which leaves too many possible contents to check; --model total-queue checks only for lost and invented values, and has no such limit`,
   );
 }
 

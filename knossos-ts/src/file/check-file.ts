@@ -37,7 +37,7 @@ import {
   type Undecided,
 } from './file-pass.ts';
 import { judgeInOrder, scanInOrder } from './check-in-order.ts';
-import { ModelChoice, type Judged } from './model-choice.ts';
+import { ModelChoice, type Judged, type Usages } from './model-choice.ts';
 import type { Reading } from './ordered-file.ts';
 import { columnsFitInMemory, heapLimit } from './read-events.ts';
 import { checkParts, partitionByKey } from './partitioned-file.ts';
@@ -63,7 +63,11 @@ const [maxSmallFileBytes, minHeapBytes] = [2 ** 16, 2 ** 26];
 async function checkPlain(path: string, options: CheckFileOptions, startedAt: number): Promise<FileAnalysis> {
   const choice = new ModelChoice(options.model);
   const first = choice.conclude(await checkModel(path, options, choice, startedAt));
-  const analysis = await keepCertainViolations(first, choice.usages, createRechecks(path, options, first));
+  const analysis = await keepCertainViolations(
+    first,
+    choice.usages,
+    createRechecks(path, options, first, choice.usages),
+  );
   return unlessUntested({ ...analysis, milliseconds: performance.now() - startedAt });
 }
 
@@ -71,7 +75,14 @@ async function checkPlain(path: string, options: CheckFileOptions, startedAt: nu
  * Creates the follow-up checks that decide whether a violation is certain. Each gets the full time limit again, because
  * the first check may have used up the time after finding its violation.
  */
-function createRechecks(path: string, options: CheckFileOptions, { model }: FileAnalysis): Rechecks {
+function createRechecks(
+  path: string,
+  given: CheckFileOptions,
+  { model }: FileAnalysis,
+  { emptyString }: Usages,
+): Rechecks {
+  // If the empty string stands for a missing key, so does an initial empty string.
+  const options = emptyString === 'missing' && given.initial === '' ? { ...given, initial: null } : given;
   const recheck = async (more: InternalOptions & { readonly model: FileModel }) =>
     (await checkModel(path, { ...options, witness: false, ...more }, new ModelChoice(more.model), performance.now()))
       .keys;

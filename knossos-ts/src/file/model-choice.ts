@@ -238,7 +238,10 @@ export class ModelDetector {
     const readsEmpty = model === 'cas-register' && (of('read').results & kind.emptyText) !== 0;
     return {
       upserts:
-        model === 'key-value' && of('insert').inputs !== 0 && (of('insert').results & (kind.boolean | kind.map)) === 0,
+        model === 'key-value' &&
+        // A put-if-absent never overwrites.
+        this.#names().some((f) => f.toLowerCase() === 'insert') &&
+        (of('insert').results & (kind.boolean | kind.map)) === 0,
       emptyString: !readsEmpty ? 'value' : mayWriteEmpty ? 'either' : 'missing',
       hasReadArguments: !isInvariant(model) && !only(of('read').inputs | of('get').inputs, kind.emptyText),
       hasLockArguments: !only(of('acquire').inputs | of('release').inputs, 0),

@@ -23,6 +23,9 @@ const items = (value: Json | undefined): readonly Json[] => (Array.isArray(value
 /** Returns the only micro-operation of a send or poll: `[":send", key, message]` or `[":poll", messages]`. */
 const microOperation = ({ value }: RecordedEvent): readonly Json[] => items(items(value)[0]);
 
+/** Jepsen's keys are integers. Maelstrom's are strings, except in its final `assign` operation. */
+const textKey = (key: Json): Json => (typeof key === 'number' ? String(key) : key);
+
 export class KafkaConverter implements RecordedConverter {
   readonly #clients = new Map<number, Client>();
 
@@ -34,11 +37,11 @@ export class KafkaConverter implements RecordedConverter {
     if (f === 'crash') return 'skip';
     if (f === 'poll') return { f, key: noKey, value: Object.fromEntries(client.positions) };
     if (f === 'send') {
-      const [, key, message] = microOperation(invocation);
+      const [, written = null, message] = microOperation(invocation);
+      const key = textKey(written);
       return typeof key === 'string' && typeof message === 'number' ? { f, key, value: message } : null;
     }
-    // In Maelstrom's final `assign` operation, the keys are integers instead of strings.
-    const keys = items(value).map((key) => (typeof key === 'number' ? String(key) : key));
+    const keys = items(value).map(textKey);
     if (f !== 'assign' || !keys.every((key) => typeof key === 'string')) return null;
     if (fields['seek-to-beginning?'] !== true) return listCall(keys);
     client.positions = new Map(keys.map((key) => [key, 0]));
