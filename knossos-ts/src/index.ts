@@ -77,7 +77,12 @@ export type {
   TransactionEdge,
   TransactionEdgeRule,
 } from './transactions/anomalies.ts';
-export type { TransactionAnalysis, TransactionOptions, TransactionVerdict } from './transactions/analysis.ts';
+export type {
+  LostAppends,
+  TransactionAnalysis,
+  TransactionOptions,
+  TransactionVerdict,
+} from './transactions/analysis.ts';
 export { checkTransactions } from './transactions/check-transactions.ts';
 export type { IsolationAnalysis, IsolationAnomaly } from './transactions/isolation/levels.ts';
 export {
@@ -119,6 +124,12 @@ export {
   weakest,
   type ConsistencyModel,
 } from './consistency/models.ts';
+export {
+  describeUnsupportedModel,
+  repeatableReadNote,
+  standardModelName,
+  type ModelAlias,
+} from './consistency/model-names.ts';
 export { modelsAndLevels, type ModelsOptions } from './consistency/options.ts';
 export { deltaAtomicity, type DeltaAtomicity, type LinearizabilityDecision } from './consistency/staleness/delta.ts';
 export { staleReads, type StaleRead } from './consistency/staleness/staleness.ts';

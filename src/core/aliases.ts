@@ -65,14 +65,6 @@ const optionAliases: ReadonlyMap<string, Aliases> = new Map([
 /** Returns the current name of a flag. Both names are without the leading dashes. */
 export const currentFlagName = (flag: string): string => renamedFlags.get(flag) ?? flagSynonyms.get(flag) ?? flag;
 
-/** Elle's names for the same models. */
-const modelSynonyms = aliases({
-  'strong-serializable': 'strict-serializable',
-  'strong-session-serializable': 'session-serializable',
-});
-
-export const currentModelName = (model: string): string => modelSynonyms.get(model) ?? model;
-
 export const currentNetworkKey = (key: string): string => networkKeys.get(key) ?? key;
 
 type OwnerKind = 'system' | 'workload';

@@ -4,14 +4,17 @@ import {
   type IsolationLevel,
   type TransactionModel,
   consistencyModels,
+  describeUnsupportedModel,
   isolationLevels,
+  standardModelName,
   transactionModels,
 } from 'knossos-ts';
-import { invariant } from '../core/errors.ts';
+import { UsageError, invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection, RingNode, Vocabulary } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
 import type { Picture } from '../core/picture.ts';
+import { unknownName } from '../core/suggest.ts';
 import { type Duration, milliseconds } from '../core/time.ts';
 import type { Call, ClientContext, ClientMachine } from './client.ts';
 import type { ComposeProject } from './compose-project.ts';
@@ -71,6 +74,23 @@ export const workloadProperties = [
 
 /** A guarantee that a system can claim. */
 export type Guarantee = AnyConsistencyModel | (typeof workloadProperties)[number];
+
+/**
+ * Returns the model in `known` that `given` refers to, also by one of Jepsen's or Elle's names.
+ * @throws UsageError if there is none. `kind` says what the name should have been.
+ */
+export function findGuarantee<Model extends Guarantee>(
+  given: unknown,
+  known: readonly Model[],
+  kind: string = 'consistency model',
+): Model {
+  const name = String(given);
+  const standard = standardModelName(name).replace('strong-session-serializable', 'session-serializable');
+  const model = known.find((one) => one === name) ?? known.find((one) => one === standard);
+  if (model !== undefined) return model;
+  const unsupported = describeUnsupportedModel(name);
+  throw unsupported === undefined ? unknownName(kind, name, known) : new UsageError(unsupported);
+}
 
 export const isAnyTransactionModel = (model: Guarantee): model is AnyTransactionModel =>
   (anyTransactionModels as readonly Guarantee[]).includes(model);

@@ -202,6 +202,8 @@ export interface ModelReport {
   readonly refutation?: Refutation;
   /** Another model whose verdict implies this one. Missing if this model was checked directly. */
   readonly impliedBy?: string;
+  /** Sentences about a problem that the model allows, for the summary of the run. */
+  readonly note?: string;
 }
 
 /** Operations that contradict the model. */

@@ -20,7 +20,7 @@ import type {
 import { recordDefinition } from './defining-files.ts';
 import { isRedirect } from './failures.ts';
 import { nodeCommand } from './node-command.ts';
-import { claimedModels, normalizeOptions, resolveField } from './options.ts';
+import { claimedIsolation, claimedModels, normalizeOptions } from './options.ts';
 import { reach } from './reach.ts';
 import { adaptRoles, checkNodeCount, locateNode, roleFields } from './roles.ts';
 import { RoutingClient } from './routing-client.ts';
@@ -368,11 +368,11 @@ function storeClaims(
   operations: readonly string[],
   options: Options,
 ): readonly Claim[] {
-  const { isolation, locksExpire = false } = store;
+  const { locksExpire = false } = store;
   const models = claimedModels(store, options);
   const isExpiring = (f: string): boolean => locksExpire && (f === 'acquire' || f === 'release');
   const expiring = operations.filter(isExpiring);
-  const isolationLevel = resolveField(options, isolation);
+  const isolationLevel = claimedIsolation(store, options);
   return [
     ...models.flatMap((model) => [
       plainClaim(

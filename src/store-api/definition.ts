@@ -2,6 +2,7 @@
 import type { Vocabulary } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
 import type { AddressMap } from '../protocol/service.ts';
+import type { ModelAlias } from 'knossos-ts';
 import type { AnyConsistencyModel, AnyTransactionModel, Violation } from '../protocol/system.ts';
 import type { TransactionPart } from '../protocol/transactions.ts';
 
@@ -90,7 +91,7 @@ export interface StartedNode extends StoreNode {
 export type NodeCommand = readonly string[] | { readonly [name: string]: readonly string[] };
 
 /** One consistency model, or a list of models that the store claims to satisfy all at once. */
-export type ClaimedModels = AnyConsistencyModel | readonly AnyConsistencyModel[];
+export type ClaimedModels = AnyConsistencyModel | ModelAlias | readonly (AnyConsistencyModel | ModelAlias)[];
 
 /** The node that a client connects to. */
 export interface StoreAddress {
@@ -301,7 +302,10 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   /** @deprecated Use `claim`. */
   readonly promise?: ClaimedModels | ((options: Options) => ClaimedModels);
   /** The isolation level claimed for transactions, if `claim` covers only single operations. Default: none. */
-  readonly isolation?: AnyTransactionModel | ((options: Options) => AnyTransactionModel | undefined);
+  readonly isolation?:
+    | AnyTransactionModel
+    | ModelAlias
+    | ((options: Options) => AnyTransactionModel | ModelAlias | undefined);
   /**
    * Explains a violation from known behavior of the store, in full sentences. Reports show the text as the likely
    * cause. It does not affect the verdict.

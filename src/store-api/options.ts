@@ -1,18 +1,40 @@
 /** The options of a store definition, and the fields that depend on them. */
-import type { AnyConsistencyModel, OptionDefinition } from '../protocol/system.ts';
+import {
+  type AnyConsistencyModel,
+  type AnyTransactionModel,
+  type OptionDefinition,
+  anyConsistencyModels,
+  anyTransactionModels,
+  findGuarantee,
+} from '../protocol/system.ts';
 import type { ClaimedModels, DescribedOption, Options, StoreDefinition } from './definition.ts';
 
 /** Resolves a field that may be a function of the options. */
-export const resolveField = <M extends ClaimedModels | undefined>(
-  options: Options,
-  field: M | ((options: Options) => M),
-): M => (typeof field === 'function' ? field(options) : field);
+const resolveField = <M extends ClaimedModels | undefined>(options: Options, field: M | ((options: Options) => M)): M =>
+  typeof field === 'function' ? field(options) : field;
 
-/** Returns the models that a store claims under these options, without duplicates. */
+/** Returns the models that a store claims under these options, without duplicates. @throws UsageError */
 export const claimedModels = (
   { promise = [], claim = promise }: Pick<StoreDefinition, 'claim' | 'promise'>,
   options: Options,
-): readonly AnyConsistencyModel[] => [...new Set([resolveField(options, claim)].flat())];
+  title: string = 'the store',
+): readonly AnyConsistencyModel[] => [
+  ...new Set(
+    [resolveField(options, claim)]
+      .flat()
+      .map((name) => findGuarantee(name, anyConsistencyModels, `model in the field claim of ${title}`)),
+  ),
+];
+
+/** Returns the isolation level that a store claims under these options. @throws UsageError */
+export function claimedIsolation(
+  { isolation }: Pick<StoreDefinition, 'isolation'>,
+  options: Options,
+  title: string = 'the store',
+): AnyTransactionModel | undefined {
+  const name = resolveField(options, isolation);
+  return name === undefined ? undefined : findGuarantee(name, anyTransactionModels, `isolation of ${title}`);
+}
 
 type OptionFields = NonNullable<StoreDefinition['options']>;
 

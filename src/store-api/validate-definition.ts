@@ -1,9 +1,8 @@
 /** Checks a store definition, which may come from JavaScript without types. */
 import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
-import { anyConsistencyModels, anyTransactionModels } from '../protocol/system.ts';
 import type { StoreDefinition, StoreRole } from './definition.ts';
-import { claimedModels, defaultOptions, resolveField } from './options.ts';
+import { claimedIsolation, claimedModels, defaultOptions } from './options.ts';
 import { checkNodeCount } from './roles.ts';
 import { functionNames } from './store-connection.ts';
 
@@ -97,8 +96,8 @@ export function validateDefinition(given: object): void {
   if (store.claim !== undefined && store.promise !== undefined)
     throw new UsageError(`The field promise of ${title} is the former name of claim. Remove one of them.`);
   if ((store.claim ?? store.promise) === undefined) throw new UsageError(`The field claim of ${title} is missing.`);
-  const claimed = claimedModels(store, options);
-  const isolation = resolveField(options, store.isolation);
+  const claimed = claimedModels(store, options, title);
+  claimedIsolation(store, options, title);
   if (fields['command'] !== undefined && ports === undefined && store.roles === undefined)
     throw new UsageError(`The field ports of ${title} is missing.`);
   if ((fields['members'] === undefined) !== (fields['setMembers'] === undefined))
@@ -118,11 +117,6 @@ export function validateDefinition(given: object): void {
       `The field failoverWithin of ${title} must be in seconds, above 0 and at most ${maxFailoverSeconds}; got ${failoverWithin}.`,
     );
   if (claimed.length === 0) throw new UsageError(`The field claim of ${title} must list at least one model.`);
-  for (const model of claimed)
-    if (!anyConsistencyModels.includes(model))
-      throw unknownName(`model in the field claim of ${title}`, model, anyConsistencyModels);
-  if (isolation !== undefined && !anyTransactionModels.includes(isolation))
-    throw unknownName(`isolation of ${title}`, isolation, anyTransactionModels);
 }
 
 function validateFields(fields: object, allowed: { readonly [field: string]: string }, title: string): void {

@@ -1,5 +1,11 @@
 /** Implements `knossos-ts check`. `harness check` calls the same code for a history file. */
 import { existsSync, statSync } from 'node:fs';
+import {
+  checkedModelName,
+  describeUnsupportedModel,
+  repeatableReadNote,
+  standardModelName,
+} from '../consistency/model-names.ts';
 import { modelsAndLevels } from '../consistency/options.ts';
 import { overallVerdict } from '../consistency/verdict.ts';
 import { checkFile } from '../file/check-file.ts';
@@ -80,10 +86,17 @@ export async function checkCommand(path: string, flags: CheckFlags, context: Che
     const options = { ...common, ...parseModelsFlags(flags.models, flags) };
     const { analysis, advice, ...loaded } = await checkAndLoad(path, context, options, checkModelsFile);
     const valid = overallVerdict(analysis);
+    const meaning = flags.models.split(',').map(standardModelName).includes('repeatable-read')
+      ? [`Note: ${repeatableReadNote}`]
+      : [];
     return {
       exitCode: toExitCode(valid),
       output: isJson ? analysisJson(analysis) : modelsText(analysis),
-      notes: [...readingNotes(analysis, valid === true || analysis.holds.length > 0, options.ties), ...advice],
+      notes: [
+        ...readingNotes(analysis, valid === true || analysis.holds.length > 0, options.ties),
+        ...meaning,
+        ...advice,
+      ],
       analysis,
       ...loaded,
     };
@@ -185,11 +198,15 @@ function parseModelsFlags(names: string, flags: CheckFlags): ModelsFileOptions {
     if (flags[flag] !== undefined)
       throw new UsageError(`--${flag} and --models cannot be used together. Remove one of them.`);
   }
-  const models =
-    names === 'all'
-      ? names
-      : names.split(',').flatMap((name) => parseChoice('consistency model', name, modelsAndLevels, ['all']) ?? []);
+  const models = names === 'all' ? names : names.split(',').flatMap((name) => parseModelName(name) ?? []);
   return { ...parseSharedFlags(flags), models };
+}
+
+function parseModelName(name: string): (typeof modelsAndLevels)[number] | undefined {
+  const unsupported = describeUnsupportedModel(name);
+  if (unsupported !== undefined) throw new UsageError(unsupported);
+  const known = modelsAndLevels.find((one) => one === checkedModelName(name));
+  return known ?? parseChoice('consistency model', name, modelsAndLevels, ['all']);
 }
 
 function parseSharedFlags(flags: CheckFlags): Pick<FileOptions, 'initial' | 'budget' | 'ties' | 'witness' | 'workers'> {

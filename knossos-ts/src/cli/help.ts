@@ -22,7 +22,7 @@ export const help: string = `knossos-ts: checks whether a history of concurrent 
                          or isolation levels (for transactions): read-uncommitted, read-committed, read-atomic,
                          snapshot-isolation, serializable, strict-serializable. Except for read-atomic, the
                          prefix strong-session- adds process order to a level, and strong- adds real-time order
-                         (for serializable, use strict-serializable).
+                         (strong-serializable is strict-serializable). Elle's names, such as PL-2.99, work too.
                          all includes neither regular nor the isolation levels.
   -f, --format FORMAT    the format of the file (default: detected from its first lines):
 ${formatLines.join('\n')}

@@ -3,14 +3,16 @@ import type { Budget } from '../check/options.ts';
 import type { Value } from '../history/operation.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import { allLevels, impliesLevel, type IsolationLevel } from '../transactions/isolation/levels.ts';
+import { checkedModelName, describeUnsupportedModel, type ModelAlias } from './model-names.ts';
 import { consistencyModels, realTimeModels, type ConsistencyModel } from './models.ts';
 
 export interface ModelsOptions {
   /**
    * The consistency models and isolation levels to check. Other models are checked only if that helps to decide a
-   * listed model. `all` includes neither `regular` nor the isolation levels.
+   * listed model. `all` includes neither `regular` nor the isolation levels. The result lists an alias under the
+   * name of the model that was checked.
    */
-  readonly models: 'all' | readonly (ConsistencyModel | IsolationLevel)[];
+  readonly models: 'all' | readonly (ConsistencyModel | IsolationLevel | ModelAlias)[];
   /** The initial value of every key. Default: null. Lists start empty. */
   readonly initial?: Value;
   /**
@@ -27,7 +29,7 @@ export interface ModelsOptions {
   readonly signal?: AbortSignal;
 }
 
-/** The names that `models` accepts, other than `all`. */
+/** The names that `models` accepts, other than `all` and aliases. */
 export const modelsAndLevels: readonly (ConsistencyModel | IsolationLevel)[] = [...consistencyModels, ...allLevels];
 
 /**
@@ -37,14 +39,22 @@ export const modelsAndLevels: readonly (ConsistencyModel | IsolationLevel)[] = [
  */
 export function requestedModels({ models }: Pick<ModelsOptions, 'models'>): ReadonlySet<ConsistencyModel> {
   if (models === 'all') return new Set(consistencyModels.filter((model) => model !== 'regular'));
-  const unknown = models.find((model) => !modelsAndLevels.includes(model));
-  if (unknown === undefined) return new Set(consistencyModels.filter((model) => models.includes(model)));
-  throw new Error(`Unknown consistency model "${unknown}". Available: all, ${modelsAndLevels.join(', ')}`);
+  const unknown = models.find((model) => !modelsAndLevels.some((name) => name === checkedModelName(model)));
+  if (unknown === undefined) return new Set(namedIn(models, consistencyModels));
+  throw new Error(
+    describeUnsupportedModel(unknown) ??
+      `Unknown consistency model "${unknown}". Available: all, ${modelsAndLevels.join(', ')}`,
+  );
 }
+
+const namedIn = <Name extends string>(names: readonly string[], known: readonly Name[]): readonly Name[] => {
+  const checked = new Set(names.map(checkedModelName));
+  return known.filter((name) => checked.has(name));
+};
 
 /** The isolation levels that are requested by name, strongest first. */
 export const requestedLevels = ({ models }: Pick<ModelsOptions, 'models'>): readonly IsolationLevel[] =>
-  models === 'all' ? [] : allLevels.filter((level) => models.includes(level));
+  models === 'all' ? [] : namedIn(models, allLevels);
 
 /** Whether a requested model or level depends on real time. */
 export const wantsRealTime = (options: Pick<ModelsOptions, 'models'>): boolean =>

@@ -19,12 +19,14 @@ const maxEdges = 12;
  */
 export function modelsText(analysis: ModelsFileAnalysis): string {
   const { verdicts, levels, transactions, operations, format, readMilliseconds, milliseconds } = analysis;
-  const isolation = transactions?.isolation;
+  const { isolation, lostAppends: lost } = transactions ?? {};
   const whyUndecided = [...(transactions?.verdicts.values() ?? [])].find((one) => one.valid === 'unknown')?.detail;
   const ofLevels = levels === undefined ? isolation && isolationText(isolation, whyUndecided) : levelsText(levels);
   const shown = levels === undefined && isolation !== undefined ? weakestAnomalies(isolation) : [];
   return [
-    ...(ofLevels === undefined ? [] : [...ofLevels, ...writeCycleNote(analysis), '']),
+    ...(ofLevels === undefined
+      ? []
+      : [...ofLevels, ...writeCycleNote(analysis), ...(lost === undefined ? [] : [`- ${lost.sentence}`]), '']),
     ...(verdicts.size === 0 ? [] : [...verdictsText(analysis, new Set(shown.map(({ sentence }) => sentence))), '']),
     `${pluralize(operations, 'operation')} (${format}) read in ${formatElapsed(readMilliseconds)} and checked in ${formatElapsed(milliseconds - readMilliseconds)}.`,
   ]

@@ -40,6 +40,16 @@ export interface TransactionAnalysis {
    * uncommitted then misses most write cycles.
    */
   readonly hasHiddenWriteOrder?: boolean;
+  /** Set if acknowledged appends to lists vanished. Most isolation levels allow that. */
+  readonly lostAppends?: LostAppends;
+}
+
+/** Acknowledged appends that no read shows, although a read of their key started after the acknowledgement. */
+export interface LostAppends {
+  readonly count: number;
+  /** The ids of their transactions. */
+  readonly operations: readonly number[];
+  readonly sentence: string;
 }
 
 /** The result of the checker for lists or for plain registers. */

@@ -107,7 +107,7 @@ function ofModels(analysis: ModelsFileAnalysis): Findings {
   return {
     valid,
     headline,
-    summary,
+    summary: [summary, analysis.transactions?.lostAppends?.sentence ?? []].flat().join(' '),
     violations: refuted.map(cycleViolation),
     // Some keys may be linearizable even if the whole history is not.
     isConfirmed: (_, found, isWhole) => found === overall || (overall === false && !isWhole),

@@ -13,10 +13,12 @@ const root = mkdtempSync(join(tmpdir(), 'maelstrom-'));
 afterAll(() => rmSync(root, { recursive: true }));
 
 /** Writes a folder as Maelstrom does, with one event per millisecond, and checks it. */
-async function check(workload: string, events: readonly string[], flags: FlagValues = {}) {
+async function check(workload: string, events: readonly string[], flags: FlagValues = {}, pausesAt = Infinity) {
   const path = join(root, workload, '20240101T000000.000Z');
   mkdirSync(join(path, 'node-logs'), { recursive: true });
-  const lines = events.map((event, index) => `{:index ${index}, :time ${index * 1e6}, ${event}}\n`);
+  const lines = events.map(
+    (event, index) => `{:index ${index}, :time ${index * 1e6 + (index >= pausesAt ? 10e9 : 0)}, ${event}}\n`,
+  );
   writeFileSync(join(path, 'history.edn'), lines.join(''));
   let output = '';
   const terminal = { print: (text: string) => void (output += text), note: () => {}, colour: false };
@@ -152,4 +154,47 @@ test('history.txt is read with --workload, and that flag is suggested if no mode
   expect(await checkCommand({ path }, terminal)).toMatchObject({ exitCode: 2 });
   expect(notes.at(-1)).toBe('If Maelstrom recorded this history, use --workload unique-ids.');
   expect(await checkCommand({ path, workload: 'unique-ids' }, terminal)).toMatchObject({ exitCode: 1 });
+});
+
+test("a claim may have Elle's name, and a pass names the lost commits", async () => {
+  const events = [
+    ...operation(0, 'txn', '[[:append 1 1]]'),
+    ...operation(1, 'txn', '[[:append 1 2]]'),
+    ...operation(2, 'txn', '[[:r 1 nil]]', '[[:r 1 [2]]]'),
+  ];
+  const { exitCode, outcome } = await check('txn-list-append', events, { claim: 'PL-2.99' });
+  expect([exitCode, outcome?.reasons]).toMatchInlineSnapshot(`
+    [
+      0,
+      [
+        "Lost commits: no read shows 1 acknowledged append of 1 transaction: 1 to key k1 (#1). Later reads of the same keys succeeded, so the store lost these writes or served stale reads. Serializability allows that, but strict serializability does not.",
+        "repeatable-read has Adya's meaning (PL-2.99), which equals serializable in a history without predicate reads. Vendors' levels of that name are weaker: for PostgreSQL's, check snapshot-isolation; for MySQL's, read-committed.",
+        "Checked against --claim repeatable-read instead of the claims of the program.",
+      ],
+    ]
+  `);
+  await expect(check('txn-list-append', events, { claim: 'monotonic-atomic-view' })).rejects.toThrow(
+    'The nearest levels are read-committed (weaker) and read-atomic (stronger).',
+  );
+});
+
+test('a final phase without flags is inferred, but not inside a partition', async () => {
+  const [add, read] = [operation(0, 'add', '1'), operation(1, 'read', 'nil', '[]')];
+  const partition = nemesis('start-partition', ':one', '[:isolated {"n0" #{"n1"}, "n1" #{"n0"}}]');
+  const { exitCode, outcome } = await check('g-set', [...add, ...read], {}, 2);
+  expect([exitCode, outcome?.reasons.at(-1)]).toMatchInlineSnapshot(`
+    [
+      1,
+      "No operation is marked as final, so the final phase was inferred from the pause before it.",
+    ]
+  `);
+  expect((await check('g-set', [...partition, ...add, ...read], {}, 4)).exitCode).toBe(2);
+});
+
+test('the keys of a log may be integers', async () => {
+  const { exitCode } = await check('kafka', [
+    ...operation(0, 'send', '[[:send 1 10]]', '[[:send 1 [0 10]]]'),
+    ...operation(0, 'send', '[[:send 1 11]]', '[[:send 1 [0 11]]]'),
+  ]);
+  expect(exitCode).toBe(1);
 });

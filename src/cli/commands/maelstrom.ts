@@ -1,11 +1,10 @@
 /** `harness maelstrom`: translates Maelstrom's command line into `harness test` or `harness serve`. */
 import { readFileSync } from 'node:fs';
-import { currentModelName } from '../../core/aliases.ts';
 import { StartupError, UsageError, messageOf } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { impliesTransactionModel } from '../../run/judge/transactions.ts';
 import { durationLimits, rateLimits } from '../../run/plan/plan.ts';
-import { type AnyTransactionModel, anyTransactionModels } from '../../protocol/system.ts';
+import { anyTransactionModels, findGuarantee } from '../../protocol/system.ts';
 import type { Reporter } from '../../report/reporter.ts';
 import { type FlagValues, readCount, readNumber, readSeconds, readString } from '../flag-values.ts';
 import type { Terminal } from '../terminal.ts';
@@ -145,18 +144,13 @@ function readWorkloadOptions(flags: FlagValues, workload: string): readonly stri
  * claim applies.
  */
 function readClaim(flags: FlagValues): string | undefined {
-  const levels = (readString(flags, 'consistency-models') ?? 'strict-serializable').split(',').map(findLevel);
+  const levels = (readString(flags, 'consistency-models') ?? 'strict-serializable')
+    .split(',')
+    .map((name) => findGuarantee(name, anyTransactionModels));
   const strongest = levels.find((level) =>
     levels.every((other) => level === other || impliesTransactionModel(level, other)),
   );
   if (strongest === undefined)
     throw new UsageError(`None of ${levels.join(', ')} implies the others. Run one test for each model.`);
   return strongest === 'strict-serializable' ? undefined : strongest;
-}
-
-function findLevel(text: string): AnyTransactionModel {
-  const name = currentModelName(text.trim());
-  const level = anyTransactionModels.find((one) => one === name);
-  if (level === undefined) throw unknownName('consistency model', name, anyTransactionModels);
-  return level;
 }

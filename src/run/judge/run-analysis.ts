@@ -1,5 +1,5 @@
 /** Analyzes the plan and history of a run and builds its report. Used by the `test` and `analyze` commands. */
-import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
+import { type HistoryEvent, type Operation, operationsIn, repeatableReadNote } from 'knossos-ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { capitalize, formatCount } from '../../core/format.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
@@ -118,7 +118,12 @@ export async function analyze(
   const found = { ...conditions, models, findings, operations, marks, shrunk, readLogs };
   const divergence = { peeks: replicas?.divergent ?? [], divergence: replicas?.found.refutation?.sentence };
   const { incidents, roles } = await explainFailures(test, { ...found, ...divergence }, clocks);
-  const notes = [...counted.notes, ...assumptionNotes(test, conditions, incidents, excused), ...remarks];
+  const notes = [
+    ...new Set(models.flatMap(({ note }) => note ?? [])),
+    ...counted.notes,
+    ...assumptionNotes(test, conditions, incidents, excused),
+    ...remarks,
+  ];
   const subject = describeTest(test, operations, replicas !== null);
   return {
     schema: 1,
@@ -429,6 +434,7 @@ function collectNotes(
     ...(imported?.hasFinalFlags === false && finalFrom !== Infinity
       ? ['No operation is marked as final, so the final phase was inferred from the pause before it.']
       : []),
+    ...(claimsOf(test).some(({ model }) => model === 'repeatable-read') ? [repeatableReadNote] : []),
     ...(torn ? ['The last line of the history is incomplete and was ignored.'] : []),
     ...(plan.claim === undefined
       ? []

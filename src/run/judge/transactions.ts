@@ -57,14 +57,17 @@ function withPlainResult(event: HistoryEvent): HistoryEvent {
 }
 
 function toResult(model: AnyTransactionModel, analysis: TransactionAnalysis): ModelResult {
-  const { verdicts, transactions, isolation, hasHiddenWriteOrder = false } = analysis;
+  const { verdicts, transactions, isolation, lostAppends, hasHiddenWriteOrder = false } = analysis;
   const own = isTransactionModel(model) ? verdicts.get(model) : undefined;
   const verdict = own ?? isolationVerdict(analysis, levelFor(model));
   if (verdict.valid === 'unknown') return undecided(verdict.detail);
   if (verdict.valid) {
     const summary = `no ${own === undefined ? 'anomalies' : 'cycles'} in ${pluralize(transactions, 'transaction')}`;
     const isPartial = model === 'read-uncommitted' && hasHiddenWriteOrder;
-    return held(isPartial ? `${summary}; ${uncheckedCycles}` : summary);
+    return {
+      ...held(isPartial ? `${summary}; ${uncheckedCycles}` : summary),
+      ...(lostAppends && { note: lostAppends.sentence }),
+    };
   }
   const { anomaly = 'no-order', sentence, operations, cycle, verified } = verdict.counterexample;
   if (operations.length === 0) return undecided('the checker found no counterexample in time');

@@ -22,10 +22,11 @@ import {
   type System,
   anyConsistencyModels,
   adminFunctions,
+  findGuarantee,
 } from '../../protocol/system.ts';
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { areClaimsDecidable } from '../judge/model-reports.ts';
-import { currentModelName, currentOptionName, renameKeys } from '../../core/aliases.ts';
+import { currentOptionName, renameKeys } from '../../core/aliases.ts';
 import { type Catalogue, find, systemFor } from './catalogue.ts';
 import { withFaultPattern } from './fault-pattern.ts';
 import { parseNetwork } from './network.ts';
@@ -394,9 +395,7 @@ function findBug(system: System, name: string): Bug {
 
 function findModel(name: string, { property }: Test['workload']): Guarantee {
   const models = property === undefined ? anyConsistencyModels : [...anyConsistencyModels, property.name];
-  const model = models.find((candidate) => candidate === currentModelName(name));
-  if (model === undefined) throw unknownName('consistency model', name, models);
-  return model;
+  return findGuarantee(name, models);
 }
 
 function parseConcurrency(text: string, nodeCount: number): number {

@@ -11,6 +11,7 @@ import {
   offenderSearchTimeout,
   timeLimitReached,
   type IsolationResult,
+  type LostAppends,
   type TransactionVerdict,
 } from '../../analysis.ts';
 import { isCycle } from '../../anomalies.ts';
@@ -29,6 +30,7 @@ import {
 import { ListProofs, type Proof } from './list-proofs.ts';
 import { type ListHistory, streamedLists, type ListTransactions } from './list-transactions.ts';
 import { inferListVersions } from './list-versions.ts';
+import { findLostAppends } from './lost-appends.ts';
 import { Outcome } from '../transaction-columns.ts';
 import { ListVerifier } from './verify-lists.ts';
 import { VersionGraph } from '../version-graph.ts';
@@ -40,6 +42,7 @@ export interface JudgedLists {
   readonly happened: number;
   /** Whether some list was skipped because an element was appended to it twice. */
   readonly isAmbiguous: boolean;
+  readonly findLost: () => LostAppends | undefined;
 }
 
 /**
@@ -62,6 +65,7 @@ export function judgeLists(
     proofs: new ListProofs(lists, known, found, operation).all(judged.cycles),
     happened: found.versions.happened.reduce((sum, one) => sum + one, 0),
     isAmbiguous: found.isAmbiguous,
+    findLost: () => findLostAppends({ lists, positions, operation }, known, found),
   };
 }
 
@@ -112,7 +116,8 @@ export function checkListColumns(
   const isLate = offenderSearchTimeout(started, deadline);
   const prefixes = new JudgedPrefixes(history);
   const verdicts = new Map(transactionModels.map((model) => [model, listVerdict(model, prefixes, judged, isLate)]));
-  return { verdicts, transactions: judged.happened, isolation };
+  const lostAppends = judged.findLost();
+  return { verdicts, transactions: judged.happened, isolation, ...(lostAppends && { lostAppends }) };
 }
 
 const unknownDetails = {
