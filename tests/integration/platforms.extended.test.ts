@@ -2,8 +2,11 @@
  * Tests the harness on other platforms, which are imitated by tests/fixtures/other-system.js and by scripts on the
  * PATH.
  */
+import { once } from 'node:events';
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { hostname } from 'node:os';
+import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type Owner, currentOwner } from '../../src/environments/docker/leftovers.ts';
@@ -113,4 +116,27 @@ describe('the command line', () => {
       err: `${note}\nNodes cannot be started on Windows. Use WSL2, or --env sim.`,
     });
   });
+});
+
+test('npm test skips the container tests if the engine runs but no image can be built, as on a Mac', async () => {
+  using project = new TempProject();
+  const answers: { readonly [path: string]: unknown } = {
+    _ping: 'OK',
+    version: { Version: '28.0.0', ApiVersion: '1.48' },
+    info: { OperatingSystem: 'Docker Desktop', OSType: 'linux', Architecture: 'riscv64', KernelVersion: '6.10' },
+    'images/json': [],
+  };
+  await using engine = createServer(({ url = '' }, response) => {
+    const answer = answers[url.replace(/^\/|\?.*/g, '')];
+    response.writeHead(answer === undefined ? 404 : 200, { 'Content-Type': 'application/json', Connection: 'close' });
+    response.end(JSON.stringify(answer ?? { message: 'No such image' }));
+  }).listen(project.path('engine.sock'));
+  await once(engine, 'listening');
+  const { exitCode, stdout } = await execa('npx', ['vitest', 'run', '--project=docker'], {
+    cwd: join(import.meta.dirname, '../..'),
+    env: { DOCKER_HOST: `unix://${project.path('engine.sock')}`, HARNESS_PULL: 'never' },
+    reject: false,
+  });
+  expect(stdout).toMatch(/^Skipped 1 test: The images could not be built.*riscv64.*Set HARNESS_PULL=missing/ms);
+  expect(exitCode).toBe(0);
 });
