@@ -1,5 +1,5 @@
 /** Runs the compiled CLI in a temporary project folder. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -20,7 +20,8 @@ export class TempProject implements Disposable {
 
   /** `variables` are added to the environment of each child process. */
   constructor(variables: { readonly [name: string]: string } = {}, folderPrefix = 'harness-cli-') {
-    this.folder = mkdtempSync(join(tmpdir(), folderPrefix));
+    // On macOS, the temporary folder is behind a symbolic link.
+    this.folder = realpathSync(mkdtempSync(join(tmpdir(), folderPrefix)));
     this.#variables = { NO_COLOR: '1', ...variables };
   }
 

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -9,7 +9,7 @@ import { fakeCatalogue, fakeTest } from '../testing/fake-test.ts';
 
 let folder = '';
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'recorded-'));
+  folder = realpathSync(mkdtempSync(join(tmpdir(), 'recorded-')));
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
