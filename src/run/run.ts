@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { type HistoryEvent, formatEdnLines } from 'knossos-ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import type { Choices } from '../core/choices.ts';
-import { Interruption, StartupError, UnsupportedError, messageOf } from '../core/errors.ts';
+import { Interruption, StartupError, UnsupportedError, UsageError, messageOf } from '../core/errors.ts';
 import { MachineError, inResultsFolder } from '../core/machine-error.ts';
 import type { Deployment, Environment, ObservedMessage } from '../environments/environment.ts';
 import { setAssertionsEnabled } from '../protocol/assertion.ts';
@@ -171,13 +171,18 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
   }
 }
 
-/** Adds to the failed start of a simulated store how to try it on real time, and where its logs are. */
+/** Adds to the failed start of a simulated store or a project where its logs are, and how to try it on real time. */
 function withNextSteps(error: unknown, settings: RunSettings, folder: RunFolder | null): unknown {
   const { test, program, environment } = settings;
-  if (test.system.kind !== 'service' || environment.name !== 'sim') return error;
-  if (!(error instanceof StartupError || error instanceof UnsupportedError)) return error;
-  if (folder !== null && listLogFiles(folder.path, test.plan.nodes).length === 0) return error;
-  error.message += `\nThe store was not tried outside the simulation. To see whether it fails there too: ${realTimeCommand(test, program, 'none')}`;
+  if (test.system.kind !== 'service' || !(error instanceof UsageError)) return error;
+  const services = test.system.project?.services.map(({ name }) => `service-${name}`);
+  const isSimulated = environment.name === 'sim';
+  const isFailedStart = error instanceof StartupError || error instanceof UnsupportedError;
+  if (isSimulated ? !isFailedStart : services === undefined || folder === null) return error;
+  if (folder !== null && listLogFiles(folder.path, [...test.plan.nodes, ...(services ?? [])]).length === 0)
+    return error;
+  if (isSimulated)
+    error.message += `\nThe store was not tried outside the simulation. To see whether it fails there too: ${realTimeCommand(test, program, 'none')}`;
   error.message +=
     folder === null ? `\nTo keep the logs: ${commandOf(settings)}` : `\nThe logs and files are in ${folder.path}`;
   return error;

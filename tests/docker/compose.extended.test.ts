@@ -273,6 +273,10 @@ test.each([
     },
     'db exited with code 5: Error: no disk',
   ],
+  [
+    { kv: kv('sleep 999'), init: kv('echo waiting; sleep 999', { expose: [] }) },
+    'The project did not start. The job init has not finished.',
+  ],
 ])('explains failed start %#', async (services, message) => {
   using project = await withServices(services);
   expect(await testCompose(project, '--time-limit 1')).toMatchObject({

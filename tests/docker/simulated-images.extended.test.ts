@@ -174,6 +174,11 @@ it.each([
   ['through network_mode', kv('true'), shell('true', { network_mode: 'service:kv' })],
   ['init shares the volume data with kv', kv('true', ['data:/in']), shell('sleep 1; false', { volumes: ['data:/in'] })],
   ['does not run health checks, so init', kv('false', [], after('init', 'service_healthy')), shell('sleep 999')],
+  [
+    'The project did not start. The job init has not finished.\nIts log ends with\n    waiting',
+    kv('sleep 999'),
+    shell('printf waiting; sleep 999'),
+  ],
   ['init did not finish', kv('true', [], after('init', 'service_completed_successfully')), shell('sleep 999')],
 ])(
   'a failed start says "%s"',

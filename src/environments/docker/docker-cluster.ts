@@ -138,6 +138,10 @@ export class ContainerPlatform implements NodePlatform {
     await (this.#containers.startInOrder?.(node, start) ?? start());
   }
 
+  explainFailedStart(error: Error): void {
+    this.#containers.explainFailedStart?.(error);
+  }
+
   async findCrashLoop(node: NodeId): Promise<string | null> {
     return (await this.#containers.findCrashLoop?.(node)) ?? null;
   }

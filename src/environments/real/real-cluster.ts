@@ -62,6 +62,8 @@ export interface NodePlatform {
   whenStartable?(node: NodeId): Promise<void>;
   /** Calls `start` for the node's first start, once its dependencies allow that. */
   startInOrder?(node: NodeId, start: () => Promise<void>): Promise<void>;
+  /** Adds to the error of a failed start what else was not ready. */
+  explainFailedStart?(error: Error): void;
   /** Called after the run. If the platform keeps restarting the node, resolves to a description of its exits. */
   findCrashLoop?(node: NodeId): Promise<string | null>;
   /** Called once all nodes have responded, to run deferred work. Must not throw. */
@@ -176,7 +178,11 @@ export class RealCluster implements Cluster {
       await this.#locateNodes(signal);
       const hasFailed = (): boolean => this.failures().length + this.#findings.length > 0;
       const first = system.startFirst ?? [];
-      await startService({ system, nodes, first, world, control: this.#control, startNode, hasFailed }, signal);
+      const start = { system, nodes, first, world, control: this.#control, startNode, hasFailed };
+      await startService(start, signal).catch((error: unknown) => {
+        if (error instanceof UsageError) this.#platform.explainFailedStart?.(error);
+        throw error;
+      });
       this.#restartHook.enable(system);
     }
     this.#platform.afterStart?.();

@@ -126,6 +126,26 @@ export async function queryVersion(
   };
 }
 
+/** A Compose service that is not a node, and that may keep the nodes from becoming ready. */
+export interface StuckService {
+  readonly name: string;
+  /** A sentence such as `The job init has not finished.`, followed by the end of its log. */
+  readonly text: string;
+}
+
+/**
+ * Adds the stuck services to the error of a failed start. They come first if a node did not respond or the setup failed,
+ * because a healthy node may be waiting for them.
+ */
+export function addStuckServices(error: Error, stuck: readonly StuckService[]): void {
+  if (stuck.length === 0) return;
+  const texts = stuck.map(({ name, text }) => `${text}\nIts log goes to nodes/service-${name}.`);
+  const isSetup = error instanceof SetupError || error.cause instanceof SetupError;
+  if (!isSetup && !/^.* did not respond/.test(error.message)) error.message = [error.message, ...texts].join('\n');
+  else
+    error.message = `The project did not start. ${texts.join('\n')}\nThat may be why ${error.message.replace(/^The /, 'the ')}`;
+}
+
 /**
  * Turns a failed start into a UsageError with advice. A store that never starts is usually defined incorrectly, which
  * is neither a finding nor a failure of the harness.

@@ -14,7 +14,7 @@ import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
 import { identify } from '../../real/process-table.ts';
 import type { NodeLauncher } from '../../real/real-node.ts';
 import { Roster, type ServiceMembers } from '../../real/service-membership.ts';
-import { startTimeoutOf } from '../../real/service-start.ts';
+import { addStuckServices, startTimeoutOf } from '../../real/service-start.ts';
 import type { ContainerOptions } from '../container-launcher.ts';
 import type { LauncherOptions, NodeContainers, RunContext, SidecarSettings } from '../node-containers.ts';
 import { type DataFolder, listVolumes } from '../save-data.ts';
@@ -173,6 +173,15 @@ export class ComposeContainers implements NodeContainers {
       }),
     );
     signal.throwIfAborted();
+  }
+
+  explainFailedStart(error: Error): void {
+    const stuck = this.#others.flatMap((service) => {
+      const text = this.#container(service).describeStuck(isJob(service, this.#project.services));
+      // An error about the service itself already quotes its log.
+      return text === null || error.message.startsWith(`${service.name} `) ? [] : [{ name: service.name, text }];
+    });
+    addStuckServices(error, stuck);
   }
 
   async findCrashLoop(node: NodeId): Promise<string | null> {

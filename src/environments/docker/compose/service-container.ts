@@ -59,6 +59,14 @@ export class ServiceContainer implements NodeLauncher {
     return this.#exit === null || this.#exit.code === 0 ? null : firstLine(this.#describe(this.#exit));
   }
 
+  /** Describes a job that has not finished, or a service that has failed. Returns null for any other container. */
+  describeStuck(isJob: boolean): string | null {
+    const exits = [...this.#restarts.map(({ exit }) => exit), ...(this.#exit === null ? [] : [this.#exit])];
+    if (this.#current === null || exits.some(({ code }) => code === 0) || (!isJob && exits.length === 0)) return null;
+    const sentence = isJob ? `The job ${this.#title} has not finished` : `The service ${this.#title} has exited`;
+    return withLog(sentence, this.#options.folder, true);
+  }
+
   /** Describes the restarts after an instant of `performance.now`, or returns null if there were none. */
   describeRestarts(since: number): string | null {
     const restarts = this.#restarts.filter(({ at }) => at >= since);

@@ -3,11 +3,13 @@ import { StringDecoder } from 'node:string_decoder';
 import type { Random } from '../../../../core/random.ts';
 import { type Cancel, nanoseconds } from '../../../../core/time.ts';
 import type { ProgramEnd } from '../../../program-process.ts';
+import { withOutput } from '../../../real/node-log.ts';
 import { type Supervisor, supervise } from '../../../supervisor/supervised-process.ts';
 import { type RequestEvent, eventKinds, standardStreams } from '../../../supervisor/supervisor-channel.ts';
 import { ProgramLog } from '../../program/program-log.ts';
 import type { Timeline } from '../../runtime/timeline.ts';
 import { ServerDisk } from '../server-disk.ts';
+import { describeDiagnosis } from '../server-diagnosis.ts';
 import type { StreamHost } from '../host-links.ts';
 import type { Sockets, Streams } from '../streams.ts';
 import type { Container, ContainerSettings } from './container.ts';
@@ -56,6 +58,18 @@ export class AuxiliaryService {
       sockets: streams.attach(host, (event) => this.#send(event)),
     };
     this.#schedule(0);
+  }
+
+  get isRunning(): boolean {
+    return this.#running !== null;
+  }
+
+  /** Adds the end of the service's log to the sentence, and what its threads are waiting for. */
+  describe(sentence: string): string {
+    // Save an unfinished last line too, such as a row of progress dots.
+    if (/[^\n]$/.test(this.#log.tail)) this.#log.add('\n', this.#options.log);
+    const threads = this.#running === null ? [] : describeDiagnosis(this.#running.supervisor.diagnose());
+    return [withOutput(sentence, this.#log.tail, true), ...threads].join('\n');
   }
 
   stop(): void {

@@ -1,6 +1,6 @@
 /** Starts the services of a Compose project in the order of their dependencies, and runs those that are not nodes. */
 import { posix } from 'node:path';
-import { UnsupportedError, UsageError } from '../../../../core/errors.ts';
+import { StartupError, UnsupportedError, UsageError } from '../../../../core/errors.ts';
 import type { NodeId } from '../../../../core/ids.ts';
 import type { Random } from '../../../../core/random.ts';
 import { type Duration, inSeconds, milliseconds, seconds } from '../../../../core/time.ts';
@@ -13,6 +13,7 @@ import {
 } from '../../../../protocol/compose-project.ts';
 import type { Executable } from '../../../environment.ts';
 import type { ProgramEnd } from '../../../program-process.ts';
+import { addStuckServices } from '../../../real/service-start.ts';
 import type { Timeline } from '../../runtime/timeline.ts';
 import { explainServerEnd } from '../server-end.ts';
 import type { StreamHost } from '../host-links.ts';
@@ -63,7 +64,7 @@ const skipAdvice = (name: string): string => `If the store does not need ${name}
 export class SimulatedProject {
   readonly #options: ProjectOptions;
   readonly #members: readonly Member[];
-  readonly #auxiliaries: AuxiliaryService[] = [];
+  readonly #auxiliaries = new Map<Member, AuxiliaryService>();
   /** The services that have exited successfully, in that order. */
   readonly #finished: Member[] = [];
   /** The warnings about jobs that kept running. */
@@ -97,9 +98,14 @@ export class SimulatedProject {
     if (this.#members.every((one) => one.isReady || others.includes(one))) this.#readyAt = this.#options.timeline.now();
   }
 
-  /** Adds the skipped health checks to the error, as a possible cause. */
+  /** Adds the stuck services and the skipped health checks to the error, as possible causes. */
   explainFailedStart(error: unknown): unknown {
-    if (this.#unchecked.size === 0 || !(error instanceof UsageError) || error instanceof UnsupportedError) return error;
+    if (!(error instanceof UsageError) || error instanceof UnsupportedError) return error;
+    const stuck = [...this.#auxiliaries].flatMap(([member, auxiliary]) => {
+      const state = this.#describeStuck(member, auxiliary);
+      return state === null ? [] : [{ name: member.service.name, text: auxiliary.describe(state) }];
+    });
+    addStuckServices(error, stuck);
     error.message = [error.message, ...this.#describeUnchecked()].join('\n');
     return error;
   }
@@ -138,7 +144,7 @@ export class SimulatedProject {
   }
 
   stop(): void {
-    for (const auxiliary of this.#auxiliaries) auxiliary.stop();
+    for (const auxiliary of this.#auxiliaries.values()) auxiliary.stop();
   }
 
   #node(node: NodeId): Member {
@@ -157,7 +163,7 @@ export class SimulatedProject {
     }
     for (const { service, condition } of dependencies) {
       const late = await this.#await(this.#named(service), condition);
-      if (late !== null) throw new UsageError(`${late} ${skipAdvice(service)}`);
+      if (late !== null) throw new StartupError(`${late} ${skipAdvice(service)}`);
       if (condition === 'service_healthy') this.#unchecked.add(service);
     }
     member.container.create(member.service, (mount) => this.#findUse(member, mount));
@@ -205,7 +211,7 @@ export class SimulatedProject {
       onRefusal: (call) => onRefusal(service.name, call),
       onEnd: (end, output) => this.#onEnd(member, auxiliary, end, output),
     });
-    this.#auxiliaries.push(auxiliary);
+    this.#auxiliaries.set(member, auxiliary);
     auxiliary.start(service);
     // Some jobs idle after their work. That is an error only for a service that waits for their completion.
     const late = this.#isJob(member) ? await this.#await(member, 'service_completed_successfully') : null;
@@ -225,6 +231,16 @@ export class SimulatedProject {
       onFailure(
         [text, ...this.#describeCopies(member), ...this.#describeUnchecked(), skipAdvice(service.name)].join('\n'),
       );
+  }
+
+  /** Returns null if the service has finished or seems to work. */
+  #describeStuck(member: Member, auxiliary: AuxiliaryService): string | null {
+    const { name, ports } = member.service;
+    if (this.#finished.includes(member)) return null;
+    if (this.#isJob(member)) return `The job ${name} has not finished`;
+    if (!auxiliary.isRunning) return `The service ${name} has exited`;
+    const isSilent = this.#options.streams.listeners(member.host).length === 0;
+    return isSilent && ports.length > 0 ? `The service ${name} listens on no port` : null;
   }
 
   #describeUnchecked(): readonly string[] {
