@@ -36,3 +36,9 @@ test.each([
   const before = { ...shrinkage.before, faults: 122, operations: 300 };
   expect(shrinkageRow({ before, after: { ...before, faults, operations }, isComplete })).toEqual(row);
 });
+
+test('names both anomalies if shrinking changed it', () => {
+  expect(shrinkageRow({ ...shrinkage, anomaly: { before: 'lost update', after: 'stale read' } })[1]).toBe(
+    'from 70 faults and 2,700 operations to 1 fault and 8 operations. Anomaly: stale read (lost update in the original run).',
+  );
+});

@@ -13,7 +13,14 @@ export const formatRunSize = (size: RunSize, hasDisturbances: boolean = size.dis
     formatDuration(Math.round(size.seconds * 1e9)),
   ].join(', ');
 
-type Sizes = Pick<Shrinkage, 'before' | 'after' | 'isComplete'>;
+type Sizes = Pick<Shrinkage, 'before' | 'after' | 'anomaly' | 'isComplete'>;
+
+/**
+ * Returns a sentence with a leading space if shrinking changed the name of the anomaly. A verdict names the anomaly of
+ * the original run, but links to the report of the shrunk run.
+ */
+export const describeAnomalyChange = ({ anomaly }: Sizes): string =>
+  anomaly === undefined ? '' : ` Anomaly: ${anomaly.after} (${anomaly.before} in the original run).`;
 
 /** Formats the size of a run before and after shrinking. */
 export function formatSizes({ before, after }: Sizes): readonly [before: string, after: string] {
@@ -27,6 +34,7 @@ export function shrinkageLines(shrinkage: Sizes): readonly string[] {
   return [
     `from ${before}`,
     `to   ${after}`,
+    ...(shrinkage.anomaly === undefined ? [] : [describeAnomalyChange(shrinkage).trim()]),
     ...(shrinkage.isComplete ? [] : ['shrinking is incomplete, so a smaller run may exist']),
   ];
 }
@@ -43,8 +51,9 @@ export function shrinkageRow(sizes: Sizes): readonly [label: string, text: strin
   const [before, after] = [sizes.before, sizes.after].map(
     ({ faults, operations }) => `${pluralize(faults, 'fault')} and ${pluralize(operations, 'operation')}`,
   );
-  if (isBarelyShrunk(sizes)) return ['not shrunk', `${after} remain of ${before}`];
-  return ['shrunk', `from ${before} to ${after}${sizes.isComplete ? '' : '; a smaller run may exist'}`];
+  const change = sizes.anomaly === undefined ? '' : `.${describeAnomalyChange(sizes)}`;
+  if (isBarelyShrunk(sizes)) return ['not shrunk', `${after} remain of ${before}${change}`];
+  return ['shrunk', `from ${before} to ${after}${sizes.isComplete ? '' : '; a smaller run may exist'}${change}`];
 }
 
 /** Returns the words that precede the size of the result in a sentence. */

@@ -17,3 +17,9 @@ test('states the sizes and the needed disturbances, links to the original run, a
 test.each([null, '../elsewhere', 'https://example.com/run'])('has no link if the original run is %s', (from) => {
   expect(note({ from })).not.toContain('<a');
 });
+
+test('names both anomalies if shrinking changed it', () => {
+  expect(note({ anomaly: { before: 'lost update', after: 'stale read' } })).toContain(
+    'Anomaly: stale read (lost update in the original run).',
+  );
+});

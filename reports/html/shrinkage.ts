@@ -5,7 +5,7 @@ import { formatDuration, formatExactTime } from '../../src/core/time-format.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import type { Disturbance } from '../../src/report/shrinkage.ts';
-import { formatSizes, shrunkTo } from '../shrinkage.ts';
+import { describeAnomalyChange, formatSizes, shrunkTo } from '../shrinkage.ts';
 import { type Content, html } from './markup.ts';
 import { actorName } from './messages/build-diagram.ts';
 import { isInFolder } from './paths.ts';
@@ -24,7 +24,7 @@ export function shrinkageNote({ name, plan, shrunk }: RunReport): Content {
   const left = neededDisturbances.length - needed.length;
   return html`<div class="shrinkage" data-shrinkage>
     <p>
-      ${shrunkTo(shrunk)} <b>${after}</b> from ${original} (${before}).
+      ${shrunkTo(shrunk)} <b>${after}</b> from ${original} (${before}).${describeAnomalyChange(shrunk)}
       ${!isComplete && 'Shrinking is incomplete, so a smaller run may exist.'}
     </p>
     ${

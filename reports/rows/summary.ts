@@ -50,8 +50,9 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
 export function summarizeShrunkRun(run: RunReport, folder: string): ShrunkSummary | undefined {
   if (run.shrunk === undefined || run.outcome.exitCode !== 1) return undefined;
   const { sentence, cause, during } = summarizeRun(run, folder);
-  const { before, after, isComplete } = run.shrunk;
-  return { folder, sentence, ...(cause === undefined ? {} : { cause }), during, before, after, isComplete };
+  const { before, after, anomaly, isComplete } = run.shrunk;
+  const sizes = { before, after, ...(anomaly && { anomaly }), isComplete };
+  return { folder, sentence, ...(cause === undefined ? {} : { cause }), during, ...sizes };
 }
 
 /**

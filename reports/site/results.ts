@@ -9,7 +9,7 @@ import { mark, faultClass } from '../html/marks.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
 import { formatSentence } from '../rows/brief.ts';
 import { groupGaps, listNotRun } from '../rows/gaps.ts';
-import { formatRunSize, shrunkTo } from '../shrinkage.ts';
+import { describeAnomalyChange, formatRunSize, shrunkTo } from '../shrinkage.ts';
 import { formatDate, formatSeeds, formatVersion } from '../wording.ts';
 import { changeBadge } from './change-badge.ts';
 import { filterAttributes } from './filter.ts';
@@ -121,7 +121,7 @@ export const shrinkage = ({ row, original }: ListedRow): Content =>
   row.shrunk !== undefined &&
   html`<p class="sub">
     ${shrunkTo(row.shrunk)}
-    ${formatRunSize(row.shrunk.after)}${original !== null && html` from <a href="${original}">the original run</a>`}.
+    ${formatRunSize(row.shrunk.after)}${original !== null && html` from <a href="${original}">the original run</a>`}.${describeAnomalyChange(row.shrunk)}
   </p>`;
 
 /** Formats the version, environment and seeds of a result. */

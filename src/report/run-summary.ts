@@ -69,7 +69,9 @@ export interface RunSummary {
 }
 
 export interface ShrunkSummary
-  extends Pick<RunSummary, 'sentence' | 'cause' | 'during'>, Pick<Shrinkage, 'before' | 'after' | 'isComplete'> {
+  extends
+    Pick<RunSummary, 'sentence' | 'cause' | 'during'>,
+    Pick<Shrinkage, 'before' | 'after' | 'anomaly' | 'isComplete'> {
   /** The shrunk run's path in the results folder. */
   readonly folder: string;
 }

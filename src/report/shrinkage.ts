@@ -12,6 +12,8 @@ export interface Shrinkage {
   readonly trace?: string;
   readonly before: RunSize;
   readonly after: RunSize;
+  /** The names of the anomaly in the original run and in this one. Set only if they differ. */
+  readonly anomaly?: { readonly before: string; readonly after: string };
   /** False if shrinking ran out of time or left some faults untested, so that a smaller run may exist. */
   readonly isComplete: boolean;
   /**

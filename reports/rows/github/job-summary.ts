@@ -5,7 +5,7 @@ import { printable } from 'knossos-ts';
 import { capitalize, formatCount, pluralize } from '../../../src/core/format.ts';
 import type { Change, VerdictChange } from '../../../src/report/changes.ts';
 import type { CommandRecord, RunSummary } from '../../../src/report/run-summary.ts';
-import { formatRunSize, shrunkTo } from '../../shrinkage.ts';
+import { describeAnomalyChange, formatRunSize, shrunkTo } from '../../shrinkage.ts';
 import { clip, testedLines } from '../../wording.ts';
 import { briefLine, formatHeading, statusMark, formatSentence } from '../brief.ts';
 import { describeChanges, describeVerdictChange } from '../describe-changes.ts';
@@ -104,7 +104,9 @@ function formatDetails(row: RunSummary, change: VerdictChange | undefined, { art
   return [
     `${changePrefix(change)}${escapeMarkdown(formatSentence(row))}\n`,
     ...(during === null ? [] : [`During: ${escapeMarkdown(clip(during, 400))}\n`]),
-    ...(shrunk === undefined ? [] : [`${shrunkTo(shrunk)} ${formatRunSize(shrunk.after)}.\n`]),
+    ...(shrunk === undefined
+      ? []
+      : [`${shrunkTo(shrunk)} ${formatRunSize(shrunk.after)}.${describeAnomalyChange(shrunk)}\n`]),
     `${codeBlock(repeat)}\n`,
     ...(folder === null ? [] : [`Report: ${escapeMarkdown(`${folder}/index.html`)}${name}\n`]),
   ].join('\n');

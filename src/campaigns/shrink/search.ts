@@ -23,6 +23,8 @@ export class Trials {
   limit: number = Infinity;
   /** The total work of all trials. Discarded speculative trials are excluded, so it is independent of the core count. */
   work = 0;
+  /** Whether a failed trial shows the failure that is being shrunk. */
+  isSameFailure: (failed: FailedTrial) => boolean = () => true;
 
   constructor(runners: readonly RunTrial[], budget: Budget) {
     this.#runners = runners;
@@ -58,7 +60,8 @@ export class Trials {
         started.push(trial);
         const { plan, failure, alignment, stormLimit } = next.value;
         const { failed, ...cost } = await runner({ plan, failure, alignment, stormLimit });
-        trial.result = { ...cost, failed: failed !== null && accepts(failed, next.value) ? failed : null };
+        const isAccepted = failed !== null && this.isSameFailure(failed) && accepts(failed, next.value);
+        trial.result = { ...cost, failed: isAccepted ? failed : null };
         isFound ||= trial.result.failed !== null;
         spent += cost.work;
         this.#budget.onWork?.(spent / this.#budget.work);
@@ -97,6 +100,8 @@ export function withoutRepeats(runners: readonly RunTrial[]): readonly RunTrial[
 export interface Problem {
   readonly plan: RunPlan;
   readonly failure: Failure;
+  /** The name of the anomaly in the run that was shrunk first. */
+  readonly anomaly?: string | undefined;
   /** The system's longest timeout in nanoseconds, or an estimate. */
   readonly pace: number;
   /** Whether trials start processes, so that few of them fit in the budget. */

@@ -13,8 +13,8 @@ const recorded = scriptOf({
   end: { at: instant(9100 * ms) },
 });
 
-/** Shrinks a run that fails whenever it has a call, and returns the plans of all trials. */
-async function shrink(kind: 'protocol' | 'service'): Promise<readonly RunPlan[]> {
+/** Shrinks a run that fails whenever it has a call, with an anomaly that depends on the number of calls. */
+async function shrink(kind: 'protocol' | 'service', anomalies: readonly string[] = []) {
   const test = fakeTest();
   const plans: RunPlan[] = [];
   const runner: RunTrial = async ({ plan }) => {
@@ -29,27 +29,37 @@ async function shrink(kind: 'protocol' | 'service'): Promise<readonly RunPlan[]>
       calls,
       unconfirmed: [],
       roles: [],
-      anomaly: undefined,
+      anomaly: anomalies[calls.length - 1],
     };
     return { steps: 1, work: 1, failed: calls.length === 0 ? null : failed };
   };
-  await shrinkSimulation({
+  const result = await shrinkSimulation({
     test: { ...test, system: { ...test.system, kind } as Test['system'] },
     failure: { kind: 'violation', model: 'linearizable' },
     from: null,
     runners: [runner],
     budget: { work: Infinity, timeUsed: () => 0 },
   });
-  return plans;
+  return { plans, shrunk: result?.shrunk };
 }
 
 it.each([
   ['protocol', true],
   ['service', false],
 ] as const)('whether a %s is tried with fewer nodes or less time to start is %s', async (kind, isTried) => {
-  const plans = await shrink(kind);
+  const { plans } = await shrink(kind);
   expect({
     fewerNodes: plans.some(({ nodes }) => nodes.length < fakeTest().plan.nodes.length),
     earlierStart: plans.some(({ script }) => (script?.actions[0]?.at ?? Infinity) < 2000 * ms),
   }).toEqual({ fewerNodes: isTried, earlierStart: isTried });
+});
+
+it('does not shrink a lost update to a read of a value never written', async () => {
+  const { shrunk } = await shrink('protocol', ['read of a value never written', 'lost update']);
+  expect([shrunk?.after.operations, shrunk?.anomaly]).toEqual([2, undefined]);
+});
+
+it('records both names if the anomaly changes', async () => {
+  const { shrunk } = await shrink('protocol', ['stale read', 'lost update']);
+  expect([shrunk?.after.operations, shrunk?.anomaly]).toEqual([1, { before: 'lost update', after: 'stale read' }]);
 });

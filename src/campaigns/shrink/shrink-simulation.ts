@@ -5,6 +5,7 @@
  */
 import { UsageError } from '../../core/errors.ts';
 import { inSeconds, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
+import { isUnfoundedRead } from '../../run/explain/incidents/anomalies.ts';
 import { longestTimeout } from '../../run/plan/options.ts';
 import { type RunPlan, type Test, claimsOf, ownClaims } from '../../run/plan/plan.ts';
 import { markFailed } from '../../run/script/recorded-failure.ts';
@@ -74,9 +75,12 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
   // The first recording is not subject to the budget, so that there is always a result.
   const original = await trials.findFirst([{ plan, failure }]);
   if (original === null) return null;
+  // Without the write whose value an operation observed, the run fails in a way that the original did not.
+  if (!isUnfoundedRead(original.failed.anomaly)) trials.isSameFailure = (one) => !isUnfoundedRead(one.anomaly);
+  const anomaly = plan.shrunk?.anomaly?.before ?? original.failed.anomaly;
   const readyAt = kind === 'service' ? original.failed.script.actions[0]?.at : undefined;
   const allows = kind === 'service' ? keepsCluster(plan, readyAt) : claimsChecker(test);
-  const problem: Problem = { plan, failure, pace, isSlow, readyAt, allows, trials, onChange };
+  const problem: Problem = { plan, failure, anomaly, pace, isSlow, readyAt, allows, trials, onChange };
   const replayed = await startSearch(problem, original.failed);
   const others = new OtherRuns(problem);
   // When a stall is replayed, too few calls may fail for it to count as a stall. In that case, look for the stall in
@@ -266,9 +270,9 @@ async function toPlan(
 
 /** Returns the plan of a candidate, together with the metadata of a shrunk run. */
 function describePlan(
-  { plan, failure }: Problem,
+  { plan, failure, anomaly: before }: Problem,
   candidate: Candidate,
-  { trace, roles }: FailedTrial,
+  { trace, roles, anomaly: after }: FailedTrial,
   known: Pick<Shrinkage, 'from' | 'before' | 'isComplete'>,
   areNeeded: boolean,
 ): RunPlan {
@@ -280,6 +284,7 @@ function describePlan(
     trace,
     ...(script.seed === plan.seed ? {} : { seed: script.seed }),
     after: measure(candidate),
+    ...(before === undefined || after === undefined || before === after ? {} : { anomaly: { before, after } }),
     neededFaults: areNeeded ? faultsIn(script).map((_, index) => index + 1) : [],
     neededDisturbances: areNeeded ? script.disturbances : [],
   };

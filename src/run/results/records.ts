@@ -129,6 +129,7 @@ const row = v.object({
       during: orNull,
       before: runSizeSchema,
       after: runSizeSchema,
+      anomaly: v.exactOptional(v.object({ before: v.string(), after: v.string() })),
       isComplete: v.boolean(),
     }),
   ),

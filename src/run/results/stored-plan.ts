@@ -119,6 +119,7 @@ const shrinkage: v.GenericSchema<unknown, Shrinkage> = v.object({
   trace: v.exactOptional(v.string()),
   before: runSizeSchema,
   after: runSizeSchema,
+  anomaly: v.exactOptional(v.object({ before: v.string(), after: v.string() })),
   isComplete: v.boolean(),
   neededFaults: v.array(count(1)),
   neededDisturbances: v.array(disturbanceSchema),

@@ -9,6 +9,11 @@ import { valueId } from '../../judge/value-id.ts';
 export const lostWrite = 'lost write';
 export const neverWritten = 'read of a value never written';
 const staleRead = 'stale read';
+const [abortedRead, futureRead] = ['aborted read', 'read of a future write'];
+
+/** Whether the anomaly is an observed value that no earlier write can explain. */
+export const isUnfoundedRead = (anomaly = ''): boolean =>
+  [neverWritten, abortedRead, futureRead].some((name) => anomaly.startsWith(name));
 
 /** The history of the offending operation's key. */
 export interface KeyHistory {
@@ -99,7 +104,7 @@ const held = (operation: Operation): string | undefined =>
  */
 function nameUnfoundedRead(offending: Operation, attempts: readonly Operation[]): string {
   if (attempts.length === 0) return neverWritten;
-  return attempts.some(({ called }) => called < offending.returned) ? 'aborted read' : 'read of a future write';
+  return attempts.some(({ called }) => called < offending.returned) ? abortedRead : futureRead;
 }
 
 const isWrite = (operation: Operation): boolean => !effectsOf(operation).readOnly;
@@ -133,7 +138,7 @@ function classifyCollection(offending: Operation, { operations, finalValues }: K
 
 const transactionAnomalies: { readonly [anomaly in Anomaly]?: string } = {
   G0: 'write cycle (G0)',
-  G1a: 'aborted read (G1a)',
+  G1a: `${abortedRead} (G1a)`,
   G1b: 'intermediate read (G1b)',
   G1c: 'circular information flow (G1c)',
   garbage: neverWritten,
@@ -143,7 +148,7 @@ const transactionAnomalies: { readonly [anomaly in Anomaly]?: string } = {
   internal: 'internal inconsistency',
   duplicate: 'duplicated write',
   reordered: 'reordered appends',
-  'future-read': 'read of a future write',
+  'future-read': futureRead,
   'incompatible-order': 'incompatible orders',
   'fractured-read': 'fractured read',
   'no-order': 'no legal version order',
