@@ -5,7 +5,7 @@ import type { ConsistencyReport, Distribution, ModelReport, RunReport } from '..
 import { describeLosses } from '../groups.ts';
 import { getIncidents } from '../incidents.ts';
 import { notableModels } from '../notable-models.ts';
-import { clip, describeDelta, modelTitle, claimStatus } from '../wording.ts';
+import { clip, describeDelta, formatKey, modelTitle, claimStatus } from '../wording.ts';
 import { fold } from './fold.ts';
 import { type Tone, mark, meter } from './marks.ts';
 import { type Content, type Markup, html } from './markup.ts';
@@ -52,9 +52,22 @@ function entry(report: ModelReport, run: RunReport): Markup {
     ${mark(tone)}<span
       ><b>${modelTitle(model)}: ${word}${claim}</b
       ><span class="why">${summary}</span
-      >${example !== undefined && html`<span class="why">${clip(example, 1200)}</span>`}</span
+      >${undecidedLines(report)}${example !== undefined && html`<span class="why">${clip(example, 1200)}</span>`}</span
     >
   </li>`;
+}
+
+const maxUndecidedKeys = 20;
+
+/** The summary already explains a single undecided key. */
+function undecidedLines({ undecidedKeys: keys = [] }: ModelReport): Content {
+  const left = keys.length - maxUndecidedKeys;
+  return (
+    keys.length > 1 && [
+      keys.slice(0, maxUndecidedKeys).map(({ key, detail }) => line(`Key ${formatKey(key)}, ${clip(detail, 400)}`)),
+      left > 0 && line(`${pluralize(left, 'more undecided key')} in results.json`),
+    ]
+  );
 }
 
 const line = (text: Content): Markup => html`<span class="why">${text}</span>`;

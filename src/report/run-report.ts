@@ -2,7 +2,16 @@
  * The data contract between a run and its reporters, and the content of results.json. Reporters receive only this and
  * the history. `schema` is incremented when the meaning of a field changes.
  */
-import type { Anomaly, Counterexample, DataTypeName, Edge, Evidence, TransactionEdge } from 'knossos-ts';
+import type {
+  Anomaly,
+  Counterexample,
+  DataTypeName,
+  Edge,
+  Evidence,
+  TransactionEdge,
+  UnknownReason,
+  Value,
+} from 'knossos-ts';
 import type { NodeWarning } from '../core/node-warnings.ts';
 import type { Json } from '../core/json.ts';
 import type { ClockOffset, FalseSuspicion, Incident, RoleChange } from './incident.ts';
@@ -182,6 +191,13 @@ export interface RunOutcome {
   readonly reasons: readonly string[];
 }
 
+export interface UndecidedKey {
+  readonly key: Value;
+  readonly reason: UnknownReason;
+  /** The reason in words, and how far the check got. */
+  readonly detail: string;
+}
+
 export interface ModelReport {
   readonly model: string;
   readonly claimed: boolean;
@@ -196,6 +212,8 @@ export interface ModelReport {
   /** A short human-readable summary of the verdict. */
   readonly summary: string;
   readonly keys: { readonly proven: number; readonly violated: number; readonly undecided: number };
+  /** Why each undecided key is undecided. Missing if there is none, and in older reports. */
+  readonly undecidedKeys?: readonly UndecidedKey[];
   /** Up to ten counterexamples, sorted by the time of the violation. */
   readonly counterexamples: readonly Counterexample[];
   /** The counterexample of a model that is not checked key by key. */

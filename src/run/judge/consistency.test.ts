@@ -97,3 +97,36 @@ test('a refutation includes the offending operation', async () => {
 
   expect(found.get('sequential')?.refutation?.impossible).toBe(4);
 });
+
+test('every undecided key comes with its reason', async () => {
+  // Repeated values need the general search, which gets no time.
+  const one = history('0 w 1', '0 w 2', '0 w 1', '1 r 2', '0 w 2', '1 r 1');
+  const events = ['x', 'y']
+    .flatMap((key) => one.map((event) => ({ ...event, key })))
+    .map((event, index) => ({ ...event, index, time: index }));
+  const found = await checkModels(['linearizable'], workload, events, { ...limits, milliseconds: 1e-6 });
+  expect(found.get('linearizable')).toMatchInlineSnapshot(`
+    {
+      "counterexamples": [],
+      "keys": {
+        "proven": 0,
+        "undecided": 2,
+        "violated": 0,
+      },
+      "summary": "undecided: stopped while reading the history, after 24 events (key x and 1 more, out of time: not started)",
+      "undecidedKeys": [
+        {
+          "detail": "out of time: not started",
+          "key": "x",
+          "reason": "time",
+        },
+        {
+          "detail": "out of time: not started",
+          "key": "y",
+          "reason": "time",
+        },
+      ],
+      "valid": "unknown",
+    }
+  `);
+});

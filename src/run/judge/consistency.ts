@@ -10,6 +10,7 @@ import {
   type HistoryEvent,
   type DataTypeName,
   type ModelVerdict,
+  type UnknownReason,
   check,
   consistencyModels,
   dataTypeNames,
@@ -17,12 +18,14 @@ import {
   weakest,
 } from 'knossos-ts';
 import { formatCount, pluralize } from '../../core/format.ts';
+import { groupBy } from '../../core/group-by.ts';
 import type { Workload } from '../../generators/workload.ts';
 import { type AnyConsistencyModel, anyTransactionModels, isAnyTransactionModel } from '../../protocol/system.ts';
 import { modelNoun } from '../../report/labels.ts';
-import type { ModelReport } from '../../report/run-report.ts';
+import type { ModelReport, UndecidedKey } from '../../report/run-report.ts';
 import { type ModelResult, checkMemory, crashed, held, noKeys, refuted, undecided } from './model-result.ts';
 import { findDecider, findBoundaryLevels, checkTransactionModels } from './transactions.ts';
+import { valueId } from './value-id.ts';
 
 export interface CheckBudget {
   readonly milliseconds: number;
@@ -131,7 +134,33 @@ function toLinearizabilityResult({ verdict, keys, summary }: Analysis): ModelRes
     .toSorted((one, other) => impossibleAt(one) - impossibleAt(other));
   const counts = { proven: count(true), violated: count(false), undecided: count('unknown') };
   const fallback = verdict.valid === 'unknown' && keys.length === 0 ? `${summary}: ${verdict.detail}` : summary;
-  return { valid: verdict.valid, summary: describeKeys(counts) ?? fallback, keys: counts, counterexamples };
+  const result = { valid: verdict.valid, summary: describeKeys(counts) ?? fallback, keys: counts, counterexamples };
+  const undecidedKeys = keys.flatMap(({ key, verdict: one }): UndecidedKey[] =>
+    one.valid === 'unknown'
+      ? [{ key, reason: one.reason, detail: `${unknownReasons[one.reason]}: ${one.detail}` }]
+      : [],
+  );
+  if (undecidedKeys.length === 0) return result;
+  return { ...result, summary: `${summary} (${explainUndecidedKeys(undecidedKeys)})`, undecidedKeys };
+}
+
+const unknownReasons: { readonly [Reason in UnknownReason]: string } = {
+  time: 'out of time',
+  memory: 'out of memory',
+  aborted: 'interrupted',
+  error: 'not checkable',
+};
+
+/** Gives each reason once. The details of the first key fit on the console only if there is a single reason. */
+function explainUndecidedKeys(keys: readonly UndecidedKey[]): string {
+  const groups = [...groupBy(keys, ({ reason }) => reason).values()];
+  return groups
+    .map(([{ key, reason, detail }, ...others]) => {
+      if (keys.length === 1) return detail;
+      const more = others.length === 0 ? '' : ` and ${formatCount(others.length)} more`;
+      return `key ${typeof key === 'string' ? key : valueId(key)}${more}, ${groups.length === 1 ? detail : unknownReasons[reason]}`;
+    })
+    .join('; ');
 }
 
 /**

@@ -6,7 +6,7 @@ import type { ModelReport, Refutation } from '../../report/run-report.ts';
 
 export type ModelResult = Pick<
   ModelReport,
-  'valid' | 'summary' | 'keys' | 'counterexamples' | 'refutation' | 'impliedBy' | 'note'
+  'valid' | 'summary' | 'keys' | 'undecidedKeys' | 'counterexamples' | 'refutation' | 'impliedBy' | 'note'
 >;
 
 export const noKeys: ModelReport['keys'] = { proven: 0, violated: 0, undecided: 0 };
