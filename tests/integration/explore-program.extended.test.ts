@@ -77,3 +77,20 @@ it('reports a program that fails only when init is late as a finding', needs(why
   const { code, out } = await project.harness('explore', ...run.split(' '));
   expect([code, out]).toEqual([1, expect.stringMatching(/incident .*no node id.*init message was up to 900 ms late/)]);
 });
+
+it('runs no seed of a program that never worked', needs(whyNoSupervisor), async () => {
+  using project = new TempProject();
+  writeProgram(
+    project,
+    'node.py',
+    broadcastNode('[]').replace(
+      '        result =',
+      "        if body['type'] in ('read', 'broadcast'): continue\n        result =",
+    ),
+  );
+  const { code, out } = await project.harness('explore', '--bin', './node.py', ...flags);
+  expect(out).toMatch(
+    /node\.py never worked: it completed 0 of \d+ operations\.\n +No fault was injected, and no seed/,
+  );
+  expect(code).toBe(1);
+});

@@ -35,6 +35,8 @@ export interface Calibration extends Measurements {
   readonly findings: readonly string[];
   /** Whether a node program restores state from its files, and so is meant to survive kills. */
   readonly restoresState: boolean;
+  /** Whether any operation succeeded. */
+  readonly hasServed: boolean;
 }
 
 /** The bounds of the estimated timeout, in milliseconds. */
@@ -48,12 +50,12 @@ const maxFailoverTime = seconds(20);
 export const maxLatency = 500;
 const faultFreeTime = seconds(15);
 
-const runSettings = {
+export const unsavedRun: Pick<RunSettings, 'resultsFolder' | 'version' | 'program' | 'limits'> = {
   resultsFolder: null,
   version: '',
   program: '',
   limits: { ...defaultCheckLimits, workers: 0, onlyClaims: true },
-} as const;
+};
 
 /**
  * Returns the request for the calibration run. Its seed is fixed, so that all shards of a campaign get the same result.
@@ -100,7 +102,7 @@ export async function calibrate(
     return cluster;
   };
   const { folder, history, report } = await run({
-    ...runSettings,
+    ...unsavedRun,
     ...saving,
     test,
     completed,
@@ -128,9 +130,10 @@ export async function calibrate(
     measureBestLatency(histories) > milliseconds(maxLatency)
   ) {
     const short = { ...test, plan: { ...test.plan, timeLimit: faultFreeTime } };
-    histories.push((await run({ ...runSettings, test: short, environment, signal })).history);
+    histories.push((await run({ ...unsavedRun, test: short, environment, signal })).history);
   }
-  const observed = { failsOver, latency: measureBestLatency(histories) / 1e6, findings, restoresState };
+  const hasServed = histories.flat().some(({ type, process }) => type === 'ok' && process !== 'nemesis');
+  const observed = { failsOver, latency: measureBestLatency(histories) / 1e6, findings, restoresState, hasServed };
   if (time === null) return { timeout: defaultTimeout, evidence: 'none', ...observed };
   const timeout = Math.min(timeouts.max, Math.max(timeouts.min, rounded(time / 1e6)));
   return { timeout, evidence: elections.length > 0 ? 'elections' : 'timers', ...observed };

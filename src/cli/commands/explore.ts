@@ -22,6 +22,7 @@ import { type Seeds, isOnlyExit, pastExits } from '../../campaigns/run-seeds.ts'
 import { type SeedResult, isFailing } from '../../campaigns/seed-result.ts';
 import type { SeedTotals } from '../../campaigns/seed-totals.ts';
 import type { RunReport } from '../../report/run-report.ts';
+import type { FinishedRun } from '../../run/run.ts';
 import type { RunSummary, Shard } from '../../report/run-summary.ts';
 import { type Campaign, type CampaignResult, type SavedRun, logProgress, runCampaign } from '../execution/campaign.ts';
 import {
@@ -42,6 +43,7 @@ import { readNetwork } from '../execution/latency.ts';
 import { type TimeBudget, judgeWithinBudget, readTimeBudget, seedsPerMachine } from '../execution/time-budget.ts';
 import { readKeepData } from '../execution/keep-data.ts';
 import { type FlagValues, readCount, defaultResultsFolder, readString } from '../flag-values.ts';
+import { checkNeverWorked } from '../execution/never-worked.ts';
 import { describeOmittedFaults } from '../execution/omitted-faults.ts';
 import { requireSimulation } from '../execution/simulation-only.ts';
 import { programName } from '../program.ts';
@@ -102,10 +104,7 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
   };
   // A program's faults depend on its calibration.
   if (kind !== 'program') announceOmitted();
-  if (system?.leadership === 'leaderless')
-    for (const remark of randomPrimaryRemarks(request.system, primaryTargets(planTest(command, first))))
-      announce(remark);
-  for (const remark of campaignRemarks(planTest({ ...command, request: uncalibrated(first) }, first))) announce(remark);
+  for (const remark of listRemarks(command, uncalibrated(first))) announce(remark);
   const options: Omit<ExploreOptions, 'draw'> = {
     seeds: { first, count, keepGoing: flags['keep-going'] === true, isOutOfTime: budget?.isUsed },
     totalSeeds: wanted,
@@ -124,10 +123,13 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
     if (system === undefined || kind === 'protocol')
       return await explore(command, { ...options, draw: uncalibrated }, signal);
     const calibrated = await calibrateTimeout(command, announce, signal);
-    const { isDeep = false } = searches[parseSearch(flags)];
-    const recovery = isDeep && !signal.aborted ? describeRecoveryTime(calibrated, system) : null;
+    const policy = searches[parseSearch(flags)];
+    const neverWorked = kind === 'program' ? await checkNeverWorked(command, calibrated, policy, signal) : null;
+    const noSeeds = { ...options, seeds: { ...options.seeds, count: 0 }, draw: uncalibrated };
+    if (neverWorked !== null) return await explore(command, { ...noSeeds, neverWorked }, signal);
+    const recovery = policy.isDeep === true && !signal.aborted ? describeRecoveryTime(calibrated, system) : null;
     const results = [calibrated.note, recovery].flatMap((note) => note?.[verbose ? 'long' : 'short'] ?? []);
-    const mayKill = calibrated.restoresState === true && includesAll(request.nemesis) && isDeep;
+    const mayKill = calibrated.measured.restoresState && includesAll(request.nemesis) && policy.isDeep === true;
     const addsKills = mayKill && !faultNemesisNames(planTest(command, first)).includes('kill');
     if (addsKills) results.push('The program restores state from its files, so its nodes are also killed.');
     if (results.length > 0) announce(results.join(verbose ? '\n' : ' '));
@@ -141,6 +143,13 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
     );
   };
   return interruptible(terminal, work, 'Interrupted: reporting the results so far.');
+}
+
+/** `drawn` is the request of the first seed. */
+function listRemarks(command: TestCommand, drawn: PlanRequest): readonly string[] {
+  const test = planTest({ ...command, request: drawn }, drawn.seed);
+  const targets = test.system.leadership === 'leaderless' ? primaryTargets(planTest(command, drawn.seed)) : [];
+  return [...randomPrimaryRemarks(drawn.system, targets), ...campaignRemarks(test)];
 }
 
 interface SeedRange extends Pick<ExploreOptions, 'shard' | 'budget'>, Pick<Seeds, 'first' | 'count'> {}
@@ -214,6 +223,8 @@ interface ExploreOptions {
   readonly isSupervised: boolean;
   readonly isStore: boolean;
   readonly draw: (seed: number) => PlanRequest;
+  /** The run that decides the outcome in place of the seeds. */
+  readonly neverWorked?: FinishedRun;
   /** The flags that determine which runs are executed. */
   readonly workFlags: FlagValues;
   /** Whether to shrink the first failure. */
@@ -235,13 +246,7 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
   const campaign: Campaign<Exploration> = {
     seeds,
     requestFor: draw,
-    judge: (totals) =>
-      budget === null
-        ? judgeExploration(totals, seeds.count)
-        : judgeWithinBudget(
-            totals,
-            isCutShort(totals) ? `The search was interrupted before the end of --for ${budget.text}.` : null,
-          ),
+    judge: (totals) => judgeSeeds(totals, options, isCutShort(totals)),
     determinism: checkDeterminism(command, options),
     ...selectSeeds(options, followSeeds(command, seeds), signal),
     repeat: (seed) => singleSeedCommand(workFlags, seed),
@@ -264,7 +269,7 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
   const saved = savedFailures(result.saved, shrunkRun, shrunk?.run?.report);
   const checksDeterminism = determinismSeeds > 0;
   if (json) for (const [seed, { path }] of saved) terminal.note(`Saved seed ${seed} in ${path}`);
-  else {
+  else if (options.neverWorked === undefined) {
     const commands = {
       runCommand: (name: string, path: string) => formatRunCommand(name, path, command),
       fullCommand,
@@ -288,9 +293,22 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
   rows.add(summarize(command, options, { ...result, shrunk: shrunk?.summary }, fullCommand));
   if (shard !== null) saveShardResult(command, options, { seconds, totals, isOutOfTime }, fullCommand);
   const record = await rows.end(report.outcome.exitCode, (whole) => (shard === null ? whole : { ...whole, shard }));
-  const run = shrunk?.run ?? result.saved[0]?.run ?? null;
+  const run = shrunk?.run ?? result.saved[0]?.run ?? options.neverWorked ?? null;
   const repeat = formatRepeat(command, options, report);
   return { ...runResult(recordedOutcome(report.outcome, record), run, command.store), repeatCommand: repeat };
+}
+
+function judgeSeeds(
+  totals: SeedTotals,
+  { seeds, budget, neverWorked }: ExploreOptions,
+  isCutShort: boolean,
+): Exploration {
+  if (neverWorked !== undefined) return { ...judgeExploration(totals, 0), outcome: neverWorked.report.outcome };
+  if (budget === null) return judgeExploration(totals, seeds.count);
+  return judgeWithinBudget(
+    totals,
+    isCutShort ? `The search was interrupted before the end of --for ${budget.text}.` : null,
+  );
 }
 
 /** Saves one failure per symptom. Without any, saves one undecided or inconclusive seed of a store, for its logs. */
@@ -413,7 +431,7 @@ function noteUnusedNemeses(command: TestCommand, { nemeses: used, provenVariants
 /** Returns the row that represents the exploration in the command record. */
 function summarize(
   command: TestCommand,
-  { seeds: { first, count }, shard, budget, workFlags }: ExploreOptions,
+  { seeds: { first, count }, shard, budget, workFlags, neverWorked }: ExploreOptions,
   result: CampaignResult<Exploration> & Pick<RunSummary, 'shrunk'>,
   fullCommand: (seed: number) => string,
 ): RunSummary {
@@ -427,7 +445,7 @@ function summarize(
   const missing = budget === null ? count - totals.count : 0;
   const rest = shard === null ? { seed: first + totals.count, seeds: missing } : { shard: formatShard(shard) };
   const left = missing === 0 ? null : { count: missing, why: '', repeat: formatCommand('explore', workFlags, rest) };
-  const kept = savedRunRow(saved.find(({ run }) => run !== null)?.run ?? null);
+  const kept = savedRunRow(saved.find(({ run }) => run !== null)?.run ?? neverWorked ?? null);
   const row = campaignRow({ ...result, identity, kept, left });
   return { ...row, plan: `explore ${row.plan}` };
 }

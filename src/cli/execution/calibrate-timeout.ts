@@ -1,11 +1,6 @@
 /** Measures the timeout of a node program or a store. A search derives the timing of its faults from this timeout. */
 import { StartupError, UnsupportedError } from '../../core/errors.ts';
-import {
-  type Calibration,
-  type Measurements,
-  calibrate,
-  calibrationRequest,
-} from '../../campaigns/explore/calibration.ts';
+import { type Calibration, calibrate, calibrationRequest } from '../../campaigns/explore/calibration.ts';
 import { userSettings } from '../../campaigns/explore/draw-options.ts';
 import { explainSlowService, minRecoveryTime } from '../../campaigns/explore/draw-liveness.ts';
 import { defaultTimeout } from '../../campaigns/explore/draw-program.ts';
@@ -34,13 +29,11 @@ interface Note {
 export interface Calibrated {
   /** For a node program, the request includes its timeout. */
   readonly request: PlanRequest;
-  readonly measured: Measurements;
+  readonly measured: Calibration;
   /** Whether the system failed during the measurement. */
   readonly hasFailed: boolean;
   /** States the timeout, unless the user set it or the measurement failed. */
   readonly note?: Note | undefined;
-  /** See `Calibration`. */
-  readonly restoresState?: boolean;
 }
 
 /**
@@ -74,7 +67,7 @@ export async function calibrateTimeout(
     const realTime = realTimeCommand(planTest(command, request.seed), programName());
     throw new UnsupportedError(`${error.message}\n  ${realTime}`, { cause: error });
   });
-  const { timeout, evidence, findings, restoresState } = calibration;
+  const { timeout, evidence, findings } = calibration;
   const hasFailed = findings.length > 0;
   for (const text of findings) announce(`The calibration run failed: ${text}`);
   const isAnnounced = !hasFailed && !signal.aborted;
@@ -87,8 +80,7 @@ export async function calibrateTimeout(
     const note = request.faultBursts === undefined ? toNote(describeStoreTimeout(calibration, test)) : undefined;
     return { request, measured: calibration, hasFailed, note };
   }
-  if (hasTimeout)
-    return { request, measured: { ...calibration, timeout: Math.max(timeout, given) }, hasFailed, restoresState };
+  if (hasTimeout) return { request, measured: { ...calibration, timeout: Math.max(timeout, given) }, hasFailed };
   return {
     note: toNote(
       `Timeout of the program: ${timeout} ms, ${evidenceTexts[evidence]}. To change it, use --set timeout=MS.`,
@@ -96,7 +88,6 @@ export async function calibrateTimeout(
     request: { ...request, set: [...(request.set ?? []), `system.timeout=${timeout}`] },
     measured: calibration,
     hasFailed,
-    restoresState,
   };
 }
 

@@ -363,10 +363,14 @@ function committedWrite({ f, key, value }: Call, { type, ...rest }: Outcome): bo
 const pastFaults = ({ events }: LivenessOptions): readonly Fault[] =>
   marksOf(events).flatMap(({ mark }) => (mark.mark === 'begin' ? [mark.fault] : []));
 
+/** A script counts as working, because shrinking removes the calls that succeeded. */
+const hasWorked = ({ test, events }: LivenessOptions): boolean =>
+  test.plan.script !== undefined || events.some(({ type, process }) => type === 'ok' && process !== 'nemesis');
+
 const progressClaims = (options: LivenessOptions): readonly Claim[] =>
   options.test.plan.recoveryTime === undefined
     ? claimsOf(options.test)
-    : withRequiredProgress(options.test, pastFaults(options));
+    : withRequiredProgress(options.test, pastFaults(options), hasWorked(options));
 
 const findCandidates = ({ test, nodes, events, injector }: LivenessOptions, claims: readonly Claim[]): Candidates => ({
   claims,

@@ -77,3 +77,9 @@ test('with --liveness, a majority must serve on its own', async () => {
   const { stalls } = await run((_node, _now, active) => active.length > 0, { liveness: true });
   expect(stalls).toEqual([expect.stringMatching(/^With only n\d, n\d healthy for 32 s$/)]);
 });
+
+test('no node stays down if no operation has ever succeeded', async () => {
+  expect((await run(() => true, { liveness: true })).stalls).toEqual([
+    expect.stringMatching(/^With all nodes healthy/),
+  ]);
+});

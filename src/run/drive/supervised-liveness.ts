@@ -50,10 +50,11 @@ export function nextCallsAt({ plan, system }: Test, waited: number, recoveryTime
 }
 
 /** Returns the system's claims, extended by the progress that `--recovery-time` requires after these faults. */
-export function withRequiredProgress(test: Test, faults: readonly Fault[]): readonly Claim[] {
+export function withRequiredProgress(test: Test, faults: readonly Fault[], hasWorked: boolean): readonly Claim[] {
   const { plan, system, workload } = test;
-  // A node that has just rejoined may have no vote yet.
-  const needsAll = !plan.liveness || faults.some(({ kind }) => kind === 'membership');
+  // A node that has just rejoined may have no vote yet. If no operation has succeeded, nodes that are down would wrongly
+  // appear to be the reason.
+  const needsAll = !plan.liveness || !hasWorked || faults.some(({ kind }) => kind === 'membership');
   // A store may keep only three replicas, however many nodes it has.
   const maxDown = needsAll ? 0 : system.kind === 'service' ? 1 : Infinity;
   const live = (healthy: readonly NodeId[], nodes: readonly NodeId[]): readonly string[] =>

@@ -159,3 +159,14 @@ it('lowercases the article of a title inside a sentence', () => {
     'Inconclusive: this run did not test the solution thoroughly enough.',
   );
 });
+
+it('says that a program never worked, unless it also crashed', () => {
+  const headlines = [[], [{ ...finding, kind: 'liveness' }], [finding]].map(
+    (findings) => judge(evidence({ models: [], coverage: [gap], hasResults: false, unserved: 692, findings })).headline,
+  );
+  expect(headlines).toEqual([
+    'Inconclusive: Raft never worked: it completed 0 of 692 operations.',
+    'Raft never worked: it completed 0 of 692 operations.',
+    'Raft crashed.',
+  ]);
+});

@@ -33,6 +33,8 @@ export interface OutcomeInput {
   readonly isScript?: boolean;
   /** Whether any operation succeeded. If not, no claim was checked, and the coverage items give the reason. */
   readonly hasResults?: boolean;
+  /** Set if a node program got this many operations, and completed none of them. */
+  readonly unserved?: number | undefined;
   /**
    * The system calls that the simulation refused before a failure. Such a failure does not count against the system.
    */
@@ -64,6 +66,7 @@ export function judge({
   claimsNothing = false,
   isScript = false,
   hasResults = true,
+  unserved,
   refusedCalls,
   needsDocker,
 }: OutcomeInput): RunOutcome {
@@ -77,8 +80,10 @@ export function judge({
     const headline = `${subject} violated ${listModels(violated)}${anomaly === undefined ? '' : `: ${anomaly}`}.`;
     return { kind: 'violated', exitCode: 1, headline, reasons: [...findingTexts, ...unmet, ...notes] };
   }
+  const neverWorked = unserved && `never worked: it completed 0 of ${pluralize(unserved, 'operation')}.`;
   if (findings.length > 0) {
-    const headline = `${subject} ${summarizeFindings(groups)}.`;
+    const isOnlyStall = findings.every(({ kind }) => kind === 'liveness');
+    const headline = `${subject} ${(isOnlyStall && neverWorked) || `${summarizeFindings(groups)}.`}`;
     return { kind: 'finding', exitCode: 1, headline, reasons: [...findingTexts, ...unmet, ...notes] };
   }
   // Report this as undecided, not as inconclusive. A batch tolerates some inconclusive seeds, but names every undecided
@@ -113,7 +118,9 @@ export function judge({
         : `${subject} makes no claim about ${unclaimed.join(', ')}, so there was nothing to check.`,
     );
   if (gaps.length > 0) {
-    const headline = `Inconclusive: this run did not test ${midSentence(subject)} thoroughly enough.`;
+    const headline = neverWorked
+      ? `Inconclusive: ${midSentence(subject)} ${neverWorked}`
+      : `Inconclusive: this run did not test ${midSentence(subject)} thoroughly enough.`;
     return { kind: 'inconclusive', exitCode: 2, headline, reasons: [...gaps, ...notes] };
   }
   return passedOutcome({ subject, bug, isScript, notes }, judged);

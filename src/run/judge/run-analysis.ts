@@ -124,7 +124,7 @@ export async function analyze(
     ...assumptionNotes(test, conditions, incidents, excused),
     ...remarks,
   ];
-  const subject = describeTest(test, operations, replicas !== null);
+  const subject = describeTest(test, operations, replicas !== null, isComplete || findings.length > 0);
   return {
     schema: 1,
     ...identifyRun(recording),
@@ -505,12 +505,23 @@ function describeTest(
   test: Test,
   operations: readonly Operation[],
   hasReplicas: boolean,
+  isOver: boolean,
 ): Pick<
   OutcomeInput,
-  'subject' | 'bug' | 'decidable' | 'unclaimed' | 'claimsNothing' | 'isScript' | 'hasResults' | 'needsDocker'
+  | 'subject'
+  | 'bug'
+  | 'decidable'
+  | 'unclaimed'
+  | 'claimsNothing'
+  | 'isScript'
+  | 'hasResults'
+  | 'unserved'
+  | 'needsDocker'
 > {
   const { bug, script } = test.plan;
   const title = systemTitle(test.system);
+  const hasResults = operations.some(({ type }) => type === 'ok');
+  const neverWorked = test.system.kind === 'program' && script === undefined && isOver && !hasResults;
   return {
     subject: bug === null ? title : `${title} with the bug ${bug}`,
     needsDocker: test.system.kind === 'service' && test.system.project !== undefined,
@@ -521,7 +532,8 @@ function describeTest(
     unclaimed: unclaimedFunctions(test),
     claimsNothing: claimsNothing(test),
     isScript: script !== undefined,
-    hasResults: operations.some(({ type }) => type === 'ok'),
+    hasResults,
+    unserved: neverWorked ? operations.length : undefined,
   };
 }
 

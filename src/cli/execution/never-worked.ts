@@ -1,0 +1,62 @@
+/** Finds out whether a node program works at all, before a search spends seeds on it. */
+import { printable } from 'knossos-ts';
+import { unsavedRun } from '../../campaigns/explore/calibration.ts';
+import { drawLiveness } from '../../campaigns/explore/draw-liveness.ts';
+import type { SearchPolicy } from '../../campaigns/explore/searches.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { type FinishedRun, run } from '../../run/run.ts';
+import type { Calibrated } from './calibrate-timeout.ts';
+import { type RunCommand, planTest, runTest, showRun } from './run-test.ts';
+
+/** Returns a request without faults that gives a slow program time to start and to reply. */
+function faultFreeRequest({ request, measured }: Calibrated): PlanRequest {
+  const timeout = Math.max(1, measured.timeout / 1000);
+  const operationTimeout = request.operationTimeout ?? Math.max(request.attemptTimeout ?? 0, 8 * timeout);
+  return {
+    ...request,
+    seed: 1,
+    nemesis: 'none',
+    faultBursts: undefined,
+    liveness: false,
+    nodeCount: request.nodeCount ?? 3,
+    rate: 2,
+    timeLimit: 30 * timeout,
+    attemptTimeout: request.attemptTimeout ?? operationTimeout,
+    operationTimeout,
+  };
+}
+
+/**
+ * Returns a saved run in which the program completed no operation, or null if the program works. The
+ * calibration run alone cannot show that, because it isolates nodes.
+ */
+export async function checkNeverWorked(
+  command: RunCommand,
+  calibrated: Calibrated,
+  policy: SearchPolicy,
+  signal: AbortSignal,
+): Promise<FinishedRun | null> {
+  const { request: base, measured, hasFailed } = calibrated;
+  if (measured.hasServed || hasFailed || signal.aborted) return null;
+  const faultFree = faultFreeRequest(calibrated);
+  const plan = (request: PlanRequest) => planTest({ ...command, request }, request.seed);
+  const test = plan(drawLiveness(base, faultFree, plan(faultFree), policy, { ...measured, failsOver: false }));
+  const served = new AbortController();
+  const { report } = await run({
+    ...unsavedRun,
+    test,
+    environment: command.chosen.environment,
+    signal: AbortSignal.any([signal, served.signal]),
+    onProgress: ({ counts }) => (counts.ok > 0 ? served.abort() : undefined),
+  });
+  // The seeds find a crash too, and shrink it.
+  if (signal.aborted || report.counts.ok > 0 || report.findings.some(({ kind }) => kind !== 'liveness')) return null;
+  const saved = await runTest(command, test, signal);
+  await showRun({ ...command, json: false, skipped: ['console'] }, saved);
+  const [error] = report.operationErrors ?? [];
+  const reasons = [
+    `No fault was injected, and no seed was run.${error === undefined ? '' : ` Most frequent error: ${printable(error.text)}`}`,
+    ...(saved.folder === null ? [] : [`The logs and the report are in ${saved.folder.path}`]),
+  ];
+  return { ...saved, report: { ...saved.report, outcome: { ...report.outcome, reasons } } };
+}
