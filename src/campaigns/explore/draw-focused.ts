@@ -8,13 +8,13 @@
  * - Some runs have clock faults, and messages that are lost or very late.
  */
 import { nodeNames } from '../../core/ids.ts';
+import { includesAll } from '../../core/nemesis-list.ts';
 import { type Random, seeded } from '../../core/random.ts';
 import { inSeconds } from '../../core/time.ts';
 import { recoveryGuarantee } from '../../run/drive/recovery.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { maxDelay, parseNetwork } from '../../run/plan/network.ts';
 import { type Test, claimsOf } from '../../run/plan/plan.ts';
-import { includesAll } from '../../run/schedule/selection.ts';
 import { drawSystem, logUniform, needsAccurateTimeouts, nodeCountsFor, rounded, userSettings } from './draw-options.ts';
 import {
   type ChurnTuning,

@@ -3,10 +3,10 @@
  * few heartbeats per timeout and few clients. Times are multiples of the pace, which is the system's longest timeout.
  */
 import { type Random, seeded } from '../../core/random.ts';
+import { namesNemesis } from '../../core/nemesis-list.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { longestTimeout, durationOptions } from '../../run/plan/options.ts';
 import { type Test, claimsOf } from '../../run/plan/plan.ts';
-import { namesNemesis } from '../../run/schedule/selection.ts';
 import {
   type Scaling,
   logUniform,

@@ -1,5 +1,6 @@
 /** Builds the cells of a matrix. Each combination of a system, an option set, a workload and nemeses is one plan. */
 import { UnsupportedError, isUsageError } from '../../core/errors.ts';
+import { includesAll } from '../../core/nemesis-list.ts';
 import { nodeNames } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { areClaimsDecidable } from '../../run/judge/model-reports.ts';
@@ -8,7 +9,6 @@ import type { Catalogue } from '../../run/plan/catalogue.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { systemOptionSets } from '../../run/plan/options.ts';
 import { type Test, claimsOf, defaultNodeCount } from '../../run/plan/plan.ts';
-import { includesAll } from '../../run/schedule/selection.ts';
 
 export interface Axes {
   readonly systems: readonly string[];

@@ -1,10 +1,11 @@
 /** `harness explore`: runs many simulated seeds in parallel, each with randomly drawn options. */
-import { callsAdmin, includesAll } from '../../run/schedule/selection.ts';
+import { callsAdmin } from '../../run/schedule/selection.ts';
 import { availableParallelism } from 'node:os';
 import { printable } from 'knossos-ts';
 import { type Row, explanationRows } from '../../../reports/index.ts';
 import { stores } from '../../../systems/stores/index.ts';
 import { pluralize } from '../../core/format.ts';
+import { includesAll } from '../../core/nemesis-list.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { Measurements } from '../../campaigns/explore/calibration.ts';
 import { searches } from '../../campaigns/explore/searches.ts';

@@ -1,5 +1,6 @@
 /** `harness test`: one run, or several with consecutive seeds. */
 import { UnsupportedError, UsageError } from '../../core/errors.ts';
+import { includesAll } from '../../core/nemesis-list.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import type { EnvironmentName } from '../../environments/environment.ts';
@@ -16,7 +17,7 @@ import {
 } from '../../run/plan/plan.ts';
 import { timeLimitFor } from '../../run/plan/scheduled-faults.ts';
 import { readSchedule } from '../../run/results/schedule-file.ts';
-import { includesAll, shapesPackets } from '../../run/schedule/selection.ts';
+import { shapesPackets } from '../../run/schedule/selection.ts';
 import { summarizeRun } from '../../../reports/index.ts';
 import type { System } from '../../protocol/system.ts';
 import type { Reporter } from '../../report/reporter.ts';

@@ -1,9 +1,9 @@
 /** Names the nemeses that `--nemesis all` omits from a search, so that users do not assume that a pass covers them. */
 import { UnsupportedError } from '../../core/errors.ts';
+import { includesAll, namesNemesis } from '../../core/nemesis-list.ts';
 import { expandWidest } from '../../campaigns/explore/swarm.ts';
 import { type PlanRequest, nemesesFor, optInFaults } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
-import { includesAll, namesNemesis } from '../../run/schedule/selection.ts';
 import { type RunCommand, planTest } from './run-test.ts';
 
 /** Returns null if the user did not select `all`, or if no nemesis is left out. */

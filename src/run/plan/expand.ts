@@ -1,5 +1,6 @@
 /** Expands a request into a complete plan, and rejects invalid or unsupported input before anything starts. */
 import { UnsupportedError, UsageError } from '../../core/errors.ts';
+import { includesAll } from '../../core/nemesis-list.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { inSeconds, seconds } from '../../core/time.ts';
 import type { EnvironmentName, Limitations } from '../../environments/environment.ts';
@@ -9,7 +10,6 @@ import { hasRealShortFaults } from '../schedule/real/pattern.ts';
 import {
   type NemesisContext,
   forStore,
-  includesAll,
   listNemeses,
   parseSelection,
   readSelection,

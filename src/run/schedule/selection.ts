@@ -1,5 +1,6 @@
 /** Parses a selection such as `--nemesis partition:ring,kill` and checks that the cluster supports it. */
 import { UnsupportedError, UsageError } from '../../core/errors.ts';
+import { everything, includesAll, splitNames } from '../../core/nemesis-list.ts';
 import { type NodeId, nodeNames } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { unknownName } from '../../core/suggest.ts';
@@ -83,18 +84,6 @@ export const shapesPackets = ({ nemesis }: NemesisSelection): boolean => nemesis
 export const changesMembers = ({ nemesis }: NemesisSelection): boolean => nemesis.needs.includes('membership');
 
 export const corruptsData = ({ nemesis }: NemesisSelection): boolean => nemesis.needs.includes('corrupt');
-
-/** The name that selects every nemesis that the environment, the cluster size and the claims allow. */
-const everything = 'all';
-
-const splitNames = (text: string): readonly string[] => text.split(',').map((part) => part.trim());
-
-/** Whether a list of nemeses contains `all`. */
-export const includesAll = (text = ''): boolean => splitNames(text).includes(everything);
-
-/** Whether a list of nemeses names this one or one of its variants. `all` does not count. */
-export const namesNemesis = (text: string | undefined, { name }: Nemesis): boolean =>
-  splitNames(text ?? '').some((one) => one.split(':')[0] === name);
 
 /**
  * Parses a list such as `partition:ring,partition:bridge,kill` or `all,admin`. If a nemesis is named several times, its
