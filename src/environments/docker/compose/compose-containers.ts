@@ -130,7 +130,7 @@ export class ComposeContainers implements NodeContainers {
       },
     });
     for (const service of this.#project.services)
-      for (const file of listWrittenFiles(service)) await writeText(this.#engineContainer(service), file.target, file);
+      for (const file of listWrittenFiles(service)) await writeText(this.#engineContainer(service), '/', file);
   }
 
   createLauncher(node: NodeId, options: LauncherOptions): NodeLauncher {

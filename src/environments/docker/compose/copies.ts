@@ -18,18 +18,26 @@ const tooLarge = `it has more than ${maxBytes / 2 ** 30} GiB or ${maxFiles.toLoc
 /** The path of the mount in a temporary container. */
 const mountPath = '/copy';
 
-/** Writes a config or secret to a path in a container. */
-export async function writeText(container: Docker.Container, path: string, file: ComposeText): Promise<void> {
-  const { text, uid = 0, gid = 0, mode = defaultTextMode } = file;
+/** Writes a config or secret to its target, which is relative to the folder `root` of a container. */
+export async function writeText(container: Docker.Container, root: string, file: ComposeText): Promise<void> {
+  const { target, text, uid = 0, gid = 0, mode = defaultTextMode } = file;
   const bytes = Buffer.from(text);
-  const header = new Header({ path: `.${path}`, type: 'File', size: bytes.length, uid, gid, mode, mtime: new Date() });
-  await upload(container, new Pack().end(new ReadEntry(header).end(bytes)), '/');
+  const header = new Header({
+    path: posix.join('.', target),
+    type: 'File',
+    size: bytes.length,
+    uid,
+    gid,
+    mode,
+    mtime: new Date(),
+  });
+  await upload(container, new Pack().end(new ReadEntry(header).end(bytes)), root);
 }
 
 /** Writes a config or secret to a volume, under the base name of its target. */
 export const writeTextToVolume = (context: RunContext, volume: string, file: ComposeText): Promise<void> =>
   withMount(context, { Type: 'volume', Source: volume }, (container) =>
-    writeText(container, posix.join(mountPath, posix.basename(file.target)), file),
+    writeText(container, mountPath, { ...file, target: posix.basename(file.target) }),
   );
 
 export interface Copy {
@@ -45,6 +53,9 @@ export async function copyToVolume(context: RunContext, volume: string, source: 
   const file = lstatSync(root).isDirectory() ? '' : basename(root);
   const cwd = file === '' ? root : dirname(root);
   const { lastChange, unreadable } = scan(root);
+  // Podman writes only to the mount that contains the destination. Docker never changes the destination's owner.
+  const top = context.parts.engine.facts.product === 'Podman' ? { dir: mountPath, base: '.' } : posix.parse(mountPath);
+  const destination = (path: string) => (path === cwd ? top : posix.parse(posix.join(mountPath, relative(cwd, path))));
   const hashes = new Map(unreadable.map((path) => [path, createHash('sha256')]));
   await withMount(context, { Type: 'volume', Source: volume }, async (container) => {
     const filter = (entry: string, stats: Pick<Stats, 'mode'> | ReadEntry): boolean => {
@@ -53,15 +64,15 @@ export async function copyToVolume(context: RunContext, volume: string, source: 
       return !hashes.has(join(cwd, entry)) && !isResultsFolder(join(cwd, entry));
     };
     if (!hashes.has(root))
-      await upload(container, createArchive({ cwd, prefix: mountPath.slice(1), filter }, [`./${file}`]), '/');
+      await upload(container, createArchive({ cwd, prefix: top.base, filter }, [`./${file}`]), top.dir);
     for (const [path, hash] of hashes) {
-      const { dir, base } = posix.parse(posix.join(mountPath, relative(cwd, path)));
+      const { dir, base } = destination(path);
       await readThroughEngine(context, { path, name: base, hash }, (archive) => upload(container, archive, dir));
     }
   });
   const isStale = async (): Promise<boolean> => {
     for (const [path, before] of hashes) {
-      const [name, hash] = [posix.basename(posix.join(mountPath, relative(cwd, path))), createHash('sha256')];
+      const [name, hash] = [destination(path).base, createHash('sha256')];
       await readThroughEngine(context, { path, name, hash }, (archive) => archive.forEach(() => {}));
       if (hash.digest('hex') !== before.digest('hex')) return true;
     }
@@ -76,17 +87,20 @@ function readThroughEngine(
   { path, name, hash }: { readonly path: string; readonly name: string; readonly hash: Hash },
   use: (archive: Readable) => Promise<void>,
 ): Promise<void> {
-  const target = posix.join(mountPath, name);
   async function* read(container: Docker.Container): AsyncGenerator<Buffer> {
     let bytes = 0;
-    for await (const chunk of (await container.getArchive({ path: target })) as AsyncIterable<Buffer>) {
+    for await (const chunk of (await container.getArchive({ path: `${mountPath}/${name}` })) as AsyncIterable<Buffer>) {
       if ((bytes += chunk.length) > maxBytes) throw new Error(tooLarge);
       hash.update(chunk);
       yield chunk;
     }
   }
-  const mount = { Type: 'bind', Source: path, Target: target, ReadOnly: true } as const;
-  return withMount(context, mount, (container) => use(Readable.from(read(container))));
+  // Podman cannot archive a file that is mounted by itself.
+  const mount =
+    name === basename(path) ? { Source: dirname(path) } : { Source: path, Target: posix.join(mountPath, name) };
+  return withMount(context, { Type: 'bind', ReadOnly: true, ...mount }, (container) =>
+    use(Readable.from(read(container))),
+  );
 }
 
 /** The archive API reaches a mount only through a container, which need not run. */
