@@ -55,6 +55,8 @@ export async function checkNeverWorked(
   await showRun({ ...command, json: false, skipped: ['console'] }, saved);
   const [error] = report.operationErrors ?? [];
   const reasons = [
+    // The reason may be a limit of the simulation.
+    ...(report.outcome.exitCode === 2 ? report.outcome.reasons.slice(0, 1) : []),
     `No fault was injected, and no seed was run.${error === undefined ? '' : ` Most frequent error: ${printable(error.text)}`}`,
     ...(saved.folder === null ? [] : [`The logs and the report are in ${saved.folder.path}`]),
   ];
