@@ -273,15 +273,20 @@ test.each([
     },
     'db exited with code 5: Error: no disk',
   ],
-  [
-    { kv: kv('sleep 999'), init: kv('echo waiting; sleep 999', { expose: [] }) },
-    'The project did not start. The job init has not finished.',
-  ],
 ])('explains failed start %#', async (services, message) => {
   using project = await withServices(services);
   expect(await testCompose(project, '--time-limit 1')).toMatchObject({
     code: 254,
     err: expect.stringContaining(message),
+  });
+});
+
+test('names a stuck job before the node that may be waiting for it', async () => {
+  using project = await withServices({ kv: kv('sleep 999'), init: kv('sleep 999', { expose: [] }) });
+  edit(project, 'client.mjs', 'claim:', 'startWithin: 5, claim:');
+  expect(await testCompose(project, '--time-limit 1')).toMatchObject({
+    code: 254,
+    err: expect.stringContaining('The project did not start. The job init has not finished.'),
   });
 });
 

@@ -141,7 +141,7 @@ export function addStuckServices(error: Error, stuck: readonly StuckService[]): 
   if (stuck.length === 0) return;
   const texts = stuck.map(({ name, text }) => `${text}\nIts log goes to nodes/service-${name}.`);
   const isSetup = error instanceof SetupError || error.cause instanceof SetupError;
-  if (!isSetup && !/^.* did not respond/.test(error.message)) error.message = [error.message, ...texts].join('\n');
+  if (!isSetup && !error.message.includes('did not respond')) error.message = [error.message, ...texts].join('\n');
   else
     error.message = `The project did not start. ${texts.join('\n')}\nThat may be why ${error.message.replace(/^The /, 'the ')}`;
 }
