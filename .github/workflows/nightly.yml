@@ -9,7 +9,7 @@ on:
   workflow_dispatch:
     inputs:
       samples:
-        description: The sample sizes of the extended checks. With more, they take about 3 hours.
+        description: The sample sizes of the extended checks. With more, they take hours.
         type: choice
         options: [few, more]
 
@@ -211,9 +211,9 @@ jobs:
     needs: plan
     if: needs.plan.outputs.weekly == 'true'
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ inputs.samples == 'more' && 300 || 120 }}
+    timeout-minutes: ${{ needs.plan.outputs.full == 'true' && 300 || 120 }}
     env:
-      SAMPLES: ${{ inputs.samples || 'few' }}
+      SAMPLES: ${{ inputs.samples || (needs.plan.outputs.full == 'true' && 'more' || 'few') }}
     steps:
       - uses: actions/checkout@v7
         with:
