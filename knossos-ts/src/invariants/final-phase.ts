@@ -12,7 +12,7 @@ export const minQuietPeriod = 5e9;
 
 /**
  * Finds the quiet period that Jepsen and Maelstrom insert before their final reads: a pause that follows all updates
- * and all nemesis events, the last of which healed a fault.
+ * and all nemesis events, the last of which healed a fault. No partition, kill or pause may still be active.
  */
 export class QuietPeriodFinder<Event extends Pick<HistoryEvent, 'process' | 'type' | 'f' | 'time'>> {
   /** The first invocation after the quiet period, if there is one. */
@@ -21,6 +21,7 @@ export class QuietPeriodFinder<Event extends Pick<HistoryEvent, 'process' | 'typ
   #pending = 0;
   #isHealed = true;
   #hasKilled = false;
+  readonly #activeFaults = new Set<string>();
 
   add(event: Event, isUpdate: boolean): void {
     const { process, type, f, time } = event;
@@ -29,15 +30,25 @@ export class QuietPeriodFinder<Event extends Pick<HistoryEvent, 'process' | 'typ
       this.#hasKilled ||= f.includes('kill');
       // In Jepsen, `start` restarts killed nodes, and otherwise starts a fault.
       this.#isHealed = /stop|heal|resume|recover|reset|restart/.test(f) || (f === 'start' && this.#hasKilled);
+      this.#trackFault(f);
       this.next = undefined;
     } else if (type !== 'invoke') this.#pending--;
     else {
       // A gap with a pending call may be a stall of the system.
-      const isQuiet = this.#pending++ === 0 && this.#isHealed && time - this.#lastTime >= minQuietPeriod;
+      const isHealthy = this.#isHealed && this.#activeFaults.size === 0;
+      const isQuiet = this.#pending++ === 0 && isHealthy && time - this.#lastTime >= minQuietPeriod;
       if (isUpdate) this.next = undefined;
       else if (isQuiet) this.next ??= event;
     }
     this.#lastTime = time;
+  }
+
+  #trackFault(f: string): void {
+    const fault = /partition|kill|pause/.exec(f)?.[0];
+    if (fault !== undefined) this.#activeFaults[this.#isHealed ? 'delete' : 'add'](fault);
+    else if (/^(stop|heal|recover)(-all|-network)?$/.test(f)) this.#activeFaults.clear();
+    else if (f.includes('resume')) this.#activeFaults.delete('pause');
+    else if (f.includes('start')) this.#activeFaults.delete('kill');
   }
 }
 

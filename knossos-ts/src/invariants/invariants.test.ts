@@ -166,11 +166,16 @@ test.each<[string, boolean | 'unknown', number | undefined]>([
   ['nemesis start; add 1; pause; read -> []; nemesis stop', 'unknown', undefined],
   ['nemesis start; add 1; nemesis stop; pause; read -> []', false, 6],
   ['nemesis kill; add 1; nemesis start; pause; read -> []', false, 6],
+  ['nemesis start-partition; add 1; nemesis kill; nemesis start; pause; read -> []', 'unknown', undefined],
+  ['nemesis pause; add 1; nemesis stop-partition; pause; read -> []', 'unknown', undefined],
+  ['nemesis kill; add 1; nemesis reset-clock; pause; read -> []', 'unknown', undefined],
+  ['nemesis pause; add 1; nemesis resume; nemesis stop-partition; pause; read -> []', false, 8],
+  ['nemesis start-partition; add 1; nemesis kill; nemesis heal; pause; read -> []', false, 8],
 ])('%s is %s, and the final phase is inferred from %s', (line, valid, start) => {
   const steps = line.split('; ');
   const check = new InvariantCheck('eventual-set', {});
   const calls = steps.filter((step) => step !== 'pause');
-  const text = sequentialEdn(calls.join('; ')).replaceAll(/\d+(.*) :nemesis, :value (\w+)/g, ':nemesis$1 :$2');
+  const text = sequentialEdn(calls.join('; ')).replaceAll(/\d+(.*) :nemesis, :value ([\w-]+)/g, ':nemesis$1 :$2');
   for (const event of readHistory(text, { independent: false }))
     check.add({
       ...event,
