@@ -191,6 +191,25 @@ test('a final phase without flags is inferred, but not inside a partition', asyn
   expect((await check('g-set', [...partition, ...add, ...read], {}, 4)).exitCode).toBe(2);
 });
 
+test.for([
+  ['g-set', 'add', '[]', '[1]'],
+  ['broadcast', 'broadcast', '[]', '[1]'],
+  ['pn-counter', 'add', '0', '1'],
+] as const)(
+  'in %s, an inferred final read proves no loss if a later read is complete',
+  async ([name, f, ...values]) => {
+    const [stale, complete] = [operation(1, 'read', 'nil', values[0]), operation(2, 'read', 'nil', values[1])];
+    const exitCodes: number[] = [];
+    for (const reads of [
+      [...stale, ...complete],
+      [...complete, ...stale],
+      [stale[0]!, ...complete, stale[1]!],
+    ])
+      exitCodes.push((await check(name, [...operation(0, f, '1'), ...reads], {}, 2)).exitCode);
+    expect(exitCodes).toEqual([2, 1, 1]);
+  },
+);
+
 test('the keys of a log may be integers', async () => {
   const { exitCode } = await check('kafka', [
     ...operation(0, 'send', '[[:send 1 10]]', '[[:send 1 [0 10]]]'),

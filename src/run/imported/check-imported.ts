@@ -1,7 +1,7 @@
 /** Checks a history that Maelstrom recorded, using the same analysis as for the harness's own runs. */
 import type { EdnFile } from 'knossos-ts';
 import { capitalize } from '../../core/format.ts';
-import type { ProgramWorkload } from '../../generators/workload.ts';
+import type { ProgramWorkload, Property } from '../../generators/workload.ts';
 import { programSystem } from '../../protocol/maelstrom/program-system.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { defaultCheckLimits } from '../judge/model-reports.ts';
@@ -34,6 +34,20 @@ export function importedTest({ workload, claim, nemeses }: ImportedCheck): Test 
   return { ...test, workload: { ...workload, functions: () => functions }, plan: { ...test.plan, nodes: [] } };
 }
 
+/** A read that is only inferred to be final proves no loss if the last read started after it and is complete. */
+const withInferredFinalReads = (property: Property): Property => ({
+  name: property.name,
+  check(operations, finalFrom) {
+    const result = property.check(operations, finalFrom);
+    const last = operations.findLast(({ f, type }) => f === 'read' && type === 'ok');
+    if (result.valid !== false || finalFrom === null || last === undefined) return result;
+    const { process, returned } = result.violation.offending;
+    if (last.called < returned || property.check(operations, last.called - 1).valid !== true) return result;
+    const summary = `process ${process}'s last read misses an update, but it may be stale, since it is only inferred to be final and a later read is complete; flag the final reads with :final? true`;
+    return { valid: 'unknown', summary };
+  },
+});
+
 /** @throws HistoryError if the history is malformed, or not of this workload. */
 export async function checkImported(
   test: Test,
@@ -41,12 +55,14 @@ export async function checkImported(
   { events, torn }: EdnFile,
   milliseconds: number = defaultCheckLimits.milliseconds,
 ): Promise<RunReport> {
+  const hasFinalFlags = events.some(isFlagged);
+  const property = hasFinalFlags ? undefined : test.workload.property;
   const report = await analyze(
     {
-      test,
+      test: property ? { ...test, workload: { ...test.workload, property: withInferredFinalReads(property) } } : test,
       events: convertHistory(events, workload),
       torn,
-      imported: { hasFinalPhase: workload.recorded.hasFinalPhase === true, hasFinalFlags: events.some(isFlagged) },
+      imported: { hasFinalPhase: workload.recorded.hasFinalPhase === true, hasFinalFlags },
       name: '',
       startedAt: '',
       program: '',
