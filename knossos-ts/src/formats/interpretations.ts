@@ -10,9 +10,12 @@ const sentences = {
   okWithError: () => 'Operations of type ok that have an error were taken as successful',
   unclearOutcome: () =>
     'Operations without a clear outcome were taken as indeterminate, which may hide a violation; give them the status ok or fail',
+  errorOverridesOk: () =>
+    'Operations with the status ok and an error were taken as indeterminate, which may hide a violation; leave the error of a successful operation empty',
   okOnlyForCas: () =>
-    'Only cas operations have ok: true, so other operations with ok: false and unknown: false were taken as successful',
+    'No operation other than a cas has ok: true, so reads and writes with ok: false and unknown: false were taken as successful',
   notFound: () => 'Reads with found: false were taken as reads of null, although they have a value',
+  finalOnCompletion: () => 'A final flag on a completion was ignored; put it on the invocation',
   fields: (names: string) => `Unknown fields were ignored: ${names}`,
   processes: (names: string) => `The events of named processes were ignored: ${names}`,
   logLines: () => 'Log lines with an incomplete operation were ignored',

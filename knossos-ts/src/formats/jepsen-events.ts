@@ -232,8 +232,10 @@ export class JepsenEvents {
     throw this.#malformed(map, 'value', 'a pair [key value]', singleObjectHint);
   }
 
-  #completed(event: HistoryEvent, process: number, { result, error = null, line }: JepsenMap): HistoryEvent {
+  #completed(event: HistoryEvent, process: number, map: JepsenMap): HistoryEvent {
+    const { result, error = null, line, 'final?': final = map.final } = map;
     const invocation = this.#inputs.get(process);
+    if (final === true && invocation?.final !== true) this.#options.onInterpretation?.('finalOnCompletion', line);
     this.#inputs.set(process, undefined);
     const isNothing = event.f === 'read' && event.type === 'ok' && event.value === null;
     if (isNothing && this.#options.nilReadsMatchAnything === true) {

@@ -27,7 +27,9 @@ export interface RecordedOperation {
    * Set if the record leaves room for interpretation. `okOnlyForCas` marks a read or write that says it is neither ok
    * nor unknown. Its type is `info`, because only the whole file shows whether that means success.
    */
-  readonly doubt: Extract<Interpretation, 'unclearOutcome' | 'okOnlyForCas' | 'notFound'> | undefined;
+  readonly doubt:
+    | Extract<Interpretation, 'unclearOutcome' | 'errorOverridesOk' | 'okOnlyForCas' | 'notFound'>
+    | undefined;
   /** The operation's result, or undefined if the record has none. */
   readonly result: Value | undefined;
   readonly error: Value;
@@ -116,7 +118,7 @@ export class OperationRecords {
       key: request.key ?? fields.key ?? null,
       input: extractInput(f, given, request),
       type,
-      doubt: error === null ? findDoubt(f, type, response, isOpen) : undefined,
+      doubt: findDoubt(f, type, response, error, isOpen),
       result: extractResult(f, response, isNested ? noFields : fields),
       error: type === 'ok' ? null : isRefusal(status) ? status : error,
       node,
@@ -207,12 +209,14 @@ function findDoubt(
   f: string,
   type: Operation['type'],
   response: OperationFields,
+  error: Value,
   isOpen: boolean,
 ): RecordedOperation['doubt'] {
   const { status, unknown, found, result } = response;
   if (type === 'ok') return readers.has(f) && found === false && !isZero(result) ? 'notFound' : undefined;
   const isStated = isSet(unknown) || (typeof status === 'string' && indeterminateWords.includes(plainWord(status)));
   if (type === 'fail' || isStated || isOpen) return undefined;
+  if (error !== null) return parseOutcome(status) === 'ok' ? 'errorOverridesOk' : undefined;
   const isPlain = readers.has(f) || withoutResult.has(f);
   return isPlain && status === false && unknown === false ? 'okOnlyForCas' : 'unclearOutcome';
 }

@@ -60,6 +60,8 @@ export class WellFormed {
     }
     if (invocation === undefined) throw uninvoked(process, f, line);
     if (type === 'ok' && (written.error?.text ?? '') !== '') this.#options.onInterpretation?.('okWithError', line);
+    if (written.final === true && invocation.final !== true)
+      this.#options.onInterpretation?.('finalOnCompletion', line);
     const event = observed(named, invocation, written.error ?? null, line, this.#options);
     if (f !== invocation.f || event.key !== invocation.key || f === 'cas') this.#compare(event, invocation, line);
     this.#open.set(process, event.type === 'info' ? null : undefined);
