@@ -34,6 +34,8 @@ test('each reader reports the data that it ignores or reinterprets', async () =>
     csvError: 'op,value,start,end,status,error\nwrite,1,1,2,ok,\nwrite,2,3,4,ok,none\nread,1,5,6,ok,\n',
     lateFlag: sequentialEdn('add 1; read -> [1], :final? true'),
     lateFlagInJson: lines(event, { ...event, index: 1, time: 1, type: 'ok', final: true }),
+    textFlag: plain.replace(':invoke', ':invoke, :final? "yes"'),
+    textFlagInJson: lines({ ...event, final: 'true' }, { ...event, index: 1, time: 1, type: 'ok' }),
     versions: sequentialEdn('write [0 [nil 3]] -> [0 [1 3]]; read [0 [nil nil]] -> [0 [1 3]]'),
     observation: sequentialEdn('write 1; fail read').replace(':fail', ':fail, :error :not-found'),
     okWithError: plain.replace(':ok', ':ok, :error :timeout'),
@@ -68,6 +70,8 @@ test('each reader reports the data that it ignores or reinterprets', async () =>
       "plain": "0",
       "process": "0 The events of named processes were ignored: "admin" (first on line 5).",
       "shuffled": "0 Unknown fields were ignored: "table" (first on line 1).",
+      "textFlag": "0 A final flag that is neither true nor false was ignored (first on line 1).",
+      "textFlagInJson": "0 A final flag that is neither true nor false was ignored (first on line 1).",
       "versions": "0 Register values were read as [version value], and the versions were ignored, so a read of an old version with the current value goes unnoticed (first on line 1).",
     }
   `);

@@ -16,6 +16,7 @@ const sentences = {
     'No operation other than a cas has ok: true, so reads and writes with ok: false and unknown: false were taken as successful',
   notFound: () => 'Reads with found: false were taken as reads of null, although they have a value',
   finalOnCompletion: () => 'A final flag on a completion was ignored; put it on the invocation',
+  finalNotBoolean: () => 'A final flag that is neither true nor false was ignored',
   fields: (names: string) => `Unknown fields were ignored: ${names}`,
   processes: (names: string) => `The events of named processes were ignored: ${names}`,
   logLines: () => 'Log lines with an incomplete operation were ignored',

@@ -148,6 +148,8 @@ export class JepsenEvents {
     if (value !== given) this.#options.onInterpretation?.('versions', map.line);
     const recorded =
       type === 'invoke' ? (f === 'txn' ? withReadPlaceholders(value) : value) : type === 'ok' ? value : null;
+    if (typeof (map['final?'] ?? map.final ?? false) !== 'boolean')
+      this.#options.onInterpretation?.('finalNotBoolean', map.line);
     const event = withRest({ index, time, process, type, f, key, value: recorded }, map);
     if (type !== 'invoke') return this.#completed(event, process, map);
     this.#inputs.set(process, event);

@@ -158,6 +158,8 @@ export class OwnEvents {
     const time = writtenNumber(text, 'time', record['time'], times.hasFractions);
     const event = toEvent(record, time, line, times);
     reportIgnored(record['process'] as Value, Object.keys(record), line, this.#options);
+    if (typeof (record['final'] ?? record['final?'] ?? false) !== 'boolean')
+      this.#options.onInterpretation?.('finalNotBoolean', line);
     if ('result' in record) this.#options.onInterpretation?.('fields', line, 'result');
     return this.areAsWritten ? { ...event, value: { ...record, time, line } as EventFields } : event;
   }

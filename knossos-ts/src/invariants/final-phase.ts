@@ -24,8 +24,12 @@ export class QuietPeriodFinder<Event extends Pick<HistoryEvent, 'process' | 'typ
   readonly #activeFaults = new Set<string>();
 
   add(event: Event, isUpdate: boolean): void {
-    const { process, type, f, time } = event;
+    const { process, type, time } = event;
     if (process === 'nemesis') {
+      // Stopping a node is a fault, whereas stopping a partition heals one.
+      const f = event.f
+        .replace(/^stop(?=-(node|db|server|process))/, 'kill')
+        .replace(/^start(?=-(node|db|server|process))/, 'restart');
       if (f === noRealTime || f === overlappingCalls) return;
       this.#hasKilled ||= f.includes('kill');
       // In Jepsen, `start` restarts killed nodes, and otherwise starts a fault.

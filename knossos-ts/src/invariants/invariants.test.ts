@@ -167,6 +167,8 @@ test.each<[string, boolean | 'unknown', number | undefined]>([
   ['nemesis start; add 1; nemesis stop; pause; read -> []', false, 6],
   ['nemesis kill; add 1; nemesis start; pause; read -> []', false, 6],
   ['nemesis start-partition; add 1; nemesis kill; nemesis start; pause; read -> []', 'unknown', undefined],
+  ['add 1; nemesis stop-node; pause; read -> []', 'unknown', undefined],
+  ['nemesis stop-node; add 1; nemesis start-node; pause; read -> []', false, 6],
   ['nemesis pause; add 1; nemesis stop-partition; pause; read -> []', 'unknown', undefined],
   ['nemesis kill; add 1; nemesis reset-clock; pause; read -> []', 'unknown', undefined],
   ['nemesis pause; add 1; nemesis resume; nemesis stop-partition; pause; read -> []', false, 8],
