@@ -207,6 +207,11 @@ export class ComposeContainers implements NodeContainers {
     ];
   }
 
+  /** A config or secret may be in a volume, and is as new as the run, but the node has not written it. */
+  isData(node: NodeId, path: string): boolean {
+    return !this.#service(node).mounts.some(({ kind, target }) => kind === 'text' && target === path);
+  }
+
   dataFolders(node: NodeId): Promise<readonly DataFolder[]> {
     return listVolumes(node, this.#engineContainer(this.#service(node)));
   }
