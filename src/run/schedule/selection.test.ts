@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { UnsupportedError, UsageError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
+import { milliseconds } from '../../core/time.ts';
 import type { FaultKind, Link } from '../../environments/faults.ts';
 import { noLimits } from '../../nemesis/bounds.ts';
 import { between, majoritiesRing } from '../../nemesis/grudge.ts';
@@ -135,6 +136,18 @@ describe('all', () => {
   test.for(['all,many', 'many,all', 'few, all,many,all'])('is combined with the other names in "%s"', (text) => {
     const killers = { few: killing('few', [1, 2, 3]), many: killing('many', [3, 4]) };
     expect(read(text, { nemeses: killers, assumes: { maxDown: 2 } })).toEqual(['few: 1 2', 'many: 3 4 beyond']);
+  });
+
+  test('keeps its bounded clock fault, and adds only the named variant', () => {
+    const { variants, ...rest } = nemesis('clock', { bump: 1, strobe: 1, bounded: 1 }, ['clock']);
+    const skew: Nemesis = {
+      ...rest,
+      variants: variants.map((one) => (one.name === 'bounded' ? { ...one, needs: 'clock:within-bound' } : one)),
+    };
+    const base = context({ faults: ['clock'], assumes: { maxClockError: milliseconds(5) } });
+    const bounded = { ...base, system: { ...base.system, hasClockBound: true } };
+    const [selected] = parseSelection('all,clock:bump', { clock: skew }, bounded);
+    expect(selected?.variants.map(({ name }) => name).toSorted()).toEqual(['bounded', 'bump']);
   });
 
   test.for([

@@ -168,7 +168,13 @@ export function listNemeses(text: string, known: Registry, context: NemesisConte
     );
     return eligible.some((variant) => canStayWithin(variant, context) && !risksSuspicion(nemesis, variant, context));
   });
-  if (supported.length + named.length > 0) return [...new Set([...supported, ...named])];
+  const selected = supported.flatMap((name) => {
+    // Next to one of its variants, a bare name would also select the variants that exceed the clock bound.
+    const isMixed = named.some((one) => one.startsWith(`${name}:`));
+    const bounded = isMixed ? findBoundedVariants(known[name] as Nemesis, context) : [];
+    return bounded.length === 0 ? name : bounded.map((variant) => `${name}:${variant.name}`);
+  });
+  if (selected.length + named.length > 0) return [...new Set([...selected, ...named])];
   const [remedy] = context.environment.faults.size === 0 ? (context.environment.limitations?.values() ?? []) : [];
   if (remedy !== undefined) throw new UnsupportedError(remedy);
   throw new UsageError(
