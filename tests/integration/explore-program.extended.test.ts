@@ -94,3 +94,18 @@ it('runs no seed of a program that never worked', needs(whyNoSupervisor), async 
   );
   expect(code).toBe(1);
 });
+
+it('gives a program that starts slowly the whole --time-limit', needs(whyNoSupervisor), async () => {
+  using project = new TempProject();
+  const warmUp = 'if count == 0: start = time.time()\n        elif time.time() < start + 300: continue';
+  writeProgram(
+    project,
+    'node.py',
+    echoNode(1e6)
+      .replace('sys,', 'sys, time,')
+      .replace(/assert .*/, warmUp),
+  );
+  const run = '--bin ./node.py --workload echo --nemesis none --node-count 1 --time-limit 400 --rate 1';
+  const { code, out } = await project.harness('explore', ...`${run} --seed 1 --seeds 1 --jobs 1`.split(' '));
+  expect([code, out]).toEqual([2, expect.stringContaining('Ran 1 seed')]);
+});

@@ -20,7 +20,7 @@ function faultFreeRequest({ request, measured }: Calibrated): PlanRequest {
     liveness: false,
     nodeCount: request.nodeCount ?? 3,
     rate: 2,
-    timeLimit: 30 * timeout,
+    timeLimit: Math.max(request.timeLimit ?? 0, 30 * timeout),
     attemptTimeout: request.attemptTimeout ?? operationTimeout,
     operationTimeout,
   };
