@@ -6,7 +6,7 @@ import { type PlanRequest, nemesesFor, optInFaults } from '../../run/plan/expand
 import type { Test } from '../../run/plan/plan.ts';
 import { type RunCommand, planTest } from './run-test.ts';
 
-/** Returns null if the user did not select `all`, or if no nemesis is left out. */
+/** Returns null if the user did not select `all`, or if no fault is left out. */
 export function describeOmittedFaults(
   command: Pick<RunCommand, 'request' | 'chosen' | 'catalogue'>,
   added: readonly string[] = [],
@@ -44,5 +44,8 @@ export function describeOmittedFaults(
         ]),
     { names: unsupported, why: 'not supported for this cluster in simulation' },
   ].flatMap(({ names, why }) => (names.length === 0 ? [] : [`${names.join(', ')} (${why})`]));
-  return groups.length === 0 ? null : `--nemesis all leaves out ${groups.join(' and ')}.`;
+  const sentences = groups.length === 0 ? [] : [`--nemesis all leaves out ${groups.join(' and ')}.`];
+  if (request.nemesis?.includes(':') === true)
+    sentences.push('With a named variant, there are no fault bursts or quorum churn, so also search without it.');
+  return sentences.length === 0 ? null : sentences.join(' ');
 }

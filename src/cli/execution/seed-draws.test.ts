@@ -4,6 +4,7 @@ import type { Search } from '../../campaigns/explore/searches.ts';
 import { stores } from '../../../systems/stores/index.ts';
 import { catalogue as own, programCatalogue } from '../catalogue.ts';
 import { simulated } from './environments.ts';
+import { describeOmittedFaults } from './omitted-faults.ts';
 import { planTest } from './run-test.ts';
 import { createSwarm } from './seed-draws.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
@@ -42,6 +43,12 @@ describe('the swarm of a node program', () => {
 
   it('duplicates messages if the user names that fault', () => {
     expect(new Set(variantsOf(drawTests({ nemesis: 'packets:duplicate' })))).toEqual(new Set(['packets:duplicate']));
+  });
+
+  it('has only long faults if a variant is added to all, and says so', () => {
+    const request = { system: 'node', nemesis: 'all,packets:duplicate', seed: 0 };
+    expect(drawTests(request).filter(({ plan }) => plan.faultBursts !== undefined)).toEqual([]);
+    expect(describeOmittedFaults({ request, chosen, catalogue })).toContain('no fault bursts or quorum churn');
   });
 
   it('delivers no message late without the packets nemesis', () => {
