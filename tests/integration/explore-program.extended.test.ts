@@ -88,11 +88,17 @@ it('runs no seed of a program that never worked', needs(whyNoSupervisor), async 
       "        if body['type'] in ('read', 'broadcast'): continue\n        result =",
     ),
   );
-  const { code, out } = await project.harness('explore', '--bin', './node.py', ...flags);
+  const { code, out } = await project.harness('explore', '--bin', './node.py', ...flags, '--shard', '1/1');
   expect(out).toMatch(
     /node\.py never worked: it completed 0 of \d+ operations\.\n +No fault was injected, and no seed/,
   );
   expect(code).toBe(1);
+  const merged = await project.harness('merge', 'store', '--store', 'merged');
+  expect(merged).toEqual({
+    code: 1,
+    out: expect.stringContaining('node.py never worked'),
+    err: 'Merged 1 results folder into merged.',
+  });
 });
 
 it('gives a program that starts slowly the whole --time-limit', needs(whyNoSupervisor), async () => {

@@ -8,6 +8,7 @@ import { upgradeFlags } from '../../core/aliases.ts';
 import { seedRange } from '../../run/plan/shard.ts';
 import { type SeedTotals, mergeTotals, emptyTotals } from '../seed-totals.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
+import type { RunReport } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
 
 export interface ShardResult {
@@ -22,6 +23,8 @@ export interface ShardResult {
   readonly totals: SeedTotals;
   /** Whether the shard ran for the whole time of `--for`. Missing in older results. */
   readonly isOutOfTime?: boolean;
+  /** The outcome of the run without faults, if the program never worked and so no seed was run. */
+  readonly neverWorked?: RunReport['outcome'] | undefined;
   /** The commands that repeat the failures, by seed. */
   readonly commands: { readonly [seed: string]: string };
 }
@@ -41,8 +44,9 @@ export function readShardResult(store: string, record: string): ShardResult | nu
 }
 
 /** Returns how many seeds the shard has yet to run. A shard that stopped at a failure, or at the end of its time, has none left. */
-export function countRemainingSeeds({ totals, wanted, keepGoing, isOutOfTime }: ShardResult, shard: Shard): number {
-  return isOutOfTime === true || (!keepGoing && totals.failures.length > 0)
+export function countRemainingSeeds(part: ShardResult, shard: Shard): number {
+  const { totals, wanted, keepGoing, isOutOfTime, neverWorked } = part;
+  return isOutOfTime === true || neverWorked !== undefined || (!keepGoing && totals.failures.length > 0)
     ? 0
     : seedRange(shard, wanted).count - totals.count;
 }

@@ -454,7 +454,7 @@ function summarize(
 /** A write error is reported rather than thrown, so that the shard still shows its verdict. */
 function saveShardResult(
   { store, rows }: TestCommand,
-  { workFlags, totalSeeds, seeds, determinismSeeds }: ExploreOptions,
+  { workFlags, totalSeeds, seeds, determinismSeeds, neverWorked }: ExploreOptions,
   measured: Pick<ShardResult, 'seconds' | 'totals' | 'isOutOfTime'>,
   fullCommand: (seed: number) => string,
 ): void {
@@ -464,6 +464,7 @@ function saveShardResult(
     wanted: totalSeeds,
     keepGoing: seeds.keepGoing,
     checksDeterminism: determinismSeeds > 0,
+    neverWorked: neverWorked?.report.outcome,
   };
   try {
     writeShardResult(store, rows.id, { schema: 1, ...settings, ...measured, commands });

@@ -222,8 +222,11 @@ async function judgeExplorationShards(
   }: { readonly store: string; readonly verbose: boolean; readonly json: ((text: string) => void) | null },
 ): Promise<number> {
   const { totals, seconds, commands } = mergeShardResults(readResults(shards));
-  const deciding = shards.find(({ record }) => record.rows.some(({ seeds }) => seeds.failed > 0));
   const [part] = readResults(shards);
+  const neverWorked = totals.count === 0 ? part?.neverWorked : undefined;
+  const deciding = neverWorked
+    ? shards[0]
+    : shards.find(({ record }) => record.rows.some(({ seeds }) => seeds.failed > 0));
   const undecided = shards.find(({ record }) => record.exitCode === 2);
   const row = (deciding ?? undecided ?? shards[0])?.record.rows[0];
   if (part === undefined || row === undefined) return 2;
@@ -232,7 +235,8 @@ async function judgeExplorationShards(
   const wanted = isTimed ? totals.count : part.wanted;
   const remaining = remainingShards(group, part, totals.count);
   const fullCommand = (seed: number): string => commands[seed] ?? '';
-  const explored = isTimed ? judgeWithinBudget(totals, remaining?.why ?? null) : judgeExploration(totals, wanted);
+  const judged = isTimed ? judgeWithinBudget(totals, remaining?.why ?? null) : judgeExploration(totals, wanted);
+  const explored = { ...judged, outcome: neverWorked ?? judged.outcome };
   const all = shards.flatMap(({ record }) => record.rows);
   const folders = all.flatMap(({ folder, others = [] }) => [...(folder === null ? [] : [folder]), ...others]);
   const kept = deciding === undefined ? null : row;
