@@ -44,7 +44,7 @@ test('a bug is found and shrunk, and the script passes once the code is fixed', 
   expect(await run(project, command.slice(command.indexOf('test --lab')))).toMatchObject(violation);
   const page = readFileSync(project.path('store/latest/index.html'), 'utf8');
   expect([page.includes('AppendEntriesReply'), page.includes('harness/payload')]).toEqual([true, false]);
-  await run(project, 'shrink latest --time-limit 10');
+  await run(project, 'shrink latest');
   cpSync(project.path('store/latest/script.json'), project.path('bug.json'));
   expect(await run(project, 'replay bug.json')).toMatchObject(violation);
 

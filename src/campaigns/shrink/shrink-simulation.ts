@@ -100,17 +100,19 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
   trials.limit = 1;
   const areNeeded = await removeSingleCauses(best);
   trials.limit = Infinity;
-  await restoreAnomaly(best, original.failed.anomaly);
+  const needsFinalReads = kind === 'program' && failure.kind === 'violation' && test.workload.property !== undefined;
+  await restoreFinalReads(best, original.failed.anomaly, needsFinalReads);
   const isComplete = areNeeded && reducedCost !== null && cost(best.best) <= reducedCost;
   return await toPlan(best, { from: options.from, before, isComplete }, areNeeded);
 }
 
 /**
  * Restores the final reads if the run needs them to show its original anomaly. For example, without the final reads a
- * lost write looks like a stale read.
+ * lost write looks like a stale read. `areNeeded` also restores them for a check that can fail without them but cannot
+ * pass, so that the script passes once the program is fixed.
  */
-async function restoreAnomaly(search: Search, anomaly: string | undefined): Promise<void> {
-  if (search.result.anomaly === anomaly || search.best.script.ending.kind !== 'stop') return;
+async function restoreFinalReads(search: Search, anomaly: string | undefined, areNeeded: boolean): Promise<void> {
+  if ((search.result.anomaly === anomaly && !areNeeded) || search.best.script.ending.kind !== 'stop') return;
   const candidate = withScript(search.best, { ending: { kind: 'recover' } });
   await search.tryInOrder([candidate], (failed) => failed.anomaly === anomaly);
 }
