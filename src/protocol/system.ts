@@ -502,5 +502,9 @@ export const plainClaim = (model: Guarantee, operations: readonly string[]): Cla
   live: () => [],
 });
 
+/** The Compose project of a store, if one describes its nodes. */
+export const projectOf = (system: System): ComposeProject | undefined =>
+  system.kind === 'service' ? system.project : undefined;
+
 export const adminFunctions = (system: System): readonly string[] =>
   system.kind === 'service' ? [...(system.admin?.keys() ?? [])] : [];

@@ -212,7 +212,7 @@ function observeMessages(settings: RunSettings): {
   messageSource: (events: readonly HistoryEvent[]) => MessageSource;
 } {
   const { environment, test, resultsFolder } = settings;
-  const isSupervised = environment.name === 'sim' && test.system.kind !== 'protocol';
+  const isSupervised = environment.name === 'sim' && capabilitiesOf(test.system).isSupervised;
   const opening = isSupervised && resultsFolder !== null ? [] : undefined;
   return {
     observed: opening === undefined ? settings : { ...settings, environment: observeOpening(environment, opening) },

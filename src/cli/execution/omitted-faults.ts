@@ -2,7 +2,8 @@
 import { UnsupportedError } from '../../core/errors.ts';
 import { includesAll, namesNemesis } from '../../core/nemesis-list.ts';
 import { expandWidest } from '../../campaigns/explore/swarm.ts';
-import { type PlanRequest, nemesesFor, optInFaults } from '../../run/plan/expand.ts';
+import { type PlanRequest, nemesesFor } from '../../run/plan/expand.ts';
+import { optInFaults } from '../../run/plan/fault-support.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { type RunCommand, planTest } from './run-test.ts';
 

@@ -21,6 +21,7 @@ import type { Faults } from '../../environments/faults.ts';
 import type { Test } from '../plan/plan.ts';
 import type { Mark, MarkOf } from '../results/marks.ts';
 import { agreesWithin, maxWait } from './recovery.ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 
 export interface ConvergenceCheckOptions extends Pick<PollOptions, 'kept'> {
   readonly test: Test;
@@ -44,7 +45,7 @@ export class ConvergenceCheck {
     this.#options = options;
     const { test, world } = options;
     const until = plus(world.now(), maxWait);
-    const needsOwner = test.system.kind === 'service';
+    const needsOwner = capabilitiesOf(test.system).mayHideShards;
     this.#poller = pollReplicas({ ...options, needsOwner, backoff: test.workload.peeks !== true, until });
   }
 

@@ -48,7 +48,7 @@ import {
 } from './phases.ts';
 import { agreementLimit, serviceRequirement, recoversWithin, settlesWithin } from './recovery.ts';
 import { type PlayerTargets, ScriptPlayer } from './script-player.ts';
-import { TermWatch, groupAdvice } from './term-watch.ts';
+import { TermWatch } from './term-watch.ts';
 
 export interface DriveOptions {
   readonly test: Test;
@@ -365,17 +365,15 @@ class Driver {
     const state = this.#watch.atRest(this.#test, this.#injector.corrupted);
     if (state.ready || !late) return state.ready;
     const { unsettled } = state;
-    const mayHaveShards =
-      this.#phase === 'setup' && this.#test.system.kind === 'service' && this.#watch.hasUngroupedLeaders;
-    const advice = mayHaveShards ? ` ${groupAdvice}` : '';
+    const { reportsRoles, advice } = capabilitiesOf(this.#test.system);
+    const hint = this.#phase === 'setup' && this.#watch.hasUngroupedLeaders ? advice.groups : '';
     if (unsettled?.ring !== undefined && this.#phase === 'quiesce')
       this.#mark({ mark: 'broken-ring', summary: unsettled.summary, nodes: unsettled.ring });
     if (unsettled !== undefined && this.#settlesWithin !== null) {
       const text = `The cluster did not stabilize within ${formatElapsed(this.#settlesWithin)} in the final phase: ${state.why}.`;
       this.#addFinding('unsettled', '', this.#world.now(), text);
     } else if (isFinding) this.#addFinding('liveness', '', this.#world.now(), `${message}: ${state.why}.`);
-    else if (capabilitiesOf(this.#test.system).reportsRoles)
-      this.#mark({ mark: 'note', text: `${message}: ${state.why}.${advice}` });
+    else if (reportsRoles) this.#mark({ mark: 'note', text: `${message}: ${state.why}.${hint}` });
     return true;
   }
 

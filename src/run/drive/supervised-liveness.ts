@@ -8,6 +8,7 @@ import { groupBy } from '../../core/group-by.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Fault } from '../../environments/faults.ts';
 import type { Claim } from '../../protocol/system.ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
 
 /**
@@ -56,7 +57,7 @@ export function withRequiredProgress(test: Test, faults: readonly Fault[], hasWo
   // appear to be the reason.
   const needsAll = !plan.liveness || !hasWorked || faults.some(({ kind }) => kind === 'membership');
   // A store may keep only three replicas, however many nodes it has.
-  const maxDown = needsAll ? 0 : system.kind === 'service' ? 1 : Infinity;
+  const maxDown = needsAll ? 0 : capabilitiesOf(system).mayHideShards ? 1 : Infinity;
   const live = (healthy: readonly NodeId[], nodes: readonly NodeId[]): readonly string[] =>
     2 * healthy.length > nodes.length && nodes.length - healthy.length <= maxDown
       ? workload.functions(plan.workloadOptions)
@@ -77,7 +78,7 @@ export function pickRequiredFunctions(test: Test, operations: readonly Operation
   const counted = operations.filter((one) => one.f !== 'txn' || !effectsOf(one).readOnly);
   return [...groupBy(counted, ({ f }) => isUpdate(test, f)).values()].flatMap((calls) => {
     const successes = calls.filter(({ type }) => type === 'ok');
-    const evidence = successes.length > 0 || test.system.kind === 'service' ? successes : calls;
+    const evidence = successes.length > 0 || capabilitiesOf(test.system).hasClientLibrary ? successes : calls;
     return [...new Set(evidence.map(({ f }) => f))];
   });
 }

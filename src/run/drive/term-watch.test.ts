@@ -4,7 +4,7 @@ import { instant } from '../../core/time.ts';
 import type { Fault } from '../../environments/faults.ts';
 import { leader, member } from '../../nemesis/testing/view.ts';
 import type { System } from '../../protocol/system.ts';
-import { TermWatch, groupAdvice } from './term-watch.ts';
+import { TermWatch } from './term-watch.ts';
 
 /** Plays one step per second: `L2` leads term 2, `F2` follows, and `L2a` leads group a. n3 is Byzantine. */
 function warnings(script: string, kind: System['kind'] = 'service'): readonly string[] {
@@ -26,7 +26,10 @@ function warnings(script: string, kind: System['kind'] = 'service'): readonly st
 }
 
 test.each([
-  ['L1 L1 n2 L1 L1', `n1 and n2 both led term 1. ${groupAdvice}`],
+  [
+    'L1 L1 n2 L1 L1',
+    'n1 and n2 both led term 1. If each shard has its own leader, return its name as `group` from `status`.',
+  ],
   ['L1 L1 kill n2 L1 L1 L1', 'n1 and n2 both led term 1.'],
   ['L1a L1a n2 L1a L1a', 'n1 and n2 both led term 1 of a.'],
   ['L3 L3 kill F0 L1 L1', 'n1 restarted in term 0 after leading term 3.'],

@@ -8,7 +8,7 @@
  * - Terms below 1 usually mean that the node does not know its term yet.
  */
 import { type DurableTerm, type NodeWarning, NodeWarnings } from '../../core/node-warnings.ts';
-import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import { type SystemCapabilities, capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Inspection, isLeading } from '../../core/inspection.ts';
 import { type Instant, seconds } from '../../core/time.ts';
@@ -17,8 +17,6 @@ import type { System } from '../../protocol/system.ts';
 import type { Mark } from '../results/marks.ts';
 
 const minFollowerTime = seconds(2);
-
-export const groupAdvice = 'If each shard has its own leader, return its name as `group` from `status`.';
 
 /** The state of one node in one group. */
 interface Replica {
@@ -35,7 +33,7 @@ interface Replica {
 type Group = string | undefined;
 
 export class TermWatch {
-  readonly #isStore: boolean;
+  readonly #system: SystemCapabilities;
   readonly #nodes = new Map<NodeId, { last: Inspection | null; readonly replicas: Map<Group, Replica> }>();
   readonly #faults = new Map<number, Fault>();
   readonly #warnings: NodeWarnings;
@@ -44,8 +42,8 @@ export class TermWatch {
 
   constructor(kind: System['kind'], honest: readonly NodeId[], termName?: string) {
     this.#warnings = new NodeWarnings(termName);
-    this.#isStore = kind === 'service';
-    if (capabilitiesOf({ kind }).reportsRoles)
+    this.#system = capabilitiesOf({ kind });
+    if (this.#system.reportsRoles)
       for (const node of honest) this.#nodes.set(node, { last: null, replicas: new Map() });
   }
 
@@ -92,17 +90,15 @@ export class TermWatch {
       else if (!current.isStable && term > 0 && (leads || now - current.since >= minFollowerTime)) {
         current.isStable = true;
         if (leads) this.#addLeader(current.since, node, name, term);
-        // Ignore a lower term on a follower of a protocol system, because some protocols do not persist a follower's
-        // term.
-        if (leads || this.#isStore || term >= (replica.stable?.term ?? 0))
+        if (leads || this.#system.persistsFollowerTerm || term >= (replica.stable?.term ?? 0))
           this.#setTerm(current.since, node, name, { term, by: leads ? 'leading' : 'following in' }, replica);
       }
     }
   }
 
   #addLeader(at: Instant, node: NodeId, group: Group, term: number): void {
-    const mayHaveShards = this.#isStore && group === undefined && at <= this.#faultFreeUntil;
-    this.#warnings.addLeader({ at, node, term, group }, mayHaveShards ? ` ${groupAdvice}` : '');
+    const mayHaveShards = group === undefined && at <= this.#faultFreeUntil;
+    this.#warnings.addLeader({ at, node, term, group }, mayHaveShards ? this.#system.advice.groups : '');
   }
 
   #setTerm(at: Instant, node: NodeId, group: Group, next: DurableTerm, replica: Replica): void {

@@ -5,6 +5,7 @@ import { instant } from '../../core/time.ts';
 import { type CoverageInput, checkCoverage, idleGroupRemarks } from './coverage.ts';
 import { faultLog } from './fault-log.ts';
 import { type Mark, markEvent, marksOf } from '../results/marks.ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 
 type Step = Mark | readonly [process: number, type: HistoryEvent['type'], f: string, value: HistoryEvent['value']];
 
@@ -355,6 +356,7 @@ describe('coverage', () => {
 });
 
 describe('advice for stores', () => {
+  const { advice } = capabilitiesOf({ kind: 'service' });
   const refused: Step[] = [
     [0, 'invoke', 'write', 3],
     [0, 'fail', 'write', 3],
@@ -364,7 +366,7 @@ describe('advice for stores', () => {
     const led: Step = { mark: 'led-majority', node: 'n2', since: 0 };
     const input = given([begin, begun, ...refused, led, end, ended, ...work, ...refused, ...refused, ...refused]);
 
-    expect(unmet({ ...input, isStore: true, servers: ['n2'], finalFrom: 16 })).toEqual([
+    expect(unmet({ ...input, advice, servers: ['n2'], finalFrom: 16 })).toEqual([
       expect.stringContaining('throw Redirect'),
       expect.stringContaining('kept failing on n2.'),
       expect.stringContaining('set failoverWithin'),
@@ -378,7 +380,7 @@ describe('advice for stores', () => {
   ])('does not suggest Redirect for $text', (error) => {
     const input = given([...fault, ...work, ...refused, ...refused], error);
 
-    expect(unmet({ ...input, isStore: true, finalFrom: 99 })[0]).toMatch(/^write succeeded only .* node logs\.$/);
+    expect(unmet({ ...input, advice, finalFrom: 99 })[0]).toMatch(/^write succeeded only .* node logs\.$/);
   });
 
   it('names a group that served no operation, unless a router answered', () => {

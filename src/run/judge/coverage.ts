@@ -74,7 +74,7 @@ type OperationsInput = Pick<
   | 'finalFrom'
   | 'recoveryFrom'
   | 'schedule'
-  | 'isStore'
+  | 'advice'
 >;
 
 /** Checks that each function succeeded often enough, and that its results were not trivial. */
@@ -157,7 +157,7 @@ function succeededOutsideFaults(
   f: string,
   tally: FunctionTally,
   hasEnough: boolean,
-  { schedule, faults, mayFailOften, isStore }: OperationsInput,
+  { schedule, faults, mayFailOften, advice }: OperationsInput,
 ): CoverageItem {
   const { outside, okOutside: ok, ok: total } = tally;
   const name = `${f} ok`;
@@ -168,10 +168,7 @@ function succeededOutsideFaults(
   if (tally.invoked === 0) return { name, met: false, text: `${f} was never invoked. Run longer, or raise --rate.` };
   if (ok > 0) {
     const ratio = `${formatCount(ok)} of ${formatCount(outside)}`;
-    const redirect =
-      isStore === true && tally.refusedOutside > ok
-        ? ' If only the leader accepts it, throw Redirect instead of Refused on the other nodes.'
-        : '';
+    const redirect = tally.refusedOutside > ok ? (advice?.redirect ?? '') : '';
     return {
       name,
       met: false,
@@ -182,9 +179,9 @@ function succeededOutsideFaults(
     schedule === undefined
       ? 'Leave more time between faults (--nemesis-interval).'
       : 'Leave a gap without faults in the schedule, or raise --time-limit.';
-  const advice = total > 0 ? moreTime : 'Check the node logs.';
+  const remedy = total > 0 ? moreTime : 'Check the node logs.';
   const found = total > 0 ? `${f} succeeded ${times(total)}, but only during faults.` : `${f} never succeeded.`;
-  return { name, met: false, text: `${found} ${advice}` };
+  return { name, met: false, text: `${found} ${remedy}` };
 }
 
 /**

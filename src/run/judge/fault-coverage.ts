@@ -14,6 +14,7 @@ import { checkAdminCoverage, isAdminCall } from './admin-coverage.ts';
 import { type LoggedFault, withinAnyFault } from './fault-log.ts';
 import { GroupHistory } from './group-history.ts';
 import { joinNames } from '../explain/incidents/circumstances.ts';
+import type { SystemCapabilities } from '../../protocol/system-capabilities.ts';
 
 export interface FaultCoverageInput {
   /** The names of the run's nemeses that inject faults. */
@@ -29,8 +30,8 @@ export interface FaultCoverageInput {
    * to none.
    */
   readonly namedTargets?: readonly string[];
-  /** Whether the system is a store, so that advice can name the fields of its definition. Default: false. */
-  readonly isStore?: boolean;
+  /** Default: none. */
+  readonly advice?: SystemCapabilities['advice'];
 }
 
 export function checkFaultCoverage(input: FaultCoverageInput): readonly CoverageItem[] {
@@ -152,19 +153,16 @@ function servedDuringFaults(input: FaultCoverageInput): CoverageItem {
     };
   const text =
     `No operation succeeded during any fault, although ${missed.node} led a connected majority for at least ` +
-    `${formatElapsed(missed.length)}. Clients may give up before they find the leader: raise --attempt-timeout, or check how they fail over.${failoverAdvice(input)}`;
+    `${formatElapsed(missed.length)}. Clients may give up before they find the leader: raise --attempt-timeout, or check how they fail over.${input.advice?.failover ?? ''}`;
   return { name, met: false, text };
 }
-
-const failoverAdvice = ({ isStore }: FaultCoverageInput): string =>
-  isStore === true ? " If the driver finds a new leader by itself, set failoverWithin in the store's definition." : '';
 
 /** Returns a remark if no operation succeeded during any fault, but the coverage check did not require it. */
 export function unservedRemarks(input: FaultCoverageInput): readonly string[] {
   const hadFault = input.faults.some((fault) => fault.proof.held && !isAdminCall(fault));
   if (!hadFault || isServed(input) || missedLeaders(input).length > 0) return [];
   return [
-    `No operation succeeded during any fault, so only recovery was tested. If the system should stay available during faults, make the faults longer.${failoverAdvice(input)}`,
+    `No operation succeeded during any fault, so only recovery was tested. If the system should stay available during faults, make the faults longer.${input.advice?.failover ?? ''}`,
   ];
 }
 

@@ -5,7 +5,7 @@ import { capitalize, formatCount } from '../../core/format.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { isNamedTarget } from '../schedule/named-targets.ts';
 import { callsAdmin } from '../schedule/selection.ts';
-import { anyConsistencyModels } from '../../protocol/system.ts';
+import { anyConsistencyModels, projectOf } from '../../protocol/system.ts';
 import type { Incident } from '../../report/incident.ts';
 import type { MessageCounters } from '../../protocol/wire.ts';
 import type { Counts, FindingReport, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
@@ -108,7 +108,8 @@ export async function analyze(
     ({ model }) => model !== 'eventual' || plan.script?.ending.kind !== 'stop',
   );
   const { findings: recorded, excused } = extractFindings(test, marks, conditions);
-  const injected = { nemeses: faultNemesisNames(test), operations, faults, marks, schedule: plan.schedule };
+  const { advice } = capabilitiesOf(test.system);
+  const injected = { nemeses: faultNemesisNames(test), operations, faults, marks, schedule: plan.schedule, advice };
   const counted = countFailures(test, injected, { models: checked, findings: recorded }, isComplete);
   const { models, findings, refusedCalls } = counted;
   const compared = checkReplicaCoverage(replicas, models, plan.nodes.length);
@@ -234,7 +235,7 @@ function checkEventual(
   // Agreement proves nothing if no node held a value, for example because all nodes abstained.
   const isVacuous =
     onlyCompare &&
-    (replicas?.found.valid === true || (test.system.kind === 'service' && replicas?.report.keys === 0)) &&
+    (replicas?.found.valid === true || (capabilitiesOf(test.system).mayHideShards && replicas?.report.keys === 0)) &&
     marks.every(({ mark }) => mark.mark !== 'peek' || Object.values(mark.values).every((value) => value === null));
   if (replicas !== null && !isVacuous) return { replicas, eventual: replicas.found };
   return { replicas: null, ...checkSettlement(workload, operations, isComplete, finalFrom) };
@@ -278,7 +279,6 @@ function findCoverage(
     clients: plan,
     corrupted: corruptedIn(faults),
     servers: servingNodes(test),
-    isStore: system.kind === 'service',
     mayFailOften: workload.mayFailOften === true,
     imported,
     functions: workload.functions(plan.workloadOptions),
@@ -297,7 +297,7 @@ function findCoverage(
   // Quorum churn leaves a working majority, so it excuses no outage. Protocol systems are exempt: they may need all
   // their nodes, and the liveness phase checks their claimed availability.
   const keepsMajority =
-    plan.quorumChurn !== undefined && system.kind !== 'protocol' && corruptedIn(faults).length === 0;
+    plan.quorumChurn !== undefined && !capabilitiesOf(system).claimsLiveness && corruptedIn(faults).length === 0;
   const failover = system.failoverWithin ?? 0;
   const outages = main === null ? [] : [checkOutages({ operations, faults, main, keepsMajority, failover })];
   return [...common, ...outages, ...checkByzantineCoverage(byzantineNodes(test), findCounters(marks)?.counters)];
@@ -423,7 +423,7 @@ function collectNotes(
     ...idleGroupRemarks(injected, servingNodes(test)),
     ...unreachedRemarks(injected, plan.nodes),
     ...(failover === null ? [] : [failover]),
-    ...(plan.script === undefined ? unservedRemarks({ ...injected, isStore: system.kind === 'service' }) : []),
+    ...(plan.script === undefined ? unservedRemarks(injected) : []),
     ...(plan.script === undefined
       ? finalReadRemarks({ operations, finalFrom, clients: plan, mayFailOften: workload.mayFailOften === true })
       : []),
@@ -524,7 +524,7 @@ function describeTest(
   const neverWorked = test.system.kind === 'program' && script === undefined && isOver && !hasResults;
   return {
     subject: bug === null ? title : `${title} with the bug ${bug}`,
-    needsDocker: test.system.kind === 'service' && test.system.project !== undefined,
+    needsDocker: projectOf(test.system) !== undefined,
     bug,
     decidable: anyConsistencyModels.filter(
       (model) => findDecider(test.workload, model) !== undefined || (model === 'eventual' && hasReplicas),
@@ -565,8 +565,9 @@ function describeCluster(
     name,
     nodes: plan.nodes.filter((node) => system.roleOf?.(node) === name),
   }));
-  const project = system.kind === 'service' ? system.project : undefined;
-  const services = project?.services.flatMap(({ node, name }) => (node === null ? [] : [[node, name] as const]));
+  const services = projectOf(system)?.services.flatMap(({ node, name }) =>
+    node === null ? [] : [[node, name] as const],
+  );
   const warnings = warningsIn(marks);
   const [first] = falseSuspicions;
   const byzantine = byzantineNodes(test);

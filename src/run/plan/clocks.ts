@@ -3,6 +3,7 @@ import { seeded } from '../../core/random.ts';
 import { nanoseconds } from '../../core/time.ts';
 import type { BoundedClocks } from '../../nemesis/nemesis.ts';
 import { type Test, ownClaims, systemOptionsOf } from './plan.ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 
 /**
  * The largest initial offset, as a fraction of the bound on the clock error. The remainder leaves room for a clock step
@@ -18,7 +19,7 @@ export function boundedClocks({ system, plan }: Pick<Test, 'system' | 'plan'>): 
   const scripted = plan.script?.disturbances.filter((one) => one.kind === 'clock-offset');
   const offsetOf = (node: string): number => {
     // Real nodes share one machine's clock, so they have no initial offset.
-    if (plan.environment !== 'sim' || system.kind !== 'protocol') return 0;
+    if (plan.environment !== 'sim' || capabilitiesOf(system).isSupervised) return 0;
     if (scripted !== undefined) return scripted.find((one) => one.node === node)?.by ?? 0;
     const unit = seeded(plan.seed).fork(`clock offset ${node}`).unit();
     return Math.trunc((2 * unit - 1) * maxInitialFraction * bound);

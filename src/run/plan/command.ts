@@ -6,6 +6,7 @@
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import { projectOf } from '../../protocol/system.ts';
 import { inSeconds } from '../../core/time.ts';
 import type { OptionValues } from '../../generators/workload.ts';
 import { currentFlagName, formatFaultPattern } from '../../core/aliases.ts';
@@ -113,8 +114,8 @@ const formatSetFlag = (setting: string): string => `--set ${quote(setting)}`;
  * deterministic.
  */
 export function describeUnrepeatable(test: Test, program: string): string | null {
-  if (!capabilitiesOf(test.system).isSupervised) return null;
-  const noun = test.system.kind === 'program' ? 'program' : 'store';
+  const { isSupervised, noun } = capabilitiesOf(test.system);
+  if (!isSupervised) return null;
   return `The simulation cannot repeat this ${noun} exactly, which is a limit of harness and not a fault of the ${noun}. To test it on real time: ${realTimeCommand(test, program)}`;
 }
 
@@ -123,7 +124,7 @@ export function realTimeCommand(test: Test, program: string, nemesis: string = t
   const { plan, system } = test;
   const settings =
     system.kind === 'service' ? listSettings(test, 'system', plan.systemOptions, [withFallbacks(system.options)]) : [];
-  const environment = system.kind === 'service' && system.project !== undefined ? 'docker' : 'local';
+  const environment = projectOf(system) === undefined ? 'local' : 'docker';
   const args = ['--workload', quote(plan.workload), '--nemesis', quote(nemesis), '--node-count', plan.nodes.length];
   return [program, 'test', ...systemArgs(plan), ...args, ...settings.map(formatSetFlag), '--env', environment].join(
     ' ',

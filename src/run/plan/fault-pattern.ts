@@ -5,9 +5,10 @@ import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/ti
 import { type FaultPattern, canChurn, faultPatterns, hasRealShortFaults } from '../schedule/real/pattern.ts';
 import { longestTimeout } from './options.ts';
 import { type RunPlan, type Test, isFaulty } from './plan.ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 
 const supportsPatterns = ({ plan, system }: Test): boolean =>
-  (plan.environment === 'local' || plan.environment === 'docker') && system.kind !== 'program';
+  (plan.environment === 'local' || plan.environment === 'docker') && !capabilitiesOf(system).alwaysSimulatesNetwork;
 
 /** Returns the test with the requested pattern, or with the default. `isAll` means that `--nemesis` includes `all`. */
 export function withFaultPattern(test: Test, requested: string | undefined, isAll: boolean): Test {

@@ -4,13 +4,10 @@ import { type NodeId, nodeId, nodeNames } from '../../core/ids.ts';
 import { isClient } from '../../protocol/maelstrom/envelope.ts';
 import { serviceNames } from '../../protocol/maelstrom/services.ts';
 import type { System } from '../../protocol/system.ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 
-/**
- * Returns the default node names. For node programs they start at n0, because programs written for Maelstrom may rely
- * on that.
- */
-export const defaultNodes = ({ kind }: Pick<System, 'kind'>, count: number): readonly NodeId[] =>
-  nodeNames(count, kind === 'program' ? 0 : 1);
+export const defaultNodes = (system: Pick<System, 'kind'>, count: number): readonly NodeId[] =>
+  nodeNames(count, capabilitiesOf(system).firstNodeNumber);
 
 /**
  * Validates `--node-names`. Each name is used as a folder name and as a network address, so it must not collide with

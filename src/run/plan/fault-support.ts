@@ -1,0 +1,114 @@
+/** The faults that each kind of system supports in each environment, and the reason for each unsupported one. */
+import type { Environment, EnvironmentName } from '../../environments/environment.ts';
+import type { FaultKind, FaultVariant } from '../../environments/faults.ts';
+import { type ByKind, capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import { type ServiceSystem, type System, adminFunctions } from '../../protocol/system.ts';
+import type { NemesisContext } from '../schedule/selection.ts';
+
+export type EnvironmentFaults = Omit<Environment, 'deploy'>;
+type Fault = FaultKind | FaultVariant;
+
+/** The fault kinds on offer, and the limitations that exclude some of them or their variants. */
+interface Support {
+  readonly faults: Iterable<FaultKind>;
+  readonly limitations: Map<Fault, string>;
+}
+
+interface KindFaults {
+  support(system: System, environment: EnvironmentFaults): Support;
+  optIn(environment: EnvironmentName): readonly Fault[];
+}
+
+const faultsByKind: ByKind<KindFaults> = {
+  // Adding `admin` to `all` would change the plans of released searches.
+  protocol: { support: protocolSupport, optIn: () => ['admin'] },
+  // Maelstrom injects none of these faults by default, so a node program need not tolerate them.
+  program: { support: programSupport, optIn: () => ['kill', 'clock', 'packets:duplicate'] },
+  service: {
+    support: storeSupport,
+    // Duplicates affect only a store that uses UDP.
+    optIn: (name) => (name === 'sim' ? ['admin', 'membership', 'partition:one-way', 'packets:duplicate'] : ['admin']),
+  },
+};
+
+/** Returns the faults that are injected only if the user names them. */
+export const optInFaults = ({ kind }: System, environment: EnvironmentName): ReadonlySet<Fault> =>
+  new Set(faultsByKind[kind].optIn(environment));
+
+export function faultSupport(system: System, environment: EnvironmentFaults): NemesisContext['environment'] {
+  const { name } = environment;
+  const { faults, limitations } = faultsByKind[system.kind].support(system, environment);
+  const { advice } = capabilitiesOf(system);
+  if (name === 'attached') {
+    limitations.set('admin', 'Admin functions are not called on a running cluster. Remove admin from --nemesis.');
+    limitations.set('corrupt', noCorruption);
+  } else if (adminFunctions(system).length === 0)
+    limitations.set(
+      'admin',
+      `The system ${system.name} has no admin functions. Remove admin from --nemesis${advice.admin}.`,
+    );
+  const kinds = [...faults, 'admin', 'corrupt'] as const;
+  return { name, faults: new Set(kinds.filter((kind) => !limitations.has(kind))), limitations };
+}
+
+const noCorruption = 'disk:corrupt works only for stores that harness starts. Choose another fault.';
+const noPowerLoss =
+  'Power loss is supported only for stores, with --env local or --env sim. For other systems in simulation, kill already discards unsynced writes.';
+const noSmallSteps = 'Clock steps within an error bound are too small to confirm on real nodes. Use --env sim.';
+const noTransfer = ({ name }: System): string =>
+  `The system ${name} does not support leadership transfer. Choose another membership variant.`;
+
+function protocolSupport(system: System, { name, faults, limitations }: EnvironmentFaults): Support {
+  const all = new Map(limitations).set('kill:power', noPowerLoss).set('corrupt', noCorruption);
+  if (name === 'local')
+    all.set(
+      'packets:rate',
+      'On local processes, only stores support packets:rate. Choose packets:delay, or use --env docker or --env sim.',
+    );
+  if (name !== 'sim') all.set('clock:within-bound', noSmallSteps);
+  if (system.membership?.transfer === undefined) all.set('membership:transfer', noTransfer(system));
+  return { faults, limitations: all };
+}
+
+function programSupport(_: System, { name }: EnvironmentFaults): Support {
+  const noDisk = 'Node programs use the real file system, whose faults harness cannot inject. Choose another nemesis.';
+  const limitations = new Map<Fault, string>([
+    ['disk', noDisk],
+    ['kill:power', noDisk],
+    ['corrupt', noCorruption],
+    ['membership', "Maelstrom's protocol has no membership changes. Choose another nemesis."],
+    ['packets:rate', 'The network of node programs cannot limit bandwidth. Choose another variant of packets.'],
+  ]);
+  if (name !== 'sim')
+    limitations.set('clock', 'The clocks of a node program can be changed only in simulation. Add --env sim.');
+  return { faults: ['partition', 'kill', 'pause', 'clock', 'packets'], limitations };
+}
+
+function storeSupport(system: ServiceSystem, environment: EnvironmentFaults): Support {
+  const { name, faults, serviceFaults } = environment;
+  const all = new Map(environment.limitations);
+  if (name === 'sim') {
+    all.set('membership:transfer', 'Stores transfer leadership through an admin function. Use --nemesis admin.');
+    return { faults, limitations: all };
+  }
+  for (const [fault, reason] of environment.serviceLimitations?.() ?? []) all.set(fault, reason);
+  all.set(
+    'partition:one-way',
+    'On real nodes, stores do not support one-way partitions. Choose another partition, or use --env sim.',
+  );
+  if (name !== 'local') all.set('kill:power', noPowerLoss);
+  if (!all.has('disk') && serviceFaults?.has('disk') !== true)
+    all.set(
+      'disk',
+      'Disk faults of stores, except for disk:corrupt, are supported only with --env local or --env sim.',
+    );
+  if (system.clock === undefined)
+    all.set(
+      'clock',
+      `The clocks of ${system.name} cannot be changed on real nodes, where clock faults need a program that works with libfaketime and a store definition that reports the time (clock). Use --env sim.`,
+    );
+  else if (name !== 'local')
+    all.set('clock', 'Clock faults of stores are supported only with --env local or --env sim.');
+  all.set('clock:within-bound', noSmallSteps).set('membership:transfer', noTransfer(system));
+  return { faults: [...faults, ...(serviceFaults ?? [])], limitations: all };
+}

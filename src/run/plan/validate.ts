@@ -1,0 +1,127 @@
+/** Rejects a plan whose parts contradict each other, or that its system does not support. */
+import { UnsupportedError, UsageError } from '../../core/errors.ts';
+import { inSeconds } from '../../core/time.ts';
+import { affectedNodes } from '../../environments/faults.ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import { areClaimsDecidable } from '../judge/model-reports.ts';
+import { hasRealShortFaults } from '../schedule/real/pattern.ts';
+import { type Test, isFaulty } from './plan.ts';
+import { supportedBy, unsupported } from './workload-support.ts';
+
+export function validate(test: Test): void {
+  const { plan, system, workload } = test;
+  const { isSupervised, claimsLiveness, alwaysSimulatesNetwork, hasClientLibrary } = capabilitiesOf(system);
+  if (plan.assertions === false && (plan.environment !== 'sim' || isSupervised))
+    throw new UsageError('--no-assertions works only for protocols in simulation. Remove it.');
+  if (plan.recoveryTime !== undefined && claimsLiveness)
+    throw new UsageError(`The claims of ${system.name} determine its recovery time. Remove --recovery-time.`);
+  if (plan.recoveryTime !== undefined && plan.environment !== 'sim')
+    throw new UsageError('--recovery-time works only in simulation. Add --env sim, or remove the flag.');
+  if (plan.attemptTimeout > plan.operationTimeout)
+    throw new UsageError(
+      `--attempt-timeout ${inSeconds(plan.attemptTimeout)} must not be longer than --operation-timeout ` +
+        `${inSeconds(plan.operationTimeout)}, or clients never try a second node. Lower --attempt-timeout.`,
+    );
+  if (system.kind !== 'service' && plan.environment === 'attached')
+    throw new UnsupportedError(
+      `${system.name} runs only on nodes that harness starts. Remove --nodes, or choose a store with --system ./mystore.mjs.`,
+    );
+  if (plan.environment !== 'sim' && !alwaysSimulatesNetwork && Object.keys(plan.network).length > 0)
+    throw new UsageError(
+      '--network works only in simulation and for node programs. Add --env sim, or remove the flag.',
+    );
+  if (plan.network.repairLoss !== undefined && (system.kind !== 'protocol' || system.repair === undefined))
+    throw new UnsupportedError(`${system.name} declares no repair messages. Remove repair-loss from --network.`);
+  if (hasClientLibrary && plan.network.clientDelay !== undefined)
+    throw new UnsupportedError('The clients of a store cannot be delayed. Remove client from --network.');
+  if (plan.claim !== undefined && !areClaimsDecidable(test))
+    throw new UsageError(
+      `The workload ${workload.name} cannot check ${plan.claim}. Choose another --workload, or ${workload.decides.length === 0 ? 'remove --claim' : `pass one of these to --claim: ${workload.decides.map(({ model }) => model).join(', ')}`}.`,
+    );
+  validateFaultBursts(test);
+  validateSchedule(test);
+  validateOperations(test);
+  workload.check?.(plan.workloadOptions);
+  if (
+    isFaulty(test) &&
+    plan.faultBursts === undefined &&
+    plan.schedule === undefined &&
+    plan.nemesisInterval >= plan.timeLimit
+  )
+    throw new UsageError(
+      `With --nemesis-interval ${inSeconds(plan.nemesisInterval)} and --time-limit ${inSeconds(plan.timeLimit)}, few ` +
+        'or no faults would be injected. Shorten the interval or raise the time limit.',
+    );
+}
+
+function validateOperations({ plan, system, workload }: Test): void {
+  const isRestricted = system.restrictOperations?.({ bug: plan.bug, values: plan.systemOptions }) !== undefined;
+  const onlyReads = workload.functions(plan.workloadOptions).every((f) => f === 'read');
+  if (isRestricted && onlyReads && !system.operations.includes('write'))
+    throw new UnsupportedError(
+      `With these options, ${system.name} supports only ${supportedBy(system).join(', ')}, so the workload ${workload.name} would write nothing. Choose another --workload.`,
+    );
+  const missing = unsupported(workload, system, plan.workloadOptions);
+  if (missing.length === 0) return;
+  const weighted = workload.options.find(({ shareOf = '' }) => missing.includes(shareOf))?.shareOf;
+  const advice = weighted === undefined ? '' : `, or set the weight of ${weighted} to 0`;
+  const hasOwnClient = capabilitiesOf(system).discoversOperations && plan.source !== null;
+  const hint =
+    hasOwnClient && weighted !== undefined ? ` To test ${weighted}, add that function to the store's client.` : '';
+  throw new UnsupportedError(
+    `The workload ${workload.name} uses ${missing.join(', ')}, which ${system.name} does not support${isRestricted ? ' with these options' : ''} ` +
+      `(it supports ${supportedBy(system).join(', ')}). Choose another workload${advice}.${hint}`,
+  );
+}
+
+/** Throws a UsageError if fault bursts or quorum churn conflict with the rest of the plan. */
+function validateFaultBursts({ plan, selections }: Test): void {
+  const isSimulated = plan.environment === 'sim';
+  if (plan.faultBursts === undefined && plan.faultPattern === undefined) return;
+  const capable = selections
+    .filter((one) => (isSimulated ? one.nemesis.shortFault !== undefined : hasRealShortFaults(one)))
+    .map(({ nemesis }) => nemesis.name);
+  if (capable.length === 0)
+    throw new UsageError(
+      'No selected nemesis supports short faults. Select partition, pause, kill or packets, for example.',
+    );
+  if (!isSimulated && plan.faultPattern === undefined && plan.schedule === undefined)
+    throw new UsageError(
+      'For node programs and running clusters, --fault-pattern works only in simulation. Add --env sim, or remove it.',
+    );
+  const hasChurn = plan.quorumChurn !== undefined || plan.faultPattern === 'churn';
+  if (hasChurn && plan.nodes.length < 3)
+    throw new UsageError(
+      '--fault-pattern churn needs at least 3 nodes, so that the majority can change. Raise --node-count.',
+    );
+  if (hasChurn && !selections.some(({ nemesis }) => nemesis.churn?.sideline !== undefined))
+    throw new UsageError(
+      '--fault-pattern churn needs a nemesis that can remove nodes from the quorum. Add partition, pause, kill or packets.',
+    );
+  const variant = plan.nemeses.find((name) => capable.some((one) => name.startsWith(`${one}:`)));
+  if (variant !== undefined)
+    throw new UsageError(
+      `Fault bursts choose their own targets. Use ${variant.replace(/:.*/, '')} instead of ${variant}.`,
+    );
+}
+
+/** Throws a UsageError if the schedule conflicts with the rest of the plan. */
+export function validateSchedule({ plan, selections }: Test): void {
+  if (plan.schedule === undefined) return;
+  const { file, faults } = plan.schedule;
+  if (plan.faultBursts !== undefined)
+    throw new UsageError(
+      '--schedule cannot be combined with --fault-pattern, because it lists every fault. Remove --fault-pattern.',
+    );
+  const names = selections.map(({ nemesis }) => nemesis.name);
+  const unselected = faults.find(({ nemesis }) => !names.includes(nemesis));
+  if (unselected !== undefined)
+    throw new UsageError(
+      `${file} contains faults of the nemesis ${unselected.nemesis}. Add it to --nemesis, or remove --nemesis.`,
+    );
+  const missing = faults.flatMap(({ fault }) => affectedNodes(fault)).find((node) => !plan.nodes.includes(node));
+  if (missing !== undefined)
+    throw new UsageError(
+      `${file} targets node ${missing}, but the node count is ${plan.nodes.length}. Set --node-count.`,
+    );
+}
