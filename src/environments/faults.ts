@@ -55,6 +55,8 @@ export type Fault =
       readonly adds?: true;
     };
 
+export type MembershipFault = Extract<Fault, { kind: 'membership' }>;
+
 /**
  * A change to a node's clock.
  *

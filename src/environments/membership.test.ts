@@ -6,10 +6,8 @@ import { instant, plus } from '../core/time.ts';
 import type { System } from '../protocol/system.ts';
 import { errorBody, type RequestBody, type ResponseBody } from '../protocol/wire.ts';
 import type { ClientReceiver, World } from './environment.ts';
-import type { Result, Fault } from './faults.ts';
+import type { Result, MembershipFault } from './faults.ts';
 import { Membership } from './membership.ts';
-
-type MembershipFault = Extract<Fault, { kind: 'membership' }>;
 
 const nodes = nodeNames(3);
 const [n1, n2, n3] = nodes as [NodeId, NodeId, NodeId];

@@ -11,7 +11,7 @@ import { classifyCode, codes } from '../protocol/outcomes.ts';
 import type { AnyProtocolSystem, System } from '../protocol/system.ts';
 import type { ClientId, ErrorBody, ResponseBody, RequestBody } from '../protocol/wire.ts';
 import type { ClientConnection, World } from './environment.ts';
-import type { Result, Done, Fault, Faults } from './faults.ts';
+import type { Result, Done, Faults, MembershipFault } from './faults.ts';
 
 export interface MembershipParts {
   readonly system: System;
@@ -19,8 +19,6 @@ export interface MembershipParts {
   readonly world: World;
   readonly faults: Pick<Faults, 'inspect'>;
 }
-
-type MembershipFault = Extract<Fault, { kind: 'membership' }>;
 
 type MembershipApi = NonNullable<AnyProtocolSystem['membership']>;
 

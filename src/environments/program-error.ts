@@ -22,6 +22,7 @@ export class ProgramError extends Error {
 
 const maxQuoteLength = 300;
 const quotedErrorLines = 12;
+const quotedLogLines = 15;
 
 /** Shortens a line of a program's output, and removes control characters. */
 export function quoteLine(line: string): string {
@@ -45,6 +46,22 @@ export function quoteErrors(stderr: string): string {
   return shown.length === 0
     ? ''
     : `\nIts ${isEnd ? 'standard error ends' : 'crash report starts'} with:${shown.map((line) => `\n  ${quoteLine(line)}`).join('')}`;
+}
+
+/**
+ * Appends the last error and the tail of a node's log to `sentence`, which must not end with a period. The first line
+ * of the result makes sense by itself, because most reports show only that line. Set `isExplained` if the sentence
+ * already states the cause; the last error is then omitted.
+ */
+export function withOutput(sentence: string, log: string, isExplained = false): string {
+  if (log.trim() === '') return `${sentence}. It printed nothing.`;
+  const crash = findCrash(log, quotedLogLines);
+  const { cause, lines, isEnd } = crash;
+  return [
+    isExplained || cause === null ? `${sentence}.` : `${sentence}: ${quoteCause(crash)}`,
+    isEnd ? 'Its log ends with' : 'Its crash report starts with',
+    ...lines.map((line) => `    ${quoteLine(line)}`),
+  ].join('\n');
 }
 
 /** `alternative` is the environment that can run the program on real time. */

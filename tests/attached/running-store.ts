@@ -4,7 +4,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { poll } from '../../src/environments/real/timeouts.ts';
+import { poll } from '../../src/environments/os/timeouts.ts';
 import { TempProject } from '../integration/temp-project.ts';
 
 const server = `

@@ -104,6 +104,16 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
   ],
   ['src/environments/docker/x.ts', "import { a } from '../real/a.ts';", null],
   [
+    'src/environments/simulation/x.ts',
+    "import type { a } from '../real/a.ts';",
+    'src/environments/simulation may not import src/environments/real/a.ts',
+  ],
+  [
+    'src/environments/stores/x.ts',
+    "import { a } from '../real/a.ts';",
+    'src/environments/stores may not import src/environments/real/a.ts',
+  ],
+  [
     'src/environments/attached/x.ts',
     "import { a } from '../local/a.ts';",
     'src/environments/attached may not import src/environments/local/a.ts',

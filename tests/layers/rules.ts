@@ -28,6 +28,8 @@ const implementations = ['simulation', 'local', 'docker', 'attached'].map((name)
 /** The code shared by the environments with real nodes. */
 const real = 'src/environments/real';
 const nodeRuntime = `${real}/node`;
+/** The code shared by real and simulated stores. */
+const stores = 'src/environments/stores';
 const supervisor = 'src/environments/supervisor';
 const janitor = 'src/environments/janitor';
 const unpackedImages = 'src/environments/unpacked-images';
@@ -53,9 +55,9 @@ export const layers: readonly Layer[] = [
   { path: 'src/protocol', allowed: ['src/core', 'knossos-ts'], external: false },
   { path: 'src/generators', allowed: ['src/core', 'knossos-ts'], types: ['src/protocol'], external: false },
   { path: 'src/environments', allowed: ['src/core', 'src/protocol'], external: true },
-  ...[real, nodeRuntime, supervisor].map((path) => ({
+  ...[stores, real, nodeRuntime, supervisor].map((path) => ({
     path,
-    allowed: ['src/core', 'src/protocol', 'src/environments', ...(path === real ? [nodeRuntime] : [])],
+    allowed: ['src/core', 'src/protocol', 'src/environments', ...(path === real ? [stores, nodeRuntime] : [])],
     external: true,
   })),
   ...implementations.map((path) => ({
@@ -64,11 +66,10 @@ export const layers: readonly Layer[] = [
       'src/core',
       'src/protocol',
       'src/environments',
-      real,
-      nodeRuntime,
+      stores,
       supervisor,
       janitor,
-      ...(path.endsWith('simulation') ? [unpackedImages] : []),
+      ...(path.endsWith('simulation') ? [unpackedImages] : [real, nodeRuntime]),
       `${path}/program-cluster.ts`,
     ],
     external: true,
@@ -78,7 +79,7 @@ export const layers: readonly Layer[] = [
     allowed: ['src/core', 'src/protocol', 'src/environments', 'src/environments/docker'],
     external: true,
   },
-  { path: janitor, allowed: [real, 'src/environments/docker'], external: true },
+  { path: janitor, allowed: ['src/environments/os', real, 'src/environments/docker'], external: true },
   // Node programs on real time use the simulated network.
   {
     path: 'src/environments/local/program-cluster.ts',

@@ -13,7 +13,7 @@ import {
 import { dirname, join, relative, resolve } from 'node:path';
 import { execa } from 'execa';
 import { UsageError } from '../../core/errors.ts';
-import { cacheFolders, isOwnFolder } from '../../environments/cache-folders.ts';
+import { cacheFolders, isOwnFolder } from '../../environments/os/cache-folders.ts';
 import { quoteLine } from '../../environments/program-error.ts';
 import { adapterPackage, createOverlay } from './overlay.ts';
 import type { Solution } from './solution.ts';

@@ -15,8 +15,8 @@ import {
   affectedNodes,
 } from '../faults.ts';
 import { ActiveFaults } from '../active-faults.ts';
-import type { Control } from '../real/control.ts';
-import { reportWithTimeout } from '../real/timeouts.ts';
+import type { Control } from '../stores/control.ts';
+import { reportWithTimeout } from '../os/timeouts.ts';
 import { AttachedNode } from './attached-node.ts';
 import type { ScriptedFaults, ScriptedKind } from './fault-script.ts';
 import type { NodeAddress } from './node-addresses.ts';

@@ -7,7 +7,7 @@ import { HarnessError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { failure, success, type Result } from '../faults.ts';
 import type { NodeState } from '../real/real-node.ts';
-import { withTimeout, poll } from '../real/timeouts.ts';
+import { withTimeout, poll } from '../os/timeouts.ts';
 import type { ScriptedFaults } from './fault-script.ts';
 import { type NodeAddress, openConnection, acceptsConnections } from './node-addresses.ts';
 

@@ -1,10 +1,11 @@
 /** Calls the user's fault script, which is described in docs/running-clusters.md. */
-import { accessSync, constants, statSync } from 'node:fs';
+import { constants, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { execa } from 'execa';
 import { UsageError, HarnessError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import type { FaultKind } from '../faults.ts';
+import { canAccess } from '../os/file-access.ts';
 import { Janitor } from '../janitor/janitor.ts';
 
 export type ScriptedKind = Extract<FaultKind, 'kill' | 'pause' | 'partition'>;
@@ -41,11 +42,8 @@ export class FaultScript {
       throw new UsageError(
         `The fault script ${name} does not exist. Copy one from examples/faults, or correct --fault-script.`,
       );
-    try {
-      accessSync(this.path, constants.X_OK);
-    } catch {
+    if (!canAccess(this.path, constants.X_OK))
       throw new UsageError(`The fault script ${name} is not executable. Run: chmod +x ${name}`);
-    }
   }
 
   /** Calls the script with `list` and returns the fault kinds that it prints. */

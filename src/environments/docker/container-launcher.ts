@@ -10,7 +10,7 @@ import { exitCodes } from '../real/node/exit-codes.ts';
 import { type Exit, exitBySignal, interruption } from '../real/exit.ts';
 import { appendToLog } from '../real/node-log.ts';
 import type { Incarnation, NodeLauncher, NodeState } from '../real/real-node.ts';
-import { withTimeout, poll } from '../real/timeouts.ts';
+import { withTimeout, poll } from '../os/timeouts.ts';
 import { type ContainerStreams, attach } from './container-streams.ts';
 
 export interface ContainerOptions extends Omit<ExitedContainer, 'container'> {

@@ -3,7 +3,7 @@ import { posix, relative, sep } from 'node:path';
 import { UsageError } from '../../core/errors.ts';
 import type { Environment, Limitations } from '../environment.ts';
 import type { FaultKind } from '../faults.ts';
-import { compiledPath } from '../real/compiled-path.ts';
+import { compiledPath } from '../os/compiled-path.ts';
 import { requireOpenFiles } from '../real/open-files.ts';
 import { startCluster } from '../real/real-cluster.ts';
 import { basicFaultKinds } from '../real/real-faults.ts';

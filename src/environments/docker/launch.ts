@@ -7,7 +7,7 @@ import { type ServiceSystem, portsOf } from '../../protocol/system.ts';
 import type { Deployment } from '../environment.ts';
 import { clockVariables } from '../real/faketime.ts';
 import { buildNodeConfig } from '../real/build-node-config.ts';
-import { Roster, type ServiceMembers } from '../real/service-membership.ts';
+import { Roster, type ServiceMembers } from '../stores/service-membership.ts';
 import type { Sidecar } from './sidecar/sidecar.ts';
 import { serviceImage } from './images/service-image.ts';
 import type { DockerParts } from './parts.ts';

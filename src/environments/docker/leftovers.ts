@@ -21,7 +21,7 @@ import {
   ownIdentity,
   pidScope,
 } from '../real/process-table.ts';
-import { makeTemporary, temporaryError } from '../real/temporary-folder.ts';
+import { makeTemporary, temporaryError } from '../os/temporary-folder.ts';
 import type { Engine } from './engine.ts';
 
 export interface Owner {

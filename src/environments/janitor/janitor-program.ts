@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { identify, isDead, killProcess } from '../real/process-table.ts';
 import { ignoreTerminationSignals } from '../real/termination-signals.ts';
-import { poll } from '../real/timeouts.ts';
+import { poll } from '../os/timeouts.ts';
 import type { JanitorMessage, Resource } from './janitor.ts';
 
 type Of<Kind extends Resource['kind']> = Extract<Resource, { kind: Kind }>;

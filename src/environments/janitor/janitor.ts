@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
-import { bundledPath } from '../real/compiled-path.ts';
+import { bundledPath } from '../os/compiled-path.ts';
 import type { EngineLocation } from '../docker/engine-location.ts';
 import type { ProcessIdentity } from '../real/process-table.ts';
 

@@ -16,10 +16,10 @@ import {
   type Fault,
   type FaultId,
 } from '../faults.ts';
-import type { Control } from '../real/control.ts';
+import type { Control } from '../stores/control.ts';
 import type { FaultHandler } from '../real/real-faults.ts';
 import type { RealNode } from '../real/real-node.ts';
-import { poll } from '../real/timeouts.ts';
+import { poll } from '../os/timeouts.ts';
 import type { NodeDisk } from './node-disk.ts';
 
 export interface DiskParts {

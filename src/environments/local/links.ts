@@ -5,10 +5,10 @@ import type { Link } from '../faults.ts';
 import type { Body } from '../../protocol/wire.ts';
 import { encodeFrame } from '../../protocol/wire.ts';
 import { linkName } from '../link-evidence.ts';
-import { compiledPath } from '../real/compiled-path.ts';
+import { compiledPath } from '../os/compiled-path.ts';
 import type { ProbeFate, LinkObserver } from '../real/link-checker.ts';
 import type { ShapingRule } from '../real/shaping.ts';
-import { poll } from '../real/timeouts.ts';
+import { poll } from '../os/timeouts.ts';
 import type { LinkAddress } from './link-proxy.ts';
 
 export type LinkCommand = { readonly id: number } & LinkRequest;

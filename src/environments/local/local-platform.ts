@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { NodeId } from '../../core/ids.ts';
 import { deletedFolder, inResultsFolder, inTemporary } from '../../core/machine-error.ts';
-import { type Address, checkedSocketPath } from '../real/node/address.ts';
+import { type Address, checkedSocketPath } from '../os/address.ts';
 import type { Deployment } from '../environment.ts';
 import { requireOpenFiles } from '../real/open-files.ts';
 import { identify } from '../real/process-table.ts';
 import type { NodePlatform } from '../real/real-cluster.ts';
 import { Janitor } from '../janitor/janitor.ts';
-import { makeTemporary } from '../real/temporary-folder.ts';
+import { makeTemporary } from '../os/temporary-folder.ts';
 import { OwnerFile, folderPrefix } from './owners.ts';
 import { type ProcessOptions, ProcessLauncher } from './process-launcher.ts';
 

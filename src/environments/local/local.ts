@@ -2,7 +2,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Deployment, Environment } from '../environment.ts';
 import type { FaultKind, FaultVariant } from '../faults.ts';
-import { compiledPath } from '../real/compiled-path.ts';
+import { compiledPath } from '../os/compiled-path.ts';
 import { RealCluster, startCluster } from '../real/real-cluster.ts';
 import { basicFaultKinds } from '../real/real-faults.ts';
 import { whyNoIoLimits } from './io-group.ts';

@@ -9,14 +9,14 @@ import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { HarnessError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { compiledPath } from '../real/compiled-path.ts';
+import { compiledPath } from '../os/compiled-path.ts';
 import type { LinkEnd } from '../real/firewalled-links.ts';
 import type { Shaper } from '../real/packet-faults.ts';
 import { runTool } from '../real/run-tool.ts';
 import type { PushResult, ShapingRule } from '../real/shaping.ts';
 import { formatAddress, freeSubnets, hostRanges } from '../real/subnet.ts';
 import type { DialResult } from '../real/tcp-probes.ts';
-import { withTimeout } from '../real/timeouts.ts';
+import { withTimeout } from '../os/timeouts.ts';
 import type { NamespaceAnswer, NamespaceRequest } from './namespace-program.ts';
 
 /**

@@ -8,9 +8,9 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf } from '../../core/errors.ts';
-import { copyData } from '../real/copy-data.ts';
+import { copyData } from '../os/copy-data.ts';
 import { runTool } from '../real/run-tool.ts';
-import { withTimeout } from '../real/timeouts.ts';
+import { withTimeout } from '../os/timeouts.ts';
 import type { IoGroup } from './io-group.ts';
 import type { Namespace } from './namespace-network.ts';
 

@@ -12,7 +12,7 @@ import * as v from 'valibot';
 import { HarnessError } from '../../core/errors.ts';
 import type { PidScope, ProcessIdentity } from '../real/process-table.ts';
 import { compareScopes, isDead, killProcess, ownIdentity, pidScope } from '../real/process-table.ts';
-import { temporaryError } from '../real/temporary-folder.ts';
+import { temporaryError } from '../os/temporary-folder.ts';
 
 export interface Ownership {
   readonly harness: ProcessIdentity;

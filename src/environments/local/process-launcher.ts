@@ -16,7 +16,7 @@ import {
   stoppedThreads,
 } from '../real/process-table.ts';
 import type { Incarnation, NodeLauncher, NodeState } from '../real/real-node.ts';
-import { poll } from '../real/timeouts.ts';
+import { poll } from '../os/timeouts.ts';
 
 /** Describes how to start one incarnation of a node. */
 export interface ProcessLaunch {

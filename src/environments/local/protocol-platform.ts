@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, basename } from 'node:path';
 import { type NodeId, nodeId } from '../../core/ids.ts';
-import type { Address } from '../real/node/address.ts';
+import type { Address } from '../os/address.ts';
 import type { Deployment } from '../environment.ts';
 import type { FaultKind } from '../faults.ts';
 import { linkName, openLinks } from '../link-evidence.ts';
@@ -11,7 +11,7 @@ import { PacketFaults, type Shaper } from '../real/packet-faults.ts';
 import type { CommonParts } from '../real/real-cluster.ts';
 import type { FaultHandler } from '../real/real-faults.ts';
 import { push } from '../real/tcp-probes.ts';
-import { temporaryError } from '../real/temporary-folder.ts';
+import { temporaryError } from '../os/temporary-folder.ts';
 import { Links } from './links.ts';
 import { LocalPlatform } from './local-platform.ts';
 import type { ProcessLauncher } from './process-launcher.ts';

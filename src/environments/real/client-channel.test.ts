@@ -7,9 +7,10 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { nodeId } from '../../core/ids.ts';
 import type { RequestBody } from '../../protocol/wire.ts';
 import { clientId } from '../../protocol/wire.ts';
-import { realClock } from './node/clock.ts';
+import { realClock } from '../os/clock.ts';
 import type { ClientConnection } from '../environment.ts';
-import { frameChannels, RealWorld } from './real-world.ts';
+import { RealWorld } from '../stores/real-world.ts';
+import { frameChannels } from './client-channel.ts';
 
 const n1 = nodeId('n1');
 let folder = '';

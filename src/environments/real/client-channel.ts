@@ -10,15 +10,21 @@ import { messageOf } from '../../core/errors.ts';
 import type { Attempt } from '../../protocol/client.ts';
 import type { ClientId, RequestBody, ResponseBody } from '../../protocol/wire.ts';
 import { decodeFrame, encodeFrame } from '../../protocol/wire.ts';
-import type { Address } from './node/address.ts';
-import { connectOptions } from './node/address.ts';
+import { type Address, connectOptions } from '../os/address.ts';
 import { Lines, decodeLines } from '../lines.ts';
 import type { ClientReceiver } from '../environment.ts';
+import type { Channel, ChannelEnds } from '../stores/real-world.ts';
 
 /** Timeout for connecting, in milliseconds. */
 const connectTimeout = 1_000;
 
-export class ClientChannel {
+/** Returns a factory for channels that use the harness's own frame format. */
+export const frameChannels =
+  (addressOf: (node: NodeId) => Address) =>
+  (ends: ChannelEnds): Channel =>
+    new ClientChannel(addressOf(ends.node), ends);
+
+class ClientChannel implements Channel {
   readonly #client: ClientId;
   readonly #node: NodeId;
   readonly #receiver: ClientReceiver;
@@ -30,10 +36,7 @@ export class ClientChannel {
   #reason = 'the connection was closed before a response arrived';
   #closed = false;
 
-  /**
-   * `onClose` is called when the channel becomes unusable, before its pending attempts are reported as undeliverable.
-   */
-  constructor(client: ClientId, node: NodeId, address: Address, receiver: ClientReceiver, onClose: () => void) {
+  constructor(address: Address, { client, node, receiver, onClose }: ChannelEnds) {
     this.#client = client;
     this.#node = node;
     this.#receiver = receiver;

@@ -1,7 +1,7 @@
 /** Detects a client that ignores the address that it is given, and so tests only one node, or another cluster. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Endpoint } from '../../protocol/service.ts';
-import type { NodeLocations } from './service-start.ts';
+import type { NodeLocations } from '../stores/service-start.ts';
 
 /** Identifies the server of an endpoint. A container has an address of its own, except behind ports on loopback. */
 const serverOf = ({ host, port }: Endpoint): string => (/^(?:127\.|localhost$)/.test(host) ? `${host}:${port}` : host);

@@ -11,7 +11,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { type Result, type ClockSkew, type Fault, type FaultId, combineResults, failure, success } from '../faults.ts';
 import { type Range, type Span, precisionMs, ClockModel } from './clock-model.ts';
 import type { FaultHandler, RealParts } from './real-faults.ts';
-import { poll } from './timeouts.ts';
+import { poll } from '../os/timeouts.ts';
 
 /** Controls the wall clock of one node. */
 export interface SkewedClock {

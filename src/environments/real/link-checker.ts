@@ -7,8 +7,8 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Result, Link } from '../faults.ts';
 import { confirmHealed, confirmCut } from '../link-evidence.ts';
-import type { Control } from './control.ts';
-import { poll } from './timeouts.ts';
+import type { Control } from '../stores/control.ts';
+import { poll } from '../os/timeouts.ts';
 
 /** `cut` means that the fault dropped the probe. `lost` means that the receiver did not accept the probe. */
 export type ProbeFate = 'cut' | 'lost' | 'forwarded';

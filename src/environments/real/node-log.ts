@@ -8,38 +8,21 @@ import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { formatLogLine } from '../../core/log-lines.ts';
 import type { Instant } from '../../core/time.ts';
-import { findCrash, maxCrashLength } from '../crash-excerpt.ts';
+import { maxCrashLength } from '../crash-excerpt.ts';
 import { findLastCrash } from '../crash-format.ts';
-import { quoteCause, quoteLine } from '../program-error.ts';
+import { withOutput } from '../program-error.ts';
 
-const tailLines = 15;
 const tailBytes = 16 * 1024;
 
 const logPath = (folder: string): string => join(folder, 'node.log');
 
-/**
- * Appends the last error and the tail of the node's log to `sentence`, which must not end with a period. The first line
- * of the result makes sense by itself, because most reports show only that line. Set `isExplained` if the sentence
- * already states the cause; the last error is then omitted.
- */
+/** Like `withOutput`, but reads the log from the node's folder. */
 export function withLog(sentence: string, folder: string, isExplained = false): string {
   try {
     return withOutput(sentence, readTail(folder, maxCrashLength), isExplained);
   } catch (error) {
     return `${sentence}. It has no log: ${messageOf(error)}`;
   }
-}
-
-/** Like `withLog`, but takes the end of the log as text instead of reading it from a folder. */
-export function withOutput(sentence: string, log: string, isExplained = false): string {
-  if (log.trim() === '') return `${sentence}. It printed nothing.`;
-  const crash = findCrash(log, tailLines);
-  const { cause, lines, isEnd } = crash;
-  return [
-    isExplained || cause === null ? `${sentence}.` : `${sentence}: ${quoteCause(crash)}`,
-    isEnd ? 'Its log ends with' : 'Its crash report starts with',
-    ...lines.map((line) => `    ${quoteLine(line)}`),
-  ].join('\n');
 }
 
 /** Returns the cause of the node's crash as one line, or null if the log does not contain it. */

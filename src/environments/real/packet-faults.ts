@@ -21,7 +21,7 @@ import {
 import { linkName } from '../link-evidence.ts';
 import type { FaultHandler } from './real-faults.ts';
 import type { PushResult, ShapingRule, Traffic } from './shaping.ts';
-import { poll } from './timeouts.ts';
+import { poll } from '../os/timeouts.ts';
 
 /** Shapes and probes the outgoing links of one node. */
 export interface Shaper {

@@ -7,28 +7,35 @@ import { inMilliseconds, inSeconds } from '../../core/time.ts';
 import type { AddressMap } from '../../protocol/service.ts';
 import type { ServiceSystem, System } from '../../protocol/system.ts';
 import type { MessageCounters } from '../../protocol/wire.ts';
-import type { Address } from './node/address.ts';
-import { realClock } from './node/clock.ts';
+import type { Address } from '../os/address.ts';
+import { realClock } from '../os/clock.ts';
 import { exitCodes } from './node/exit-codes.ts';
 import type { Cluster, Deployment, Finding, PendingRestart, StoreVersion, Suspicion } from '../environment.ts';
 import type { Corruption, FaultKind, Link } from '../faults.ts';
 import { Membership } from '../membership.ts';
-import { AdminCalls } from './admin-calls.ts';
+import { AdminCalls } from '../stores/admin-calls.ts';
 import { ClientConnections } from './client-connections.ts';
-import { Control } from './control.ts';
+import { Control } from '../stores/control.ts';
 import { explainExit } from './exit.ts';
 import { readCrash } from './node-log.ts';
 import { bypassProxy } from './proxy-bypass.ts';
 import { type FaultHandler, type RealParts, RealFaults } from './real-faults.ts';
 import { type NodeLauncher, RealNode, type RealNodeOptions, defaultTimeoutsMs } from './real-node.ts';
-import { frameChannels, RealWorld } from './real-world.ts';
-import { RestartHook } from './restart-hook.ts';
-import { serviceChannels } from './service-channel.ts';
-import { type ServiceMembers, ServiceMembership } from './service-membership.ts';
-import { type NodeLocations, explainStartFailure, locateNodes, queryVersion, startService } from './service-start.ts';
-import { answersWithErrors } from './start-failure.ts';
+import { RealWorld } from '../stores/real-world.ts';
+import { frameChannels } from './client-channel.ts';
+import { RestartHook } from '../stores/restart-hook.ts';
+import { serviceChannels } from '../stores/service-channel.ts';
+import { type ServiceMembers, ServiceMembership } from '../stores/service-membership.ts';
+import {
+  type NodeLocations,
+  explainStartFailure,
+  locateNodes,
+  queryVersion,
+  startService,
+} from '../stores/service-start.ts';
+import { answersWithErrors } from '../stores/start-failure.ts';
 import { SuspicionWatch } from './suspicion-watch.ts';
-import { poll } from './timeouts.ts';
+import { poll } from '../os/timeouts.ts';
 
 /** The infrastructure that a cluster's nodes run on: processes and proxies, or containers and their networks. */
 export interface NodePlatform {

@@ -16,12 +16,13 @@ import {
   combineResults,
   failure,
   success,
+  type MembershipFault,
 } from '../faults.ts';
 import { ActiveFaults } from '../active-faults.ts';
 import { linkName, openLinks } from '../link-evidence.ts';
-import { reportWithTimeout } from './timeouts.ts';
-import type { AdminCalls } from './admin-calls.ts';
-import type { Control } from './control.ts';
+import { reportWithTimeout } from '../os/timeouts.ts';
+import type { AdminCalls } from '../stores/admin-calls.ts';
+import type { Control } from '../stores/control.ts';
 import { type LinkObserver, LinkChecker } from './link-checker.ts';
 import type { RealNode, NodeState } from './real-node.ts';
 
@@ -55,8 +56,6 @@ export interface MembershipFaults extends Downtime {
   inject(fault: MembershipFault, done: Done<string>): void;
   heal(fault: MembershipFault, done: Done<string>): void;
 }
-
-export type MembershipFault = Extract<Fault, { kind: 'membership' }>;
 
 export interface RealParts {
   readonly nodes: ReadonlyMap<NodeId, RealNode>;

@@ -10,7 +10,7 @@ import { downRoleText, formatExternalStart, formatRole, teardownText, upRoleText
 import type { Instant } from '../../core/time.ts';
 import { interruption, type Exit } from './exit.ts';
 import { logEvents, withLog } from './node-log.ts';
-import { withTimeout, poll } from './timeouts.ts';
+import { withTimeout, poll } from '../os/timeouts.ts';
 
 export type NodeState = 'running' | 'stopped' | 'down';
 

@@ -20,8 +20,8 @@ import {
 } from '../faults.ts';
 import { ActiveFaults } from '../active-faults.ts';
 import type { Membership } from '../membership.ts';
-import { AdminCalls } from '../real/admin-calls.ts';
-import type { ServiceMembership } from '../real/service-membership.ts';
+import { AdminCalls } from '../stores/admin-calls.ts';
+import type { ServiceMembership } from '../stores/service-membership.ts';
 import { ClockFaults } from './clock-faults.ts';
 import { DiskFaults } from './disk-faults.ts';
 import { LinkFaults } from './link-faults.ts';

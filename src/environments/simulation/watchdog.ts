@@ -7,7 +7,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Session } from 'node:inspector';
 import { Worker, threadId } from 'node:worker_threads';
-import { compiledPath } from '../real/compiled-path.ts';
+import { compiledPath } from '../os/compiled-path.ts';
 
 export interface WatchdogSettings {
   /** Flags in shared memory, each 0 or 1. `busy` is set during a task. */

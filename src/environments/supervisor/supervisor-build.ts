@@ -2,7 +2,6 @@
 import { spawnSync } from 'node:child_process';
 import { createHash, randomUUID } from 'node:crypto';
 import {
-  accessSync,
   closeSync,
   constants,
   fsyncSync,
@@ -16,7 +15,8 @@ import {
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UnsupportedError } from '../../core/errors.ts';
-import { cacheFolders, isOwnFolder } from '../cache-folders.ts';
+import { cacheFolders, isOwnFolder } from '../os/cache-folders.ts';
+import { canAccess } from '../os/file-access.ts';
 
 /**
  * The folder of the C sources. They are not copied to `dist`, so the path points into `src` even when this module runs
@@ -51,23 +51,14 @@ export function buildSupervisor(extraFlags: readonly string[] = []): string {
     if (!isOwnFolder(folder)) continue;
     const path = join(folder, name);
     const isCached = (statSync(path, { throwIfNoEntry: false })?.size ?? 0) > 0;
-    if (!isCached && isAllowed(folder, constants.W_OK))
+    if (!isCached && canAccess(folder, constants.W_OK))
       compile([...flags, ...names.filter((source) => source.endsWith('.c'))], path);
-    if (isAllowed(path, constants.X_OK)) return path;
+    if (canAccess(path, constants.X_OK)) return path;
   }
   throw unavailable(
     `harness cannot keep an executable in ${folders.join(' or ')}`,
     'Set XDG_CACHE_HOME to a folder of your own that has free space and allows executables',
   );
-}
-
-function isAllowed(path: string, mode: number): boolean {
-  try {
-    accessSync(path, mode);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 /**

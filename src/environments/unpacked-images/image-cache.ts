@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { MachineError, machineError } from '../../core/machine-error.ts';
-import { cacheFolders, isOwnFolder } from '../cache-folders.ts';
+import { cacheFolders, isOwnFolder } from '../os/cache-folders.ts';
 
 const subfolder = 'images';
 

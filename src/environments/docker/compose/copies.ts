@@ -3,12 +3,13 @@
  * this machine and the engine can see.
  */
 import { type Hash, createHash } from 'node:crypto';
-import { type Stats, accessSync, constants, existsSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
+import { type Stats, constants, existsSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, posix, relative } from 'node:path';
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { Header, Pack, ReadEntry, create as createArchive } from 'tar';
 import { type ComposeText, defaultTextMode } from '../../../protocol/compose-project.ts';
+import { canAccess } from '../../os/file-access.ts';
 import type { RunContext } from '../node-containers.ts';
 
 const maxBytes = 2 ** 30;
@@ -149,13 +150,4 @@ function scan(root: string): { readonly lastChange: number; readonly unreadable:
   };
   const unreadable = visit(root);
   return { lastChange, unreadable };
-}
-
-function canAccess(path: string, mode: number): boolean {
-  try {
-    accessSync(path, mode);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { RestartPolicy } from '../../../protocol/compose-project.ts';
 import type { Exit } from '../../real/exit.ts';
 import type { Incarnation, NodeState } from '../../real/real-node.ts';
-import { poll } from '../../real/timeouts.ts';
+import { poll } from '../../os/timeouts.ts';
 
 const restartDelayMs = 100;
 

@@ -7,7 +7,7 @@ import type { ComposeDependency, RestartPolicy } from '../../../protocol/compose
 import type { Exit } from '../../real/exit.ts';
 import { withLog } from '../../real/node-log.ts';
 import type { Incarnation, NodeLauncher } from '../../real/real-node.ts';
-import { withLikelyCause } from '../../real/start-failure.ts';
+import { withLikelyCause } from '../../stores/start-failure.ts';
 import { ContainerLauncher, type ContainerOptions } from '../container-launcher.ts';
 import { RestartingIncarnation } from './restart-policy.ts';
 

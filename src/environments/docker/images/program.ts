@@ -7,7 +7,7 @@ import { readFile, readdir, realpath } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { isBuiltin } from 'node:module';
 import { HarnessError } from '../../../core/errors.ts';
-import { compiledPath } from '../../real/compiled-path.ts';
+import { compiledPath } from '../../os/compiled-path.ts';
 import { pathExists } from './package-root.ts';
 import type { ContextEntry } from './recipe.ts';
 

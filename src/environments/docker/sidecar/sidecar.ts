@@ -4,7 +4,7 @@ import type Docker from 'dockerode';
 import { HarnessError } from '../../../core/errors.ts';
 import type { ClockSkew, FaultId } from '../../faults.ts';
 import type { DialResult } from '../../real/tcp-probes.ts';
-import { withTimeout } from '../../real/timeouts.ts';
+import { withTimeout } from '../../os/timeouts.ts';
 import type { ContainerStreams } from '../container-streams.ts';
 import { attach } from '../container-streams.ts';
 import type { PushResult, ShapingRule } from '../../real/shaping.ts';

@@ -5,7 +5,7 @@
  */
 import type { Server, Socket } from 'node:net';
 import { createServer } from 'node:net';
-import type { Address } from '../../real/node/address.ts';
+import type { Address } from '../../os/address.ts';
 import type { Sidecar } from './sidecar.ts';
 
 export class TunnelListener {

@@ -6,7 +6,7 @@
 import * as v from 'valibot';
 import type { NodeId } from '../../../core/ids.ts';
 import type { SystemOptions } from '../../../protocol/protocol.ts';
-import { parseAddress } from './address.ts';
+import { parseAddress } from '../../os/address.ts';
 
 export interface NodeConfig {
   readonly system: string;

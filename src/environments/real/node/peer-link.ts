@@ -7,8 +7,8 @@
  */
 import type { Socket } from 'node:net';
 import { connect } from 'node:net';
-import type { Address } from './address.ts';
-import { connectOptions } from './address.ts';
+import type { Address } from '../../os/address.ts';
+import { connectOptions } from '../../os/address.ts';
 
 export const ping = 'ping';
 export const pong = 'pong';

@@ -6,7 +6,7 @@ import { existsSync, linkSync, lstatSync, mkdirSync, readFileSync, readdirSync, 
 import { join } from 'node:path';
 import { instant, seconds } from '../../../core/time.ts';
 import type { ProgramProcess } from '../../program-process.ts';
-import { copyData } from '../../real/copy-data.ts';
+import { copyData } from '../../os/copy-data.ts';
 
 export interface Restart {
   /** The working directory of a node that has served clients. It is not changed. */

@@ -10,12 +10,12 @@ import type { SystemOptions } from '../../../protocol/protocol.ts';
 import type { ServiceLaunch, ServiceNode } from '../../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
 import type { ClientId, RequestBody, ResponseBody } from '../../../protocol/wire.ts';
-import type { Address } from '../../real/node/address.ts';
-import { realClock } from '../../real/node/clock.ts';
+import type { Address } from '../../os/address.ts';
+import { realClock } from '../../os/clock.ts';
 import type { ClientConnection, Deployment } from '../../environment.ts';
-import { RealWorld } from '../../real/real-world.ts';
-import { serviceChannels } from '../../real/service-channel.ts';
-import { locateNodes } from '../../real/service-start.ts';
+import { RealWorld } from '../../stores/real-world.ts';
+import { serviceChannels } from '../../stores/service-channel.ts';
+import { locateNodes } from '../../stores/service-start.ts';
 import { seedRandomFunctions } from './client-randomness.ts';
 import { assignAddresses, describeServer } from './server-addresses.ts';
 

@@ -1,6 +1,6 @@
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { compiledPath } from '../../real/compiled-path.ts';
+import { compiledPath } from '../../os/compiled-path.ts';
 
 /** Evaluates an expression in a new process, whose OpenSSL has real entropy. */
 async function evaluate(seed: number, expression: string): Promise<readonly unknown[]> {

@@ -4,8 +4,8 @@ import { mkdirSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inTemporary, noSpace } from '../../../core/machine-error.ts';
-import { copyData } from '../../real/copy-data.ts';
-import { makeTemporary } from '../../real/temporary-folder.ts';
+import { copyData } from '../../os/copy-data.ts';
+import { makeTemporary } from '../../os/temporary-folder.ts';
 
 /** If less space than this is free, a program's write may have failed. */
 const minFreeBytes = 2 ** 16;

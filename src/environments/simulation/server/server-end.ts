@@ -1,8 +1,7 @@
 /** Explains why a supervised server has ended. */
 import type { NodeId } from '../../../core/ids.ts';
-import { ProgramError, explainEnd } from '../../program-error.ts';
+import { ProgramError, explainEnd, withOutput } from '../../program-error.ts';
 import { type ProgramEnd, maxOutputBytes } from '../../program-process.ts';
-import { withOutput } from '../../real/node-log.ts';
 
 export function explainServerEnd(node: NodeId, end: ProgramEnd, output: string, isInImage: boolean): ProgramError {
   if (end.kind === 'exit') {

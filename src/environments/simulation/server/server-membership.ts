@@ -1,6 +1,6 @@
 /** Connects the membership changes of a store to its simulated nodes. */
 import type { NodeId } from '../../../core/ids.ts';
-import { ServiceMembership } from '../../real/service-membership.ts';
+import { ServiceMembership } from '../../stores/service-membership.ts';
 import type { NodeFaults } from '../node-faults.ts';
 import type { SimulatedParts } from '../parts.ts';
 import type { Servers } from './servers.ts';

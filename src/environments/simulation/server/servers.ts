@@ -28,16 +28,16 @@ import type { Timeline } from '../runtime/timeline.ts';
 import type { Deployment, Executable, PendingRestart, StoreVersion, World } from '../../environment.ts';
 import { type Corruption, type Done, type Result, failure, success } from '../../faults.ts';
 import { corruptFolder } from '../../corruption.ts';
-import { Control } from '../../real/control.ts';
-import { withOutput } from '../../real/node-log.ts';
-import { RestartHook } from '../../real/restart-hook.ts';
+import { Control } from '../../stores/control.ts';
+import { withOutput } from '../../program-error.ts';
+import { RestartHook } from '../../stores/restart-hook.ts';
 import {
   SetupError,
   explainStartFailure,
   queryVersion,
   startService,
   startTimeoutOf,
-} from '../../real/service-start.ts';
+} from '../../stores/service-start.ts';
 import type { NodeStep, StepWatcher } from '../node-step.ts';
 import { type Container, type ServerLaunch, createContainers, toContainerSettings } from './container/container.ts';
 import { isUnchangedCopy } from './container/container-root.ts';

@@ -9,7 +9,7 @@ import { type Inspection, hasLeadership, isLeading } from '../../../core/inspect
 import { milliseconds } from '../../../core/time.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import { type Result, failure, success } from '../../faults.ts';
-import type { Control } from '../../real/control.ts';
+import type { Control } from '../../stores/control.ts';
 
 /**
  * The polling intervals. A poll costs as much CPU time as an operation, so polls are frequent only while a change of

@@ -19,8 +19,8 @@ import type { Sockets, Streams } from './streams.ts';
 import type { MessageObserver } from '../runtime/message-observer.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import type { ClientConnection, ClientReceiver } from '../../environment.ts';
-import { bundledPath } from '../../real/compiled-path.ts';
-import { isControlClient } from '../../real/control.ts';
+import { bundledPath } from '../../os/compiled-path.ts';
+import { isControlClient } from '../../stores/control.ts';
 import {
   type HostAnswer,
   type HostMessage,

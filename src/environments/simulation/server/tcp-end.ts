@@ -1,7 +1,13 @@
 /**
- * One end of a TCP connection, with its retransmissions, flow control and timeouts. Each direction delivers its
- * segments once and in order. Acknowledgments and keepalive probes take no time, and only a partition or a power loss
- * stops them. The timeouts follow tcp(7).
+ * One end of a TCP connection. Each direction delivers its segments once and in order.
+ *
+ * Modeled, after tcp(7): the handshake and its refusal; retransmission with backoff; flow control by the send and
+ * receive buffers; half-close; resets, also on closing with unread data and from a host that has forgotten the
+ * connection; keepalive; and the timeouts for connecting, for retransmitting and of TCP_USER_TIMEOUT.
+ *
+ * Left out: segment sizes, Nagle's algorithm, congestion control, fast retransmit, round-trip estimates and TIME_WAIT.
+ * Acknowledgments and keepalive probes take no time, and only a partition or a power loss stops them. Window updates
+ * always arrive at once. A closed window blocks the writer, but does not hold back bytes that it has already written.
  */
 import { constants } from 'node:os';
 import { type Cancel, type Duration, milliseconds, seconds } from '../../../core/time.ts';

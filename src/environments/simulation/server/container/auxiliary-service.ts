@@ -3,7 +3,7 @@ import { StringDecoder } from 'node:string_decoder';
 import type { Random } from '../../../../core/random.ts';
 import { type Cancel, nanoseconds } from '../../../../core/time.ts';
 import type { ProgramEnd } from '../../../program-process.ts';
-import { withOutput } from '../../../real/node-log.ts';
+import { withOutput } from '../../../program-error.ts';
 import { type Supervisor, supervise } from '../../../supervisor/supervised-process.ts';
 import { type RequestEvent, eventKinds, standardStreams } from '../../../supervisor/supervisor-channel.ts';
 import { ProgramLog } from '../../program/program-log.ts';

@@ -13,14 +13,14 @@ import {
 } from '../../../../protocol/compose-project.ts';
 import type { Executable } from '../../../environment.ts';
 import type { ProgramEnd } from '../../../program-process.ts';
-import { addStuckServices } from '../../../real/service-start.ts';
+import { addStuckServices } from '../../../stores/service-start.ts';
 import type { Timeline } from '../../runtime/timeline.ts';
 import { explainServerEnd } from '../server-end.ts';
 import type { StreamHost } from '../host-links.ts';
 import type { Streams } from '../streams.ts';
 import { AuxiliaryService } from './auxiliary-service.ts';
 import type { Container, MountUse } from './container.ts';
-import { Restarts } from './restarts.ts';
+import { Restarts } from '../../../stores/compose-restarts.ts';
 
 export interface ProjectOptions {
   readonly project: ComposeProject;

@@ -8,7 +8,7 @@ import { unknownName } from '../../core/suggest.ts';
 import { type Duration, inMilliseconds, inSeconds, milliseconds, seconds } from '../../core/time.ts';
 import type { AddressMap, ConnectionContext, ServiceNode } from '../../protocol/service.ts';
 import type { ServiceSystem } from '../../protocol/system.ts';
-import type { Address } from './node/address.ts';
+import type { Address } from '../os/address.ts';
 import type { StoreVersion, World } from '../environment.ts';
 import type { Control } from './control.ts';
 import { requireTcp } from './service-channel.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { type NodeId, nodeNames } from '../../core/ids.ts';
 import type { Result } from '../faults.ts';
-import { realClock } from './node/clock.ts';
-import type { MembershipFault } from './real-faults.ts';
+import { realClock } from '../os/clock.ts';
+import type { MembershipFault } from '../faults.ts';
 import { Roster, ServiceMembership } from './service-membership.ts';
 
 const clock = realClock(Date.now());

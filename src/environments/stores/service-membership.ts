@@ -9,10 +9,8 @@ import type { NodeId } from '../../core/ids.ts';
 import { milliseconds } from '../../core/time.ts';
 import type { ServiceNode, LaunchContext } from '../../protocol/service.ts';
 import type { World } from '../environment.ts';
-import { failure, success, type Result, type Done } from '../faults.ts';
+import { failure, success, type Result, type Done, type MembershipFault } from '../faults.ts';
 import type { Control } from './control.ts';
-import type { MembershipFault, MembershipFaults } from './real-faults.ts';
-import type { RealNode } from './real-node.ts';
 
 export interface ServiceMembers {
   /** Returns all nodes, with the addresses at which they reach each other. */
@@ -21,7 +19,7 @@ export interface ServiceMembers {
 }
 
 export interface ServiceMembershipParts {
-  readonly nodes: ReadonlyMap<NodeId, Pick<RealNode, 'settle' | 'isAlive'>>;
+  readonly nodes: ReadonlyMap<NodeId, { readonly isAlive: boolean; settle(): Promise<string> }>;
   readonly control: Pick<Control, 'members' | 'setMembers'>;
   readonly members: ServiceMembers;
   readonly world: Pick<World, 'now' | 'after'>;
@@ -45,7 +43,7 @@ const retryInterval = milliseconds(200);
 
 const never = (): boolean => false;
 
-export class ServiceMembership implements MembershipFaults {
+export class ServiceMembership {
   readonly #parts: ServiceMembershipParts;
   readonly #timeoutMs: number;
   #change: Change | null = null;

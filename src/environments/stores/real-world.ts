@@ -2,10 +2,8 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Cancel, Duration, Instant } from '../../core/time.ts';
 import type { Attempt } from '../../protocol/client.ts';
 import type { ClientId, RequestBody } from '../../protocol/wire.ts';
-import type { Address } from './node/address.ts';
-import type { Clock } from './node/clock.ts';
+import type { Clock } from '../os/clock.ts';
 import type { ClientConnection, ClientReceiver, World } from '../environment.ts';
-import { ClientChannel } from './client-channel.ts';
 
 /** A connection from one client to one node. */
 export interface Channel {
@@ -26,12 +24,6 @@ export interface ChannelEnds {
 }
 
 type OpenChannel = (ends: ChannelEnds) => Channel;
-
-/** Returns a factory for channels that use the harness's own frame format. */
-export const frameChannels =
-  (addressOf: (node: NodeId) => Address): OpenChannel =>
-  ({ client, node, receiver, onClose }) =>
-    new ClientChannel(client, node, addressOf(node), receiver, onClose);
 
 /**
  * The control node's clock and its connections to the nodes. There is one connection per client and node, opened

@@ -1,7 +1,7 @@
 /** Applies the restart policy of a Compose service, and detects crash loops. */
-import { pluralize } from '../../../../core/format.ts';
-import { type Duration, milliseconds, nanoseconds, seconds } from '../../../../core/time.ts';
-import type { RestartPolicy } from '../../../../protocol/compose-project.ts';
+import { pluralize } from '../../core/format.ts';
+import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
+import type { RestartPolicy } from '../../protocol/compose-project.ts';
 
 const minDelay = milliseconds(100);
 const maxDelay = seconds(1);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withOutput } from './node-log.ts';
+import { withOutput } from '../program-error.ts';
 import { withLikelyCause } from './start-failure.ts';
 
 const explain = (how: string, log: string): string | null =>

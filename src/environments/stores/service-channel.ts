@@ -20,9 +20,9 @@ import {
 import type { ServiceSystem } from '../../protocol/system.ts';
 import type { RequestBody, ResponseBody } from '../../protocol/wire.ts';
 import { errorBody } from '../../protocol/wire.ts';
-import type { Address } from './node/address.ts';
+import type { Address } from '../os/address.ts';
 import type { Channel, ChannelEnds } from './real-world.ts';
-import { withTimeout } from './timeouts.ts';
+import { withTimeout } from '../os/timeouts.ts';
 
 /**
  * The minimum timeout for connecting, in milliseconds. A store whose `failoverWithin` is longer gets that time instead.

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Duration } from '../../../core/time.ts';
-import { microseconds, milliseconds, nanoseconds } from '../../../core/time.ts';
+import type { Duration } from '../../core/time.ts';
+import { microseconds, milliseconds, nanoseconds } from '../../core/time.ts';
 import { realClock } from './clock.ts';
 
 const clock = realClock(Date.now());

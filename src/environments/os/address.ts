@@ -1,6 +1,6 @@
 import { unlinkSync } from 'node:fs';
 import type { NetConnectOpts, ListenOptions } from 'node:net';
-import { MachineError } from '../../../core/machine-error.ts';
+import { MachineError } from '../../core/machine-error.ts';
 
 /** Where a node listens: a Unix socket, or a TCP port. Written `unix:/path` or `tcp:host:port`. */
 export type Address =
