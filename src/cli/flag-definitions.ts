@@ -294,7 +294,7 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags =>
     ),
     search: withValue(
       'NAME',
-      'deep: like focused, with longer runs of programs and stores, lost repair messages and more option values; focused: mostly quorum churn; mixed: long faults, fault bursts and quorum churn; bursts: long faults and fault bursts; classic: long faults only, which reproduces the seeds of version 0.1.0 (default deep)',
+      'deep: like focused, with longer runs of programs and stores, lost repair messages and more option values; focused: mostly quorum churn; mixed: long faults, fault bursts and quorum churn; bursts: long faults and fault bursts; classic: long faults only (default deep)',
     ),
     'nemesis-interval': withValue('TIME', `average length of a fault, and of the pause between faults ${perSeed}`),
     'fault-pattern': withValue(
