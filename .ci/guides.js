@@ -24,18 +24,15 @@ writeFileSync(
   'guides.config.ts',
   `import { defineConfig } from 'harness-ts';
 import { followers } from './nemeses/followers.ts';
-import { nothing } from './nemeses/nothing.ts';
 import { csvReport } from './reports/csv.ts';
-import { silentReport } from './reports/silent.ts';
 import { lonely } from './systems/lonely/system.ts';
 import { pairs } from './workloads/pairs.ts';
-import { reads } from './workloads/reads.ts';
 
 export default defineConfig({
   systems: [lonely],
-  workloads: [pairs, reads],
-  nemeses: [followers, nothing],
-  reports: [csvReport, silentReport],
+  workloads: [pairs],
+  nemeses: [followers],
+  reports: [csvReport],
 });
 `,
 );

@@ -1,7 +1,7 @@
 /**
  * `npm run bench:memory`: measures the peak resident memory of a long run and of analyzing a long history. `run`
  * simulates the quorum system and analyzes the stored run. `history` analyzes a generated history instead, because
- * simulating 20 million operations takes 40 minutes. Results are in docs/benchmarks.md.
+ * simulating 20 million operations takes 40 minutes.
  *
  *     npm run bench:memory -- run 2000000 [NODES]
  *     npm run bench:memory -- history 20000000

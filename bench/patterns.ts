@@ -1,7 +1,7 @@
 /**
  * `npm run bench:patterns -- -- '--system raft --bug NAME' '--config FILE'`: compares how often each fault pattern finds a
  * violation on real nodes. Each argument holds the flags of one case, separated by spaces, and gives one row of the
- * table in docs/fault-patterns.md. Progress goes to standard error.
+ * printed table. Progress goes to standard error.
  */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';

@@ -17,7 +17,7 @@ env:
 
 jobs:
   nightly:
-    # This runner has Docker and Compose.
+    # This runner has Docker and Compose. ubuntu-latest would change its kernel and packages with each release.
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:

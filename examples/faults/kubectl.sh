@@ -35,6 +35,7 @@ case $action in
       for _ in 1 2 3 4; do kill -0 \$pids 2>/dev/null || { echo process \$pids is gone; exit; }; sleep 1; done
       echo process \$pids survived; exit 1"
     # The kubelet would wait longer after each crash (CrashLoopBackOff). A new pod starts without that delay.
+    # The new pod may start before the fault ends.
     kubectl delete pod "$node" --grace-period=1 --wait=false
     ;;
   'end kill')

@@ -58,7 +58,7 @@ function withSimulatedPattern(test: Test, pattern: FaultPattern | undefined): Te
   return { ...test, plan: { ...plan, faultBursts: realPace(test), ...churn } };
 }
 
-/** Prefers quorum churn, which found the most violations in the comparison in docs/fault-patterns.md. */
+/** Prefers quorum churn, which found the most violations in `npm run bench:patterns`. */
 function defaultPattern(test: Test, isAll: boolean): FaultPattern {
   if (!supportsPatterns(test) || test.plan.schedule !== undefined) return 'long';
   if (test.plan.faultBursts !== undefined) return 'bursts';
