@@ -27,7 +27,7 @@ const frames = 160;
 async function longRun(): Promise<FinishedRun> {
   const environment = simulation();
   const load = { nodeCount: 5, concurrency: '10', rate: 1000, timeLimit: 580 };
-  const request = { system: 'raft', nemesis: 'partition,kill', seed: 1, ...load };
+  const request = { system: 'raft', nemesis: ['partition', 'kill'], seed: 1, ...load };
   const test = expand(request, { ...environment, reason: '' }, { systems, workloads, nemeses });
   const signal = new AbortController().signal;
   return run({ test, environment, resultsFolder: null, version: '', program: '', limits: defaultCheckLimits, signal });

@@ -20,8 +20,8 @@ export async function realtimeFigure(): Promise<Figure> {
   const signal = new AbortController().signal;
   const limits = { ...defaultCheckLimits, workers: 0 };
   const runSeed = async (seed: number): Promise<void> => {
-    const load = { nodeCount: 5, concurrency: '10', rate: 50, timeLimit: virtualSeconds, set: ['heartbeat=100'] };
-    const request = { system: 'raft', nemesis: 'partition,kill', seed, ...load };
+    const load = { nodeCount: 5, concurrency: '10', rate: 50, timeLimit: virtualSeconds, set: { heartbeat: 100 } };
+    const request = { system: 'raft', nemesis: ['partition', 'kill'], seed, ...load };
     const test = expand(request, choice, { systems, workloads, nemeses });
     const settings = { test, environment, resultsFolder: null, version: '', program: '', limits, signal };
     const { report } = await run(settings);

@@ -16,7 +16,7 @@ const withoutComparison = { runsTwice: () => false, needsHash: () => false };
  */
 export async function exploreFigure(): Promise<Figure> {
   const chosen = simulated();
-  const draw = createSwarm({ system: 'raft', nemesis: 'all', seed: 1, liveness: true }, chosen, catalogue, 'mixed');
+  const draw = createSwarm({ system: 'raft', nemesis: ['all'], seed: 1, liveness: true }, chosen, catalogue, 'mixed');
   await using pool = new SeedPool(chosen.reason, 1);
   const runners = pool.runners(draw, withoutComparison);
   const seeds = { first: 1, count: seedsPerThread, keepGoing: true };
@@ -33,7 +33,7 @@ export async function scalingFigures(): Promise<readonly Figure[]> {
 async function scalingFigure(threads: number): Promise<Figure> {
   const chosen = simulated();
   const draw = createSwarm(
-    { system: 'raft', nemesis: 'partition,kill,pause', seed: 1, liveness: true },
+    { system: 'raft', nemesis: ['partition', 'kill', 'pause'], seed: 1, liveness: true },
     chosen,
     catalogue,
   );

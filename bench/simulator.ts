@@ -16,7 +16,7 @@ export async function simulatorFigure(): Promise<Figure> {
   const choice = { ...environment, reason: '' };
   const signal = new AbortController().signal;
   const run = async (seed: number): Promise<number> => {
-    const request = { system: 'raft', nemesis: 'partition,kill,pause', seed };
+    const request = { system: 'raft', nemesis: ['partition', 'kill', 'pause'], seed };
     const test = expand(request, choice, { systems, workloads, nemeses });
     const { system, bug, plan } = test;
     const deployment = { system, options: systemOptionsOf(plan), bug, nodes: plan.nodes, seed, directory: null };

@@ -90,7 +90,7 @@ function theoreticalLatencies(operations: readonly Operation[]): readonly number
 /** Measures broadcast latency in challenge 3d of Gossip Glomers, with a node program that floods the grid. */
 async function latency(): Promise<void> {
   const load = { nodeCount: gridSide ** 2, concurrency: '1n', rate: 100, timeLimit: 10 };
-  const request = { workload: 'broadcast', network: `delay=${hopMs}-${hopMs}`, ...load };
+  const request = { workload: 'broadcast', network: { delay: hopMs }, ...load };
   for (const environment of ['local', 'sim'] as const) {
     const { report, history } = await runTest(node(), environment, request);
     const theory = theoreticalLatencies(pairOperations(history));

@@ -4,11 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ExecaError, execa } from 'execa';
 import { createJiti } from 'jiti';
-import pLimit from 'p-limit';
 import { maxYoungGenerationSizeMb } from '../../src/cli/execution/seed-pool.ts';
 import type { PlanRequest } from '../../src/run/plan/expand.ts';
 import type { CampaignPlan, CampaignResult, ReplayPlan } from './campaign.ts';
 import { type Edit, bundleMutated } from './mutated.ts';
+import { splitSettings } from '../../src/core/settings.ts';
+import pLimit from 'p-limit';
 
 export const root: string = join(import.meta.dirname, '../../..');
 const folder = join(root, 'bench/search/mutations');
@@ -75,7 +76,10 @@ async function createPrograms(work: string): Promise<Programs> {
         mutation: { readonly edits: readonly Edit[]; readonly needs?: readonly string[] };
       }>(join(folder, system, `${name}.ts`));
       const program = await build(join(work, `${system}-${name}.mjs`), mutation.edits);
-      return { program, request: { system, set: mutation.needs ?? [], nemesis: 'all', liveness: true, seed: 1 } };
+      return {
+        program,
+        request: { system, set: splitSettings(mutation.needs ?? []), nemesis: ['all'], liveness: true, seed: 1 },
+      };
     },
   };
 }

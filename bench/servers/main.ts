@@ -21,7 +21,7 @@ const load = { nodeCount: 3, concurrency: '6', rate: 25, timeLimit: 12 };
 /** Returns the CPU seconds of all processes, including startup, the checks, and saving the history and logs. */
 async function measureSeed(seed: number, store: string): Promise<number> {
   const chosen = simulated();
-  const request = { system: 'etcd', nemesis: 'partition,kill', seed, ...load };
+  const request = { system: 'etcd', nemesis: ['partition', 'kill'], seed, ...load };
   const test = planTest({ request, chosen, catalogue: { ...catalogue, systems: stores } }, seed);
   const { signal } = new AbortController();
   const before = await totalCpuSeconds();

@@ -20,7 +20,7 @@ const limits = { milliseconds: 10_000, bytes: 2 ** 28, workers: 0 };
 
 const runFake = (behaviour: FakeBehaviour = {}, request: Partial<PlanRequest> = {}): Promise<FinishedRun> =>
   run({
-    test: fakeTest({ nemesis: 'cut', nemesisInterval: 1, ...request }),
+    test: fakeTest({ nemesis: ['cut'], nemesisInterval: 1, ...request }),
     environment: fakeEnvironment(behaviour),
     resultsFolder,
     version: '9.9.9',
@@ -93,7 +93,7 @@ describe('a run of a correct store', () => {
   });
 
   it('is named after the workload that ran, even if that is known only once the cluster is up', async () => {
-    const test = fakeTest({ nemesis: 'cut', nemesisInterval: 1 });
+    const test = fakeTest({ nemesis: ['cut'], nemesisInterval: 1 });
     const { folder, report } = await run({
       test: { ...test, plan: { ...test.plan, workload: 'register' } },
       completed: () => test,
@@ -111,7 +111,7 @@ describe('a run of a correct store', () => {
   });
 
   it('reports the requested faults that were never injected', async () => {
-    const { report } = await runFake({}, { nemesis: 'cut:first,cut:seventh', nodeCount: 7 });
+    const { report } = await runFake({}, { nemesis: ['cut:first', 'cut:seventh'], nodeCount: 7 });
     expect(report.outcome.reasons).toMatchInlineSnapshot(`
       [
         "No cut:seventh fault was injected. Run longer, or select fewer nemeses.",
@@ -170,7 +170,7 @@ describe('a run with problems', () => {
   });
 
   it('is inconclusive, not a violation, when the faults exceeded the assumptions of the claim', async () => {
-    const test = fakeTest({ nemesis: 'cut', nemesisInterval: 1 });
+    const test = fakeTest({ nemesis: ['cut'], nemesisInterval: 1 });
     const claims = (): ReturnType<typeof ledger.claims> =>
       ledger.claims({ bug: null, values: {} }, []).map((claim) => ({ ...claim, assumes: { maxDown: 0 } }));
     const isolating = (fault: Fault): Fault => ({ ...fault, kind: 'kill', nodes: ['n1' as never] });

@@ -4,8 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import type { NodeId } from '../../src/core/ids.ts';
-import { nodeNames } from '../../src/core/ids.ts';
+import { type NodeId, nodeNames } from '../../src/core/ids.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import type { DockerCluster } from '../../src/environments/docker/docker-cluster.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
@@ -183,11 +182,11 @@ describe(
       const request = {
         system: 'redis',
         nodeCount: 1,
-        nemesis: 'kill',
+        nemesis: ['kill'],
         timeLimit: 8,
         nemesisInterval: 2,
         seed: 1,
-        set: ['cas=0'],
+        set: { cas: 0 },
       };
       const known = { ...catalogue, systems: { redis: system } };
       const planned = expand(request, { ...environment, reason: 'tests' }, known);
@@ -201,7 +200,7 @@ describe(
       };
       const { report } = await run({ ...settings, signal: new AbortController().signal });
       expect({ ...report.outcome, reasons: report.outcome.reasons }).toMatchObject({ exitCode: 0 });
-      expect(() => expand({ ...request, nemesis: 'clock' }, { ...environment, reason: '' }, known)).toThrow(
+      expect(() => expand({ ...request, nemesis: ['clock'] }, { ...environment, reason: '' }, known)).toThrow(
         /The clocks of redis cannot be changed/,
       );
     });

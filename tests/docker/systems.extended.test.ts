@@ -9,7 +9,7 @@ import { whyNoEngine } from './engine.ts';
 
 /** Returns partition and kill, except where they would exceed the assumptions of the system's claims. */
 const toleratedNemeses = (system: string): readonly string[] =>
-  planTest({ system, nemesis: 'all', seed: 1 }).plan.nemeses.filter((name) => ['partition', 'kill'].includes(name));
+  planTest({ system, nemesis: ['all'], seed: 1 }).plan.nemeses.filter((name) => ['partition', 'kill'].includes(name));
 
 const environments = ['local', 'docker'];
 

@@ -6,13 +6,24 @@ import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { storedOptions } from '../../src/core/aliases.ts';
 import { expand, resolve } from '../../src/run/plan/expand.ts';
 import { TempProject } from './temp-project.ts';
+import { splitNetwork } from '../../src/run/plan/network.ts';
+import { splitSettings } from '../../src/core/settings.ts';
 
 const environment = { ...simulation(), reason: '' };
 
 test('--set and --network accept the old names', () => {
   const plan = (set: string, network: string) =>
-    expand({ system: 'two-phase-commit', workload: 'counter', set: [set], network, seed: 1 }, environment, catalogue)
-      .plan;
+    expand(
+      {
+        system: 'two-phase-commit',
+        workload: 'counter',
+        set: splitSettings([set]),
+        network: splitNetwork(network),
+        seed: 1,
+      },
+      environment,
+      catalogue,
+    ).plan;
   expect(plan('patience=300,system.mostOpen=9,most=2', 'slowest=80,old=0.1,oldest=9')).toEqual(
     plan('timeout=300,maxOpen=9,max-increment=2', 'slow-max=80,late-duplicate=0.1,late-duplicate-max=9'),
   );

@@ -5,6 +5,7 @@ import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import { run } from '../../src/run/run.ts';
+import { splitSettings } from '../../src/core/settings.ts';
 
 async function simulate(request: Omit<PlanRequest, 'seed'>) {
   const environment = simulation();
@@ -22,14 +23,14 @@ it.each([
   ['quorum', 'delete=25'],
   ['quorum', 'delete=25,read=1,write=1'],
 ])('%s passes with %s, and every model is decided', async (system, set) => {
-  const { outcome, models, functions } = await simulate({ system, nemesis: 'partition', set: [set] });
+  const { outcome, models, functions } = await simulate({ system, nemesis: ['partition'], set: splitSettings([set]) });
   expect(outcome.kind).toBe('valid');
   expect(functions.find(({ f }) => f === 'delete')?.ok).toBeGreaterThan(0);
   expect(models.filter(({ valid }) => valid === 'unknown')).toEqual([]);
 });
 
 it('a deleted key that comes back is named, and every model is decided', async () => {
-  const request = { system: 'quorum', bug: 'lost-tombstone', nemesis: 'kill', nemesisInterval: 2, rate: 100 };
+  const request = { system: 'quorum', bug: 'lost-tombstone', nemesis: ['kill'], nemesisInterval: 2, rate: 100 };
   const { incidents = [], models } = await simulate(request);
   expect(incidents.map(({ anomaly, sentence }) => `${anomaly}: ${sentence}`)).toMatchInlineSnapshot(`
     [

@@ -71,7 +71,7 @@ function createThread(protocol: Protocol<ProtocolTypes>): SeedThread {
   const runSeed = async (seed: number, steps: Step[]): Promise<SeedResult> => {
     const environment = simulation({ observe: (at, who, kind, input) => void steps.push({ at, who, kind, input }) });
     const choice = { ...environment, reason: '' };
-    const request = { system: 'whispering', nodeCount: 2, timeLimit: 1, seed, set: ['read=1', 'write=0', 'cas=0'] };
+    const request = { system: 'whispering', nodeCount: 2, timeLimit: 1, seed, set: { read: 1, write: 0, cas: 0 } };
     const test = expand(request, choice, catalogue);
     const limits = { ...defaultCheckLimits, workers: 0 };
     return seedResult(

@@ -12,7 +12,7 @@ const environment = { ...simulation(), reason: '' };
 
 /** Draws the plans for 100 seeds. Throws if one of them is invalid. */
 function drawPlans(given: Partial<PlanRequest>, search?: Search) {
-  const base = { system: 'raft', nemesis: 'all', liveness: true, seed: 0, ...given };
+  const base = { system: 'raft', nemesis: ['all'], liveness: true, seed: 0, ...given };
   const widest = expandWidest(base, (request) => expand(request, environment, catalogue));
   return Array.from({ length: 100 }, (_, seed) => {
     const request = drawSwarm(base, widest, seed, search);
@@ -33,8 +33,8 @@ it('each search strategy draws its own kinds of runs, within the limits of the r
   expect(listRunKinds(drawPlans({}))).toEqual(['bursts', 'churn', 'long']);
   expect(listRunKinds(drawPlans({}, 'bursts'))).toEqual(['bursts', 'long']);
   expect(listRunKinds(drawPlans({}, 'classic'))).toEqual(['long']);
-  expect(listRunKinds(drawPlans({ nemesis: 'partition:ring' }))).toEqual(['long']);
-  expect(listRunKinds(drawPlans({ nemesis: 'membership', nodeCount: 3 }))).toEqual(['bursts', 'long']);
+  expect(listRunKinds(drawPlans({ nemesis: ['partition:ring'] }))).toEqual(['long']);
+  expect(listRunKinds(drawPlans({ nemesis: ['membership'], nodeCount: 3 }))).toEqual(['bursts', 'long']);
   expect(listRunKinds(drawPlans({ nodeCount: 2 }))).toEqual(['bursts', 'long']);
 });
 
@@ -57,7 +57,10 @@ it('consecutive seeds of the focused search use different churn profiles', () =>
 it('the focused search adds clock faults to quorum churn only if they are selected and fit the run', () => {
   const hasBoth = ({ request }: { request: PlanRequest }) =>
     request.quorumChurn !== undefined && request.nemesis?.includes('clock') === true;
-  expect(['all', 'partition,kill'].map((nemesis) => drawPlans({ nemesis }).some(hasBoth))).toEqual([true, false]);
+  expect(['all', 'partition,kill'].map((nemesis) => drawPlans({ nemesis: nemesis.split(',') }).some(hasBoth))).toEqual([
+    true,
+    false,
+  ]);
   expect([1, 19].map((nemesisInterval) => drawPlans({ nemesisInterval }).some(hasBoth))).toEqual([true, false]);
 });
 
@@ -68,7 +71,7 @@ it('the command that repeats a seed keeps its churn profile and --no-assertions'
 });
 
 it('fault bursts are valid plans even if the longest timeout is a millisecond', () => {
-  expect(listRunKinds(drawPlans({ system: 'causal', set: ['resend=1'] }))).toEqual(['bursts', 'long']);
+  expect(listRunKinds(drawPlans({ system: 'causal', set: { resend: 1 } }))).toEqual(['bursts', 'long']);
 });
 
 it.each([
@@ -76,18 +79,18 @@ it.each([
   { rate: 7, concurrency: '4', nodeCount: 6 },
   { timeLimit: 9 },
   { attemptTimeout: 2 },
-  { network: 'loss=0.01', liveness: false },
+  { network: { loss: 0.01 }, liveness: false },
 ])('values set by the user are kept: %j', (given) => {
   for (const { request } of drawPlans(given)) expect(request).toMatchObject(given);
 });
 
 it('quorum churn leaves all timeouts unchanged if the user has set one', () => {
-  const withChurn = drawPlans({ set: ['electionMax=60000'] }).filter(({ plan }) => plan.quorumChurn !== undefined);
+  const withChurn = drawPlans({ set: { electionMax: 60000 } }).filter(({ plan }) => plan.quorumChurn !== undefined);
   expect(new Set(withChurn.map(({ plan }) => plan.systemOptions['electionMin']))).toEqual(new Set([500]));
 });
 
 it('only the selected nemeses are drawn, and late messages require the packets nemesis', () => {
-  const plans = drawPlans({ nemesis: 'kill,pause' }).map(({ plan }) => plan);
+  const plans = drawPlans({ nemesis: ['kill', 'pause'] }).map(({ plan }) => plan);
   expect(new Set(plans.flatMap(({ nemeses }) => nemeses.map((name) => name.split(':')[0])))).toEqual(
     new Set(['kill', 'pause']),
   );
@@ -96,11 +99,11 @@ it('only the selected nemeses are drawn, and late messages require the packets n
 
 it.each([
   [
-    { nodeCount: 2, nemesis: 'kill' },
+    { nodeCount: 2, nemesis: ['kill'] },
     '--fault-pattern churn needs at least 3 nodes, so that the majority can change. Raise --node-count.',
   ],
   [
-    { nemesis: 'membership' },
+    { nemesis: ['membership'] },
     '--fault-pattern churn needs a nemesis that can remove nodes from the quorum. Add partition, pause, kill or packets.',
   ],
 ])('quorum churn is rejected if it is impossible: %j', (given, message) => {
@@ -120,13 +123,18 @@ it.each([
   ['chord', 'merge', 'off', 'on'],
   ['causal', 'dependencies', 'list', 'vector'],
 ])('only the deep search draws the alternative of %s for %s, unless it is set', (system, name, usual, other) => {
-  const drawValues = (search: Search, set: string[] = []) => {
-    const draw = createSwarm({ system, nemesis: 'all', seed: 0, set }, { environment, reason: '' }, catalogue, search);
+  const drawValues = (search: Search, set = {}) => {
+    const draw = createSwarm(
+      { system, nemesis: ['all'], seed: 0, set },
+      { environment, reason: '' },
+      catalogue,
+      search,
+    );
     const plans = Array.from({ length: 20 }, (_, seed) => expand(draw(seed), environment, catalogue).plan);
     return new Set(plans.map(({ systemOptions }) => systemOptions[name]));
   };
   expect(drawValues('deep')).toEqual(new Set([usual, other]));
-  expect([...drawValues('focused'), ...drawValues('deep', [`${name}=${usual}`])]).toEqual([usual, usual]);
+  expect([...drawValues('focused'), ...drawValues('deep', { [name]: usual })]).toEqual([usual, usual]);
 });
 
 it('only the deep search drops repair messages, and only if the request leaves that open', () => {
@@ -138,12 +146,17 @@ it('only the deep search drops repair messages, and only if the request leaves t
     );
   expect(listProfiles({})).toEqual(new Set(['partial-commits', 'stalled-commits']));
   expect(listProfiles({}, 'focused')).toEqual(new Set());
-  for (const given of [{ system: 'raft' }, { nemesis: 'partition' }, { network: 'delay=1' }, { set: ['byzantine=1'] }])
+  for (const given of [
+    { system: 'raft' },
+    { nemesis: ['partition'] },
+    { network: { delay: 1 } },
+    { set: { byzantine: 1 } },
+  ])
     expect(listProfiles(given)).toEqual(new Set());
 });
 
 it('repair-loss is refused for a system without repair messages', () => {
-  expect(() => drawPlans({ network: 'repair-loss=0.5' })).toThrow(
+  expect(() => drawPlans({ network: { 'repair-loss': 0.5 } })).toThrow(
     'raft declares no repair messages. Remove repair-loss from --network.',
   );
 });

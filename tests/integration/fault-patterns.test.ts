@@ -20,24 +20,24 @@ import { workloads } from '../../workloads/index.ts';
 
 const plan = (request: Partial<PlanRequest>, name: EnvironmentName = 'local') =>
   expand(
-    { system: 'raft', nemesis: 'kill', seed: 1, ...request },
+    { system: 'raft', nemesis: ['kill'], seed: 1, ...request },
     { name, reason: '', ...localFaultSupport },
     { systems, workloads, nemeses },
   );
 
 describe('plans', () => {
   test('only --nemesis all on real nodes defaults to quorum churn', () => {
-    expect(repeatCommand(plan({ nemesis: 'all' }), 'harness')).toContain(' --fault-pattern churn ');
-    expect(plan({ nemesis: 'kill,all' }).plan).toEqual(plan({ nemesis: 'all' }).plan);
+    expect(repeatCommand(plan({ nemesis: ['all'] }), 'harness')).toContain(' --fault-pattern churn ');
+    expect(plan({ nemesis: ['kill', 'all'] }).plan).toEqual(plan({ nemesis: ['all'] }).plan);
     for (const long of [
-      plan({ nemesis: 'all,partition:ring' }),
+      plan({ nemesis: ['all', 'partition:ring'] }),
       plan({}),
-      plan({ nemesis: 'all', timeLimit: 10 }),
-      plan({ nemesis: 'all', timeLimit: 20, nemesisInterval: 1 }),
-      plan({ nemesis: 'all', nemesisInterval: 10 }),
-      plan({ nemesis: 'all', nodeCount: 2 }),
-      plan({ nemesis: 'all' }, 'sim'),
-      plan({ nemesis: 'all', faultPattern: 'long' }),
+      plan({ nemesis: ['all'], timeLimit: 10 }),
+      plan({ nemesis: ['all'], timeLimit: 20, nemesisInterval: 1 }),
+      plan({ nemesis: ['all'], nemesisInterval: 10 }),
+      plan({ nemesis: ['all'], nodeCount: 2 }),
+      plan({ nemesis: ['all'] }, 'sim'),
+      plan({ nemesis: ['all'], faultPattern: 'long' }),
     ])
       expect(long.plan).not.toHaveProperty('faultPattern');
   });
@@ -60,8 +60,8 @@ describe('plans', () => {
   test.each([
     [{ faultPattern: 'burst' }, 'Unknown fault pattern'],
     [{ faultPattern: 'churn', nodeCount: 2 }, 'needs at least 3 nodes'],
-    [{ faultPattern: 'bursts', nemesis: 'packets' }, 'needs partition, kill, pause or power'],
-    [{ faultPattern: 'bursts', nemesis: 'kill:all' }, 'Use kill instead of kill:all'],
+    [{ faultPattern: 'bursts', nemesis: ['packets'] }, 'needs partition, kill, pause or power'],
+    [{ faultPattern: 'bursts', nemesis: ['kill:all'] }, 'Use kill instead of kill:all'],
     [{ faultPattern: 'long', faultBursts: 1 }, 'takes no timeout'],
     [{ quorumChurn: 5, faultBursts: 1 }, 'only in simulation'],
   ])('rejects %j', (request, message) => {

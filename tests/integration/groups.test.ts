@@ -53,7 +53,7 @@ async function runSharded(
         rate: 3,
         operationTimeout: 1,
         seed: 7,
-        nemesis,
+        nemesis: nemesis.split(','),
       },
       { ...fakeEnvironmentChoice, faults: new Set(['kill', 'pause', 'partition'] as const) },
       { ...fakeCatalogue, systems: { ledger: system }, nemeses: { kill, pause, partition } },

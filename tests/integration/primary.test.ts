@@ -10,9 +10,10 @@ describe('a store without status', () => {
   const kv = defineStore({ name: 'kv', client: () => ({}), claim: 'linearizable' });
   const local = { name: 'local', reason: '', faults: new Set(['kill', 'pause', 'partition'] as const) } as const;
   const listVariants = (nemesis: string) =>
-    expand({ system: 'kv', nemesis, seed: 1 }, local, { ...catalogue, systems: { kv } }).selections.flatMap(
-      ({ variants }) => variants.map(({ name }) => name),
-    );
+    expand({ system: 'kv', nemesis: nemesis.split(','), seed: 1 }, local, {
+      ...catalogue,
+      systems: { kv },
+    }).selections.flatMap(({ variants }) => variants.map(({ name }) => name));
 
   it.each(['kill:primary', 'pause:primary', 'partition:one,partition:primary'])('refuses %s', (nemesis) => {
     expect(() => listVariants(nemesis)).toThrow(
@@ -28,7 +29,7 @@ describe('a store without status', () => {
 
 async function simulated(system: string, nemesisInterval: number) {
   const environment = simulation();
-  const request = { system, nemesis: 'kill:primary', nodeCount: 3, rate: 20, timeLimit: 8, nemesisInterval, seed: 1 };
+  const request = { system, nemesis: ['kill:primary'], nodeCount: 3, rate: 20, timeLimit: 8, nemesisInterval, seed: 1 };
   const { report } = await run({
     test: expand(request, { ...environment, reason: '' }, catalogue),
     environment,

@@ -14,24 +14,24 @@ const plan = (request: Partial<PlanRequest>, name: 'sim' | 'local' = 'sim') =>
     catalogue,
   );
 const packetVariants = (nemesis: string) =>
-  plan({ nemesis })
+  plan({ nemesis: nemesis.split(',') })
     .selections.find((one) => one.nemesis.name === 'packets')
     ?.variants.map(({ name }) => name);
 
 test('all leaves out the faults that a program written for Maelstrom need not expect', () => {
-  expect(plan({ nemesis: 'all' }).plan.nemeses.toSorted()).toEqual(['packets', 'partition', 'pause']);
+  expect(plan({ nemesis: ['all'] }).plan.nemeses.toSorted()).toEqual(['packets', 'partition', 'pause']);
   expect(packetVariants('all')).toEqual(['delay', 'loss', 'reorder', 'hold']);
   expect(packetVariants('packets')).not.toContain('duplicate');
 });
 
 test('those faults are injected if they are named', () => {
-  expect(plan({ nemesis: 'kill,clock' }).plan.nemeses).toEqual(['kill', 'clock']);
+  expect(plan({ nemesis: ['kill', 'clock'] }).plan.nemeses).toEqual(['kill', 'clock']);
   expect(packetVariants('packets:duplicate')).toEqual(['duplicate']);
-  expect(() => plan({ nemesis: 'clock' }, 'local')).toThrow('only in simulation');
+  expect(() => plan({ nemesis: ['clock'] }, 'local')).toThrow('only in simulation');
 });
 
 test('the repeat command has the program, its arguments and its network', () => {
-  const planned = plan({ workload: 'echo', network: 'hold-max=900,hold=0.1,exponential=20' }, 'local');
+  const planned = plan({ workload: 'echo', network: { 'hold-max': 900, hold: 0.1, exponential: 20 } }, 'local');
   expect(planned.plan.nodes).toEqual(['n0', 'n1', 'n2']);
   expect(repeatCommand(planned, 'harness')).toBe(
     "harness test --bin /opt/node --bin-arg=-x '--bin-arg=a b' --workload echo --node-count 3 " +

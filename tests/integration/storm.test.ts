@@ -9,7 +9,7 @@ import { run } from '../../src/run/run.ts';
 test("a message storm is a finding, and the run's operations are still reported", async () => {
   const environment = simulation({ stormLimit: 5000 });
   const choice = { name: 'sim', reason: '', faults: environment.faults } as const;
-  const planned = expand({ system: 'raft', nemesis: 'none', rate: 1000, seed: 1 }, choice, catalogue);
+  const planned = expand({ system: 'raft', nemesis: ['none'], rate: 1000, seed: 1 }, choice, catalogue);
   const limits = { ...defaultCheckLimits, workers: 0 };
   const { signal } = new AbortController();
   const { report } = await run({

@@ -4,7 +4,7 @@ import { makeView } from '../../src/nemesis/testing/view.ts';
 import { planTest } from '../scripts/runs.ts';
 
 const variantsOf = (system: string, nemesis: string) =>
-  planTest({ system, nemesis, seed: 1 }).selections.flatMap(({ variants }) => variants);
+  planTest({ system, nemesis: nemesis.split(','), seed: 1 }).selections.flatMap(({ variants }) => variants);
 
 it('kill:zone kills one whole zone that has no other fault', () => {
   const [zone] = variantsOf('aurora', 'kill:zone');
@@ -24,7 +24,7 @@ it('a system without zones rejects kill:zone', () => {
 });
 
 it('an option that rules out cas removes it from the default workload, and rejects workloads that need it', () => {
-  const request = { system: 'primary-backup', set: ['copies=one'], seed: 1 };
+  const request = { system: 'primary-backup', set: { copies: 'one' }, seed: 1 };
   const { workload, plan } = planTest(request);
   expect(workload.functions(plan.workloadOptions)).toEqual(['read', 'write']);
   expect(() => planTest({ ...request, workload: 'counter' })).toThrow(

@@ -27,7 +27,11 @@ const kinds: readonly (readonly [title: string, parts: Catalogue, environments: 
 const isPossible = (nemesis: string, parts: Catalogue, environment: EnvironmentChoice): boolean =>
   Object.values(parts.systems).some(({ name: system, kind }) => {
     try {
-      expand({ system, nemesis, seed: 1, workload: kind === 'program' ? 'lin-kv' : undefined }, environment, parts);
+      expand(
+        { system, nemesis: [nemesis], seed: 1, workload: kind === 'program' ? 'lin-kv' : undefined },
+        environment,
+        parts,
+      );
       return true;
     } catch (error) {
       if (error instanceof UsageError) return false;

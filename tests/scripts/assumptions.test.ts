@@ -1,5 +1,6 @@
 /** Tests assumptions, default node counts and interrupted broadcasts in complete simulations of a small system. */
 import { describe, expect, it } from 'vitest';
+import { namesVariant } from '../../src/core/nemesis-list.ts';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { nodeNames } from '../../src/core/ids.ts';
@@ -93,11 +94,11 @@ describe('an exceeded assumption', () => {
     { ...bounds, assumes: {} },
   ] as const;
   const findingsOf = async (claims: readonly Partial<Claim>[], request: Partial<PlanRequest> = {}) => [
-    ...new Set((await reportOf(claims, { nemesis: 'kill:one', ...request })).findings.map(({ kind }) => kind)),
+    ...new Set((await reportOf(claims, { nemesis: ['kill:one'], ...request })).findings.map(({ kind }) => kind)),
   ];
 
   it('excuses divergence, unless another claim guarantees agreement', async () => {
-    const { outcome } = await reportOf([exceeded], { nemesis: 'kill:one' });
+    const { outcome } = await reportOf([exceeded], { nemesis: ['kill:one'] });
     expect(outcome).toMatchInlineSnapshot(`
       {
         "exitCode": 2,
@@ -123,7 +124,7 @@ describe('an exceeded assumption', () => {
         },
       });
       const { report } = await observeRun(
-        plan(system, { nemesis: 'kill:one', liveness: true, rate: 2, operationTimeout: 1 }),
+        plan(system, { nemesis: ['kill:one'], liveness: true, rate: 2, operationTimeout: 1 }),
         false,
       );
       return report.findings.some(({ text }) => text.includes('never succeeded'));
@@ -134,12 +135,12 @@ describe('an exceeded assumption', () => {
   });
 
   it('never excuses a crash', async () => {
-    expect(await findingsOf([exceeded], { set: ['crashesOn=k1'] })).toEqual(['crash']);
+    expect(await findingsOf([exceeded], { set: { crashesOn: 'k1' } })).toEqual(['crash']);
   });
 });
 
 describe('noFalseSuspicion', () => {
-  const partition = { nemesis: 'partition', seed: 1 };
+  const partition = { nemesis: ['partition'], seed: 1 };
 
   it('is exceeded when a running node is presumed dead, and --claim then names the suspicion', async () => {
     const excused = await reportOf([{}], partition);
@@ -164,7 +165,7 @@ describe('noFalseSuspicion', () => {
   });
 
   it('holds when a killed node is presumed dead, and shrinking tells the two violations apart', async () => {
-    const report = await reportOf([{}], { nemesis: 'kill:majority', claim: 'linearizable' });
+    const report = await reportOf([{}], { nemesis: ['kill:majority'], claim: 'linearizable' });
     expect([report.outcome.kind, report.falseSuspicions]).toEqual(['violated', undefined]);
     const split = await reportOf([{}], { ...partition, claim: 'linearizable' });
     const isSame = (one: typeof split, other: typeof split) =>
@@ -174,7 +175,7 @@ describe('noFalseSuspicion', () => {
 
   it('keeps faults that silence a running node out of all, but not out of a selection by name', () => {
     const selected = (nemesis: string) =>
-      plan(systemWith([{}]), { nemesis }).selections.map(
+      plan(systemWith([{}]), { nemesis: nemesis.split(',') }).selections.map(
         ({ nemesis: { name }, variants }) => `${name}: ${variants.map((variant) => variant.name).join(' ')}`,
       );
     expect([...selected('all'), ...selected('disk:slow,disk:torn,pause:one')]).toMatchInlineSnapshot(`
@@ -197,7 +198,7 @@ it('a system that accepts only its default node count is explored and listed wit
       return [{ ...linearizable, live: (healthy) => (healthy.length >= 6 ? operations : []) }];
     },
   });
-  const base = { system: 'failover', nemesis: 'all', seed: 0 };
+  const base = { system: 'failover', nemesis: ['all'], seed: 0 };
   const widest = expandWidest(base, (request) => plan(system, request));
   expect([1, 2, 3].map((seed) => drawSwarm(base, widest, seed).nodeCount)).toEqual([8, 8, 8]);
   expect(claimsTable(listOptionSets(catalogueOf(system))).at(-1)).toMatchInlineSnapshot(
@@ -206,7 +207,11 @@ it('a system that accepts only its default node count is explored and listed wit
 });
 
 it('a crash interrupts a broadcast only if the system asks for it, and a script repeats the interruption', async () => {
-  const request = { nemesis: 'kill', nemesisInterval: 0.4, network: 'delay=20-40,slow=0,loss=0,duplicate=0' };
+  const request = {
+    nemesis: ['kill'],
+    nemesisInterval: 0.4,
+    network: { delay: '20-40', slow: 0, loss: 0, duplicate: 0 },
+  };
   const disturbed = async (test: Test) => {
     const live = await observeRun(test);
     const script = live.recorder.script();
@@ -221,7 +226,10 @@ it('a crash interrupts a broadcast only if the system asks for it, and a script 
 
 it('fault bursts kill a node just after its broadcast if crashes interrupt broadcasts', async () => {
   const system = systemWith([{}], { interruptsBroadcasts: true });
-  const { report, steps } = await observeRun(plan(system, { nemesis: 'kill', faultBursts: 0.3, timeLimit: 2 }), false);
+  const { report, steps } = await observeRun(
+    plan(system, { nemesis: ['kill'], faultBursts: 0.3, timeLimit: 2 }),
+    false,
+  );
   const [first] = report.faults;
   expect(steps).toContain(`${(first?.begunAt ?? 0) - 1e3} ${first?.targets} timer `);
 });
@@ -255,7 +263,9 @@ describe('maxClockError', () => {
           machine.step(now, input, effects);
         },
       }));
-      const { report, steps } = await observeRun(plan(systemWith([bounded], { protocol: watching }), { nemesis }));
+      const { report, steps } = await observeRun(
+        plan(systemWith([bounded], { protocol: watching }), { nemesis: nemesis.split(',') }),
+      );
       const times = steps.filter((step) => /^\d+ n\d timer/.test(step)).map((step) => Number(step.split(' ')[0]));
       const seen = Math.max(...walls.map((wall, index) => Math.abs(wall - (times[index] ?? 0))));
       expect(Math.abs(report.clockError?.largest.by ?? 0) / seen).toBeCloseTo(1, 4);
@@ -265,7 +275,7 @@ describe('maxClockError', () => {
   );
 
   it('gives an incident the same offsets under --claim, and if only the system states the bound', async () => {
-    const request = { nemesis: 'kill:all', claim: 'linearizable' };
+    const request = { nemesis: ['kill:all'], claim: 'linearizable' };
     const claimed = await reportOf([bounded], request);
     const stated = await runSystem(systemWith([unbounded], { clockBound: () => bound }), request);
     expect(claimed.incidents?.[0]?.clockOffsets).toMatchInlineSnapshot(`
@@ -289,10 +299,10 @@ describe('maxClockError', () => {
 
   it('is exceeded by some of the explored seeds, if another claim then gives a verdict', async () => {
     const countBeyond = (claims: readonly Partial<Claim>[]) => {
-      const base = { system: 'failover', nemesis: 'all', seed: 0 };
+      const base = { system: 'failover', nemesis: ['all'], seed: 0 };
       const widest = expandWidest(base, (request) => plan(systemWith(claims), request));
       const drawn = Array.from({ length: 90 }, (_, seed) => drawSwarm(base, widest, seed));
-      return drawn.filter(({ nemesis = '' }) => nemesis.includes('clock:')).length;
+      return drawn.filter(({ nemesis }) => namesVariant(nemesis, 'clock')).length;
     };
     expect([countBeyond([bounded]), countBeyond([bounded, unbounded])]).toMatchInlineSnapshot(`
       [
@@ -300,7 +310,7 @@ describe('maxClockError', () => {
         11,
       ]
     `);
-    const { outcome, models } = await reportOf([bounded, unbounded], { nemesis: 'clock:bump' });
+    const { outcome, models } = await reportOf([bounded, unbounded], { nemesis: ['clock:bump'] });
     expect([outcome.headline, models[0]?.exceeded]).toMatchInlineSnapshot(`
       [
         "Failover passed: the history satisfies sequential consistency.",
@@ -310,7 +320,7 @@ describe('maxClockError', () => {
   });
 
   it('is required for clock:within-bound', () => {
-    expect(() => plan(systemWith([{}]), { nemesis: 'clock:within-bound' })).toThrowErrorMatchingInlineSnapshot(
+    expect(() => plan(systemWith([{}]), { nemesis: ['clock:within-bound'] })).toThrowErrorMatchingInlineSnapshot(
       `[UnsupportedError: The system failover has no bound on the clock error. Choose another variant, such as clock:bump.]`,
     );
   });
@@ -320,13 +330,13 @@ describe('neverDown', () => {
   const claims = [{ assumes: { neverDown: nodeNames(2) } }];
 
   it.each([undefined, 0.3])('spares its nodes in all phases, with --fault-bursts %s', async (faultBursts) => {
-    const { faults, models } = await reportOf(claims, { nemesis: 'kill,pause', liveness: true, faultBursts });
+    const { faults, models } = await reportOf(claims, { nemesis: ['kill', 'pause'], liveness: true, faultBursts });
     expect([...new Set(faults.flatMap(({ targets }) => targets.match(/n\d/g)))]).toEqual(['n3']);
     expect(models[0]?.judged).toBe(true);
   });
 
   it('is exceeded by a named variant that cannot spare them', async () => {
-    expect((await reportOf(claims, { nemesis: 'kill:all' })).models[0]?.exceeded).toMatchInlineSnapshot(
+    expect((await reportOf(claims, { nemesis: ['kill:all'] })).models[0]?.exceeded).toMatchInlineSnapshot(
       `"n1 was down, and the claim assumes that it never is"`,
     );
   });
@@ -375,7 +385,7 @@ describe('atRest', () => {
       atRest: (inspections) =>
         [...inspections.values()].every((one) => one['life'] === 1) ? null : { summary: 'there are 3 rings', ring },
     });
-  const kill = { nemesis: 'kill:one' };
+  const kill = { nemesis: ['kill:one'] };
 
   it('replaces the test for one leader', async () => {
     expect((await runSystem(fragile({ settlesWithin: seconds(1) }))).outcome.kind).toBe('valid');
@@ -436,7 +446,12 @@ describe('Byzantine nodes', () => {
   });
 
   it('make quorum churn sideline f of 3f + 1 nodes, or one more', async () => {
-    const { faults } = await runSystem(lying(1), { nemesis: 'pause', nodeCount: 7, faultBursts: 0.1, quorumChurn: 6 });
+    const { faults } = await runSystem(lying(1), {
+      nemesis: ['pause'],
+      nodeCount: 7,
+      faultBursts: 0.1,
+      quorumChurn: 6,
+    });
     const sizes = faults
       .filter(({ variant }) => variant === 'sideline')
       .map(({ targets }) => targets.split(' ').length);
@@ -456,7 +471,7 @@ describe('Byzantine nodes', () => {
 
 it('omits clock faults from an incident if only other claims depend on clocks', async () => {
   const kindsOf = async (claims: readonly Partial<Claim>[]) => {
-    const { incidents = [], faults } = await reportOf(claims, { nemesis: 'clock,kill:one' });
+    const { incidents = [], faults } = await reportOf(claims, { nemesis: ['clock', 'kill:one'] });
     const ids = incidents.flatMap((incident) => incident.faults.map(({ id }) => id));
     return new Set(faults.filter(({ id }) => ids.includes(id)).map(({ kind }) => kind));
   };

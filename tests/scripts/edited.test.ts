@@ -33,7 +33,7 @@ it('calls that still wait for their client are dropped when a liveness phase end
   // Each read takes 60 ms. The phase requires nothing, so it ends after less than 2 s.
   const ending = { kind: 'liveness', healthy: nodeNames(3), required: [], faults: [] } as const;
   const actions = Array.from({ length: 50 }, () => call(end.at + 1, 'read'));
-  const { recorder } = await play({ actions, ending }, { network: 'delay=30-30' });
+  const { recorder } = await play({ actions, ending }, { network: { delay: '30-30' } });
   expect(callsIn(recorder.script()).length).toBeLessThan(35);
 });
 

@@ -24,7 +24,7 @@ function drawTest(seed: number): Test {
     (one) => unsupported(one, system, workloadFallbacks(one, system)).length === 0,
   );
   const workload = seeded(seed).pick(workloads).name;
-  const base = { system: system.name, workload, nemesis: 'all', liveness: true, seed };
+  const base = { system: system.name, workload, nemesis: ['all'], liveness: true, seed };
   const request = createSwarm(base, simulated(), catalogue)(seed);
   const { quorumChurn, faultBursts, nemesisInterval = 1 } = request;
   if (quorumChurn !== undefined) return planTest({ ...request, quorumChurn: Math.min(quorumChurn, 15) });

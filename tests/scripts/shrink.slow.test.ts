@@ -11,7 +11,7 @@ import { type RunTrial, runTrial } from '../../src/campaigns/shrink/trial.ts';
 import { observeRun, planTest } from './runs.ts';
 
 const short = { nodeCount: 3, concurrency: '1n', rate: 15, timeLimit: 5, nemesisInterval: 1 };
-const staleRead = { system: 'raft', bug: 'stale-read', nemesis: 'partition:primary', nemesisInterval: 2, seed: 5 };
+const staleRead = { system: 'raft', bug: 'stale-read', nemesis: ['partition:primary'], nemesisInterval: 2, seed: 5 };
 const linearizable: Failure = { kind: 'violation', model: 'linearizable' };
 
 const runner: RunTrial = (request) =>
@@ -40,7 +40,7 @@ const cases: readonly (readonly [name: string, PlanRequest, Partial<Failure>])[]
     {
       system: 'two-phase-commit',
       bug: 'unlocked-reads',
-      nemesis: 'packets',
+      nemesis: ['packets'],
       concurrency: '2n',
       rate: 100,
       timeLimit: 2,
@@ -50,7 +50,7 @@ const cases: readonly (readonly [name: string, PlanRequest, Partial<Failure>])[]
   ],
   [
     'a violation of eventual consistency',
-    { system: 'quorum', bug: 'lost-hint', nemesis: 'partition', timeLimit: 3, seed: 1 },
+    { system: 'quorum', bug: 'lost-hint', nemesis: ['partition'], timeLimit: 3, seed: 1 },
     { kind: 'violation', model: 'eventual' },
   ],
   [
@@ -58,18 +58,22 @@ const cases: readonly (readonly [name: string, PlanRequest, Partial<Failure>])[]
     {
       system: 'raft',
       bug: 'snapshot-loses-session',
-      nemesis: 'kill',
+      nemesis: ['kill'],
       workload: 'counter',
       rate: 60,
-      set: ['snapshotEvery=5'],
+      set: { snapshotEvery: 5 },
       seed: 1,
     },
     { kind: 'divergence' },
   ],
-  ['a crash', { system: 'raft', bug: 'vote-for-shorter-log', nemesis: 'partition,kill', seed: 6 }, { kind: 'crash' }],
+  [
+    'a crash',
+    { system: 'raft', bug: 'vote-for-shorter-log', nemesis: ['partition', 'kill'], seed: 6 },
+    { kind: 'crash' },
+  ],
   [
     'a stall',
-    { system: 'craq', bug: 'skip-resend-after-repair', nemesis: 'kill', nemesisInterval: 2, seed: 3 },
+    { system: 'craq', bug: 'skip-resend-after-repair', nemesis: ['kill'], nemesisInterval: 2, seed: 3 },
     { kind: 'stall' },
   ],
 ];
@@ -97,7 +101,7 @@ it.each([0.3, 60])('the result of %d units of work does not depend on the number
 });
 
 it('nodes are removed only while the quorums fit, and a clock offset that matters is kept', async () => {
-  const quorums = { system: 'quorum', bug: 'wall-clock-versions', nodeCount: 5, set: ['read=3', 'write=3'] };
+  const quorums = { system: 'quorum', bug: 'wall-clock-versions', nodeCount: 5, set: { read: 3, write: 3 } };
   const test = planTest({ ...short, ...quorums, rate: 60, timeLimit: 1, seed: 2 });
   const plan = await expectRegressionTest(await shrink(test, linearizable), linearizable);
   expect([plan.nodes.length, plan.systemOptions]).toEqual([3, test.plan.systemOptions]);

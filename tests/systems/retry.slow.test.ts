@@ -9,12 +9,12 @@ it.each([
 ])('Raft with retry=%s exits with %i if counters must be linearizable', async (retry, exitCode) => {
   const test = planTest({
     system: 'raft',
-    set: [`retry=${retry}`],
+    set: { retry },
     workload: 'counter',
     claim: 'linearizable',
-    nemesis: 'kill:primary',
+    nemesis: ['kill:primary'],
     nemesisInterval: 1,
-    network: 'delay=10-30',
+    network: { delay: '10-30' },
     nodeCount: 3,
     rate: 200,
     timeLimit: 5,

@@ -20,6 +20,7 @@ import {
   rounded,
   userSettings,
 } from './draw-options.ts';
+import { type Settings, ownedBy } from '../../core/settings.ts';
 
 /**
  * The probability that a seed gets fault bursts, given that it does not get quorum churn. The remaining seeds get long
@@ -69,7 +70,7 @@ export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): 
     ...base,
     seed,
     nodeCount,
-    nemesis: nemeses.join(','),
+    nemesis: nemeses,
     faultBursts: base.faultBursts ?? rounded(burstPace),
     nemesisInterval: base.nemesisInterval ?? rounded(2 * burstPace),
     timeLimit: base.timeLimit ?? rounded(dilution * burstPace * (7 + 10 * own.unit())),
@@ -80,12 +81,12 @@ export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): 
     liveness: base.liveness === true && random.fork('liveness').chance(0.5),
     operationTimeout: base.operationTimeout ?? rounded(Math.max(attemptTimeout, 5 * scale)),
     network: base.network ?? drawNetworkProfile(nemeses, { pace, scale }, random.fork('weather')),
-    set: [
-      ...(base.set ?? []),
+    set: {
+      ...base.set,
       ...drawKeys(given.workload, widest, own),
       ...drawSystem({ ...given.system, ...times }, widest, random.fork('system')),
-      ...Object.entries(times).map(([name, value]) => `system.${name}=${value}`),
-    ],
+      ...ownedBy('system', times),
+    },
   };
 }
 
@@ -123,7 +124,7 @@ export function drawBurstNemeses(
  * Draws one to ten concurrent keys. Keys often get only a few operations, because a corrupted value stays visible once
  * writes to its key stop. The other workload options are drawn as usual.
  */
-function drawKeys(set: Test['plan']['workloadOptions'], widest: Test, random: Random): readonly string[] {
+function drawKeys(set: Test['plan']['workloadOptions'], widest: Test, random: Random): Settings {
   const drawn = new Map([
     ['keys', 1 + random.below(10)],
     ['operations-per-key', Math.round(8 * 25 ** random.unit())],
@@ -136,19 +137,26 @@ function drawNetworkProfile(
   nemeses: readonly string[],
   { pace, scale }: { readonly pace: number; readonly scale: number },
   random: Random,
-): string | undefined {
+): Settings | undefined {
   const times = (from: number, to: number): number =>
     Math.min(maxDelay, rounded(1000 * pace * logUniform(from, to, random)));
   // A slow network keeps nodes in intermediate protocol states for longer, so that faults are more likely to hit those
   // states. Replies still arrive within all timeouts.
   const delay = rounded(2 * scale * 20 ** random.unit());
-  const words = scale < 1 || random.chance(0.75) ? [`delay=${rounded(delay / 20)}-${delay}`] : [];
-  if (scale < 1) words.push(`slow-max=${rounded(40 * scale)}`);
-  if (nemeses.includes('packets')) {
-    if (random.chance(0.5))
-      words.push(`late-duplicate=${rounded(0.01 * 20 ** random.unit())},late-duplicate-max=${times(0.1, 2)}`);
-    if (random.chance(0.25))
-      words.push(`late-request=${rounded(0.02 * 15 ** random.unit())},late-request-max=${times(0.3, 2)}`);
-  }
-  return words.length === 0 ? undefined : words.join(',');
+  const hasPackets = nemeses.includes('packets');
+  const network = {
+    ...((scale < 1 || random.chance(0.75)) && { delay: `${rounded(delay / 20)}-${delay}` }),
+    ...(scale < 1 && { 'slow-max': rounded(40 * scale) }),
+    ...(hasPackets &&
+      random.chance(0.5) && {
+        'late-duplicate': rounded(0.01 * 20 ** random.unit()),
+        'late-duplicate-max': times(0.1, 2),
+      }),
+    ...(hasPackets &&
+      random.chance(0.25) && {
+        'late-request': rounded(0.02 * 15 ** random.unit()),
+        'late-request-max': times(0.3, 2),
+      }),
+  };
+  return Object.keys(network).length === 0 ? undefined : network;
 }

@@ -24,6 +24,7 @@ import {
   scaleOperationTimeout,
 } from './draw-quorum-churn.ts';
 import { type Turn, turnOf } from './focused-turns.ts';
+import type { Settings } from '../../core/settings.ts';
 
 /**
  * The probability that a seed gets quorum churn. The other seeds get fault bursts or long faults, which cost two to
@@ -43,8 +44,8 @@ export function drawFocusedChurn(
   const fits =
     size !== undefined && widest.system.countByzantine === undefined && nodeCountsFor(widest, [size])[0] === size;
   const nodeCount = base.nodeCount ?? (fits ? size : undefined);
-  const sizes = turn.prefersSmallSizes === true ? drawSizes(base, widest, random.fork('sizes')) : [];
-  const set = [...(base.set ?? []), ...sizes];
+  const sizes = turn.prefersSmallSizes === true ? drawSizes(base, widest, random.fork('sizes')) : {};
+  const set = { ...base.set, ...sizes };
   const tuning = drawTuning(turn, widest, random.fork('tuning'));
   const drawn = drawRecovering({ ...base, nodeCount, set }, widest, seed, tuning);
   if (drawn === null) return null;
@@ -112,7 +113,7 @@ function drawKeys({ keys }: Turn, widest: Test, random: Random): ChurnTuning['wo
 
 /** Sometimes adds the clock nemesis. Its faults are long, so each spans several quorum changes. */
 function drawClockFaults(turn: Turn, widest: Test, drawn: PlanRequest, random: Random): Partial<PlanRequest> {
-  const { nemesis, faultBursts: pace = 0, nemesisInterval } = drawn;
+  const { nemesis = [], faultBursts: pace = 0, nemesisInterval } = drawn;
   const hasClock = widest.selections.some((one) => one.nemesis.name === 'clock' && one.variants.length > 0);
   if (!hasClock || onlyConverges(widest)) return {};
   if (!random.chance(turn.nemeses?.['clock'] ?? 0.15)) return {};
@@ -121,14 +122,14 @@ function drawClockFaults(turn: Turn, widest: Test, drawn: PlanRequest, random: R
   const ideal = rounded((widest.system.leadership === 'leaderless' ? 4 : 12) * pace);
   const interval = nemesisInterval ?? ideal;
   const fitsRun = interval >= ideal / 2 && interval <= 4 * ideal;
-  return fitsRun ? { nemesis: `${nemesis},clock`, nemesisInterval: interval } : {};
+  return fitsRun ? { nemesis: [...nemesis, 'clock'], nemesisInterval: interval } : {};
 }
 
 /**
  * Draws the system's numeric options a second time, so that each is more likely to take one of its `explored` values.
  * Timing options are excluded, because they are scaled instead.
  */
-function drawSizes(base: PlanRequest, widest: Test, random: Random): readonly string[] {
+function drawSizes(base: PlanRequest, widest: Test, random: Random): Settings {
   const options = widest.system.options.filter(
     ({ unit, fallback }) => unit === undefined && typeof fallback === 'number',
   );
@@ -165,16 +166,16 @@ const drawLength = (widest: Test, random: Random): Partial<PlanRequest> =>
  * to avoid false suspicions. Late duplicates are drawn even then, because they delay no heartbeat.
  */
 function drawLateMessages(base: PlanRequest, widest: Test, drawn: PlanRequest, random: Random): Partial<PlanRequest> {
-  const { nemesis = '', faultBursts: pace = 0, network } = drawn;
+  const { nemesis = [], faultBursts: pace = 0, network } = drawn;
   const drawTime = (min: number, max: number): number =>
     Math.min(maxDelay, rounded(1000 * pace * logUniform(min, max, random)));
-  const duplicates = { network: `${network},late-duplicate=0.15,late-duplicate-max=${drawTime(0.3, 8)}` };
+  const duplicates = { network: { ...network, 'late-duplicate': 0.15, 'late-duplicate-max': drawTime(0.3, 8) } };
   const kind = random.unit();
-  if (!nemesis.split(',').includes('packets'))
+  if (!nemesis.includes('packets'))
     return includesAll(base.nemesis) && needsAccurateTimeouts(widest) && kind < 0.5 ? duplicates : {};
   // Skip the liveness phase, because no system claims progress while messages are held back.
   if (kind < 0.2)
-    return { network: `${network},hold=${random.pick([0.03, 0.1])},hold-max=${drawTime(0.3, 5)}`, liveness: false };
+    return { network: { ...network, hold: random.pick([0.03, 0.1]), 'hold-max': drawTime(0.3, 5) }, liveness: false };
   if (kind < 0.4) return duplicates;
-  return kind < 0.5 ? { network: `${network},loss=0.05` } : {};
+  return kind < 0.5 ? { network: { ...network, loss: 0.05 } } : {};
 }

@@ -26,7 +26,7 @@ export function minRecoveryTime({ kind, failoverWithin }: Test['system'], measur
 
 /** Explains why even a correct system may serve nothing with the user's options, or returns null. */
 export function explainSlowService(base: PlanRequest, { timeout, latency }: Measurements): string | null {
-  const { delay = [0, 0], clientDelay = 0 } = base.network === undefined ? {} : parseNetwork(base.network);
+  const { delay = [0, 0], clientDelay = 0 } = parseNetwork(base.network);
   if (Math.max(delay[1], clientDelay) / 1e6 > Math.min(1000, timeout) / 10) return 'the network is slow (--network)';
   const wait = base.attemptTimeout ?? base.operationTimeout;
   const isTooShort =

@@ -9,6 +9,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import { parseSettings, durationOptions } from '../../run/plan/options.ts';
 import { type Test, claimsOf, defaultNodeCount, systemOptionsOf } from '../../run/plan/plan.ts';
 import { listDrawnOptions } from './searches.ts';
+import { type Settings, ownedBy } from '../../core/settings.ts';
 
 /**
  * Filters `counts` to the node counts that the options allow. Claims may depend on the count: R=1 and W=5 are
@@ -59,7 +60,7 @@ export const needsAccurateTimeouts = (test: Test): boolean =>
   claimsOf(test).some(({ assumes }) => assumes.noFalseSuspicion === true);
 
 /** Returns the options that the user set, grouped by owner (system or workload). */
-export const userSettings = ({ set = [] }: PlanRequest, { system, workload }: Test): ReturnType<typeof parseSettings> =>
+export const userSettings = ({ set = {} }: PlanRequest, { system, workload }: Test): ReturnType<typeof parseSettings> =>
   parseSettings(set, [
     { owner: 'system', name: system.name, definitions: system.options },
     { owner: 'workload', name: workload.name, definitions: workload.options },
@@ -77,18 +78,20 @@ export const drawSystem = (
   set: Test['plan']['systemOptions'],
   test: Pick<Test, 'system' | 'bug'>,
   random: Random,
-): readonly string[] =>
-  test.system.options.flatMap(({ name, explored }) => {
-    const own = random.fork(originalOptionName('system', test.system, name));
-    if (explored === undefined || isPinned(set, test, name) || own.chance(0.5)) return [];
-    return [`system.${name}=${own.pick(explored)}`];
-  });
+): Settings =>
+  Object.fromEntries(
+    test.system.options.flatMap(({ name, explored }) => {
+      const own = random.fork(originalOptionName('system', test.system, name));
+      if (explored === undefined || isPinned(set, test, name) || own.chance(0.5)) return [];
+      return [[`system.${name}`, own.pick(explored)]];
+    }),
+  );
 
-/** Returns the `alternatives` of the system's options, as arguments of `--set`. */
-export function listAlternatives(base: PlanRequest, widest: Test): readonly string[] {
+/** Returns one setting for each of the `alternatives` of the system's options. */
+export function listAlternatives(base: PlanRequest, widest: Test): readonly Settings[] {
   const { system: set } = userSettings(base, widest);
   return widest.system.options.flatMap(({ name, alternatives = [] }) =>
-    isPinned(set, widest, name) ? [] : alternatives.map((value) => `system.${name}=${value}`),
+    isPinned(set, widest, name) ? [] : alternatives.map((value) => ownedBy('system', { [name]: value })),
   );
 }
 
@@ -131,27 +134,23 @@ export function drawWorkload(
   widest: Test,
   drawn: ReadonlyMap<string, number>,
   random: Random,
-): readonly string[] {
+): Settings {
   const own = listDrawnOptions(widest.workload).flatMap(({ name, range, shareOf }) => {
     const value = Object.hasOwn(set, name) ? undefined : drawn.get(name);
     if (value === undefined || range === undefined) return [];
     // A disabled operation type stays disabled, because the system or the checker may not support it.
     if (shareOf !== undefined && widest.plan.workloadOptions[name] === 0) return [];
-    return [`workload.${name}=${Math.min(range[1], Math.max(range[0], value))}`];
+    return [[`workload.${name}`, Math.min(range[1], Math.max(range[0], value))]];
   });
-  return [...drawKnobs({ ...set, ...Object.fromEntries(drawn) }, widest, random), ...own];
+  return { ...drawKnobs({ ...set, ...Object.fromEntries(drawn) }, widest, random), ...Object.fromEntries(own) };
 }
 
 /**
  * Draws numeric workload options between a quarter and four times their defaults. Options that default to 0 usually
  * stay 0.
  */
-export function drawKnobs(
-  set: Test['plan']['workloadOptions'],
-  { system, workload }: Test,
-  random: Random,
-): readonly string[] {
-  return listDrawnOptions(workload).flatMap(({ name, fallback, range, shareOf }) => {
+export function drawKnobs(set: Test['plan']['workloadOptions'], { system, workload }: Test, random: Random): Settings {
+  const knobs = listDrawnOptions(workload).flatMap(({ name, fallback, range, shareOf }) => {
     const own = random.fork(originalOptionName('workload', workload, name));
     if (shareOf !== undefined && !system.operations.includes(shareOf)) return [];
     if (Object.hasOwn(set, name) || typeof fallback !== 'number' || range === undefined || own.chance(0.5)) return [];
@@ -159,8 +158,9 @@ export function drawKnobs(
     const drawn = fallback === 0 ? (own.chance(0.4) ? max * own.unit() : 0) : fallback * 4 ** (2 * own.unit() - 1);
     const whole = Number.isInteger(fallback) && max > 1 ? Math.round(drawn) : rounded(drawn);
     const value = Math.min(max, Math.max(min, whole));
-    return value === fallback ? [] : [`workload.${name}=${value}`];
+    return value === fallback ? [] : [[`workload.${name}`, value]];
   });
+  return Object.fromEntries(knobs);
 }
 
 /** Draws from a log-uniform distribution: every order of magnitude is equally likely. */

@@ -18,6 +18,8 @@ import { drawWorkload, logUniform, rounded, userSettings } from './draw-options.
 import { drawChurnKeys, drawChurnNemeses } from './draw-quorum-churn.ts';
 import { type Search, type SearchPolicy, searches } from './searches.ts';
 import { drawLongFaultNemeses } from './swarm.ts';
+import type { Settings } from '../../core/settings.ts';
+import { type NemesisList, namesVariant, withoutVariant } from '../../core/nemesis-list.ts';
 
 /** The choices that depend on the kind of system and on the workload's claim. */
 interface Style {
@@ -143,10 +145,10 @@ export function drawProgramRun(
     // Neither a program nor a store claims a recovery time, so a liveness phase needs `drawLiveness`.
     liveness: false,
     network: base.network ?? drawNetworkProfile(drawing, random.fork('network')),
-    set: [
-      ...(base.set ?? []),
+    set: {
+      ...base.set,
       ...drawWorkload(userSettings(base, widest).workload, widest, keys, random.fork('knobs')),
-    ],
+    },
   };
 }
 
@@ -175,7 +177,7 @@ function drawFaults(drawing: Drawing, policy: SearchPolicy, random: Random): Fau
   const allowsShortFaults =
     policy.hasBursts &&
     (nodeCount > 1 || style === store) &&
-    base.nemesis?.includes(':') !== true &&
+    !namesVariant(base.nemesis) &&
     widest.selections.some(({ nemesis }) => nemesis.shortFault !== undefined);
   if (!allowsShortFaults) return drawLongFaults(drawing, random);
   // Quorum churn leaves no spare node to remove.
@@ -195,11 +197,11 @@ function drawFaults(drawing: Drawing, policy: SearchPolicy, random: Random): Fau
  * admin calls also get a nemesis that can interrupt the calls.
  */
 function addOptInNemeses(
-  { nemesis = '', quorumChurn }: Faults,
+  { nemesis = [], quorumChurn }: Faults,
   { widest, nodeCount }: Drawing,
   random: Random,
-): string {
-  const drawn = nemesis.split(',');
+): NemesisList {
+  const drawn = [...nemesis];
   const addOneOf = (selections: Test['selections']): void => {
     const names = selections
       .filter(({ variants }) => variants.every(({ minimumNodes }) => minimumNodes <= nodeCount))
@@ -213,10 +215,8 @@ function addOptInNemeses(
   addOneOf(admin);
   addOneOf(corruption);
   if (admin.length > 0) addOneOf(kills);
-  return drawn.join(',');
+  return drawn;
 }
-
-const withoutVariant = (name: string): string => name.replace(/:.*/s, '');
 
 /** Returns null if the request does not allow quorum churn. */
 function drawChurn({ base, widest, style, nodeCount, pace, turn }: Drawing, random: Random): Faults | null {
@@ -228,7 +228,7 @@ function drawChurn({ base, widest, style, nodeCount, pace, turn }: Drawing, rand
   const timeLimit = base.timeLimit ?? rounded((15 + 3 * quorumChurn) * pace);
   if (nodeCount < 3 || nemeses.length === 0 || timeLimit < (5 + quorumChurn) * pace) return null;
   return {
-    nemesis: nemeses.join(','),
+    nemesis: nemeses,
     faultBursts: pace,
     quorumChurn,
     timeLimit,
@@ -237,7 +237,7 @@ function drawChurn({ base, widest, style, nodeCount, pace, turn }: Drawing, rand
 }
 
 const drawBursts = ({ base, widest, style, nodeCount, pace }: Drawing, random: Random): Faults => ({
-  nemesis: drawBurstNemeses(widest, nodeCount, random.fork('nemeses'), style.nemeses?.bursts).join(','),
+  nemesis: drawBurstNemeses(widest, nodeCount, random.fork('nemeses'), style.nemeses?.bursts),
   faultBursts: pace,
   nemesisInterval: base.nemesisInterval ?? rounded(2 * pace),
   timeLimit: base.timeLimit ?? rounded(10 * pace),
@@ -254,26 +254,26 @@ function drawLongFaults({ base, widest, style, nodeCount, pace }: Drawing, rando
 }
 
 /** Late and lost messages are packet faults, so they are drawn only if the user has selected the `packets` nemesis. */
-function drawNetworkProfile({ widest, style, pace, turn }: Drawing, random: Random): string {
+function drawNetworkProfile({ widest, style, pace, turn }: Drawing, random: Random): Settings {
   const delay = rounded(1000 * Math.min(1, pace) * logUniform(0.001, turn?.isHeavy === true ? 0.005 : 0.02, random));
-  const normal = `delay=${rounded(delay / 10)}-${delay}`;
+  const normal = { delay: `${rounded(delay / 10)}-${delay}` };
   if (!widest.selections.some(({ nemesis }) => nemesis.name === 'packets')) return normal;
-  if (turn) return [normal, ...drawLateness(turn, pace, random)].join(',');
+  if (turn) return { ...normal, ...drawLateness(turn, pace, random) };
   if (random.chance(0.15)) return normal;
   // Draw loss rarely for a store. A lost TCP segment delays all later segments on its connection, so even a little loss
   // slows a store down.
   if (style === store)
-    return random.chance(0.2) ? `${normal},loss=${rounded(logUniform(0.002, 0.02, random))}` : normal;
+    return random.chance(0.2) ? { ...normal, loss: rounded(logUniform(0.002, 0.02, random)) } : normal;
   const lateMax = rounded(1000 * Math.min(style.maxLateness, pace * logUniform(0.2, 1, random)));
-  return `${normal},hold=${random.pick([0.1, 0.2, 0.3, 0.4])},hold-max=${Math.min(maxDelay, lateMax)}`;
+  return { ...normal, hold: random.pick([0.1, 0.2, 0.3, 0.4]), 'hold-max': Math.min(maxDelay, lateMax) };
 }
 
-function drawLateness({ lateness, isHeavy, hasLateInit }: DeepTurn, pace: number, random: Random): readonly string[] {
+function drawLateness({ lateness, isHeavy, hasLateInit }: DeepTurn, pace: number, random: Random): Settings {
   const time = (paces: number): number => Math.min(maxDelay, rounded(1000 * pace * paces));
   const held = random.pick(isHeavy === true ? [0.1, 0.2] : [0.2, 0.3, 0.4]);
-  return [
-    ...(lateness === 'hold' ? [`hold=${held},hold-max=${time(logUniform(0.2, 1, random))}`] : []),
-    ...(lateness === 'stale' ? [`stale=${random.pick([0.15, 0.3])},stale-max=${time(20)}`] : []),
-    ...(hasLateInit === true ? [`late-init=${time(3)}`] : []),
-  ];
+  return {
+    ...(lateness === 'hold' && { hold: held, 'hold-max': time(logUniform(0.2, 1, random)) }),
+    ...(lateness === 'stale' && { stale: random.pick([0.15, 0.3]), 'stale-max': time(20) }),
+    ...(hasLateInit === true && { 'late-init': time(3) }),
+  };
 }

@@ -17,6 +17,7 @@ import {
   rounded,
   userSettings,
 } from './draw-options.ts';
+import { type Settings, ownedBy } from '../../core/settings.ts';
 
 /** The probability that a run uses each nemesis. */
 const nemesisProbabilities = new Map([
@@ -135,19 +136,19 @@ export function drawQuorumChurn(
     ...drawClients(base, { pace, delay, nodeCount }, random.fork('clients')),
     seed,
     nodeCount,
-    nemesis: nemeses.join(','),
+    nemesis: nemeses,
     faultBursts: base.faultBursts ?? rounded(pace),
     quorumChurn,
     timeLimit,
     liveness: base.liveness === true && random.chance(0.3),
     network:
       base.network ?? drawNetworkProfile(nemeses, { pace, delay, replay: tuning.replay }, random.fork('weather')),
-    set: [
-      ...(base.set ?? []),
+    set: {
+      ...base.set,
       ...drawWorkload(given.workload, widest, keys, random.fork('knobs')),
       ...drawSystem({ ...given.system, ...times }, widest, random.fork('system')),
-      ...Object.entries(times).map(([name, value]) => `system.${name}=${value}`),
-    ],
+      ...ownedBy('system', times),
+    },
   };
 }
 
@@ -228,15 +229,18 @@ function drawNetworkProfile(
   nemeses: readonly string[],
   { pace, delay, replay }: { readonly pace: number; readonly delay: number; readonly replay: number },
   random: Random,
-): string {
+): Settings {
   const times = (count: number): number => rounded(count * 1000 * Math.min(1, pace));
-  const words = [`delay=${times(delay / 20)}-${times(delay)},slow=${random.pick([0.005, 0.1])},slow-max=${times(0.1)}`];
-  if (!nemeses.includes('packets')) return words.join(',');
-  if (random.chance(replay)) words.push(`replay=${random.pick([0.4, 0.9])},replay-max-age=${times(15)}`);
-  if (random.chance(0.2)) words.push('duplicate=0.2');
-  if (random.chance(0.35))
-    words.push(
-      `late-request=${rounded(logUniform(0.05, 0.5, random))},late-request-max=${times(logUniform(0.03, 3, random))}`,
-    );
-  return words.join(',');
+  const range = `${times(delay / 20)}-${times(delay)}`;
+  const normal = { delay: range, slow: random.pick([0.005, 0.1]), 'slow-max': times(0.1) };
+  if (!nemeses.includes('packets')) return normal;
+  return {
+    ...normal,
+    ...(random.chance(replay) && { replay: random.pick([0.4, 0.9]), 'replay-max-age': times(15) }),
+    ...(random.chance(0.2) && { duplicate: 0.2 }),
+    ...(random.chance(0.35) && {
+      'late-request': rounded(logUniform(0.05, 0.5, random)),
+      'late-request-max': times(logUniform(0.03, 3, random)),
+    }),
+  };
 }

@@ -8,6 +8,7 @@ import type { Test } from '../../run/plan/plan.ts';
 import { drawFocusedChurn } from './draw-focused.ts';
 import { isPinned, rounded, userSettings } from './draw-options.ts';
 import type { Turn } from './focused-turns.ts';
+import { ownedBy } from '../../core/settings.ts';
 
 const probability = 0.5;
 
@@ -36,15 +37,16 @@ export function drawRepairLoss(base: PlanRequest, widest: Test, seed: number): P
   const random = seeded(seed).fork('repair loss');
   if (!random.chance(probability)) return null;
   const given = userSettings(base, widest);
-  const options = Object.entries(random.pick(system.repair.options ?? [{}]));
-  if (options.some(([name]) => isPinned(given.system, widest, name))) return null;
-  const set = [...(base.set ?? []), ...options.map(([name, value]) => `system.${name}=${value}`)];
+  const options = random.pick(system.repair.options ?? [{}]);
+  if (Object.keys(options).some((name) => isPinned(given.system, widest, name))) return null;
+  const set = { ...base.set, ...ownedBy('system', options) };
   const turn = random.chance(0.75) ? partialCommits : stalledCommits;
   const mayOmitCas = Number(plan.workloadOptions['write']) > 0 && given.workload['cas'] === undefined;
   const drawn = drawFocusedChurn({ ...base, set }, widest, seed, mayOmitCas ? { ...turn, workload } : turn);
-  if (drawn?.nemesis?.split(',').includes('packets') !== true) return null;
+  if (drawn?.nemesis?.includes('packets') !== true) return null;
   // Late requests reach the replicas in different orders, so that two leaders make different proposals.
   const lateness = rounded(100 * Math.min(1, drawn.faultBursts ?? 1));
-  const delays = drawn.network?.split(',').filter((setting) => /^(?:delay|slow)/.test(setting)) ?? [];
-  return { ...drawn, network: `${delays.join(',')},repair-loss=0.99,late-request=0.4,late-request-max=${lateness}` };
+  const delays = Object.entries(drawn.network ?? {}).filter(([name]) => ['delay', 'slow', 'slow-max'].includes(name));
+  const late = { 'late-request': 0.4, 'late-request-max': lateness };
+  return { ...drawn, network: { ...Object.fromEntries(delays), 'repair-loss': 0.99, ...late } };
 }

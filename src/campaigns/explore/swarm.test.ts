@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { UsageError } from '../../core/errors.ts';
+import { type Settings, formatSettings } from '../../core/settings.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { drawSwarm } from './swarm.ts';
 
-const base: PlanRequest = { system: 'ledger', workload: 'scribble', nemesis: 'cut', seed: 0, liveness: true };
+const base: PlanRequest = { system: 'ledger', workload: 'scribble', nemesis: ['cut'], seed: 0, liveness: true };
 const widest = fakeTest({ ...base, nodeCount: 7 });
 const seeds = Array.from({ length: 400 }, (_, index) => index + 1);
 const drawn = (more: Partial<PlanRequest> = {}): readonly PlanRequest[] =>
@@ -38,13 +39,13 @@ describe('the swarm', () => {
     }
     const profiles = all.map((request) => request.network);
     expect(profiles.filter((one) => one === undefined).length).toBeGreaterThan(100);
-    for (const kind of ['delay=', 'slow=', 'loss=', 'duplicate='])
-      expect(profiles.some((one) => one?.includes(kind))).toBe(true);
-    expect(new Set(all.flatMap(({ set = [] }) => set.map((word) => word.split('=')[0])))).toEqual(
+    for (const kind of ['delay', 'slow', 'loss', 'duplicate'])
+      expect(profiles.some((one) => one?.[kind] !== undefined)).toBe(true);
+    expect(new Set(all.flatMap(({ set = {} }) => Object.keys(set)))).toEqual(
       new Set(['workload.lines', 'workload.swaps', 'system.pages']),
     );
-    const pages = all.map(({ set = [] }) => set.find((word) => word.startsWith('system.pages=')));
-    expect(new Set(pages)).toEqual(new Set([undefined, 'system.pages=1', 'system.pages=2']));
+    const pages = all.map(({ set }) => set?.['system.pages']);
+    expect(new Set(pages)).toEqual(new Set([undefined, 1, 2]));
   });
 
   it('keeps the options that the user set', () => {
@@ -54,36 +55,36 @@ describe('the swarm', () => {
       concurrency: '5',
       timeLimit: 8,
       nemesisInterval: 3,
-      network: 'loss=0.5',
-      set: ['lines=2', 'swaps=3', 'ink=red', 'system.pages=9'],
+      network: { loss: 0.5 },
+      set: { lines: 2, swaps: 3, ink: 'red', 'system.pages': 9 },
     };
     for (const request of drawn(given)) expect(request).toMatchObject(given);
   });
 
-  it('keeps comma-separated settings, and resolves a shared option name to its owner', () => {
-    const swarm = drawn({ set: ['swaps=3,pages=9,lines=2'] });
-    expect(new Set(swarm.map(({ set = [] }) => set.join(' ')))).toEqual(new Set(['swaps=3,pages=9,lines=2']));
+  it('keeps the settings, and resolves a shared option name to its owner', () => {
+    const swarm = drawn({ set: { swaps: 3, pages: 9, lines: 2 } });
+    expect(new Set(swarm.map(({ set = {} }) => formatSettings(set).join()))).toEqual(
+      new Set(['swaps=3,pages=9,lines=2']),
+    );
     const { workload } = widest;
     const options = workload.options.map((one) => (one.name === 'size' ? { ...one, range: [1, 9] as const } : one));
-    const sizes = (set: string): readonly string[] =>
-      seeds
-        .flatMap(
-          (seed) =>
-            drawSwarm({ ...base, set: [set] }, { ...widest, workload: { ...workload, options } }, seed).set ?? [],
-        )
-        .filter((word) => word.startsWith('workload.size='));
-    expect(new Set(sizes('size=2')).size).toBeGreaterThan(2);
-    expect(new Set(sizes('workload.size=2'))).toEqual(new Set(['workload.size=2']));
+    const sizes = (set: Settings) =>
+      seeds.map(
+        (seed) =>
+          drawSwarm({ ...base, set }, { ...widest, workload: { ...workload, options } }, seed).set?.['workload.size'],
+      );
+    expect(new Set(sizes({ size: 2 })).size).toBeGreaterThan(3);
+    expect(new Set(sizes({ 'workload.size': 2 }))).toEqual(new Set([2]));
   });
 
   it('keeps the options that a planted bug needs, and draws the same for its control run', () => {
     const bug = 'blot';
     const withBug = fakeTest({ ...base, bug, nodeCount: 7 });
-    const controlBase = { ...base, set: ['system.pages=2'] };
+    const controlBase = { ...base, set: { 'system.pages': 2 } };
     for (const seed of seeds) {
       const { bug: _bug, set, ...rest } = drawSwarm({ ...base, bug }, withBug, seed);
       expect(fakeTest({ ...rest, bug, set }).plan.systemOptions).toMatchObject({ pages: 2 });
-      expect({ ...rest, set: [...controlBase.set, ...(set ?? [])] }).toEqual(drawSwarm(controlBase, widest, seed));
+      expect({ ...rest, set: { ...controlBase.set, ...set } }).toEqual(drawSwarm(controlBase, widest, seed));
     }
   });
 
@@ -154,7 +155,7 @@ describe('the nemeses of a swarm', () => {
     nemesis('ring', [['whole', 3]]),
   ].map((one) => ({ ...one, variants: one.nemesis.variants }));
   const of = (nodeCount: number, test = { ...widest, selections: selected }): ReadonlySet<string> =>
-    new Set(seeds.map((seed) => drawSwarm({ ...base, nodeCount }, test, seed).nemesis ?? ''));
+    new Set(seeds.map((seed) => drawSwarm({ ...base, nodeCount }, test, seed).nemesis?.join() ?? ''));
 
   it('vary by seed, sometimes use only some variants, and are never all disabled', () => {
     const all = of(5);
@@ -177,8 +178,8 @@ describe('the nemeses of a swarm', () => {
     const [kill] = selected;
     if (kill === undefined) throw new Error('no kill');
     const asked = { ...widest, selections: [{ ...kill, variants: kill.variants.slice(1) }] };
-    const request = { ...base, nodeCount: 5, nemesis: 'kill:minority,kill:most' };
-    expect(new Set(seeds.map((seed) => drawSwarm(request, asked, seed).nemesis))).toEqual(
+    const request = { ...base, nodeCount: 5, nemesis: ['kill:minority', 'kill:most'] };
+    expect(new Set(seeds.map((seed) => drawSwarm(request, asked, seed).nemesis?.join()))).toEqual(
       new Set(['kill:minority,kill:most', 'kill:most,kill:minority', 'kill:minority', 'kill:most']),
     );
   });

@@ -26,6 +26,8 @@ import { drawQuorumChurn } from './draw-quorum-churn.ts';
 import { drawRepairLoss } from './draw-repair-loss.ts';
 import { drawFaultBursts } from './draw-fault-bursts.ts';
 import { type Search, type SearchPolicy, defaultSearch, searches } from './searches.ts';
+import type { Settings } from '../../core/settings.ts';
+import { type NemesisList, namesVariant } from '../../core/nemesis-list.ts';
 
 /** The size of the largest cluster that is drawn. */
 const maxNodes = 7;
@@ -78,13 +80,12 @@ function drawBeyondClockBound(base: PlanRequest, widest: Test, seed: number, pol
     (one) => one.assumes.maxClockError === undefined && isEnforceable(one, widest),
   );
   const random = seeded(seed).fork('beyond clock bound');
-  if (!hasVerdict || base.nemesis?.includes(`${name}:`) === true || !random.chance(policy.beyondClockBound))
-    return null;
+  if (!hasVerdict || namesVariant(base.nemesis, name) || !random.chance(policy.beyondClockBound)) return null;
   // Avoid quorum churn, because such a run may end before the long clock fault starts.
   const drawn = drawRequest(base, widest, seed, policy.churn === null ? policy : searches.bursts);
-  const others = drawn.nemesis?.split(',').filter((one) => one !== name) ?? [];
+  const others = drawn.nemesis?.filter((one) => one !== name) ?? [];
   const beyond = random.shuffle(variants.filter((one) => !clock.variants.includes(one))).slice(0, 2);
-  return { ...drawn, nemesis: [...others, ...beyond.map((one) => `${name}:${one.name}`)].join(',') };
+  return { ...drawn, nemesis: [...others, ...beyond.map((one) => `${name}:${one.name}`)] };
 }
 
 function drawRequest(base: PlanRequest, widest: Test, seed: number, policy: SearchPolicy): PlanRequest {
@@ -105,8 +106,8 @@ function drawRequest(base: PlanRequest, widest: Test, seed: number, policy: Sear
  * Whether the request allows fault bursts. Bursts choose their own targets, so the user must not have named nemesis
  * variants. Bursts also derive their timing from the system's timeouts, so the system must have one.
  */
-const allowsFaultBursts = ({ nemesis: asked = '' }: PlanRequest, { selections, system }: Test): boolean =>
-  !asked.includes(':') &&
+const allowsFaultBursts = ({ nemesis: asked }: PlanRequest, { selections, system }: Test): boolean =>
+  !namesVariant(asked) &&
   selections.some(({ nemesis }) => nemesis.shortFault !== undefined) &&
   longestTimeout(system.options, {}) > 0;
 
@@ -127,29 +128,29 @@ function drawClassic(base: PlanRequest, widest: Test, seed: number): PlanRequest
     concurrency: base.concurrency ?? random.fork('concurrency').pick(concurrencies),
     network:
       base.network ?? (needsAccurateTimeouts(widest) ? drawTimelyProfile : drawNetworkProfile)(random.fork('weather')),
-    set: [
-      ...(base.set ?? []),
+    set: {
+      ...base.set,
       ...drawKnobs(given.workload, widest, random.fork('knobs')),
       ...drawSystem(given.system, widest, random.fork('system')),
-    ],
+    },
   };
 }
 
 /** Enables each nemesis independently, but always at least one. Sometimes only a few of its variants are enabled. */
 export function drawLongFaultNemeses(
-  { nemesis: asked = '' }: PlanRequest,
+  { nemesis: asked }: PlanRequest,
   widest: Test,
   nodeCount: number,
   random: Random,
   usualProbability: number = 0.5,
-): string {
+): NemesisList {
   const candidates = widest.selections.flatMap(({ nemesis, variants }) => {
     const able = variants.filter(({ minimumNodes }) => minimumNodes <= nodeCount);
     // A bare nemesis name selects all variants that are possible with this many nodes.
-    const all = !asked.includes(`${nemesis.name}:`);
+    const all = !namesVariant(asked, nemesis.name);
     return able.length === 0 ? [] : [{ name: nemesis.name, able: able.map(({ name }) => name), all }];
   });
-  if (candidates.length === 0) return 'none';
+  if (candidates.length === 0) return ['none'];
   // With only two nemeses, a bug often needs both of them.
   const probability = candidates.length > 2 ? usualProbability : 0.8;
   const on = candidates.filter(({ name }) => random.fork(name).chance(probability));
@@ -157,13 +158,11 @@ export function drawLongFaultNemeses(
   // Do not select variants by name if some nodes must stay up. A named variant is injected even if it would take those
   // nodes down.
   const mayNarrow = countSpared(widest) === 0;
-  return chosen
-    .flatMap(({ name, able, all }) => {
-      const own = random.fork(`${name} variants`);
-      const some = mayNarrow && own.chance(0.25) ? own.shuffle(able).slice(0, 1 + own.below(2)) : able;
-      return all && some.length === able.length ? [name] : some.map((variant) => `${name}:${variant}`);
-    })
-    .join(',');
+  return chosen.flatMap(({ name, able, all }) => {
+    const own = random.fork(`${name} variants`);
+    const some = mayNarrow && own.chance(0.25) ? own.shuffle(able).slice(0, 1 + own.below(2)) : able;
+    return all && some.length === able.length ? [name] : some.map((variant) => `${name}:${variant}`);
+  });
 }
 
 /**
@@ -177,20 +176,21 @@ function drawInterval(random: Random): number {
 }
 
 /** Draws a network that rarely loses or delays several messages in a row, so that heartbeats arrive in time. */
-function drawTimelyProfile(random: Random): string | undefined {
+function drawTimelyProfile(random: Random): Settings | undefined {
   const kind = random.unit();
   if (kind < 0.3) return undefined;
-  const delay = `delay=${rounded(random.unit())}-${rounded(5 + 25 * random.unit())}`;
-  if (kind < 0.6) return delay;
-  return `${delay},slow=0.05,loss=${rounded(0.02 * random.unit())},duplicate=${rounded(0.1 * random.unit())}`;
+  const delay = `${rounded(random.unit())}-${rounded(5 + 25 * random.unit())}`;
+  if (kind < 0.6) return { delay };
+  return { delay, slow: 0.05, loss: rounded(0.02 * random.unit()), duplicate: rounded(0.1 * random.unit()) };
 }
 
-function drawNetworkProfile(random: Random): string | undefined {
+function drawNetworkProfile(random: Random): Settings | undefined {
+  const between = (min: number, span: number): number => rounded(min + span * random.unit());
   const kind = random.unit();
   if (kind < 0.4) return undefined;
-  if (kind < 0.6) return `delay=${rounded(random.unit())}-${rounded(5 + 25 * random.unit())}`;
-  if (kind < 0.75) return `slow=${rounded(0.02 + 0.1 * random.unit())},slow-max=${rounded(50 + 250 * random.unit())}`;
-  if (kind < 0.9) return `loss=${rounded(0.1 * random.unit())},duplicate=${rounded(0.1 * random.unit())}`;
-  const delay = `delay=${rounded(2 * random.unit())}-${rounded(10 + 50 * random.unit())}`;
-  return `${delay},slow=0.05,slow-max=${rounded(100 + 300 * random.unit())},loss=${rounded(0.05 * random.unit())}`;
+  if (kind < 0.6) return { delay: `${between(0, 1)}-${between(5, 25)}` };
+  if (kind < 0.75) return { slow: between(0.02, 0.1), 'slow-max': between(50, 250) };
+  if (kind < 0.9) return { loss: between(0, 0.1), duplicate: between(0, 0.1) };
+  const delay = `${between(0, 2)}-${between(10, 50)}`;
+  return { delay, slow: 0.05, 'slow-max': between(100, 300), loss: between(0, 0.05) };
 }

@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { PlanRequest } from '../../run/plan/expand.ts';
-import { expand } from '../../run/plan/expand.ts';
+import { type PlanRequest, expand } from '../../run/plan/expand.ts';
 import { fakeCatalogue, fakeEnvironmentChoice, ledger } from '../../run/testing/fake-test.ts';
 import { type Axes, type Cell, buildCells } from './cells.ts';
 
-const axes: Axes = { systems: ['ledger'], sets: ['defaults'], nemeses: ['cut'], workloads: [], bug: null };
+const axes: Axes = { systems: ['ledger'], sets: [{}], nemeses: [['cut']], workloads: [], bug: null };
 
 const cells = (more: Partial<Axes>, shared: Partial<PlanRequest> = {}, catalogue = fakeCatalogue): readonly Cell[] =>
   buildCells({
@@ -24,7 +23,7 @@ const lines = (all: readonly Cell[]): readonly string[] =>
 
 describe('the cells of a matrix', () => {
   it('cover all combinations, system by system', () => {
-    const all = cells({ systems: ['ledger', 'pre-ledger'], sets: ['defaults', 'ink=red'], nemeses: ['cut', 'none'] });
+    const all = cells({ systems: ['ledger', 'pre-ledger'], sets: [{}, { ink: 'red' }], nemeses: [['cut'], ['none']] });
     expect(lines(all)).toEqual([
       'ledger cut',
       'ledger none',
@@ -44,13 +43,16 @@ describe('the cells of a matrix', () => {
   });
 
   it('include each plan once, however it was specified', () => {
-    const nemeses = ['cut:first+cut:seventh', 'cut:seventh+cut:first'];
-    const all = cells({ sets: ['defaults', 'ink=red', 'all', 'ink=black'], nemeses }, { nodeCount: 7 });
+    const nemeses = [
+      ['cut:first', 'cut:seventh'],
+      ['cut:seventh', 'cut:first'],
+    ];
+    const all = cells({ sets: [{}, { ink: 'red' }, 'all', { ink: 'black' }], nemeses }, { nodeCount: 7 });
     expect(lines(all)).toEqual(['ledger cut:first,cut:seventh', 'ledger ink=red cut:first,cut:seventh']);
   });
 
-  it('combine nemeses that are joined by a plus sign', () => {
-    const [cell] = cells({ nemeses: ['cut:first+cut:seventh'] }, { nodeCount: 7 });
+  it('may have several nemeses', () => {
+    const [cell] = cells({ nemeses: [['cut:first', 'cut:seventh']] }, { nodeCount: 7 });
     expect(cell).toMatchObject({ test: { plan: { nemeses: ['cut:first', 'cut:seventh'] } } });
   });
 
@@ -77,14 +79,14 @@ describe('the cells of a matrix', () => {
 
   it('plant a bug only where its nemeses run, and fail if there is no such cell', () => {
     const bug = { system: 'ledger', name: 'blot' };
-    expect(lines(cells({ systems: ['ledger', 'pre-ledger'], nemeses: ['cut', 'none'], bug }))).toEqual([
+    expect(lines(cells({ systems: ['ledger', 'pre-ledger'], nemeses: [['cut'], ['none']], bug }))).toEqual([
       'ledger blot cut',
       'ledger none',
       'pre-ledger cut',
       'pre-ledger none',
     ]);
-    expect(lines(cells({ nemeses: ['all', 'none'], bug }))[0]).toMatch(/^ledger blot all/);
-    expect(() => cells({ nemeses: ['none'], bug })).toThrow(
+    expect(lines(cells({ nemeses: [['all'], ['none']], bug }))[0]).toMatch(/^ledger blot all/);
+    expect(() => cells({ nemeses: [['none']], bug })).toThrow(
       'The bug blot of ledger needs a cell with cut faults. Add --nemesis cut, and include ledger in --system.',
     );
     expect(() => cells({ bug: { system: 'ledger', name: 'blob' } })).toThrow('Unknown bug of ledger "blob".');
@@ -94,10 +96,10 @@ describe('the cells of a matrix', () => {
 describe('a value that is invalid in every cell', () => {
   it.each<[Partial<Axes>, string]>([
     [{ systems: ['ledger', 'legder'] }, 'Unknown system "legder". Did you mean ledger?'],
-    [{ nemeses: ['cut', 'cat'] }, 'Unknown nemesis "cat". Did you mean cut?'],
+    [{ nemeses: [['cut'], ['cat']] }, 'Unknown nemesis "cat". Did you mean cut?'],
     [{ workloads: ['scrabble'] }, 'Unknown workload "scrabble". Did you mean scribble?'],
-    [{ sets: ['defaults', 'inc=red'] }, 'Unknown option "inc". Did you mean ink?'],
-    [{ sets: ['ink=blue'] }, '--set ink must be one of black, red; got "blue".'],
+    [{ sets: [{}, { inc: 'red' }] }, 'Unknown option "inc". Did you mean ink?'],
+    [{ sets: [{ ink: 'blue' }] }, '--set ink must be one of black, red; got "blue".'],
   ])('is a usage error: %j', (more, message) => {
     expect(() => cells(more)).toThrow(message);
   });

@@ -1,6 +1,6 @@
 /** Builds the cells of a matrix. Each combination of a system, an option set, a workload and nemeses is one plan. */
 import { UnsupportedError, isUsageError } from '../../core/errors.ts';
-import { includesAll } from '../../core/nemesis-list.ts';
+import { type NemesisList, includesAll, namesNemesis, withoutVariant } from '../../core/nemesis-list.ts';
 import { nodeNames } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { areClaimsDecidable } from '../../run/judge/model-reports.ts';
@@ -9,16 +9,14 @@ import type { Catalogue } from '../../run/plan/catalogue.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { systemOptionSets } from '../../run/plan/options.ts';
 import { type Test, claimsOf, defaultNodeCount } from '../../run/plan/plan.ts';
+import { type Settings, formatSettings } from '../../core/settings.ts';
 
 export interface Axes {
   readonly systems: readonly string[];
-  /**
-   * The option sets. Each is a list of settings such as `read=1,write=1`, or `defaults`, or `all` for the sets that
-   * `harness list --claims` shows.
-   */
-  readonly sets: readonly string[];
-  /** Each entry is one nemesis, such as `partition`, or several nemeses for the same run, such as `partition+kill`. */
-  readonly nemeses: readonly string[];
+  /** The option sets. `all` stands for the sets that `harness list --claims` shows. */
+  readonly sets: readonly (Settings | 'all')[];
+  /** The nemeses of each cell. */
+  readonly nemeses: readonly NemesisList[];
   /**
    * Set if the user named no nemeses. A nemesis is then skipped for a system if its faults always exceed that system's
    * assumptions.
@@ -66,21 +64,26 @@ export function buildCells(plan: CellPlan): readonly Cell[] {
     axes.sets.flatMap((requested) =>
       expandOptionSets(requested, system, plan).flatMap((set) =>
         (axes.workloads.length === 0 ? [null] : axes.workloads).flatMap((workload) =>
-          axes.nemeses.map((faults) => {
-            const nemesis = faults.replaceAll('+', ',');
+          axes.nemeses.map((nemesis) => {
             const request: PlanRequest = {
               ...shared,
               system,
               bug: undefined,
               workload: workload ?? undefined,
               nemesis,
-              set: set === '' ? [] : [set],
+              set,
             };
             const bug = planted?.system === system && exposesBug(request, planted, plan) ? planted.name : undefined;
-            const labels = { system, bug: bug ?? null, set, workload, nemesis };
+            const labels = {
+              system,
+              bug: bug ?? null,
+              set: formatSettings(set).join(', '),
+              workload,
+              nemesis: nemesis.join(','),
+            };
             return {
               ...planCell(labels, { ...request, bug }, plan),
-              values: [system, requested, workload ?? '', faults],
+              values: [system, requested, workload, nemesis],
             };
           }),
         ),
@@ -111,11 +114,11 @@ function deduplicate(cells: readonly Cell[]): readonly Cell[] {
   return [...first.values()];
 }
 
-type Tried = Cell & { readonly error: Error | null; readonly values: readonly string[] };
+type Tried = Cell & { readonly error: Error | null; readonly values: readonly unknown[] };
 
 function planCell(labels: CellLabels, request: PlanRequest, plan: CellPlan): Cell & { readonly error: Error | null } {
   try {
-    rejectForeignOptions(labels, plan);
+    rejectForeignOptions(request, plan);
     const { test, request: chosen } = withWorkload(request, plan);
     const reason = explainInconclusive(labels, test, plan.axes);
     if (reason !== null) return { kind: 'impossible', labels, reason, error: null };
@@ -139,15 +142,14 @@ function explainInconclusive({ system, nemesis }: CellLabels, test: Test, { hasD
  * Rejects an option that belongs only to another system in this matrix. It could otherwise be mistaken for a workload
  * option with the same name.
  */
-function rejectForeignOptions({ system, set }: CellLabels, { axes, catalogue: { systems } }: CellPlan): void {
+function rejectForeignOptions({ system, set = {} }: PlanRequest, { axes, catalogue: { systems } }: CellPlan): void {
   const has = (name: string, option: string): boolean => {
     const found = Object.hasOwn(systems, name) ? systems[name] : undefined;
     return found?.options.some((known) => known.name === currentOptionName('system', found, option)) === true;
   };
-  const foreign = set
-    .split(',')
-    .map((setting) => setting.split('=')[0]?.trim() ?? '')
-    .find((option) => !has(system, option) && axes.systems.some((other) => has(other, option)));
+  const foreign = Object.keys(set).find(
+    (option) => !has(system, option) && axes.systems.some((other) => has(other, option)),
+  );
   if (foreign !== undefined) throw new UnsupportedError(`${system} has no option ${foreign}.`);
 }
 
@@ -183,16 +185,15 @@ function rejectInvalidValues(tried: readonly Tried[]): void {
     }
 }
 
-function expandOptionSets(requested: string, name: string, { catalogue, shared }: CellPlan): readonly string[] {
-  if (requested === 'defaults') return [''];
-  const system = Object.hasOwn(catalogue.systems, name) ? catalogue.systems[name] : undefined;
+function expandOptionSets(
+  requested: Settings | 'all',
+  name: string,
+  { catalogue, shared }: CellPlan,
+): readonly Settings[] {
   if (requested !== 'all') return [requested];
-  if (system === undefined) return [''];
-  return systemOptionSets(system, nodeNames(shared.nodeCount ?? defaultNodeCount(system))).map(({ values }) =>
-    Object.entries(values)
-      .map(([option, value]) => `${option}=${value}`)
-      .join(','),
-  );
+  const system = Object.hasOwn(catalogue.systems, name) ? catalogue.systems[name] : undefined;
+  if (system === undefined) return [{}];
+  return systemOptionSets(system, nodeNames(shared.nodeCount ?? defaultNodeCount(system))).map(({ values }) => values);
 }
 
 interface Planted {
@@ -212,16 +213,13 @@ function resolveBug({ bug }: Axes, { systems }: Catalogue): Planted | null {
   throw unknownName(`bug of ${bug.system}`, bug.name, known);
 }
 
-const nemesisName = (choice: string): string => choice.split(':')[0] ?? choice;
-
 function exposesBug(request: PlanRequest, { name, needs }: Planted, { expand }: CellPlan): boolean {
-  let nemeses: readonly string[] = request.nemesis?.split(',') ?? [];
+  let nemeses = request.nemesis;
   try {
     if (includesAll(request.nemesis)) ({ nemeses } = expand({ ...request, bug: name }).plan);
   } catch (error) {
     // `planCell` reports why the cell is impossible.
     if (!isUsageError(error) && !(error instanceof UnsupportedError)) throw error;
   }
-  const given = nemeses.map((choice) => nemesisName(choice.trim()));
-  return needs.every((choice) => given.includes(nemesisName(choice)));
+  return needs.every((entry) => namesNemesis(nemeses, { name: withoutVariant(entry) }));
 }

@@ -19,6 +19,7 @@ import {
   combineVerdicts,
   listOptionSets,
 } from './measure.ts';
+import { ownedBy } from '../../core/settings.ts';
 
 /** The settings of the runs, which the page lists. Times are in seconds, except `linkDelay`. */
 export const capConditions = {
@@ -73,7 +74,7 @@ export async function measureCap(plan: MeasurePlan): Promise<readonly CapMeasure
 async function measureSubject(plan: MeasurePlan, subject: Subject): Promise<CapMeasurement> {
   const { linkDelay, partitionFrom, partitionUntil, seeds } = capConditions;
   const warmUp = seconds(capConditions.warmUp);
-  const network = `delay=${linkDelay}-${linkDelay},client=${linkDelay},slow=0,loss=0,duplicate=0`;
+  const network = { delay: linkDelay, client: linkDelay, slow: 0, loss: 0, duplicate: 0 };
   const test = planRun(plan, subject, { network });
   const [loaded, idle] = [await execute(plan, test), await execute(plan, withoutOperations(test))];
   const { nodes } = test.plan;
@@ -110,7 +111,7 @@ function planRun(
   const request: PlanRequest = {
     system,
     workload,
-    set: Object.entries(set.values).map(([name, value]) => `system.${name}=${value}`),
+    set: ownedBy('system', set.values),
     concurrency: `${clientsPerNode}n`,
     rate,
     timeLimit,

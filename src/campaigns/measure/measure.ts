@@ -20,6 +20,7 @@ import { minorityAway, noMajority, oneDown } from '../../run/plan/situations.ts'
 import { restrictTo, unsupported } from '../../run/plan/workload-support.ts';
 import { type FinishedRun, type RunSettings, run } from '../../run/run.ts';
 import { isFailing } from '../seed-result.ts';
+import { ownedBy } from '../../core/settings.ts';
 
 /** The settings shared by all runs. The generated page lists them. */
 export const conditions = {
@@ -143,8 +144,8 @@ function runOne(
   const request: PlanRequest = {
     system,
     workload,
-    nemesis: nemesis?.name ?? 'all',
-    set: Object.entries(values).map(([name, value]) => `system.${name}=${value}`),
+    nemesis: [nemesis?.name ?? 'all'],
+    set: ownedBy('system', values),
     nodeCount,
     rate,
     timeLimit,

@@ -84,7 +84,7 @@ export async function doctorSystemCommand(given: FlagValues, { print, note }: Te
     set,
     seed,
     source,
-    nemesis: 'all',
+    nemesis: ['all'],
     nemesisInterval,
     timeLimit,
     rate: 25,

@@ -77,7 +77,7 @@ const defaultSeeds = { protocol: 1000, program: 200, service: 100 };
 export async function exploreCommand(given: FlagValues, terminal: Terminal): Promise<Result> {
   const { catalogue, reports, source, flags, notes = [] } = await configureExploration(given);
   const asked = readRequest(flags, suggestedSystems(catalogue));
-  const request = { ...asked, source, nemesis: asked.nemesis ?? 'all', liveness: flags['liveness'] !== false };
+  const request = { ...asked, source, nemesis: asked.nemesis ?? ['all'], liveness: flags['liveness'] !== false };
   const json = flags['json'] === true;
   const store = readString(flags, 'store') ?? defaultResultsFolder;
   const keepData = readKeepData(flags);
@@ -135,7 +135,7 @@ export async function exploreCommand(given: FlagValues, terminal: Terminal): Pro
     if (addsKills) results.push('The program restores state from its files, so its nodes are also killed.');
     if (results.length > 0) announce(results.join(verbose ? '\n' : ' '));
     if (kind === 'program') announceOmitted(addsKills ? ['kill'] : []);
-    const nemesis = addsKills ? [...planTest(command, first).plan.nemeses, 'kill'].join(',') : request.nemesis;
+    const nemesis = addsKills ? [...planTest(command, first).plan.nemeses, 'kill'] : request.nemesis;
     const seeds = { ...options.seeds, looksPastExits: kind === 'program' && !calibrated.hasFailed };
     return await explore(
       command,
@@ -437,10 +437,10 @@ function summarize(
   fullCommand: (seed: number) => string,
 ): RunSummary {
   const { report, totals, saved } = result;
-  const { nemesis = 'all', seed } = command.request;
+  const { nemesis = ['all'], seed } = command.request;
   const test = planTest(command, seed);
   const identity = {
-    ...identifyTest(test, repeatCommand(test, programName()), nemesis),
+    ...identifyTest(test, repeatCommand(test, programName()), nemesis.join(',')),
     repeat: fullCommand(totals.count === 0 ? first : representativeSeed(report, totals)),
   };
   const missing = budget === null ? count - totals.count : 0;

@@ -53,8 +53,7 @@ export interface Matrix {
 
 export function cellTitle(cell: Cell): string {
   if (cell.kind === 'impossible') {
-    const { set, workload } = cell.labels;
-    return formatTitle({ ...cell.labels, set: set.replaceAll(',', ', '), workload: workload ?? 'register' });
+    return formatTitle({ ...cell.labels, workload: cell.labels.workload ?? 'register' });
   }
   return identifyTest(cell.test, repeatCommand(cell.test, programName())).title;
 }

@@ -28,6 +28,7 @@ import { type Terminal, interruptible } from '../terminal.ts';
 import { checkDefaults, rejectCustomProtocolOnRealNodes } from './test.ts';
 import { selectWorkFlags, maxSeeds, parseShardFlag } from '../execution/work-flags.ts';
 import { requireFolder } from '../results/writable.ts';
+import { splitSettings } from '../../core/settings.ts';
 
 export async function matrixCommand(given: FlagValues, terminal: Terminal): Promise<number> {
   if (given['schedule'] !== undefined)
@@ -43,13 +44,13 @@ export async function matrixCommand(given: FlagValues, terminal: Terminal): Prom
   requireFolder(store, '--store');
   const shard = parseShardFlag(flags);
   const keepData = readKeepData(flags);
-  const { system: _system, ...shared } = readRequest({ ...flags, system: '', bug: undefined }, []);
+  const { system: _system, ...shared } = readRequest({ ...flags, system: '', bug: undefined, set: undefined }, []);
   const pull = resolvePullPolicy(readString(flags, 'pull'));
   const choice = await chooseEnvironment(readString(flags, 'env'), readNodeLimits(flags), shared.cluster, source);
   const isProgram = source?.flag === 'bin';
   const jobs = flags['jobs'] === undefined ? null : readCount(flags, 'jobs', 1);
   // By default, a node program gets only the faults that `--nemesis all` selects.
-  const all = isProgram ? { system: String(flags['system']), nemesis: 'all', seed: shared.seed } : null;
+  const all = isProgram ? { system: String(flags['system']), nemesis: ['all'], seed: shared.seed } : null;
   const cells = buildCells({
     axes: parseAxes(flags, catalogue, all === null ? undefined : expand(all, choice, catalogue).plan.nemeses),
     shared: { ...shared, source },
@@ -156,8 +157,12 @@ function parseAxes(flags: FlagValues, { systems, nemeses }: Catalogue, defaultNe
       parseList(flags, 'system') ??
       // Third-party stores must be installed, so they are tested only when named.
       Object.keys(systems).filter((name) => systems[name] !== stores[name]),
-    sets: sets === undefined ? ['defaults'] : requireDistinct('set', [sets].flat()),
-    nemeses: parseList(flags, 'nemeses') ?? defaultNemeses ?? breaking,
+    sets: requireDistinct('set', [sets ?? 'defaults'].flat()).map((one) =>
+      one === 'all' ? one : one === 'defaults' || one === '' ? {} : splitSettings([one]),
+    ),
+    nemeses: (parseList(flags, 'nemeses') ?? defaultNemeses ?? breaking).map((one) =>
+      one.split('+').map((name) => name.trim()),
+    ),
     hasDefaultNemeses: parseList(flags, 'nemeses') === undefined,
     workloads: parseList(flags, 'workloads') ?? parseList(flags, 'workload') ?? [],
     bug: parseBug(readString(flags, 'bug'), parseList(flags, 'systems') ?? parseList(flags, 'system') ?? []),

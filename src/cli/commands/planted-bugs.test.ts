@@ -40,6 +40,6 @@ describe('the search for a planted bug', () => {
   );
 
   it('uses the nemeses of --nemesis if it is given', () => {
-    for (const { request } of plantedBugs({ nemesis: 'none' })) expect(request.nemesis).toBe('none');
+    for (const { request } of plantedBugs({ nemesis: 'none' })) expect(request.nemesis).toEqual(['none']);
   });
 });

@@ -11,6 +11,7 @@ import { createSwarm } from '../execution/seed-draws.ts';
 import { programName } from '../program.ts';
 import type { SeedPool } from '../execution/seed-pool.ts';
 import { planTest } from '../execution/run-test.ts';
+import { ownedBy } from '../../core/settings.ts';
 
 export interface PlantedBugRequest {
   readonly system: string;
@@ -40,18 +41,14 @@ export function plantedBugs({
     .flatMap(({ name, bugs }) =>
       bugs.map((bug): PlantedBugRequest => {
         const { nemeses, workload, nodeCount, nemesisInterval } = bug;
-        const set = [
-          ...Object.entries(bug.options).map(([option, value]) => `system.${option}=${value}`),
-          ...Object.entries(bug.workloadOptions ?? {}).map(([option, value]) => `workload.${option}=${value}`),
-        ];
-        const broken = nemesis ?? nemeses.join(',');
+        const set = { ...ownedBy('system', bug.options), ...ownedBy('workload', bug.workloadOptions ?? {}) };
         return {
           system: name,
           bug: bug.name,
           request: {
             system: name,
             workload,
-            nemesis: broken,
+            nemesis: nemesis?.split(',').map((one) => one.trim()) ?? nemeses,
             nodeCount,
             nemesisInterval,
             set,

@@ -85,7 +85,7 @@ export async function calibrateTimeout(
     note: toNote(
       `Timeout of the program: ${timeout} ms, ${evidenceTexts[evidence]}. To change it, use --set timeout=MS.`,
     ),
-    request: { ...request, set: [...(request.set ?? []), `system.timeout=${timeout}`] },
+    request: { ...request, set: { ...request.set, 'system.timeout': timeout } },
     measured: calibration,
     hasFailed,
   };

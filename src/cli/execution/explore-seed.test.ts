@@ -20,7 +20,7 @@ const simulate = (test: Test, environment: Environment): Promise<FinishedRun> =>
 const hashOf = ({ report }: FinishedRun): string => report.trace?.hash ?? '';
 
 it('gives a seed the same history, without a trace hash', async () => {
-  const test = plan({ system: 'craq', nemesis: 'kill,packets', timeLimit: 6 });
+  const test = plan({ system: 'craq', nemesis: ['kill', 'packets'], timeLimit: 6 });
   const [explored, full] = [await simulate(test, seedEnvironment(test)), await simulate(test, simulation())];
   expect(full.report.faults).not.toEqual([]);
   expect(hashOf(full)).toHaveLength(16);

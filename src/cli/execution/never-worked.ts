@@ -15,7 +15,7 @@ function faultFreeRequest({ request, measured }: Calibrated): PlanRequest {
   return {
     ...request,
     seed: 1,
-    nemesis: 'none',
+    nemesis: ['none'],
     faultBursts: undefined,
     liveness: false,
     nodeCount: request.nodeCount ?? 3,

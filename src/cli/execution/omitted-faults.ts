@@ -1,6 +1,6 @@
 /** Names the nemeses that `--nemesis all` omits from a search, so that users do not assume that a pass covers them. */
 import { UnsupportedError } from '../../core/errors.ts';
-import { includesAll, namesNemesis } from '../../core/nemesis-list.ts';
+import { includesAll, namesNemesis, namesVariant } from '../../core/nemesis-list.ts';
 import { expandWidest } from '../../campaigns/explore/swarm.ts';
 import { type PlanRequest, nemesesFor } from '../../run/plan/expand.ts';
 import { optInFaults } from '../../run/plan/fault-support.ts';
@@ -18,13 +18,13 @@ export function describeOmittedFaults(
   const { plan, system } = expandWidest(request, expand);
   const isSupported = (nemesis: string): boolean => {
     try {
-      expand({ ...request, nemesis, nodeCount: plan.nodes.length });
+      expand({ ...request, nemesis: [nemesis], nodeCount: plan.nodes.length });
       return true;
     } catch (error) {
       return !(error instanceof UnsupportedError);
     }
   };
-  const selected = [...plan.nemeses, ...added].join(',');
+  const selected = [...plan.nemeses, ...added];
   const omitted = Object.values(nemesesFor(system, catalogue)).flatMap((nemesis) =>
     nemesis.variants.length === 0 || namesNemesis(selected, nemesis) ? [] : [nemesis.name],
   );
@@ -46,7 +46,7 @@ export function describeOmittedFaults(
     { names: unsupported, why: 'not supported for this cluster in simulation' },
   ].flatMap(({ names, why }) => (names.length === 0 ? [] : [`${names.join(', ')} (${why})`]));
   const sentences = groups.length === 0 ? [] : [`--nemesis all leaves out ${groups.join(' and ')}.`];
-  if (request.nemesis?.includes(':') === true)
+  if (namesVariant(request.nemesis))
     sentences.push('With a named variant, there are no fault bursts or quorum churn, so also search without it.');
   return sentences.length === 0 ? null : sentences.join(' ');
 }

@@ -8,6 +8,8 @@ import { topologyNames } from '../../protocol/maelstrom/topologies.ts';
 import { type FlagValues, readNumber, readSeconds, readString } from '../flag-values.ts';
 import { readFaultPattern } from './fault-pattern-flag.ts';
 import { readNetwork } from './latency.ts';
+import { splitSettings } from '../../core/settings.ts';
+import { splitNetwork } from '../../run/plan/network.ts';
 
 /** Returns undefined if `--nodes` was not given. */
 function readCluster(flags: FlagValues): PlanRequest['cluster'] {
@@ -32,13 +34,16 @@ export function readRequest(flags: FlagValues, systems: readonly string[]): Plan
   if (nodeNames !== undefined && flags['node-count'] !== undefined)
     throw new UsageError('--node-names already determines the number of nodes. Remove --node-count.');
   const topology = readTopology(flags);
+  const network = readNetwork(flags);
   const pattern = readFaultPattern(flags);
   return {
     system,
     bug: readString(flags, 'bug'),
     workload: readString(flags, 'workload'),
     // `harness matrix` joins nemeses with a plus sign, so it is accepted here too.
-    nemesis: readString(flags, 'nemesis')?.replaceAll('+', ','),
+    nemesis: readString(flags, 'nemesis')
+      ?.split(/[,+]/)
+      .map((name) => name.trim()),
     nodeCount: (cluster?.nodes.split(',') ?? nodeNames)?.length ?? readNumber(flags, 'node-count'),
     nodeNames,
     cluster,
@@ -54,14 +59,14 @@ export function readRequest(flags: FlagValues, systems: readonly string[]): Plan
     attemptTimeout: readDuration(flags, 'attempt-timeout'),
     operationTimeout: readDuration(flags, 'operation-timeout'),
     seed: readNumber(flags, 'seed') ?? randomInt(2 ** 32),
-    network: readNetwork(flags),
+    network: network === undefined ? undefined : splitNetwork(network),
     nodeLimits: readNodeLimits(flags),
     liveness: flags['liveness'] === true,
     recoveryTime: readDuration(flags, 'recovery-time'),
     stopsEarly: flags['stop-early'] === true,
     claim: readString(flags, 'claim'),
     availability: readAvailability(flags),
-    set: [(flags['set'] as readonly string[] | string | undefined) ?? [], topology].flat(),
+    set: splitSettings([(flags['set'] as readonly string[] | string | undefined) ?? [], topology].flat()),
   };
 }
 

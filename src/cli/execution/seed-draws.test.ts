@@ -17,7 +17,7 @@ const [catalogue, chosen] = [programCatalogue('node', { path: '/node', args: [] 
 /** Expands the draws of many seeds, which also validates them. */
 function drawTests(more: Partial<PlanRequest> = {}): readonly Test[] {
   const draw = createSwarm(
-    { system: 'node', nemesis: 'all', seed: 0, set: ['timeout=3000'], ...more },
+    { system: 'node', nemesis: ['all'], seed: 0, set: { timeout: 3000 }, ...more },
     chosen,
     catalogue,
   );
@@ -42,17 +42,17 @@ describe('the swarm of a node program', () => {
   );
 
   it('duplicates messages if the user names that fault', () => {
-    expect(new Set(variantsOf(drawTests({ nemesis: 'packets:duplicate' })))).toEqual(new Set(['packets:duplicate']));
+    expect(new Set(variantsOf(drawTests({ nemesis: ['packets:duplicate'] })))).toEqual(new Set(['packets:duplicate']));
   });
 
   it('has only long faults if a variant is added to all, and says so', () => {
-    const request = { system: 'node', nemesis: 'all,packets:duplicate', seed: 0 };
+    const request = { system: 'node', nemesis: ['all', 'packets:duplicate'], seed: 0 };
     expect(drawTests(request).filter(({ plan }) => plan.faultBursts !== undefined)).toEqual([]);
     expect(describeOmittedFaults({ request, chosen, catalogue })).toContain('no fault bursts or quorum churn');
   });
 
   it('delivers no message late without the packets nemesis', () => {
-    const settings = drawTests({ nemesis: 'partition' }).flatMap(({ plan }) => Object.keys(plan.network));
+    const settings = drawTests({ nemesis: ['partition'] }).flatMap(({ plan }) => Object.keys(plan.network));
     expect(new Set(settings)).toEqual(new Set(['delay']));
   });
 
@@ -81,10 +81,10 @@ describe('the swarm of a node program', () => {
   });
 
   it.each([
-    { nodeCount: 1, nemesis: 'pause' },
+    { nodeCount: 1, nemesis: ['pause'] },
     { nodeCount: 2 },
     { timeLimit: 3 },
-    { nemesis: 'none' },
+    { nemesis: ['none'] },
     { faultBursts: 0.1 },
   ])('draws valid runs with %o', (more) => {
     expect(() => drawTests(more)).not.toThrow();
@@ -96,7 +96,7 @@ describe('the swarm of a store', () => {
 
   /** `timeout` is in milliseconds. */
   function drawPlans(timeout: number, more: Partial<PlanRequest> = {}): readonly Test['plan'][] {
-    const draw = createSwarm({ system: 'etcd', nemesis: 'all', seed: 0, ...more }, chosen, withStores, 'mixed', {
+    const draw = createSwarm({ system: 'etcd', nemesis: ['all'], seed: 0, ...more }, chosen, withStores, 'mixed', {
       timeout,
       failsOver: true,
       latency: 0,
@@ -116,13 +116,17 @@ describe('the swarm of a store', () => {
       } as const;
       return { ...own, systems: { q: defineStore({ ...definition, ...(functions && { functions }) }) } };
     };
-    const draw = createSwarm({ system: 'q', nemesis: 'pause', seed: 0 }, chosen, load(['enqueue', 'dequeue', 'drain']));
+    const draw = createSwarm(
+      { system: 'q', nemesis: ['pause'], seed: 0 },
+      chosen,
+      load(['enqueue', 'dequeue', 'drain']),
+    );
     for (let seed = 0; seed < 10; seed++)
       expect(planTest({ request: draw(seed), chosen, catalogue: load() }, seed).plan.workload).toBe('queue');
   });
 
   it('adds the named nemeses to all', () => {
-    const used = new Set(drawPlans(1000, { nemesis: 'membership,all' }).flatMap(({ nemeses }) => nemeses));
+    const used = new Set(drawPlans(1000, { nemesis: ['membership', 'all'] }).flatMap(({ nemeses }) => nemeses));
     expect([...used]).toEqual(expect.arrayContaining(['membership', 'partition', 'kill']));
   });
 
@@ -141,12 +145,12 @@ describe('the swarm of a store', () => {
     ["the user's bound without failover", { recoveryTime: 7 }, { failsOver: false }, 'deep', 7, false],
     ["the user's bound with --no-liveness", { recoveryTime: 7, liveness: false }, {}, 'deep', 7, false],
     ['--no-liveness', { liveness: false }, {}, 'deep', Infinity, false],
-    ['a slow network', { network: 'delay=500' }, {}, 'deep', Infinity, false],
+    ['a slow network', { network: { delay: 500 } }, {}, 'deep', Infinity, false],
     ['slow operations', {}, { latency: 900 }, 'deep', Infinity, false],
     ['a short client timeout', { attemptTimeout: 0.05 }, {}, 'deep', Infinity, false],
     ['a released search', {}, {}, 'focused', Infinity, false],
   ])('chooses the recovery time, and whether a minority stays down, for %s', (_, more, seen, search, min, isDown) => {
-    const request = { system: 'etcd', nemesis: 'all', seed: 0, liveness: true, ...more };
+    const request = { system: 'etcd', nemesis: ['all'], seed: 0, liveness: true, ...more };
     const draw = createSwarm(request, chosen, withStores, search, {
       timeout: 1000,
       failsOver: true,

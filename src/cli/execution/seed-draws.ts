@@ -54,7 +54,7 @@ export function createSwarm(
     };
   // An alternative is expanded on its own, because its claims determine the faults and node counts.
   const alternatives = (searches[search].isDeep === true ? listAlternatives(base, widest) : []).flatMap((setting) => {
-    const other = { ...base, set: [...(base.set ?? []), setting] };
+    const other = { ...base, set: { ...base.set, ...setting } };
     try {
       const test = expandWidest(other, (one) => expand(one, choice, catalogue));
       // Without a claim, every seed would be inconclusive.

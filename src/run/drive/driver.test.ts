@@ -111,16 +111,16 @@ describe('a run', () => {
   });
 
   it('produces the same history for the same seed, and a different one for another seed', async () => {
-    const test = fakeTest({ nemesis: 'cut', nemesisInterval: 1 });
+    const test = fakeTest({ nemesis: ['cut'], nemesisInterval: 1 });
     const text = JSON.stringify((await driveTest(test)).events);
     expect(JSON.stringify((await driveTest(test)).events)).toBe(text);
     expect(
-      JSON.stringify((await driveTest(fakeTest({ nemesis: 'cut', nemesisInterval: 1, seed: 8 }))).events),
+      JSON.stringify((await driveTest(fakeTest({ nemesis: ['cut'], nemesisInterval: 1, seed: 8 }))).events),
     ).not.toBe(text);
   });
 
   it('records four marks for each fault and heals every fault', async () => {
-    const { marks, cluster } = await driveTest(fakeTest({ nemesis: 'cut', nemesisInterval: 1 }));
+    const { marks, cluster } = await driveTest(fakeTest({ nemesis: ['cut'], nemesisInterval: 1 }));
     const ids = marks.flatMap((mark) => (mark.mark === 'begin' ? [mark.id] : []));
     expect(ids.length).toBeGreaterThan(1);
     for (const id of ids) {
@@ -169,7 +169,7 @@ describe('a run', () => {
   });
 
   it('reports a simulated cluster that does not recover, unless a fault failed to heal', async () => {
-    const test = fakeTest({ timeLimit: 3, nemesis: 'cut', nemesisInterval: 1 });
+    const test = fakeTest({ timeLimit: 3, nemesis: ['cut'], nemesisInterval: 1 });
     const claims = (...given: Parameters<typeof test.system.claims>): readonly Claim[] =>
       test.system.claims(...given).map((claim) => ({ ...claim, recoversWithin: seconds(9) }));
     const claiming = { ...test, system: { ...test.system, claims } };
@@ -222,7 +222,7 @@ describe('a run', () => {
   it('heals, skips the final reads and records the interruption when it is aborted', async () => {
     const controller = new AbortController();
     const { marks, cluster } = await driveTest(
-      fakeTest({ nemesis: 'cut', nemesisInterval: 1, timeLimit: 60 }),
+      fakeTest({ nemesis: ['cut'], nemesisInterval: 1, timeLimit: 60 }),
       {
         inject: () => {
           controller.abort();

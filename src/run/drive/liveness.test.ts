@@ -88,7 +88,7 @@ describe('the nodes outside the healthy set', () => {
 });
 
 const live = (request: Partial<PlanRequest> = {}): Test => {
-  const test = fakeTest({ nemesis: 'cut', nemesisInterval: 1, concurrency: '2n', liveness: true, ...request });
+  const test = fakeTest({ nemesis: ['cut'], nemesisInterval: 1, concurrency: '2n', liveness: true, ...request });
   return { ...test, system: { ...test.system, claims: () => [majority] } };
 };
 
@@ -221,7 +221,7 @@ describe('the liveness phase', () => {
   });
 
   it('records no finding if no recovery time is claimed or the network is too unreliable', async () => {
-    const lossy = live({ ...shortTimeouts, network: 'loss=0.9' });
+    const lossy = live({ ...shortTimeouts, network: { loss: 0.9 } });
     const silent = live(shortTimeouts);
     const { recoversWithin: _time, ...withoutRecovery } = majority;
     const claims = (): readonly Claim[] => [withoutRecovery];
@@ -241,7 +241,7 @@ describe('the liveness phase', () => {
   });
 
   it('does not blame the system for operations that no client tried', async () => {
-    const test = live({ set: [] });
+    const test = live({ set: {} });
     const reading: Test = {
       ...test,
       workload: {

@@ -1,10 +1,12 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { splitSettings } from '../../core/settings.ts';
 import { seconds } from '../../core/time.ts';
-import { defaultsForSystem } from './plan.ts';
+import { fakeTest } from '../testing/fake-test.ts';
 import { bugDefaults, identifyPlan, repeatCommand } from './command.ts';
 import type { PlanRequest } from './expand.ts';
-import { fakeTest } from '../testing/fake-test.ts';
+import { splitNetwork } from './network.ts';
+import { defaultsForSystem } from './plan.ts';
 
 /** Parses a command as the shell and the CLI would. No value in these tests contains a space. */
 function requestOf(command: string): PlanRequest {
@@ -15,18 +17,18 @@ function requestOf(command: string): PlanRequest {
     system: value('--system') ?? '',
     bug: value('--bug'),
     workload: value('--workload'),
-    nemesis: value('--nemesis'),
+    nemesis: value('--nemesis')?.split(','),
     nodeCount: number('--node-count'),
     concurrency: value('--concurrency'),
     rate: number('--rate'),
     timeLimit: number('--time-limit'),
     nemesisInterval: number('--nemesis-interval'),
     seed: number('--seed') ?? -1,
-    network: value('--network'),
+    network: words.includes('--network') ? splitNetwork(value('--network') ?? '') : undefined,
     nodeLimits: limitsOf(value('--node-memory'), number('--node-cpus')),
     liveness: words.includes('--liveness'),
     claim: value('--claim'),
-    set: words.flatMap((word, index) => (words[index - 1] === '--set' ? [word] : [])),
+    set: splitSettings(words.filter((_, index) => words[index - 1] === '--set')),
   };
 }
 
@@ -38,18 +40,20 @@ const limitsOf = (memory: string | undefined, cpus: number | undefined): PlanReq
 const requests: fc.Arbitrary<Partial<PlanRequest>> = fc.record(
   {
     system: fc.constantFrom('ledger', 'chronicle'),
-    nemesis: fc.constantFrom('none', 'cut', 'cut:first'),
+    nemesis: fc.constantFrom(['none'], ['cut'], ['cut:first']),
     nodeCount: fc.integer({ min: 2, max: 9 }),
     concurrency: fc.constantFrom('1', '7', '2n', '3n'),
     rate: fc.constantFrom(0.5, 50, 100),
     timeLimit: fc.constantFrom(5, 12.5, 20),
     nemesisInterval: fc.constantFrom(0.25, 2, 3),
     seed: fc.nat(),
-    network: fc.constantFrom('delay=0.5-20', 'slow=0.05,slow-max=80,loss=0.01', 'duplicate=0.25'),
+    network: fc.constantFrom('delay=0.5-20', 'slow=0.05,slow-max=80,loss=0.01', 'duplicate=0.25').map(splitNetwork),
     nodeLimits: fc.constantFrom({}, { memory: 2 ** 28 }, { memory: 100_000_001, cpus: 0.5 }, { cpus: 2 }),
     liveness: fc.boolean(),
     claim: fc.constant('linearizable'),
-    set: fc.constantFrom([], ['pages=2'], ['pages=8', 'system.size=3'], ['workload.size=2', 'neat=false']),
+    set: fc
+      .constantFrom([], ['pages=2'], ['pages=8', 'system.size=3'], ['workload.size=2', 'neat=false'])
+      .map(splitSettings),
   },
   { requiredKeys: ['seed'] },
 );
@@ -77,7 +81,7 @@ describe('the command that repeats a run', () => {
     );
     expect(
       repeatCommand(
-        fakeTest({ ...request, nemesis: 'cut', bug: 'blot', set: ['system.size=4', 'lines=2'] }),
+        fakeTest({ ...request, nemesis: ['cut'], bug: 'blot', set: { 'system.size': 4, lines: 2 } }),
         'harness',
       ),
     ).toBe(
@@ -100,7 +104,7 @@ describe('the command that repeats a run', () => {
 
   it('omits the weight of operations that the system does not support', () => {
     expect(repeatCommand(fakeTest({ system: 'chronicle' }), 'harness')).not.toContain('swaps');
-    expect(repeatCommand(fakeTest({ set: ['swaps=0'] }), 'harness')).toContain('--set swaps=0');
+    expect(repeatCommand(fakeTest({ set: { swaps: 0 } }), 'harness')).toContain('--set swaps=0');
     expect(repeatCommand(fakeTest({}), 'harness', '/my runs')).toMatch(/ --store '\/my runs'$/);
   });
 
@@ -123,7 +127,7 @@ it('lists the defaults that a planted bug changed, unless the user replaced them
   ]);
   expect(bugDefaults(fakeTest({ bug: 'smear', nodeCount: 2 }))).toEqual(['--workload scribble']);
   expect(bugDefaults(fakeTest({ bug: 'blot' }))).toEqual(['--set pages=2']);
-  expect(bugDefaults(fakeTest({ bug: 'blot', set: ['pages=3'] }))).toEqual([]);
+  expect(bugDefaults(fakeTest({ bug: 'blot', set: { pages: 3 } }))).toEqual([]);
 });
 
 it('lengthens the defaults for a client that follows failovers itself', () => {
@@ -139,5 +143,5 @@ it('lengthens the defaults for a client that follows failovers itself', () => {
 
 it('the identity of a plan has neither the seed nor the defaults of its planted bug', () => {
   expect(identifyPlan(fakeTest({ bug: 'blot', seed: 8 }))).toEqual(identifyPlan(fakeTest({ bug: 'blot', seed: 9 })));
-  expect([[], ['pages=3']].map((set) => identifyPlan(fakeTest({ bug: 'blot', set })).set)).toEqual(['', 'pages=3']);
+  expect([{}, { pages: 3 }].map((set) => identifyPlan(fakeTest({ bug: 'blot', set })).set)).toEqual(['', 'pages=3']);
 });

@@ -50,7 +50,7 @@ function planFlags(test: Test): readonly string[] {
   };
   if (plan.bug !== null) args.push(`--bug ${quote(plan.bug)}`);
   addIfChanged('--workload', plan.workload, defaults.workload, bug?.workload ?? system.workload);
-  addIfChanged('--nemesis', plan.nemeses.join(','), defaults.nemesis);
+  addIfChanged('--nemesis', plan.nemeses.join(','), defaults.nemesis.join(','));
   if (system.kind === 'program' && plan.nodes.join() !== defaultNodes(system, plan.nodes.length).join())
     args.push(`--node-names ${quote(plan.nodes.join())}`);
   else if (plan.cluster === undefined)

@@ -2,9 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { UsageError } from '../../core/errors.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';
 import type { AnyProtocolSystem } from '../../protocol/system.ts';
-import type { PlanRequest } from './expand.ts';
-import { expand } from './expand.ts';
 import { cut, fakeCatalogue, fakeEnvironmentChoice, fakeTest, ledger } from '../testing/fake-test.ts';
+import { type PlanRequest, expand } from './expand.ts';
 
 const refused = (request: Partial<PlanRequest>): string => {
   try {
@@ -67,7 +66,7 @@ describe('a plan', () => {
 
   it('uses the options of a bug unless --set overrides them', () => {
     expect(fakeTest({ bug: 'blot' }).plan.systemOptions).toEqual({ pages: 2, ink: 'black', size: 1 });
-    expect(fakeTest({ bug: 'blot', set: ['pages=3'] }).plan.systemOptions).toMatchObject({ pages: 3 });
+    expect(fakeTest({ bug: 'blot', set: { pages: 3 } }).plan.systemOptions).toMatchObject({ pages: 3 });
   });
 
   it('uses the node count of a bug unless the request overrides it', () => {
@@ -83,13 +82,13 @@ describe('a plan', () => {
   });
 
   it('assigns each option to its owner', () => {
-    const { plan } = fakeTest({ set: ['ink=red,lines=4', 'neat=false,workload.size=2'] });
+    const { plan } = fakeTest({ set: { ink: 'red', lines: 4, neat: false, 'workload.size': 2 } });
     expect(plan.systemOptions).toEqual({ pages: 8, ink: 'red', size: 1 });
     expect(plan.workloadOptions).toEqual({ lines: 4, size: 2, neat: false, swaps: 5 });
   });
 
   it('assigns an ambiguous option name to the system', () => {
-    expect(fakeTest({ set: ['size=2'] }).plan).toMatchObject({
+    expect(fakeTest({ set: { size: 2 } }).plan).toMatchObject({
       systemOptions: { size: 2 },
       workloadOptions: { size: 1 },
     });
@@ -97,8 +96,8 @@ describe('a plan', () => {
 
   it('disables operations that the system does not support, and rejects options that enable them', () => {
     expect(fakeTest({ system: 'chronicle' }).plan.workloadOptions).toMatchObject({ swaps: 0 });
-    expect(fakeTest({ system: 'chronicle', set: ['swaps=0'] }).plan.workloadOptions).toMatchObject({ swaps: 0 });
-    expect(refused({ system: 'chronicle', set: ['swaps=1'] })).toMatchInlineSnapshot(
+    expect(fakeTest({ system: 'chronicle', set: { swaps: 0 } }).plan.workloadOptions).toMatchObject({ swaps: 0 });
+    expect(refused({ system: 'chronicle', set: { swaps: 1 } })).toMatchInlineSnapshot(
       `"The workload scribble uses cas, which chronicle does not support (it supports read, write). Choose another workload, or set the weight of cas to 0."`,
     );
   });
@@ -116,7 +115,7 @@ it('only claims about the functions of the workload limit the faults', () => {
       { model: 'linearizable', operations: [f], assumes: { maxDown: 0 }, live: () => [] },
     ];
     const catalogue = { ...fakeCatalogue, systems: { ledger: { ...ledger, claims } } };
-    const request = { system: 'ledger', workload: 'scribble', nemesis: 'cut', nodeCount: 2, seed: 1 };
+    const request = { system: 'ledger', workload: 'scribble', nemesis: ['cut'], nodeCount: 2, seed: 1 };
     return expand(request, fakeEnvironmentChoice, catalogue).selections[0]?.exceedsAssumptions ?? false;
   };
   expect([goesBeyond('read'), goesBeyond('acquire')]).toEqual([true, false]);
@@ -127,12 +126,12 @@ describe('bad input', () => {
     [{ system: 'leger' }, 'Unknown system "leger". Did you mean ledger? Known: chronicle, ledger, pre-ledger.'],
     [{ system: 'toString' }, 'Unknown system "toString". Known: chronicle, ledger, pre-ledger.'],
     [{ workload: 'scrible' }, 'Unknown workload "scrible". Did you mean scribble? Known: scribble.'],
-    [{ nemesis: 'cat' }, 'Unknown nemesis "cat". Did you mean cut? Known: all, cut, none.'],
-    [{ nemesis: 'cut:frist' }, 'Unknown variant of cut "frist". Did you mean first? Known: first, seventh.'],
-    [{ nemesis: 'cut:seventh' }, 'The nemesis cut:seventh needs at least 7 nodes, but the cluster has 3.'],
-    [{ nemesis: 'cut', nodeCount: 1 }, 'The nemesis cut needs at least 2 nodes, but the cluster has 1.'],
+    [{ nemesis: ['cat'] }, 'Unknown nemesis "cat". Did you mean cut? Known: all, cut, none.'],
+    [{ nemesis: ['cut:frist'] }, 'Unknown variant of cut "frist". Did you mean first? Known: first, seventh.'],
+    [{ nemesis: ['cut:seventh'] }, 'The nemesis cut:seventh needs at least 7 nodes, but the cluster has 3.'],
+    [{ nemesis: ['cut'], nodeCount: 1 }, 'The nemesis cut needs at least 2 nodes, but the cluster has 1.'],
     [
-      { nemesis: 'cut', nemesisInterval: 5 },
+      { nemesis: ['cut'], nemesisInterval: 5 },
       'With --nemesis-interval 5 and --time-limit 5, few or no faults would be injected. Shorten the interval or raise the time limit.',
     ],
     [{ bug: 'blob' }, 'Unknown bug of ledger "blob". Did you mean blot? Known: blot, smear.'],
@@ -148,14 +147,13 @@ describe('bad input', () => {
       { concurrency: 'lots' },
       '--concurrency must be 1 to 10000 clients, for example 10, or 2n for twice the number of nodes; got "lots".',
     ],
-    [{ set: ['lines'] }, '--set must be name=value, for example --set keys=10; got "lines".'],
-    [{ set: ['line=2'] }, 'Unknown option "line". Did you mean lines? Known: ink, lines, neat, pages, size, swaps.'],
-    [{ set: ['lines=1.5'] }, '--set lines must be a whole number from 1 to 10; got "1.5". Meaning: How many lines.'],
-    [{ set: ['lines=11'] }, '--set lines must be a whole number from 1 to 10; got "11". Meaning: How many lines.'],
-    [{ set: ['lines='] }, '--set lines must be a whole number from 1 to 10; got "". Meaning: How many lines.'],
-    [{ set: ['neat=yes'] }, '--set neat must be true or false; got "yes". Meaning: Neatly.'],
-    [{ set: ['ink=blue'] }, '--set ink must be one of black, red; got "blue". Meaning: The colour.'],
-    [{ set: ['lines=1', 'lines=2'] }, '--set lines was given twice. Keep one.'],
+    [{ set: { line: 2 } }, 'Unknown option "line". Did you mean lines? Known: ink, lines, neat, pages, size, swaps.'],
+    [{ set: { lines: 1.5 } }, '--set lines must be a whole number from 1 to 10; got "1.5". Meaning: How many lines.'],
+    [{ set: { lines: 11 } }, '--set lines must be a whole number from 1 to 10; got "11". Meaning: How many lines.'],
+    [{ set: { lines: '' } }, '--set lines must be a whole number from 1 to 10; got "". Meaning: How many lines.'],
+    [{ set: { neat: 'yes' } }, '--set neat must be true or false; got "yes". Meaning: Neatly.'],
+    [{ set: { ink: 'blue' } }, '--set ink must be one of black, red; got "blue". Meaning: The colour.'],
+    [{ set: { lines: 1, 'workload.lines': 2 } }, '--set workload.lines was given twice. Keep one.'],
   ];
   it('a nemesis variant that the system does not support is rejected', () => {
     const move: Nemesis = {
@@ -170,7 +168,7 @@ describe('bad input', () => {
       const catalogue = { ...fakeCatalogue, systems: { ledger: { ...ledger, membership: one } }, nemeses: { move } };
       const choice = { ...fakeEnvironmentChoice, faults: new Set(['membership'] as const) };
       try {
-        expand({ system: 'ledger', workload: 'scribble', nemesis: 'move:transfer', seed: 1 }, choice, catalogue);
+        expand({ system: 'ledger', workload: 'scribble', nemesis: ['move:transfer'], seed: 1 }, choice, catalogue);
       } catch (error) {
         if (error instanceof UsageError) return error.message;
         throw error;

@@ -1,6 +1,7 @@
 /** Expands a request into a complete plan, and rejects invalid or unsupported input before anything starts. */
 import { UsageError } from '../../core/errors.ts';
-import { includesAll } from '../../core/nemesis-list.ts';
+import { type NemesisList, includesAll } from '../../core/nemesis-list.ts';
+import type { Settings } from '../../core/settings.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { seconds } from '../../core/time.ts';
 import { churnPresets } from '../schedule/churn/profile.ts';
@@ -44,8 +45,7 @@ export interface PlanRequest {
   readonly system: string;
   readonly bug?: string | undefined;
   readonly workload?: string | undefined;
-  /** For example `partition:ring,kill`. */
-  readonly nemesis?: string | undefined;
+  readonly nemesis?: NemesisList | undefined;
   readonly nodeCount?: number | undefined;
   /** The value of `--node-names`. It must have `nodeCount` names. */
   readonly nodeNames?: readonly string[] | undefined;
@@ -73,9 +73,9 @@ export interface PlanRequest {
   /** In seconds. */
   readonly operationTimeout?: number | undefined;
   readonly seed: number;
-  readonly set?: readonly string[] | undefined;
-  /** The value of `--network`, for example `delay=1-20,loss=0.01`. */
-  readonly network?: string | undefined;
+  readonly set?: Settings | undefined;
+  /** For example `{ delay: '1-20', loss: 0.01 }`. */
+  readonly network?: Settings | undefined;
   readonly nodeLimits?: Partial<RunPlan['nodeLimits']> | undefined;
   readonly liveness?: boolean | undefined;
   /** In seconds. */
@@ -105,7 +105,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   );
   const nodes = request.nodeNames === undefined ? defaultNodes(system, nodeCount) : checkNodeNames(request.nodeNames);
   const nemesisInterval = request.nemesisInterval ?? bug?.nemesisInterval ?? defaults.nemesisInterval;
-  const set = parseSettings(request.set ?? [], [
+  const set = parseSettings(request.set ?? {}, [
     { owner: 'system', name: system.name, definitions: system.options },
     { owner: 'workload', name: workload.name, definitions: workload.options },
   ]);
@@ -149,7 +149,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     operationTimeout: seconds(
       checkDuration('operation-timeout', request.operationTimeout ?? defaults.operationTimeout),
     ),
-    network: request.network === undefined ? {} : parseNetwork(request.network),
+    network: parseNetwork(request.network),
     nodeLimits: { memory: null, cpus: null, ...request.nodeLimits },
     ...readLiveness(request),
     ...(request.stopsEarly === true ? { stopsEarly: true } : {}),
@@ -198,15 +198,14 @@ export function nemesesFor(system: System, { nemeses }: Catalogue): Catalogue['n
   return system.kind === 'service' ? forStore(known, adminFunctions(system)) : known;
 }
 
-const nemesesInSchedule = (schedule: PlannedSchedule | undefined): string | undefined =>
-  schedule &&
-  [
+const nemesesInSchedule = (schedule: PlannedSchedule | undefined): NemesisList | undefined =>
+  schedule && [
     ...new Set(
       schedule.faults.map(({ nemesis, variant }) =>
         `${nemesis}:${variant}` === 'disk:corrupt' ? 'disk:corrupt' : nemesis,
       ),
     ),
-  ].join(',');
+  ];
 
 interface Subject {
   readonly system: System;
@@ -222,7 +221,7 @@ interface Subject {
  * claims.
  */
 function select(
-  nemesis: string,
+  nemesis: NemesisList,
   { system, nodes, claims, own }: Subject,
   environment: EnvironmentChoice,
   catalogue: Catalogue,
@@ -242,7 +241,7 @@ function select(
     assumes: strictestAssumptions(claims),
   };
   const nemeses = listNemeses(nemesis, known, context);
-  return { nemeses, selections: parseSelection(nemeses.join(','), known, context) };
+  return { nemeses, selections: parseSelection(nemeses, known, context) };
 }
 
 /** Looks up the names in a stored plan. Throws a UsageError if one is unknown to this version. */
@@ -259,7 +258,7 @@ export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
     system: restrictTo(systemFor(system, workload), { bug: plan.bug, values: plan.systemOptions }),
     bug: plan.bug === null ? null : findBug(system, plan.bug),
     workload,
-    selections: readSelection(plan.nemeses.join(','), nemeses, plan.nodes.length),
+    selections: readSelection(plan.nemeses, nemeses, plan.nodes.length),
   };
 }
 
@@ -267,7 +266,7 @@ export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
 export function resolveToRun(plan: RunPlan, environment: EnvironmentChoice, catalogue: Catalogue): Test {
   const test = resolve(plan, catalogue);
   const subject = { system: test.system, nodes: plan.nodes, claims: claimsOf(test), own: ownClaims(test) };
-  const selected = { ...test, selections: select(plan.nemeses.join(','), subject, environment, catalogue).selections };
+  const selected = { ...test, selections: select(plan.nemeses, subject, environment, catalogue).selections };
   validateSchedule(selected);
   return selected;
 }

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { microseconds, milliseconds } from '../../core/time.ts';
-import { formatNetwork, parseNetwork } from './network.ts';
+import { formatNetwork, parseNetwork, splitNetwork } from './network.ts';
 
 describe('a network profile', () => {
   it('round-trips through parsing and formatting', () => {
     const text =
       'delay=0.5-20,client=5,slow=0.05,slow-max=80,loss=0.01,duplicate=0.02,late-duplicate=0.1,late-duplicate-max=900,late-request=0.2,late-request-max=700';
-    const network = parseNetwork(text);
+    const network = parseNetwork(splitNetwork(text));
     expect(network).toEqual({
       delay: [microseconds(500), milliseconds(20)],
       clientDelay: milliseconds(5),
@@ -23,7 +23,7 @@ describe('a network profile', () => {
   });
 
   it('contains only the settings that were given', () => {
-    expect(parseNetwork('loss=0')).toEqual({ loss: 0 });
+    expect(parseNetwork({ loss: 0 })).toEqual({ loss: 0 });
     expect(formatNetwork({})).toBe('');
   });
 
@@ -55,6 +55,6 @@ describe('a network profile', () => {
       '--network slow-max must be a time in milliseconds, up to 60000. Example: --network delay=1-20,loss=0.01',
     ],
   ])('rejects %s and describes the accepted values', (text, message) => {
-    expect(() => parseNetwork(text)).toThrow(message);
+    expect(() => parseNetwork(splitNetwork(text))).toThrow(message);
   });
 });

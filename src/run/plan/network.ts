@@ -18,6 +18,7 @@ import { type Duration, inMilliseconds, milliseconds } from '../../core/time.ts'
 import type { NetworkProfile } from '../../environments/environment.ts';
 import { slowRoundTrip } from '../../protocol/system.ts';
 import { currentNetworkKey } from '../../core/aliases.ts';
+import type { Settings } from '../../core/settings.ts';
 
 export type PlannedNetwork = Partial<NetworkProfile>;
 
@@ -46,17 +47,30 @@ const names = [
 /** The maximum delay in milliseconds. Protocols with timeouts treat a slower message as lost. */
 export const maxDelay = 60_000;
 
-/** Parses the value of `--network`. Throws a UsageError that describes the accepted values. */
-export function parseNetwork(text: string): PlannedNetwork {
-  const given = new Map<string, string>();
+/** Splits the text of `--network` into its settings. */
+export function splitNetwork(text: string): Settings {
+  const settings = new Map<string, string>();
   for (const part of text.split(',').map((value) => value.trim())) {
-    const [, key, value] = /^([^=]+)=(.*)$/.exec(part) ?? [];
-    if (key === undefined || value === undefined)
+    const [, name, value = ''] = /^([^=]+)=(.*)$/.exec(part) ?? [];
+    if (name === undefined)
       throw new UsageError(`--network must be a comma-separated list of name=value pairs; got "${part}". ${example}`);
+    if (settings.has(name)) throw givenTwice(name);
+    settings.set(name, value);
+  }
+  return Object.fromEntries(settings);
+}
+
+const givenTwice = (name: string): Error =>
+  new UsageError(`--network sets ${currentNetworkKey(name)} twice. Keep one.`);
+
+/** Returns the profile with these settings. Throws a UsageError that describes the accepted values. */
+export function parseNetwork(values: Settings = {}): PlannedNetwork {
+  const given = new Map<string, string>();
+  for (const [key, value] of Object.entries(values)) {
     const name = currentNetworkKey(key);
     if (!names.includes(name)) throw unknownName('network setting', name, names);
-    if (given.has(name)) throw new UsageError(`--network sets ${name} twice. Keep one.`);
-    given.set(name, value);
+    if (given.has(name)) throw givenTwice(name);
+    given.set(name, String(value));
   }
   const read = <T>(name: string, parse: (name: string, value: string) => T): T | undefined => {
     const value = given.get(name);

@@ -1,14 +1,14 @@
 import { expect, it, test } from 'vitest';
 import { UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
+import { splitSettings } from '../../core/settings.ts';
 import type { Claim, System } from '../../protocol/system.ts';
 import { parseSettings, systemOptionSets } from './options.ts';
 
 const parsed = (fallback: number, setting: string) =>
-  parseSettings(
-    [setting],
-    [{ owner: 'workload', definitions: [{ name: 'writes', summary: 'Share of writes.', fallback, range: [0, 1] }] }],
-  ).workload;
+  parseSettings(splitSettings([setting]), [
+    { owner: 'workload', definitions: [{ name: 'writes', summary: 'Share of writes.', fallback, range: [0, 1] }] },
+  ]).workload;
 
 it('an option accepts a fraction if its default has one', () => {
   expect(parsed(0.5, 'writes=0.2')).toEqual({ writes: 0.2 });

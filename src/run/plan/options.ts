@@ -1,4 +1,4 @@
-/** The options of systems and workloads: parsing `--set key=value,key=value`, defaults, option sets and timeouts. */
+/** The options of systems and workloads: the values of `--set`, defaults, option sets and timeouts. */
 import { UsageError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
@@ -6,6 +6,7 @@ import type { OptionValues, Workload } from '../../generators/workload.ts';
 import type { Bug, OptionDefinition, System, Claim } from '../../protocol/system.ts';
 import { currentOptionName } from '../../core/aliases.ts';
 import type { Test } from './plan.ts';
+import { type Settings, formatSettings } from '../../core/settings.ts';
 
 /**
  * The options of the system or of the workload. In `--set`, the value of `owner` can be used as a prefix, as in
@@ -20,27 +21,19 @@ export interface OptionOwner {
 
 type Value = OptionValues[string];
 
-/**
- * Parses the `--set` arguments and groups the values by owner. Throws a UsageError that describes the accepted values.
- */
+/** Checks the values of `--set` and groups them by owner. Throws a UsageError that describes the accepted values. */
 export function parseSettings(
-  settings: readonly string[],
+  settings: Settings,
   owners: readonly OptionOwner[],
 ): { readonly system: OptionValues; readonly workload: OptionValues } {
   const result = { system: {} as Record<string, Value>, workload: {} as Record<string, Value> };
-  for (const setting of settings.flatMap(splitSettings)) {
-    const split = setting.indexOf('=');
-    if (split < 1) throw new UsageError(`--set must be name=value, for example --set keys=10; got "${setting}".`);
-    const key = setting.slice(0, split);
+  for (const [key, value] of Object.entries(settings)) {
     const { owner, definition } = findOption(key, owners);
     if (Object.hasOwn(result[owner], definition.name)) throw new UsageError(`--set ${key} was given twice. Keep one.`);
-    result[owner][definition.name] = parseValue(definition, key, setting.slice(split + 1));
+    result[owner][definition.name] = parseValue(definition, key, String(value));
   }
   return result;
 }
-
-/** Splits `read=1,write=5` into two settings. A comma that is not followed by `name=` is part of the value. */
-const splitSettings = (setting: string): readonly string[] => setting.split(/,(?=[\w.-]+=)/);
 
 /** Returns a value for every option: the defaults, overridden by each of `set` in turn. */
 export const withFallbacks = (definitions: readonly OptionDefinition[], ...set: OptionValues[]): OptionValues =>
@@ -124,7 +117,9 @@ export function systemOptionSets(
   );
   return [{}, ...choices, ...combinations].flatMap((values) => {
     const claims = claimsUnder(system, values, nodes);
-    return claims === null ? [] : [{ values, title: formatOptionSet(values), nodeCount: nodes.length, claims }];
+    return claims === null
+      ? []
+      : [{ values, title: formatSettings(values).join(' ') || 'defaults', nodeCount: nodes.length, claims }];
   });
 }
 
@@ -140,11 +135,6 @@ function claimsUnder(
     if (error instanceof UsageError) return null;
     throw error;
   }
-}
-
-function formatOptionSet(values: OptionValues): string {
-  const args = Object.entries(values).map(([name, value]) => `${name}=${value}`);
-  return args.length === 0 ? 'defaults' : args.join(' ');
 }
 
 /** The longest duration among these options, in milliseconds, or 0 if there is none. */

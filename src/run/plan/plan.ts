@@ -16,6 +16,7 @@ import { plainClaim, type Guarantee, type Bug, type Claim, type System } from '.
 import type { Shrinkage } from '../../report/shrinkage.ts';
 import type { Script } from '../script/script.ts';
 import { type PlannedNetwork, maxRoundTrip } from './network.ts';
+import type { NemesisList } from '../../core/nemesis-list.ts';
 
 /** The configuration files that harness looks for if `--config` is not given, in search order. */
 export const defaultConfigFiles: readonly string[] = ['ts', 'mts', 'js', 'mjs'].map((end) => `harness.config.${end}`);
@@ -140,7 +141,7 @@ export interface Test {
 
 export interface Defaults {
   readonly workload: string;
-  readonly nemesis: string;
+  readonly nemesis: NemesisList;
   readonly concurrency: string;
   readonly rate: number;
   /** In seconds. */
@@ -159,7 +160,7 @@ export interface Defaults {
  */
 export const defaultsOf = (environment: EnvironmentName): Defaults => ({
   workload: 'register',
-  nemesis: 'none',
+  nemesis: ['none'],
   concurrency: '2n',
   rate: 100,
   timeLimit: environment === 'sim' ? 20 : 60,

@@ -39,8 +39,7 @@ function withCheckedOptions(test: Test): Test {
 
 function checkOptions(owner: OptionOwner, given: OptionValues, defaults: OptionValues): OptionValues {
   const changed = Object.entries(given).filter(([name, value]) => defaults[name] !== value);
-  const settings = changed.map(([name, value]) => `${name}=${value}`);
-  return { ...defaults, ...parseSettings(settings, [owner])[owner.owner] };
+  return { ...defaults, ...parseSettings(Object.fromEntries(changed), [owner])[owner.owner] };
 }
 
 function checkCalls({ plan, system, workload }: Test, { actions }: Script): void {

@@ -51,7 +51,7 @@ it.each([
   const stored = JSON.parse(plan) as object;
   writeFileSync(
     join(folder, 'test.json'),
-    JSON.stringify({ ...stored, command, plan: fakeTest({ set: ['swaps=0'] }).plan }),
+    JSON.stringify({ ...stored, command, plan: fakeTest({ set: { swaps: 0 } }).plan }),
   );
   writeFileSync(join(folder, 'history.jsonl'), '');
   const { test } = readRecording(folder, fakeCatalogue, 'harness').recording;

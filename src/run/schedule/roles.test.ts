@@ -17,7 +17,9 @@ const blot: Nemesis = {
 const { ofRole: _aimless, ...dry } = { ...blot, name: 'dry' };
 
 const namesIn = (text: string, roles?: readonly string[]): readonly string[] =>
-  readSelection(text, withRoles({ blot, dry }, roles), 5).flatMap(({ variants }) => variants.map(({ name }) => name));
+  readSelection(text.split(','), withRoles({ blot, dry }, roles), 5).flatMap(({ variants }) =>
+    variants.map(({ name }) => name),
+  );
 
 test('a nemesis that can target roles has a variant for each role that the system names', () => {
   expect(namesIn('blot', ['scribe', 'reader'])).toEqual(['one', 'scribe', 'reader']);
@@ -35,7 +37,7 @@ test('`all` includes the role variants', () => {
     system: { name: 'ledger', hasMembership: false },
     assumes: noLimits,
   };
-  const [selection] = parseSelection('all', withRoles({ blot }, ['scribe']), context);
+  const [selection] = parseSelection(['all'], withRoles({ blot }, ['scribe']), context);
 
   expect(selection?.variants.map(({ name }) => name)).toEqual(['one', 'scribe']);
 });

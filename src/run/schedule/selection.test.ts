@@ -65,7 +65,7 @@ const context = ({
 });
 
 const read = (text: string, setup: Setup = {}): string[] =>
-  parseSelection(text, setup.nemeses ?? known, context(setup)).map(
+  parseSelection(text.trim().split(/, */), setup.nemeses ?? known, context(setup)).map(
     ({ nemesis: { name }, variants, exceedsAssumptions }) =>
       `${name}: ${variants.map((variant) => variant.name).join(' ')}${exceedsAssumptions === true ? ' beyond' : ''}`,
   );
@@ -127,8 +127,8 @@ describe('all', () => {
   });
 
   test('is the same as the list of its names', () => {
-    const all = parseSelection('all', nemeses, context());
-    const names = listNemeses('all', nemeses, context()).join(',');
+    const all = parseSelection(['all'], nemeses, context());
+    const names = listNemeses(['all'], nemeses, context());
     expect(parseSelection(names, nemeses, context())).toEqual(all);
     expect(readSelection(names, nemeses, 5)).toEqual(all);
   });
@@ -146,7 +146,7 @@ describe('all', () => {
     };
     const base = context({ faults: ['clock'], assumes: { maxClockError: milliseconds(5) } });
     const bounded = { ...base, system: { ...base.system, hasClockBound: true } };
-    const [selected] = parseSelection('all,clock:bump', { clock: skew }, bounded);
+    const [selected] = parseSelection(['all', 'clock:bump'], { clock: skew }, bounded);
     expect(selected?.variants.map(({ name }) => name).toSorted()).toEqual(['bounded', 'bump']);
   });
 
@@ -190,7 +190,7 @@ test("the environment's own reason for an unsupported fault replaces the generic
     environment: { ...environment, limitations: new Map([['kill' as const, 'Add a script.']]) },
   };
   for (const text of ['kill', 'all'])
-    expect(() => parseSelection(text, known, lacking)).toThrow(new UnsupportedError('Add a script.'));
+    expect(() => parseSelection(text.split(','), known, lacking)).toThrow(new UnsupportedError('Add a script.'));
 });
 
 describe('a variant that the environment does not support', () => {
@@ -212,12 +212,14 @@ describe('a variant that the environment does not support', () => {
     return { ...rest, environment: { ...environment, limitations } };
   };
   const variantsOf = (text: string, ...names: readonly ('loss' | 'rate')[]): readonly string[] =>
-    parseSelection(text, { packets }, lacking(...names)).flatMap(({ variants }) => variants.map(({ name }) => name));
+    parseSelection(text.split(','), { packets }, lacking(...names)).flatMap(({ variants }) =>
+      variants.map(({ name }) => name),
+    );
 
   test('is not blamed if other variants only need more nodes', () => {
     const larger = nemesis('packets', { mesh: 9 }, ['packets']).variants;
     const nemeses = { packets: { ...packets, variants: [...packets.variants, ...larger] } };
-    const refused = (text: string) => () => parseSelection(text, nemeses, lacking('loss', 'rate'));
+    const refused = (text: string) => () => parseSelection(text.split(','), nemeses, lacking('loss', 'rate'));
     expect(refused('packets')).toThrow(
       'The nemesis packets needs at least 9 nodes in this environment, but the cluster has 5.',
     );
@@ -252,8 +254,8 @@ describe('if the environment cannot cut links in one direction', () => {
   const chosen = (text: string, nodeCount: number): readonly string[] => {
     const { environment, ...rest } = { ...context({ faults: ['partition'] }), nodeCount };
     const limitations = new Map([['partition:one-way' as const, 'Not here.']]);
-    return parseSelection(text, nemeses, { ...rest, environment: { ...environment, limitations } }).flatMap((each) =>
-      each.variants.map(({ name }) => name),
+    return parseSelection(text.split(','), nemeses, { ...rest, environment: { ...environment, limitations } }).flatMap(
+      (each) => each.variants.map(({ name }) => name),
     );
   };
 
@@ -267,7 +269,8 @@ describe('if the environment cannot cut links in one direction', () => {
 test('a byNameOnly variant is selected only by its name', () => {
   const { variants, ...rest } = nemesis('kill', { one: 1, primary: 1 });
   const kill = { ...rest, variants: variants.map((one) => ({ ...one, byNameOnly: one.name === 'primary' })) };
-  const selected = (text: string): unknown => readSelection(text, { kill }, 3)[0]?.variants.map(({ name }) => name);
+  const selected = (text: string): unknown =>
+    readSelection(text.split(','), { kill }, 3)[0]?.variants.map(({ name }) => name);
 
   expect([selected('kill'), selected('kill:primary')]).toEqual([['one'], ['primary']]);
 });

@@ -1,14 +1,13 @@
 /** Parses a selection such as `--nemesis partition:ring,kill` and checks that the cluster supports it. */
 import { UnsupportedError, UsageError } from '../../core/errors.ts';
-import { everything, includesAll, splitNames } from '../../core/nemesis-list.ts';
 import { type NodeId, nodeNames } from '../../core/ids.ts';
+import { type NemesisList, everything, includesAll, namesVariant } from '../../core/nemesis-list.ts';
 import { seeded } from '../../core/random.ts';
 import { unknownName } from '../../core/suggest.ts';
-import type { FaultKind, FaultVariant } from '../../environments/faults.ts';
-import { isOneWay } from '../../environments/faults.ts';
+import { type FaultKind, type FaultVariant, isOneWay } from '../../environments/faults.ts';
 import { explainExcess } from '../../nemesis/bounds.ts';
-import { fixedRoleVariant, parseTarget } from './named-targets.ts';
 import type { Assumptions, Nemesis, NemesisVariant } from '../../nemesis/nemesis.ts';
+import { fixedRoleVariant, parseTarget } from './named-targets.ts';
 
 export interface NemesisSelection {
   readonly nemesis: Nemesis;
@@ -86,13 +85,17 @@ export const changesMembers = ({ nemesis }: NemesisSelection): boolean => nemesi
 export const corruptsData = ({ nemesis }: NemesisSelection): boolean => nemesis.needs.includes('corrupt');
 
 /**
- * Parses a list such as `partition:ring,partition:bridge,kill` or `all,admin`. If a nemesis is named several times, its
+ * Looks up a list such as `partition:ring,partition:bridge,kill` or `all,admin`. If a nemesis is named several times, its
  * variants are combined, and it still injects one fault at a time. Throws a UsageError for an unknown name, and an
  * UnsupportedError if the cluster size, the environment or the system does not support the selection.
  */
-export function parseSelection(text: string, known: Registry, context: NemesisContext): readonly NemesisSelection[] {
-  const names = listNemeses(text, known, context);
-  const requested = readSelection(names.join(','), known, context.nodeCount);
+export function parseSelection(
+  list: NemesisList,
+  known: Registry,
+  context: NemesisContext,
+): readonly NemesisSelection[] {
+  const names = listNemeses(list, known, context);
+  const requested = readSelection(names, known, context.nodeCount);
   for (const { nemesis, variants } of requested) {
     const named = variants.filter(({ name }) => names.includes(`${nemesis.name}:${name}`));
     const reason =
@@ -114,7 +117,7 @@ export function parseSelection(text: string, known: Registry, context: NemesisCo
     names.includes(`${nemesis.name}:${variant.name}`) || !isOptIn(variant);
   return requested.map(({ nemesis, variants }) => {
     const bounded = findBoundedVariants(nemesis, context);
-    const isBare = !names.some((name) => name.startsWith(`${nemesis.name}:`));
+    const isBare = !namesVariant(names, nemesis.name);
     if (bounded.length > 0 && isBare) return { nemesis, variants: bounded };
     const usable = variants
       .filter((variant) => checkVariants([variant], context) === null && isWanted(nemesis, variant))
@@ -129,9 +132,9 @@ export function parseSelection(text: string, known: Registry, context: NemesisCo
 }
 
 /** Like `parseSelection`, but skips the checks of the environment and the system. Used for stored runs. */
-export function readSelection(text: string, known: Registry, nodeCount: number): readonly NemesisSelection[] {
+export function readSelection(list: NemesisList, known: Registry, nodeCount: number): readonly NemesisSelection[] {
   const wanted = new Map<Nemesis, NemesisVariant[]>();
-  for (const entry of new Set(splitNames(text))) {
+  for (const entry of new Set(list)) {
     const [name = '', variant] = entry.split(/:(.*)/s);
     const nemesis = Object.hasOwn(known, name) ? known[name] : undefined;
     if (nemesis === undefined) throw unknownName('nemesis', name, [everything, ...Object.keys(known)]);
@@ -149,12 +152,12 @@ export function readSelection(text: string, known: Registry, nodeCount: number):
   return selections;
 }
 
-/** Splits a list of nemeses into its names. `all` is replaced by the names that it stands for, which come first. */
-export function listNemeses(text: string, known: Registry, context: NemesisContext): readonly string[] {
-  const named = splitNames(text).filter((name) => name !== everything);
-  if (named.some((name) => name.startsWith(`${everything}:`)))
+/** Replaces `all` by the names that it stands for, which come first. */
+export function listNemeses(list: NemesisList, known: Registry, context: NemesisContext): readonly string[] {
+  const named = list.filter((name) => name !== everything);
+  if (namesVariant(named, everything))
     throw new UsageError(`--nemesis ${everything} has no variants. Name a nemesis, for example partition:ring.`);
-  if (!includesAll(text)) return named;
+  if (!includesAll(list)) return named;
   const supported = Object.keys(known).filter((name) => {
     const nemesis = known[name];
     if (nemesis === undefined || checkNemesis(nemesis, context) !== null) return false;
@@ -170,8 +173,7 @@ export function listNemeses(text: string, known: Registry, context: NemesisConte
   });
   const selected = supported.flatMap((name) => {
     // Next to one of its variants, a bare name would also select the variants that exceed the clock bound.
-    const isMixed = named.some((one) => one.startsWith(`${name}:`));
-    const bounded = isMixed ? findBoundedVariants(known[name] as Nemesis, context) : [];
+    const bounded = namesVariant(named, name) ? findBoundedVariants(known[name] as Nemesis, context) : [];
     return bounded.length === 0 ? name : bounded.map((variant) => `${name}:${variant.name}`);
   });
   if (selected.length + named.length > 0) return [...new Set([...selected, ...named])];

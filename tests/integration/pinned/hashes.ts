@@ -58,7 +58,7 @@ export async function hashTraces(system: string): Promise<string> {
 
 function drawTests(given: Omit<PlanRequest, 'seed'>, search: Search, parts: Catalogue) {
   const environment = simulation();
-  const request = { nemesis: 'all', liveness: true, seed: 0, ...given };
+  const request = { nemesis: ['all'], liveness: true, seed: 0, ...given };
   const draw = createSwarm(request, { environment, reason: '' }, parts, search);
   return (seed: number): Test => expand(draw(seed), { ...environment, reason: '' }, parts);
 }
