@@ -17,6 +17,7 @@ import { nodes, runRounds } from '../../src/run/schedule/testing/schedule-run.ts
 import { member } from '../../src/nemesis/testing/view.ts';
 import { systems } from '../../systems/index.ts';
 import { workloads } from '../../workloads/index.ts';
+import { shortFaultStyles } from '../../src/run/schedule/short-fault-style.ts';
 
 const plan = (request: Partial<PlanRequest>, name: EnvironmentName = 'local') =>
   expand(
@@ -77,7 +78,7 @@ const completed = Array.from(
 
 const run = (pattern: RoundOptions['pattern'], options: Partial<Parameters<typeof runRounds>[1]> = {}) =>
   runRounds(
-    { pattern, pace: seconds(1), timeLimit, isStore: true },
+    { pattern, pace: seconds(1), timeLimit, style: shortFaultStyles.service },
     { nemeses: [partition, kill, pause], stopAt: timeLimit, completed, start: milliseconds(200), ...options },
   );
 

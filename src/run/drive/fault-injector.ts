@@ -21,6 +21,7 @@ import {
   type ShortFaultOptions,
 } from '../schedule/schedule.ts';
 import type { CompletedOperation, FaultOrder } from '../schedule/scheduler.ts';
+import { shortFaultStyles } from '../schedule/short-fault-style.ts';
 import { isReadOnly } from '../../protocol/key-value.ts';
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { boundedClocks } from '../plan/clocks.ts';
@@ -198,7 +199,7 @@ export function createSchedule(test: Test, nodes: readonly NodeId[]): FaultSched
     pattern,
     pace: realPace(test),
     timeLimit: test.plan.timeLimit,
-    isStore: test.system.kind === 'service',
+    style: shortFaultStyles[test.system.kind],
     hasByzantineQuorums: test.system.countByzantine !== undefined,
   });
 }
@@ -224,12 +225,6 @@ const schedulePlan = (test: Test, nodes: readonly NodeId[]): SchedulePlan => ({
 const needsQuietPeriods = (test: Test): boolean =>
   faultNemesisNames(test).length > 1 && (test.plan.faultBursts ?? test.plan.schedule ?? test.plan.script) === undefined;
 
-/**
- * The length of the fault-free period at the end of the main phase, as a multiple of `pace`. It gives operations a
- * chance to succeed. A store needs less, because its scheduler already waits for a success after each fault burst.
- */
-const quietFactors = { store: 1, other: 4 };
-
 function shortFaultOptions({ plan, system, workload, selections }: Test): ShortFaultOptions | undefined {
   const { faultBursts: pace, quorumChurn: transitions, timeLimit, workloadOptions } = plan;
   if (pace === undefined) return undefined;
@@ -241,12 +236,12 @@ function shortFaultOptions({ plan, system, workload, selections }: Test): ShortF
     membership: churnMembership(system, plan.nodes),
     hasByzantineQuorums: system.countByzantine !== undefined,
   };
-  const isStore = system.kind === 'service';
-  if (transitions !== undefined) return { pace, isStore, within: timeLimit, churn: { transitions, ...churn } };
-  const quiet = quietFactors[isStore ? 'store' : 'other'] * pace;
+  const style = shortFaultStyles[system.kind];
+  if (transitions !== undefined) return { pace, style, within: timeLimit, churn: { transitions, ...churn } };
+  const quiet = style.quietPaces * pace;
   const followsBroadcasts =
     canFollowBroadcasts({ system, selections }) && seeded(plan.seed).fork('follows').chance(0.8);
-  return { pace, isStore, followsBroadcasts, within: nanoseconds(Math.max(timeLimit / 2, timeLimit - quiet)) };
+  return { pace, style, followsBroadcasts, within: nanoseconds(Math.max(timeLimit / 2, timeLimit - quiet)) };
 }
 
 function churnMembership(system: Test['system'], nodes: readonly NodeId[]): ChurnOptions['membership'] {

@@ -4,13 +4,13 @@ import type { Duration, Instant } from '../../core/time.ts';
 import { explainExcess } from '../../nemesis/bounds.ts';
 import type { NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
 import type { NemesisSelection } from './selection.ts';
+import type { ShortFaultStyle } from './short-fault-style.ts';
 import { anyPrimary } from '../../nemesis/targets.ts';
 
 export interface ShortFaultPlan {
   readonly selections: readonly NemesisSelection[];
   readonly pace: Duration;
-  /** See `ShortFaultContext`. */
-  readonly isStore?: boolean | undefined;
+  readonly style: ShortFaultStyle;
   readonly first: Instant;
   /** No fault is injected after this time. */
   readonly until: Instant;
@@ -33,14 +33,14 @@ export class FaultRotation {
 
   /** Plans the next fault, or returns null if none is possible now. Faults that would exceed the assumptions are skipped. */
   next(view: NemesisView, target: () => NodeId): { readonly nemesis: string; readonly planned: PlannedFault } | null {
-    const { selections, pace, isStore } = this.#plan;
+    const { selections, pace, style } = this.#plan;
     // A nemesis that has not had its first turn may be blocked by active faults. Wait for those faults to end instead
     // of giving other nemeses another turn.
     const mustWait = !this.#hasUsedAll && view.active.some(({ fault }) => fault.kind !== 'packets');
     const rest = mustWait ? [] : selections.filter((selection) => !this.#pendingTurns.includes(selection));
     for (const selection of [...this.#pendingTurns, ...view.random.shuffle(rest)]) {
       const { nemesis, variants } = selection;
-      const planned = nemesis.shortFault?.(target(), view, { pace, variants, isStore }) ?? null;
+      const planned = nemesis.shortFault?.(target(), view, { pace, variants, ...style.context }) ?? null;
       if (planned === null || exceedsAssumptions(view, planned)) continue;
       const remaining = this.#pendingTurns.length === 0 ? view.random.shuffle(selections) : this.#pendingTurns;
       this.#pendingTurns = remaining.filter((one) => one !== selection);

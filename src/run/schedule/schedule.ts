@@ -31,6 +31,7 @@ import { type ScriptedFault, ScriptedScheduler } from './scripted-scheduler.ts';
 import { type NemesisSelection, callsAdmin, changesMembers, corruptsData } from './selection.ts';
 import { overlap } from '../../nemesis/targets.ts';
 import { TriggeredScheduler } from './triggered-scheduler.ts';
+import { type ShortFaultStyle, shortFaultStyles } from './short-fault-style.ts';
 
 export interface SchedulePlan {
   readonly selections: readonly NemesisSelection[];
@@ -75,10 +76,8 @@ export interface ShortFaultOptions {
   readonly pace: Duration;
   /** Short faults are injected only for this long after the schedule starts. */
   readonly within: Duration;
-  /** Whether the system is a store (default: false). */
-  readonly isStore?: boolean;
-  /** Whether the nodes are processes or containers (default: false). See real/short-round.ts. */
-  readonly isReal?: boolean;
+  /** Default: the style of a simulated protocol. */
+  readonly style?: ShortFaultStyle;
   /** Whether the bursts kill nodes just after their broadcasts. `kill` must be the only nemesis with short faults. */
   readonly followsBroadcasts?: boolean;
   /** If set, short faults are injected as quorum churn. Otherwise they come in bursts. */
@@ -149,7 +148,7 @@ export class Schedule {
       selections.some(corruptsData) ||
       this.#quiet !== undefined ||
       shortFaults?.churn !== undefined ||
-      shortFaults?.isStore === true
+      shortFaults?.style?.pollsRoles === true
     );
   }
 
@@ -204,22 +203,21 @@ export class Schedule {
       return new PeriodicScheduler(selection, this.#context, random.fork(selection.nemesis.name), plus(now, first));
     });
     if (shortFaults === undefined || withShortFaults.length === 0) return schedulers;
-    const { pace, within, isStore, isReal, followsBroadcasts, churn } = shortFaults;
+    const { pace, within, style = shortFaultStyles.protocol, followsBroadcasts, churn } = shortFaults;
     const plan = {
       selections: withShortFaults,
       pace,
-      isStore,
+      style,
       first: plus(now, nanoseconds(Math.ceil(pace / 2))),
       until: plus(now, within),
     };
     if (churn !== undefined)
-      return [...schedulers, new ChurnScheduler({ ...plan, ...churn, isReal }, this.#context, random.fork('shifts'))];
-    const Bursts =
-      isStore === true || isReal === true
-        ? TriggeredScheduler
-        : followsBroadcasts === true
-          ? BroadcastScheduler
-          : BurstScheduler;
+      return [...schedulers, new ChurnScheduler({ ...plan, ...churn }, this.#context, random.fork('shifts'))];
+    const Bursts = style.pollsRoles
+      ? TriggeredScheduler
+      : followsBroadcasts === true
+        ? BroadcastScheduler
+        : BurstScheduler;
     return [...schedulers, new Bursts(plan, this.#context, random.fork('strikes'))];
   }
 

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { microseconds, milliseconds, seconds } from '../../core/time.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';
 import { nemesis, nodes, run } from './testing/schedule-run.ts';
+import { shortFaultStyles } from './short-fault-style.ts';
 
 const killAll: Nemesis = {
   ...nemesis('kill', ['only']),
@@ -12,7 +13,7 @@ const seeds = Array.from({ length: 20 }, (_, seed) => seed);
 const runBursts = (seed: number, more: Partial<Parameters<typeof run>[0]> = {}) =>
   run({
     nemeses: [killAll],
-    shortFaults: { pace: seconds(1), within: seconds(20), isStore: true },
+    shortFaults: { pace: seconds(1), within: seconds(20), style: shortFaultStyles.service },
     stopAt: seconds(30),
     seed,
     ...more,

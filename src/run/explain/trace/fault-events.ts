@@ -18,6 +18,7 @@ import {
   scores,
   shorten,
 } from './story-event.ts';
+import { type StoryStyle, styleOf } from './story-style.ts';
 
 interface Wording {
   readonly subject: string;
@@ -78,7 +79,7 @@ function startAndEnd(fault: LoggedFault, score: number, sources: StorySources): 
   const { begin, begunAt, proof } = fault;
   const { focus, roles } = sources;
   const { kind } = begin.fault;
-  const { subject, start } = describe(begin.fault, begin.nodes, focus.isStore === true);
+  const { subject, start } = describe(begin.fault, begin.nodes, styleOf(focus));
   const endedAt = findEnd(fault, sources);
   const length = endedAt > focus.window.to ? null : formatElapsed(endedAt - begunAt);
   const lasts = length !== null && (kind === 'partition' || kind === 'pause' || kind === 'packets');
@@ -192,7 +193,7 @@ function findEnd({ begin, active, endedAt }: LoggedFault, { log, roles, messages
   return Math.max(active.to, (lastCut?.sentAt ?? 0) + 1);
 }
 
-function describe(fault: Fault, nodes: readonly string[], isStore: boolean): Wording {
+function describe(fault: Fault, nodes: readonly string[], style: StoryStyle): Wording {
   const names = joinNames(nodes);
   const [was, each] = nodes.length === 1 ? ['was', 'The'] : ['were', 'Each'];
   switch (fault.kind) {
@@ -210,7 +211,7 @@ function describe(fault: Fault, nodes: readonly string[], isStore: boolean): Wor
     case 'clock':
       return { subject: `${each} clock of ${names}`, start: describeSkew(fault.skew) };
     case 'disk':
-      return { subject: `${each} disk of ${names}`, start: describeProblem(fault.trouble, isStore) };
+      return { subject: `${each} disk of ${names}`, start: describeProblem(fault.trouble, style) };
     case 'corrupt':
       return { subject: `The data of ${names}`, start: 'was corrupted' };
     case 'admin':
@@ -299,11 +300,7 @@ function describeSkew(skew: ClockSkew): string {
   return `started to jump ${skew.type === 'strobe' ? 'back and forth' : 'back repeatedly'} by ${by}`;
 }
 
-function describeProblem(problem: DiskProblem, isStore: boolean): string {
-  if (isStore && problem.type === 'torn') return 'was set to lose power during the next write';
-  if (isStore && problem.type === 'sync-error') return 'was set to fail the next sync';
+function describeProblem(problem: DiskProblem, style: StoryStyle): string {
   if (problem.type === 'slow') return `started to take ${formatElapsed(problem.sync)} per sync`;
-  return { torn: 'was set to tear the next write', 'sync-error': 'was set to fail the next write', full: 'was full' }[
-    problem.type
-  ];
+  return problem.type === 'full' ? 'was full' : `was set to ${style.diskProblems[problem.type]}`;
 }

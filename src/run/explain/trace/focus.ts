@@ -6,12 +6,12 @@ import type { RunReport } from '../../../report/run-report.ts';
 import type { Disturbance } from '../../../report/shrinkage.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 import { findMissed } from '../incidents/summary.ts';
+import type { System } from '../../../protocol/system.ts';
 
 export interface Focus {
   readonly incident: Incident;
   readonly isShrunk: boolean;
-  /** Set if the nodes are the servers of a store. */
-  readonly isStore?: boolean;
+  readonly kind: System['kind'];
   /** Set if shrinking ended before it had tested which disturbances are needed. */
   readonly hasUntestedCauses?: boolean;
   readonly window: Interval;
@@ -39,7 +39,7 @@ export function findFocus(
   { shrunk, roles = [] }: Pick<RunReport, 'shrunk' | 'roles'>,
   operations: readonly Operation[],
   allFaults: readonly LoggedFault[],
-): Focus {
+): Omit<Focus, 'kind'> {
   const ids = new Set([
     ...(shrunk?.isComplete === true
       ? shrunk.neededFaults

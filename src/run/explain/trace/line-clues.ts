@@ -34,16 +34,13 @@ const storing = /^(?:applied|cached|committed|installed|stored) /;
 /** The lines of an election precede its result by at most this many nanoseconds. */
 const electionTime = 3e7;
 
-/**
- * Returns a function that tells why a line may be decisive. `takeover` is the election after the missed write. The
- * lines of a store are too varied to have clues.
- */
+/** Returns a function that tells why a line may be decisive. `takeover` is the election after the missed write. */
 export function clueFinder(
   focus: Focus,
   log: readonly LogLine[],
   takeover: RoleChange | undefined,
 ): (line: Line) => Clue | undefined {
-  const { incident, isStore, isShrunk, keys, firstInvocation } = focus;
+  const { incident, isShrunk, keys, firstInvocation } = focus;
   const [offending, missed] = [findOffending(incident.evidence), findMissed(incident.evidence)];
   const write = missed !== undefined && !effectsOf(missed).readOnly ? missed : undefined;
   const seen = new Set(offending && effectsOf(offending).reads.map(({ value }) => valueId(value)));
@@ -60,7 +57,7 @@ export function clueFinder(
   const answered = write === undefined ? (missed ?? offending) : offending;
   return (line) => {
     const { at, node, text, topic, isRestart, isDeciding } = line;
-    if (isStore === true || at < (write?.invokedAt ?? firstInvocation) || componentPrefix.test(text)) return undefined;
+    if (at < (write?.invokedAt ?? firstInvocation) || componentPrefix.test(text)) return undefined;
     // A correct node also loses unsynced records, so only a shrunk run shows that the loss matters. A stall
     // may need the restart alone, and misses no data.
     if (isShrunk && incident.evidence.kind !== 'progress' && / of [\d,]+ records? survived/.test(text))

@@ -6,12 +6,13 @@ import type { RoleChange } from '../../../report/incident.ts';
 import { type Focus, findKeyIn } from './focus.ts';
 import { formatSegment, toSegment } from './segments.ts';
 import { shorten } from './story-event.ts';
+import { styleOf } from './story-style.ts';
 
 /** A trace without its story. */
 export type CapturedMessages = Pick<MessageTrace, 'window' | 'messages' | 'leftOut' | 'pictures'>;
 
 /** The part of a run to capture. A pass has no incident. */
-export type Scope = Pick<Focus, 'window' | 'keys' | 'isStore' | 'evidence' | 'faults' | 'disturbances'> &
+export type Scope = Pick<Focus, 'window' | 'keys' | 'kind' | 'evidence' | 'faults' | 'disturbances'> &
   Partial<Pick<Focus, 'incident'>>;
 
 const defaultMaxMessages = 3_000;
@@ -59,14 +60,14 @@ export class MessageSample {
   }
 
   add({ frame, ...observed }: ObservedMessage): void {
-    const { window, disturbances, isStore, keys } = this.#focus;
+    const { window, disturbances, keys } = this.#focus;
     const { sentAt, receivedAt } = observed;
     if (sentAt > window.to || (receivedAt ?? sentAt) < window.from) return;
     const content = unwrap(decodeFrame(frame).body);
     const { type } = content;
     // The harness's own requests, such as inspections, are not part of the protocol.
     if (type.startsWith('harness/')) return;
-    const segment = isStore === true ? toSegment(content, keys) : null;
+    const segment = styleOf(this.#focus).hasSegments ? toSegment(content, keys) : null;
     const whole = segment === null ? { body: JSON.stringify(content) } : { body: formatSegment(segment), segment };
     const body = shorten(whole.body, maxBodyLength);
     const isPending = receivedAt !== null && receivedAt > window.to;

@@ -23,6 +23,7 @@ import type { CapturedMessages, Scope } from './message-sample.ts';
 import { findCandidates, tellPass } from './pass-story.ts';
 import { drawStates, keysOf, pictureSchema } from './state-pictures.ts';
 import { tellStory } from './story.ts';
+import { styleOf } from './story-style.ts';
 
 export const messagesFile = 'messages.json';
 
@@ -74,17 +75,17 @@ async function tracePass(
 ): Promise<(MessageTrace & Capture) | null> {
   const candidates = findCandidates(operations);
   if (candidates.length === 0) return null;
-  const isStore = system.kind === 'service';
+  const style = styleOf(system);
   const to = Math.max(...candidates.map(({ completedAt }) => completedAt));
   const keys = [...new Set(candidates.flatMap(keysOf))];
   const captured = await source(
-    { window: { from: 0, to }, keys, isStore, evidence: candidates, faults: [], disturbances: [] },
+    { window: { from: 0, to }, keys, kind: system.kind, evidence: candidates, faults: [], disturbances: [] },
     roles,
   );
   if (captured === null) return null;
   const log: LogLine[] = [];
-  if (system.kind === 'protocol') await readLogs((line) => void (line.at <= to && log.push(line)));
-  const story = tellPass({ candidates, messages: captured.messages, roles, log, isStore });
+  if (style.quotesLogsOfPass) await readLogs((line) => void (line.at <= to && log.push(line)));
+  const story = tellPass({ candidates, messages: captured.messages, roles, log, style });
   const end = story.at(-1)?.at;
   if (end === undefined) return null;
   const from = Math.min(...story.map(({ during }) => during.from));
@@ -92,7 +93,14 @@ async function tracePass(
   const all = captured.messages.filter(({ id, sentAt }) => ids.has(id) || (sentAt >= from && sentAt <= end));
   const messages = all.filter(({ id }, index) => ids.has(id) || index >= all.length - maxOtherMessages);
   const leftOut = captured.leftOut + all.length - messages.length;
-  return { ...captured, window: { from, to: end }, messages, leftOut, story, ...(isStore ? { isStore } : {}) };
+  return {
+    ...captured,
+    window: { from, to: end },
+    messages,
+    leftOut,
+    story,
+    ...(style.hasSegments ? { isStore: true } : {}),
+  };
 }
 
 async function traceFailure(
@@ -109,9 +117,8 @@ async function traceFailure(
   // themselves may have exhausted the memory.
   if (report.findings.some(({ kind, node }) => kind === 'runaway' && node === '')) return null;
   const marks = marksOf(events);
-  const isStore = test.system.kind === 'service';
   const faults = faultLog(marks);
-  const wanted = { ...findFocus(incident, report, operations, faults), isStore };
+  const wanted = { ...findFocus(incident, report, operations, faults), kind: test.system.kind };
   const captured = await source(wanted, roles);
   const focus = captured && fitFocus(wanted, captured.window);
   if (captured === null || focus === null) return null;
@@ -136,7 +143,7 @@ async function traceFailure(
     ...captured,
     story: tellStory(sources),
     faultEnds: findFaultEnds(sources),
-    ...(isStore ? { isStore, log } : {}),
+    ...(styleOf(focus).hasSegments ? { isStore: true, log } : {}),
   };
 }
 

@@ -3,6 +3,7 @@ import { type Operation, type PhraseStyle, phrase, effectsOf } from 'knossos-ts'
 import { formatElapsed } from '../../../core/time-format.ts';
 import { noKey } from '../../../core/ids.ts';
 import { clientId } from '../../../protocol/wire.ts';
+import { capabilitiesOf } from '../../../protocol/system-capabilities.ts';
 import type { TracedMessage } from '../../../report/message-trace.ts';
 import { findOffending } from '../incidents/summary.ts';
 import { valueId } from '../../judge/value-id.ts';
@@ -34,7 +35,7 @@ export function operationEvents(
   described: ReadonlySet<number>,
   isKeyLogged: boolean,
 ): readonly StoryEvent[] {
-  const { evidence, incident, isShrunk, isStore, window } = focus;
+  const { evidence, incident, isShrunk, window } = focus;
   const offending = findOffending(incident.evidence);
   // The last sentence describes the offending operation, but not the parts of a transaction.
   const isNew = (one: Operation): boolean => !described.has(one.id) && (one.id !== offending?.id || isTransaction(one));
@@ -51,14 +52,14 @@ export function operationEvents(
       return later < maxEvidence || isSource ? scores.evidence - later : scores.furtherEvidence - later;
     return isSource && !isKeyLogged ? scores.evidence : scores.furtherEvidence - 6 * later;
   };
+  const answered = capabilitiesOf(focus).hasClientLibrary ? [] : evidence.slice(-maxEvidence);
   const describe = (one: Operation, own: number): StoryEvent => toEvent(one, own, window.to, messages, evidence);
   return [
     ...evidence
       .filter(isNew)
       .toReversed()
       .map((one, later) => describe(one, score(one, later))),
-    // Skip the errors of a store's calls. They may come from the client library, so they do not show what the node did.
-    ...(isStore === true ? [] : evidence.slice(-maxEvidence)).flatMap((one) => lateErrorEvents(one, messages)),
+    ...answered.flatMap((one) => lateErrorEvents(one, messages)),
     ...others
       .filter(isNew)
       .toReversed()

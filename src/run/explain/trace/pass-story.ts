@@ -14,6 +14,7 @@ import { findKeyIn } from './focus.ts';
 import { toPredicate } from './line-prose.ts';
 import { keysOf } from './state-pictures.ts';
 import { logPrecision, shorten } from './story-event.ts';
+import type { StoryStyle } from './story-style.ts';
 
 const maxSteps = 8;
 const maxElectionRounds = 2;
@@ -32,13 +33,12 @@ export interface PassInput {
   readonly roles: readonly RoleChange[];
   /** The lines to quote. */
   readonly log: readonly LogLine[];
-  /** A store's threads hide which input caused a segment, so its segments are attributed by the key in their data. */
-  readonly isStore: boolean;
+  readonly style: StoryStyle;
 }
 
 /** Returns no steps if the messages include no complete operation. */
 export function tellPass(input: PassInput): readonly StorySentence[] {
-  const causes = new Causes(input.isStore ? [] : input.messages);
+  const causes = new Causes(input.style.hasSegments ? [] : input.messages);
   const example = input.candidates
     .flatMap((operation) => followOperation(operation, input, causes) ?? [])
     .toSorted((one, other) => one.score - other.score)
@@ -85,11 +85,7 @@ interface Example {
   readonly score: number;
 }
 
-function followOperation(
-  operation: Operation,
-  { messages, roles, isStore }: PassInput,
-  causes: Causes,
-): Example | null {
+function followOperation(operation: Operation, { messages, roles, style }: PassInput, causes: Causes): Example | null {
   const client: string = clientId(operation.process);
   const during = messages.filter(({ sentAt }) => sentAt >= operation.invokedAt && sentAt <= operation.completedAt);
   const reply = during.findLast(({ to, receivedAt }) => to === client && receivedAt !== null);
@@ -100,7 +96,7 @@ function followOperation(
   const chain = causes.chainTo(reply.from, stepOf(reply));
   const awaited = chain.filter((one) => !isOfClient(one) && stepOf(one) >= (request.receivedAt ?? 0));
   const related = causes.effectsOf([request, ...awaited]);
-  const keys = isStore ? keysOf(operation) : [];
+  const keys = style.hasSegments ? keysOf(operation) : [];
   const between = during.filter(
     (one) =>
       !isOfClient(one) &&
@@ -133,18 +129,14 @@ function followOperation(
 
 const isOfClient = ({ from, to }: TracedMessage): boolean => /^c\d+$/.test(from) || /^c\d+$/.test(to);
 
-function tellElection(
-  { roles, messages, isStore }: PassInput,
-  causes: Causes,
-  before: number,
-): readonly StorySentence[] {
+function tellElection({ roles, messages, style }: PassInput, causes: Causes, before: number): readonly StorySentence[] {
   const won = roles.find(({ leads }) => leads);
   if (won === undefined || won.at > before) return [];
   const last = messages.find(({ to, receivedAt }) => to === won.node && isLoggedAt(won.at, receivedAt ?? -Infinity));
   const at = last?.receivedAt ?? won.at;
   const related = causes.effectsOf(causes.chainTo(won.node, at));
   const votes = messages.filter((one) => related.has(one) && stepOf(one) < at && !isOfClient(one));
-  const text = `${won.node} ${isStore ? 'was first seen as' : won.at === 0 ? 'started as' : 'became'} ${nameRole(won)}.`;
+  const text = `${won.node} ${style.pollsRoles ? 'was first seen as' : won.at === 0 ? 'started as' : 'became'} ${nameRole(won)}.`;
   return [
     ...tellRounds(causes.toRounds(votes), maxElectionRounds, at - 2 * logPrecision, []),
     { ...toStep(text, at, []), actors: [won.node] },

@@ -7,7 +7,7 @@ import { tellStory } from './story.ts';
 import { crashFocus } from './testing/focus.ts';
 
 const ms = 1e6;
-const focus = crashFocus({ isStore: true });
+const focus = crashFocus({ kind: 'service' });
 
 function segment(
   at: number,

@@ -5,6 +5,7 @@ import type { TracedMessage } from '../../../report/message-trace.ts';
 import type { Focus } from './focus.ts';
 import { describeArrival, errorText, formatFields, groups, isDeadlock, linksTo } from './message-events.ts';
 import { type StoryEvent, type StorySources, roleAt, scores } from './story-event.ts';
+import { capabilitiesOf } from '../../../protocol/system-capabilities.ts';
 
 const minRepetitions = 3;
 const maxOngoing = 3;
@@ -81,7 +82,8 @@ function idleCandidateEvent(
 const isResult = ({ body }: TracedMessage): boolean => /"code":2[012]\b/.test(body);
 
 /** Describes the two most frequent errors that clients received during a stall. */
-function errorEvents(messages: readonly TracedMessage[], { incident, isStore }: Focus): readonly StoryEvent[] {
+function errorEvents(messages: readonly TracedMessage[], { incident, kind }: Focus): readonly StoryEvent[] {
+  const { hasClientLibrary } = capabilitiesOf({ kind });
   const errors = messages.filter(
     (one) => one.sentAt >= incident.window.from && errorText(one) !== null && !isResult(one),
   );
@@ -96,9 +98,8 @@ function errorEvents(messages: readonly TracedMessage[], { incident, isStore }: 
         at: last.sentAt,
         from: group[0].sentAt,
         score: scores.repeatedError - 25 * index,
-        // The error of a store's call may come from the client library instead of the node.
-        subject: isStore === true ? `Calls to ${last.from}` : last.from,
-        action: `${isStore === true ? 'ended' : 'answered clients'} repeatedly with ${errorText(last)}`,
+        subject: hasClientLibrary ? `Calls to ${last.from}` : last.from,
+        action: `${hasClientLibrary ? 'ended' : 'answered clients'} repeatedly with ${errorText(last)}`,
       };
     });
 }

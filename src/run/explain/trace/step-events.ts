@@ -16,11 +16,9 @@ import { findMissed, findOffending } from '../incidents/summary.ts';
 import { valueId } from '../../judge/value-id.ts';
 import type { Focus } from './focus.ts';
 import { clueFinder, comparesLogs, harmfulClues, namesValue } from './line-clues.ts';
-import { componentPrefix } from './line-prose.ts';
 import { describeArrival, findLastMessage, isIrregular, isNeeded, scoreArrivals } from './message-events.ts';
 import { messagesOf } from './operation-events.ts';
 import { findRoutineLines, repeatsMessage, repeatsRole } from './routine-lines.ts';
-import { limitQuotations, scoreServerLine } from './server-lines.ts';
 import { findAcknowledgedBeyond, findLaterRole } from './stale-messages.ts';
 import {
   type Clue,
@@ -33,6 +31,7 @@ import {
   scores,
 } from './story-event.ts';
 import { findUnreachable } from './write-events.ts';
+import { styleOf } from './story-style.ts';
 
 interface Step {
   readonly node: string;
@@ -52,8 +51,6 @@ interface ScoredLine {
   readonly clue: Clue | undefined;
   score: number;
 }
-
-const maxLinesPerStep = 2;
 
 /** A step has a second line only if both fit in this many characters. */
 const maxStepLength = 150;
@@ -96,8 +93,7 @@ export function stepEvents(sources: StorySources): readonly StoryEvent[] {
     const clue = clues.find((one) => found.includes(one));
     return { ...event, clue, ...(suspicion === undefined ? {} : { result: `${event.result}, ${suspicion}` }) };
   });
-  const merged = [...mergeAcrossNodes(events), ...forgottenTermEvents(sources)];
-  return focus.isStore === true ? limitQuotations(merged) : merged;
+  return styleOf(focus).limitSteps([...mergeAcrossNodes(events), ...forgottenTermEvents(sources)]);
 }
 
 /** Whether the failure needs the message to be late, and its recipient was in a later term or went on to crash. */
@@ -134,7 +130,7 @@ function staleSnapshotEvent({ node, at, message, lines }: Step, { focus, message
  * means nothing, because a node need not store a term before it acts in it.
  */
 function forgottenTermEvents({ roles, focus }: StorySources): readonly StoryEvent[] {
-  if (focus.isStore === true || focus.incident.warning !== undefined) return [];
+  if (styleOf(focus).pollsRoles || focus.incident.warning !== undefined) return [];
   const known = roles.filter(({ at, term, role }) => at <= focus.window.to && (term !== null || role === ''));
   const leaders = known.filter(({ leads }) => leads);
   const reuse = leaders.findLast(({ node, term }, index) =>
@@ -171,11 +167,11 @@ function explainTakeover(
   sources: StorySources,
 ): string | undefined {
   if (missed?.node === undefined) return undefined;
-  const { isStore, incident } = sources.focus;
+  const { focus } = sources;
   const completed = `completed the ${phrase(missed, 'noun')}`;
   if (findUnreachable(missed, sources).includes(node))
     return `after being unreachable when ${missed.node} ${completed}`;
-  return isStore === true && findOffending(incident.evidence)?.node === node && node !== missed.node
+  return !styleOf(focus).parsesLogs && findOffending(focus.incident.evidence)?.node === node && node !== missed.node
     ? `${formatElapsed(at - missed.completedAt)} after ${missed.node} had ${completed}`
     : undefined;
 }
@@ -215,13 +211,10 @@ function collectSteps(
     steps.set(stepId(node, at), step);
     return step;
   };
+  const { parsesLogs } = styleOf(focus);
   const hasMemberChanges = focus.faults.some(({ begin }) => begin.fault.kind === 'membership');
   for (const { node, at, text } of log) {
-    if (
-      focus.isStore !== true &&
-      (repeatsMessage(text) || repeatsRole(text) || isCrashOutput({ node, at, text }, focus))
-    )
-      continue;
+    if (parsesLogs && (repeatsMessage(text) || repeatsRole(text) || isCrashOutput({ node, at, text }, focus))) continue;
     if (isIncidentSuspicion({ node, at, text }, focus)) continue;
     if (!isLifecycleLine(text))
       getStep(node, at).lines.push(hasMemberChanges ? text : text.replace(/; members are [^;]*$/, ''));
@@ -299,24 +292,24 @@ function scoreLines(
       : [];
   const namesObject = (text: string): boolean =>
     objects.some((object) => ` ${wordsOf(text).join(' ')} `.includes(` ${object} `));
-  const findClue = clueFinder(focus, sources.log, takeover);
+  const { parsesLogs, scoreLine } = styleOf(focus);
+  const findClue = parsesLogs ? clueFinder(focus, sources.log, takeover) : undefined;
   const lines = all.flatMap((line): ScoredLine[] => {
     const { step, text, topic } = line;
-    const clue = findClue({ ...step, text, topic, isDeciding: deciding.has(step) });
-    const isElection = topic !== 'unrelated' && focus.isStore !== true && comparesLogs({ ...step, text }, takeover);
+    const clue = findClue?.({ ...step, text, topic, isDeciding: deciding.has(step) });
+    const isElection = topic !== 'unrelated' && parsesLogs && comparesLogs({ ...step, text }, takeover);
     if (routine.has(line) && !isUnusual(step) && !isElection && clue !== 'repeated-write') return [];
     const isRelated = topic === 'related';
     const score =
       (clue !== undefined && harmfulClues.has(clue) ? lineScores.undoing : 0) +
-      (isElection ? lineScores.takeover : 0) -
-      (!isRelated && componentPrefix.test(text) && focus.isStore !== true ? lineScores.otherKey : 0) +
+      (isElection ? lineScores.takeover : 0) +
       lineScores.base +
       (namesObject(text) ? lineScores.key + lineScores.value : 0) +
       (isRelated ? lineScores.key : 0) -
       (topic === 'unrelated' && !deciding.has(step) ? lineScores.otherKey : 0) +
       (isRelated && namesValue(text, keys, values) ? lineScores.value : 0) +
       (incident.nodes.includes(step.node) ? lineScores.node : 0) +
-      (focus.isStore === true ? scoreServerLine(text) : step.isRestart ? lineScores.restart : 0) -
+      scoreLine(text, { isRelated, isRestart: step.isRestart }) -
       (step.at < firstAction ? lineScores.early : 0) +
       (deciding.has(step) ? lineScores.response : 0) +
       (isIrregular(step.message, focus) ? lineScores.irregular : 0);
@@ -381,18 +374,17 @@ function toEvent(
   roleScore: number,
 ): StoryEvent | null {
   const { node, at, message, role, arrivalScore = 0 } = step;
-  const isStore = focus.isStore === true;
-  // A server's role is polled, so only the time of the report is known, not that of the change.
-  const change = role && `${isStore ? 'reported that it was' : 'became'} ${describeRole(role)}`;
+  const { parsesLogs, pollsRoles, hasSegments, maxLinesPerStep } = styleOf(focus);
+  const change = role && `${pollsRoles ? 'reported that it was' : 'became'} ${describeRole(role)}`;
   // Prefer the node's own log line about its new role, which may have more detail, such as who voted for it.
   const account =
-    role && !isStore ? step.lines.find((text) => text.startsWith(`became ${nameRole(role)} `)) : undefined;
+    role && parsesLogs ? step.lines.find((text) => text.startsWith(`became ${nameRole(role)} `)) : undefined;
   const showsArrival =
-    message !== undefined && (arrivalScore > 0 || (focus.isShrunk && !isStore && isIrregular(message, focus)));
+    message !== undefined && (arrivalScore > 0 || (focus.isShrunk && !hasSegments && isIrregular(message, focus)));
   const best = scored
     .filter(({ text, score }) => text !== account && score > lineScores.threshold)
     .toSorted((one, other) => other.score - one.score)
-    .slice(0, isStore || showsArrival || role !== undefined ? 1 : maxLinesPerStep);
+    .slice(0, showsArrival || role !== undefined ? 1 : maxLinesPerStep);
   const top = best[0]?.score ?? 0;
   const included = best.filter(
     ({ score }, index) =>
@@ -411,8 +403,8 @@ function toEvent(
     clue: clues.find((clue) => included.some((line) => line.clue === clue)),
     subject: node,
     ...(showsArrival ? { action: describeArrival(message, messages) + state } : {}),
-    lines: isStore ? lines : lines.map((text) => withOwnTerm(text, roleAt(roles, node, at))),
-    isQuoted: isStore,
+    lines: parsesLogs ? lines.map((text) => withOwnTerm(text, roleAt(roles, node, at))) : lines,
+    isQuoted: !parsesLogs,
     ...(change === undefined || account !== undefined ? {} : { result: change }),
     actors: [node],
   };

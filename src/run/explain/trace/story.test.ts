@@ -101,7 +101,7 @@ test('a story dates a restart by the log, and omits restarts after faults that a
 test('a story says what a server lost with its power', () => {
   const fault = logged(1, { kind: 'kill', nodes: [n1], power: true }, [n1], 100, 2000);
   const proof = { held: true, text: 'n1: lost power; n1 lost 600 unsynced bytes in wal' };
-  const [first] = tell({ focus: crashFocus({ isStore: true, faults: [{ ...fault, proof }] }) });
+  const [first] = tell({ focus: crashFocus({ kind: 'service', faults: [{ ...fault, proof }] }) });
   expect(first?.text).toBe('n1 lost power and, with it, 600 unsynced bytes in wal.');
 });
 
@@ -256,7 +256,7 @@ test("a story marks the answer of a deposed leader, in the system's own words", 
 
 test('a story marks an acknowledgment without a majority, but only if the partition covered the write', () => {
   const cut = [n1, n3].map((other) => [n2, other] as const);
-  const sources = { focus: staleRead({ isStore: true }), roles: [leader(0, n2, 1), leader(500, n1, 2)] };
+  const sources = { focus: staleRead({ kind: 'service' }), roles: [leader(0, n2, 1), leader(500, n1, 2)] };
   const cutAt = (from: number) =>
     marked({ ...sources, faults: [logged(1, { kind: 'partition', cut }, [n2], from, 800)] });
   expect([cutAt(200), cutAt(305)]).toMatchInlineSnapshot(`
@@ -336,7 +336,7 @@ test('a story marks a vote only if the candidate lacked a committed entry', () =
 test("a story marks a store's acknowledgment only if it preceded the replication", () => {
   const segment = { connection: 1, port: 1, bytes: 9, isBinary: true, text: '' };
   const sentAt = (at: number) =>
-    keyStep({ focus: staleRead({ isStore: true }), messages: [{ ...sent(at, n2, n3, { type: 'data' }), segment }] });
+    keyStep({ focus: staleRead({ kind: 'service' }), messages: [{ ...sent(at, n2, n3, { type: 'data' }), segment }] });
   expect([sentAt(310), sentAt(302)]).toMatchInlineSnapshot(`
     [
       "n2 acknowledged process 1's write of 1 before any other node had received it.",

@@ -14,6 +14,7 @@ import { stallEvents } from './stall-events.ts';
 import { stepEvents } from './step-events.ts';
 import { type StoryEvent, type StorySources, afterLines, clues } from './story-event.ts';
 import { writeEvents } from './write-events.ts';
+import { styleOf } from './story-style.ts';
 
 const maxSentences = 8;
 
@@ -76,7 +77,7 @@ export function tellStory(sources: StorySources): readonly StorySentence[] {
 /** Returns the events in time order. */
 function collectEvents(sources: StorySources): readonly StoryEvent[] {
   const { focus, nodes, messages, log, classify } = sources;
-  const isKeyLogged = focus.isStore !== true && log.some(({ text }) => classify(text) === 'related');
+  const isKeyLogged = styleOf(focus).parsesLogs && log.some(({ text }) => classify(text) === 'related');
   const writes = writeEvents(sources, isKeyLogged);
   const described = new Set(writes.flatMap(({ operations = [] }) => operations));
   return [

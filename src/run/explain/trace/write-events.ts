@@ -12,6 +12,7 @@ import { findMissed, findOffending, nameOperation } from '../incidents/summary.t
 import { errorText } from './message-events.ts';
 import { linksToOperation, messagesOf } from './operation-events.ts';
 import { type StoryEvent, type StorySources, afterLines, logPrecision, roleAt, scores } from './story-event.ts';
+import { styleOf } from './story-style.ts';
 
 export function writeEvents(sources: StorySources, isKeyLogged: boolean): readonly StoryEvent[] {
   const { evidence } = sources.focus.incident;
@@ -20,7 +21,7 @@ export function writeEvents(sources: StorySources, isKeyLogged: boolean): readon
   return [
     ...(missed === undefined ? [] : acknowledgmentEvent(missed, sources, isKeyLogged)),
     ...answerEvent(offending, missed, sources, isKeyLogged),
-    ...(isKeyLogged || sources.focus.isStore === true ? [] : copyEvents(offending, missed, sources)),
+    ...(isKeyLogged || styleOf(sources.focus).hasSegments ? [] : copyEvents(offending, missed, sources)),
   ];
 }
 
@@ -42,7 +43,7 @@ function findServer(operation: Operation, { roles, messages, focus }: StorySourc
   const receivedAt = messagesOf(operation, messages).findLast(({ to }) => to === node)?.receivedAt ?? at;
   const [before, after] = [roleAt(roles, node, receivedAt - logPrecision), roleAt(roles, node, at + logPrecision)];
   if (
-    focus.isStore !== true &&
+    !styleOf(focus).pollsRoles &&
     !effectsOf(operation).readOnly &&
     receivedAt < at &&
     before?.leads === true &&

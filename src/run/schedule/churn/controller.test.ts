@@ -5,6 +5,7 @@ import { seeded } from '../../../core/random.ts';
 import { type Instant, instant, milliseconds, plus, seconds } from '../../../core/time.ts';
 import { noLimits } from '../../../nemesis/bounds.ts';
 import type { ScheduleEffects } from '../fault-record.ts';
+import { shortFaultStyles } from '../short-fault-style.ts';
 import type { Nemesis, ChurnHook } from '../../../nemesis/nemesis.ts';
 import { ChurnFaults } from './transitions.ts';
 import { ChurnController } from './controller.ts';
@@ -63,7 +64,15 @@ function makeController(seed: number, preset?: ChurnPreset, selected = withHooks
     nextFault: () => ++faults,
   };
   const selections = [{ nemesis: selected, variants: selected.variants }];
-  const plan = { selections, pace: seconds(1), first: now, until: instant(1e12), transitions: 100, preset };
+  const plan = {
+    selections,
+    style: shortFaultStyles.protocol,
+    pace: seconds(1),
+    first: now,
+    until: instant(1e12),
+    transitions: 100,
+    preset,
+  };
   const [cluster, random] = [new ClusterView(nodes), seeded(seed)];
   for (const node of nodes) cluster.observe(node, node === n1 ? leader(1) : follower);
   if (preset !== undefined) cluster.recordRead(n2);

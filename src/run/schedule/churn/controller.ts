@@ -96,8 +96,7 @@ export class ChurnController {
     this.#cluster = cluster;
     this.#random = random;
     const canReconfigure = plan.selections.some(({ nemesis }) => nemesis.churn?.request !== undefined);
-    const withLeaders =
-      plan.isStore === true || plan.isReal === true ? 'store' : canReconfigure ? 'reconfiguring' : 'leaderBased';
+    const withLeaders = plan.style.pollsRoles ? 'store' : canReconfigure ? 'reconfiguring' : 'leaderBased';
     const kind = cluster.hasLeaders ? withLeaders : 'leaderless';
     this.#profile = this.#baseProfile = drawChurnProfile(kind, random.fork('style'), plan.preset);
     this.#clients = new ChurnClients(

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { milliseconds, seconds } from '../../../core/time.ts';
 import type { Nemesis } from '../../../nemesis/nemesis.ts';
 import { nemesis, run } from '../testing/schedule-run.ts';
+import { shortFaultStyles } from '../short-fault-style.ts';
 
 const pausing: Nemesis = {
   ...nemesis('pausing', ['only']),
@@ -95,7 +96,7 @@ test('the churn of a simulated store goes on until a write has succeeded', () =>
   const shortFaults = {
     pace: seconds(1),
     within: seconds(200),
-    isStore: true,
+    style: shortFaultStyles.service,
     churn: { transitions: 2, functions: [] },
   };
   const late = writes.filter(({ at }) => at < seconds(0.11) || at > seconds(60));

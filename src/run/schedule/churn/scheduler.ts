@@ -88,10 +88,8 @@ export class ChurnScheduler extends FaultScheduler<Stage> {
     const mayEnd = this.#plan.endsAtStall === true && this.#hasWritten;
     const stall = mayEnd ? stage.controller.checkStall(now, effects) : 'none';
     if (stall === 'waiting') return;
-    // For a simulated store, or without a warmup, continue until a write has succeeded. Such a run has few transitions,
-    // and would test nothing if they all passed before the system had started or recovered.
-    const isShort = this.#skipsWarmup || (this.#plan.isStore === true && this.#plan.isReal !== true);
-    const needsWrite = isShort && !this.#hasWritten;
+    // A short churn, or one without a warmup, continues until a write has succeeded. Otherwise it might test nothing.
+    const needsWrite = (this.#skipsWarmup || this.#plan.style.hasShortChurn) && !this.#hasWritten;
     if (stall === 'none' && (needsWrite || stage.controller.transitionCount < this.#plan.transitions))
       return this.#inspect(now, stage.controller, effects);
     this.stage = null;

@@ -42,7 +42,7 @@ export interface Transition {
 
 /** The inputs that a nemesis needs to plan a fault. */
 export interface PlanningContext
-  extends Pick<ShortFaultPlan, 'selections' | 'pace' | 'isStore'>, Pick<ShortFaultContext, 'isolation'> {
+  extends Pick<ShortFaultPlan, 'selections' | 'pace' | 'style'>, Pick<ShortFaultContext, 'isolation'> {
   readonly view: NemesisView;
   /** The nodes of the replication group that the faults aim at. Default: all nodes. */
   readonly groupNodes?: readonly NodeId[] | undefined;
@@ -160,7 +160,7 @@ function planSideline(state: ChurnState, isComplete: boolean): ChurnFault | null
 export function planChurnFault(
   hook: HookName,
   nodes: readonly NodeId[],
-  { view, selections, pace, isStore, groupNodes, isolation }: PlanningContext,
+  { view, selections, pace, style, groupNodes, isolation }: PlanningContext,
 ): ChurnFault | null {
   const capable = selections.filter(({ nemesis }) => hook === 'shortFault' || nemesis.churn?.[hook] !== undefined);
   if (capable.length === 0 || nodes.length === 0) return null;
@@ -176,8 +176,8 @@ export function planChurnFault(
   const scope = groupNodes === undefined || nemesis.needs.includes('partition') ? view : { ...view, nodes: groupNodes };
   const planned =
     hook === 'shortFault'
-      ? nemesis.shortFault?.(view.random.pick(nodes), scope, { pace, variants, isStore })
-      : nemesis.churn?.[hook]?.(nodes, view, { pace, variants, isStore, isolation });
+      ? nemesis.shortFault?.(view.random.pick(nodes), scope, { pace, variants, ...style.context })
+      : nemesis.churn?.[hook]?.(nodes, view, { pace, variants, ...style.context, isolation });
   const variant = hook === 'shortFault' ? shortFaultVariant : hook;
   return planned === undefined || planned === null ? null : { nemesis: nemesis.name, variant, ...planned };
 }
@@ -270,11 +270,7 @@ export function drawWaitPlan(
  */
 type Slot = 'sideline' | 'lag' | 'freeze' | NodeId;
 
-export interface ChurnFaultsPlan
-  extends ShortFaultPlan, Pick<NemesisView, 'membership'>, Pick<PlanningContext, 'groupNodes'> {
-  /** See `ShortFaultOptions`. */
-  readonly isReal?: boolean | undefined;
-}
+export type ChurnFaultsPlan = ShortFaultPlan & Pick<NemesisView, 'membership'> & Pick<PlanningContext, 'groupNodes'>;
 
 /** The maximum number of pending operator requests. The leader would only reject further ones. */
 const maxPendingRequests = 2;
@@ -318,9 +314,9 @@ export class ChurnFaults {
 
   planningContext(inspections: NemesisView['inspections'] = this.#cluster.inspections): PlanningContext {
     const { active, nodes, assumes } = this.#context;
-    const { selections, pace, isStore, membership, groupNodes } = this.#plan;
+    const { selections, pace, style, membership, groupNodes } = this.#plan;
     const view = { nodes, inspections, active: [...active.values()], random: this.#random, assumes, membership };
-    return { view, selections, pace, isStore, groupNodes };
+    return { view, selections, pace, style, groupNodes };
   }
 
   /**
@@ -331,16 +327,13 @@ export class ChurnFaults {
     const { active, nodes, assumes } = this.#context;
     const faults = [...active.values(), planned].map(({ fault }) => fault);
     if (explainExcess(assumes, faults, nodes) !== null) return null;
-    if (this.#plan.isReal === true && this.#hitsStoppedNode(planned)) return null;
+    if (!this.#plan.style.stopsNodesTwice && this.#hitsStoppedNode(planned)) return null;
     this.#used.add(planned.nemesis);
     if (planned.fault.kind === 'kill') for (const node of planned.fault.nodes) this.#cluster.forget(node);
     return this.tracker.start(now, planned, () => until, effects);
   }
 
-  /**
-   * Whether the fault kills or pauses a node that is already killed or paused. Such a fault cannot be confirmed on real
-   * nodes.
-   */
+  /** Whether the fault kills or pauses a node that is already killed or paused. */
   #hitsStoppedNode(planned: ChurnFault): boolean {
     const lasting = [...this.#context.active.values()].filter(({ id }) => this.tracker.stageOf(id) !== 'ending');
     const stopped = new Set(lasting.flatMap(({ fault }) => stoppedNodes(fault)));

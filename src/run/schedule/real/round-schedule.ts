@@ -11,6 +11,7 @@ import type { ScheduleEffects } from '../fault-record.ts';
 import { type FaultSchedule, Schedule, type ScheduleInput, type SchedulePlan } from '../schedule.ts';
 import { earlier } from '../scheduler.ts';
 import { type NemesisSelection, callsAdmin } from '../selection.ts';
+import { type ShortFaultStyle, onRealNodes } from '../short-fault-style.ts';
 import { type FaultPattern, canChurn, hasRealShortFaults } from './pattern.ts';
 import { RolePoller, pollingRound } from './role-poller.ts';
 import { ShortRound } from './short-round.ts';
@@ -20,7 +21,7 @@ export interface RoundOptions extends Pick<ChurnOptions, 'hasByzantineQuorums'> 
   /** The longest timeout of the system. */
   readonly pace: Duration;
   readonly timeLimit: Duration;
-  readonly isStore: boolean;
+  readonly style: ShortFaultStyle;
 }
 
 type Stage =
@@ -139,7 +140,7 @@ export class RoundSchedule implements FaultSchedule {
    * in turn. With the `mixed` pattern, the run switches between churn and bursts once every group has had a round.
    */
   #createShortRound(now: Instant): ShortRound {
-    const { pattern, pace, isStore, hasByzantineQuorums } = this.#options;
+    const { pattern, pace, style, hasByzantineQuorums } = this.#options;
     const { inspections } = this.#poller;
     const index = this.#shortRounds++;
     const groups = [...splitByGroup(inspections)];
@@ -163,7 +164,7 @@ export class RoundSchedule implements FaultSchedule {
       selections,
       random: this.#plan.random.fork(`round ${index}`),
       lastFaultId: this.#lastFaultId,
-      shortFaults: { pace, isStore, isReal: true, ...faults },
+      shortFaults: { pace, style: { ...style, ...onRealNodes }, ...faults },
     };
     return new ShortRound(now, plan, inspections, group);
   }

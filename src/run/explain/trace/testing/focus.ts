@@ -21,6 +21,7 @@ const crash: Incident = {
 /** Returns the focus of a shrunk run in which n1 crashes after one second. */
 export const crashFocus = (more: Partial<Focus> = {}): Focus => ({
   incident: crash,
+  kind: 'protocol',
   isShrunk: true,
   window,
   keys: ['k1'],
