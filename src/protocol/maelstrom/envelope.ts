@@ -19,7 +19,7 @@ const markInexact = (token: string): string =>
 /** Formats a value from a message as the program wrote it. */
 export const formatJson = (value: unknown): string => unmarkNumbers(JSON.stringify(value));
 
-const isObject = (value: unknown): value is JsonObject =>
+export const isObject = (value: unknown): value is JsonObject =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /**

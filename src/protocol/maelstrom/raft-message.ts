@@ -4,7 +4,7 @@
  */
 import type { Json } from '../../core/json.ts';
 import type { SystemOptions } from '../protocol.ts';
-import type { JsonObject } from './envelope.ts';
+import { type JsonObject, isObject } from './envelope.ts';
 
 export interface RaftMessage {
   /** `append` includes heartbeats. The term of a `pre-vote` may not have started. */
@@ -51,8 +51,6 @@ const names = {
 type Fields = Map<string, Json | undefined>;
 
 const normalize = (name: string): string => name.toLowerCase().replaceAll(/[_-]/g, '');
-const isObject = (value: unknown): value is JsonObject =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 const pick = (fields: Fields, candidates: readonly string[]): Json | undefined =>
   fields.get(candidates.find((name) => fields.has(name)) ?? '');
 const asNumber = (value: Json | undefined): number | null => (typeof value === 'number' ? value : null);

@@ -4,13 +4,10 @@
  * the function's last successful call, which needs no help from the environment.
  */
 import type { NodeId } from '../../core/ids.ts';
-import type { Inspection } from '../../core/inspection.ts';
 import type { Random } from '../../core/random.ts';
 import { type Instant, nanoseconds, plus } from '../../core/time.ts';
-import type { Result } from '../../environments/faults.ts';
 import type { NemesisVariant, NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
 import type { FaultRecord, ScheduleEffects } from './fault-record.ts';
-import { FaultTracker } from './fault-tracker.ts';
 import { VariantBag, fitsActiveFaults } from './periodic-scheduler.ts';
 import { FaultScheduler } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
@@ -47,7 +44,7 @@ const maxLateness = 5;
 const attemptsPerNode = 5;
 
 export class AdminScheduler extends FaultScheduler<Stage> {
-  readonly tracker: FaultTracker;
+  protected override readonly endsAtLastResponse = true;
   readonly #admin: NemesisSelection;
   readonly #kills: readonly NemesisSelection[];
   readonly #random: Random;
@@ -56,7 +53,6 @@ export class AdminScheduler extends FaultScheduler<Stage> {
   readonly #durations = new Map<string, number>();
   #awaitsFault: boolean;
   #hasKilled = false;
-  #isStopped = false;
 
   constructor({ admin, selections, start, awaitsFault }: AdminPlan, context: SchedulerContext, random: Random) {
     super(context);
@@ -65,13 +61,7 @@ export class AdminScheduler extends FaultScheduler<Stage> {
     this.#kills = selections.filter(({ nemesis }) => nemesis.needs.includes('kill'));
     this.#random = random;
     this.#bag = new VariantBag(admin.variants, random.fork('bag'));
-    this.tracker = new FaultTracker(context, (now, fault) => this.#ended(now, fault));
     this.#pauseIfIdle(start);
-  }
-
-  override stop(now: Instant, effects: ScheduleEffects): void {
-    this.#isStopped = true;
-    super.stop(now, effects);
   }
 
   protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
@@ -84,15 +74,6 @@ export class AdminScheduler extends FaultScheduler<Stage> {
       this.round.open(effects);
     }
     this.#pauseIfIdle(now);
-  }
-
-  protected override onResponse(
-    now: Instant,
-    _node: NodeId,
-    _result: Result<Inspection>,
-    effects: ScheduleEffects,
-  ): void {
-    if (this.round.isComplete && this.stage !== null) this.endStage(now, this.stage, effects);
   }
 
   #call(now: Instant, effects: ScheduleEffects): void {
@@ -128,13 +109,13 @@ export class AdminScheduler extends FaultScheduler<Stage> {
     this.tracker.start(now, kill, (killedAt) => this.#after(killedAt, times.downtime), effects);
   }
 
-  #ended(now: Instant, { fault, variant, confirmation, startAt }: FaultRecord): void {
+  protected override onEnded(now: Instant, { fault, variant, confirmation, startAt }: FaultRecord): void {
     if (fault.kind === 'admin' && confirmation?.ok === true) this.#durations.set(variant, now - startAt);
     this.#pauseIfIdle(now);
   }
 
   #pauseIfIdle(now: Instant): void {
-    if (this.#isStopped || this.until !== null) return;
+    if (this.isStopped || this.until !== null) return;
     this.stage = { kind: 'pausing', until: this.#after(now, this.#hasKilled ? times.recovery : times.pause) };
     this.#hasKilled = false;
   }

@@ -6,12 +6,11 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
-import { type Instant, microseconds, nanoseconds, plus } from '../../core/time.ts';
+import { type Instant, microseconds, plus } from '../../core/time.ts';
 import type { Trigger } from '../../environments/faults.ts';
 import { explainExcess } from '../../nemesis/bounds.ts';
 import { type ScheduleEffects, shortFaultVariant } from './fault-record.ts';
-import type { ShortFaultPlan } from './fault-rotation.ts';
-import { FaultTracker } from './fault-tracker.ts';
+import { type ShortFaultPlan, afterPaces } from './fault-rotation.ts';
 import { FaultScheduler } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 
@@ -30,7 +29,6 @@ type Stage = { readonly until: Instant } & (
 const times = { learning: 0.5, awaiting: 0.15, restart: 0.005, outage: 1.3, recovery: 0.1 };
 
 export class BroadcastScheduler extends FaultScheduler<Stage> {
-  readonly tracker: FaultTracker;
   readonly #plan: ShortFaultPlan;
   readonly #random: Random;
   /** The probability that the first node of a burst restarts immediately. */
@@ -45,7 +43,6 @@ export class BroadcastScheduler extends FaultScheduler<Stage> {
 
   constructor(plan: ShortFaultPlan, context: SchedulerContext, random: Random) {
     super(context);
-    this.tracker = new FaultTracker(context);
     this.#plan = plan;
     this.#random = random;
     this.#quickRestarts = random.pick([0.3, 0.9, 1]);
@@ -74,20 +71,20 @@ export class BroadcastScheduler extends FaultScheduler<Stage> {
     const random = this.#random;
     if (stage.kind === 'starting') {
       effects.watchTriggers(0);
-      return { kind: 'learning', until: this.#after(now, times.learning) };
+      return { kind: 'learning', until: afterPaces(now, times.learning, this.#plan) };
     }
     if (now >= this.#plan.until) return null;
     if (stage.kind === 'first-kill') return this.#startBurst(now, stage.first, stage.node, effects);
     if (stage.kind !== 'second-kill' && this.#routine.size > 0) {
       const first = pickWeighted([...this.#routine], (name) => (1 + this.#novelty(name)) ** 2, random);
-      return { kind: 'awaiting', first, until: this.#after(now, times.awaiting) };
+      return { kind: 'awaiting', first, until: afterPaces(now, times.awaiting, this.#plan) };
     }
     // Usually restart the node at once. It may then reveal its decision before the other nodes decide without it.
     const duration = random.chance(0.7) ? times.restart : times.outage;
     // This is either the second kill, or no broadcast has been seen because the node has no peers. In the latter case,
     // kill a random node without waiting for a trigger.
     this.#kill(now, stage.kind === 'second-kill' ? stage.node : random.pick(this.context.nodes), duration, effects);
-    return { kind: 'resting', until: this.#after(now, duration + times.recovery) };
+    return { kind: 'resting', until: afterPaces(now, duration + times.recovery, this.#plan) };
   }
 
   #startBurst(now: Instant, first: string, node: NodeId, effects: ScheduleEffects): Stage {
@@ -98,11 +95,11 @@ export class BroadcastScheduler extends FaultScheduler<Stage> {
     // Sometimes kill a second node at a random time instead of after a broadcast. A node may act on a timeout during
     // the outage without sending anything.
     if (duration === times.outage && others.length > 0 && random.chance(0.7))
-      return { kind: 'second-kill', node: random.pick(others), until: this.#after(now, random.unit()) };
+      return { kind: 'second-kill', node: random.pick(others), until: afterPaces(now, random.unit(), this.#plan) };
     const effectsOfFirst = this.#effectsOf(first);
     const second =
       effectsOfFirst.length === 0 ? null : pickWeighted(effectsOfFirst, (name) => this.#rarity(name), random);
-    return { kind: 'recovering', first, node, second, until: this.#after(now, duration + times.recovery) };
+    return { kind: 'recovering', first, node, second, until: afterPaces(now, duration + times.recovery, this.#plan) };
   }
 
   #effectsOf(first: string): readonly string[] {
@@ -125,13 +122,9 @@ export class BroadcastScheduler extends FaultScheduler<Stage> {
     const { active, assumes, nodes } = this.context;
     const fault = { kind: 'kill', nodes: [node] } as const;
     if (explainExcess(assumes, [...[...active.values()].map((one) => one.fault), fault], nodes) !== null) return;
-    const until = Math.min(this.#after(now, duration), this.#plan.until) as Instant;
+    const until = Math.min(afterPaces(now, duration, this.#plan), this.#plan.until) as Instant;
     const planned = { nemesis: 'kill', variant: shortFaultVariant, fault, targets: node, nodes: fault.nodes };
     this.tracker.start(now, planned, () => until, effects);
-  }
-
-  #after(now: Instant, paces: number): Instant {
-    return plus(now, nanoseconds(Math.ceil(paces * this.#plan.pace)));
   }
 }
 

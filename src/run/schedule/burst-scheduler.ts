@@ -5,10 +5,9 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
-import { type Duration, type Instant, nanoseconds, plus } from '../../core/time.ts';
+import { type Instant, nanoseconds, plus } from '../../core/time.ts';
 import { type ScheduleEffects, shortFaultVariant } from './fault-record.ts';
-import { FaultRotation, type ShortFaultPlan, chooseTarget } from './fault-rotation.ts';
-import { FaultTracker } from './fault-tracker.ts';
+import { FaultRotation, type ShortFaultPlan, afterPaces, chooseTarget } from './fault-rotation.ts';
 import type { NemesisView } from '../../nemesis/nemesis.ts';
 import { FaultScheduler } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
@@ -59,7 +58,6 @@ const drawBurstProfile = (random: Random): BurstProfile => ({
 });
 
 export class BurstScheduler extends FaultScheduler<Stage> {
-  readonly tracker: FaultTracker;
   readonly #plan: ShortFaultPlan;
   readonly #random: Random;
   readonly #profile: BurstProfile;
@@ -71,7 +69,6 @@ export class BurstScheduler extends FaultScheduler<Stage> {
   constructor(plan: ShortFaultPlan, context: SchedulerContext, random: Random) {
     super(context);
     this.#plan = plan;
-    this.tracker = new FaultTracker(context);
     this.#random = random;
     this.#rotation = new FaultRotation(plan);
     this.#profile = drawBurstProfile(random.fork('style'));
@@ -94,7 +91,7 @@ export class BurstScheduler extends FaultScheduler<Stage> {
    * delaying the fault.
    */
   #inspect(now: Instant, { burst }: Stage, effects: ScheduleEffects): void {
-    this.stage = { kind: 'inspecting', until: plus(now, this.#paces(0.002)), burst };
+    this.stage = { kind: 'inspecting', until: afterPaces(now, 0.002, this.#plan), burst };
     this.round.open(effects);
   }
 
@@ -113,7 +110,7 @@ export class BurstScheduler extends FaultScheduler<Stage> {
     if (remaining > 0)
       this.#pause(now, 0.01 * 150 ** random.unit(), { remaining, relatedNodes: planned.nodes }, effects);
     else this.#pause(now, duration + rest, this.#newBurst(), effects);
-    const until = plus(now, this.#paces(duration));
+    const until = afterPaces(now, duration, this.#plan);
     this.tracker.start(now, { nemesis, variant: shortFaultVariant, ...planned }, () => until, effects);
   }
 
@@ -123,7 +120,7 @@ export class BurstScheduler extends FaultScheduler<Stage> {
 
   /** Pauses before the next fault. Depending on the profile, a node input may end the pause early. */
   #pause(now: Instant, paces: number, burst: Burst, effects: ScheduleEffects): void {
-    const until = plus(now, this.#paces(paces));
+    const until = afterPaces(now, paces, this.#plan);
     this.stage = until < this.#plan.until ? { kind: 'pausing', until, burst } : null;
     if (this.stage === null || !this.#random.chance(this.#profile.onInput)) return;
     this.#inputRound = this.context.nextRound();
@@ -150,9 +147,5 @@ export class BurstScheduler extends FaultScheduler<Stage> {
   #drawDuration(): number {
     const maxDuration = this.#rotation.hasUsedAll ? this.#profile.maxDuration : Math.min(1, this.#profile.maxDuration);
     return minDuration * (maxDuration / minDuration) ** this.#random.unit();
-  }
-
-  #paces(paces: number): Duration {
-    return nanoseconds(Math.ceil(paces * this.#plan.pace));
   }
 }

@@ -13,7 +13,6 @@ import { isMinorityOfEach } from '../../nemesis/bounds.ts';
 import type { NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
 import { groupPrimaries } from '../../nemesis/targets.ts';
 import type { ScheduleEffects } from './fault-record.ts';
-import { FaultTracker } from './fault-tracker.ts';
 import { fitsActiveFaults } from './periodic-scheduler.ts';
 import { type CompletedOperation, FaultScheduler } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
@@ -43,7 +42,7 @@ interface Stage {
 const times = { first: 0.5, poll: 0.2, maxDowntime: 3, pause: 1 };
 
 export class CorruptionScheduler extends FaultScheduler<Stage> {
-  readonly tracker: FaultTracker;
+  protected override readonly endsAtLastResponse = true;
   readonly #plan: CorruptionPlan;
   readonly #random: Random;
   /** The last inspection of each node. One that names no group does not replace an earlier one. */
@@ -56,12 +55,13 @@ export class CorruptionScheduler extends FaultScheduler<Stage> {
     this.#plan = plan;
     this.#random = random;
     this.#nextAt = this.#after(plan.start, times.first);
-    this.tracker = new FaultTracker(context, (now) => {
-      this.#pending = null;
-      this.#nextAt = this.#after(now, times.pause);
-    });
     // Inspect at once, to learn the groups before other faults silence their nodes.
     this.stage = { kind: 'pausing', until: plan.start };
+  }
+
+  protected override onEnded(now: Instant): void {
+    this.#pending = null;
+    this.#nextAt = this.#after(now, times.pause);
   }
 
   override onOperation(_now: Instant, { wroteAfter }: CompletedOperation): void {
@@ -81,15 +81,9 @@ export class CorruptionScheduler extends FaultScheduler<Stage> {
       this.#kill(now, view, effects);
   }
 
-  protected override onResponse(
-    now: Instant,
-    node: NodeId,
-    result: Result<Inspection>,
-    effects: ScheduleEffects,
-  ): void {
+  protected override onResponse(node: NodeId, result: Result<Inspection>): void {
     if (result.ok && (!this.#known.has(node) || (result.value.groups ?? []).length > 0))
       this.#known.set(node, result.value);
-    if (this.round.isComplete && this.stage !== null) this.endStage(now, this.stage, effects);
   }
 
   #kill(now: Instant, view: NemesisView, effects: ScheduleEffects): void {

@@ -1,6 +1,6 @@
 /** Plans the short faults of fault bursts. The nemeses take turns, so that a run covers all of them. */
 import type { NodeId } from '../../core/ids.ts';
-import type { Duration, Instant } from '../../core/time.ts';
+import { type Duration, type Instant, nanoseconds, plus } from '../../core/time.ts';
 import { explainExcess } from '../../nemesis/bounds.ts';
 import type { NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
 import type { NemesisSelection } from './selection.ts';
@@ -15,6 +15,10 @@ export interface ShortFaultPlan {
   /** No fault is injected after this time. */
   readonly until: Instant;
 }
+
+/** Returns the time that is this many multiples of the pace after `now`. */
+export const afterPaces = (now: Instant, paces: number, { pace }: Pick<ShortFaultPlan, 'pace'>): Instant =>
+  plus(now, nanoseconds(Math.ceil(paces * pace)));
 
 export class FaultRotation {
   readonly #plan: ShortFaultPlan;

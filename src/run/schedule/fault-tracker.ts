@@ -22,7 +22,7 @@ export class FaultTracker {
   #stopping = false;
 
   /** `afterEnd` is called when the healing of a fault completes or times out. */
-  constructor(context: SchedulerContext, afterEnd: (now: Instant, fault: FaultRecord) => void = () => {}) {
+  constructor(context: SchedulerContext, afterEnd: (now: Instant, fault: FaultRecord) => void) {
     this.#context = context;
     this.#afterEnd = afterEnd;
   }

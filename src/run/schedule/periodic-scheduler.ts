@@ -9,7 +9,6 @@ import { nanoseconds, plus, type Duration, type Instant } from '../../core/time.
 import { affectedNodes, type Result, type Fault } from '../../environments/faults.ts';
 import { explainExcess } from '../../nemesis/bounds.ts';
 import type { ScheduleEffects } from './fault-record.ts';
-import { FaultTracker } from './fault-tracker.ts';
 import { GroupRotation } from './group-rotation.ts';
 import type { NemesisVariant, NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
 import { FaultScheduler } from './scheduler.ts';
@@ -48,14 +47,13 @@ export function fitsActiveFaults(fault: Fault, context: SchedulerContext, isBoun
 }
 
 export class PeriodicScheduler extends FaultScheduler<Stage> {
-  readonly tracker: FaultTracker;
+  protected override readonly endsAtLastResponse = true;
   override readonly isExtendable = true;
   readonly #name: string;
   readonly #random: Random;
   readonly #bag: VariantBag;
   readonly #groups = new GroupRotation();
   readonly #isBounded: boolean;
-  #stopped = false;
   /** Whether any inspection so far has shown that the system has leaders. */
   #hasLeaders = false;
   /** Whether any inspection so far has succeeded. */
@@ -68,12 +66,10 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
     this.#isBounded = selection.exceedsAssumptions !== true;
     this.#bag = new VariantBag(selection.variants, random.fork('bag'));
     this.stage = { kind: 'pausing', until: first };
-    this.tracker = new FaultTracker(context, (now) => this.#pause(now, this.#jittered(context.interval)));
   }
 
-  override stop(now: Instant, effects: ScheduleEffects): void {
-    this.#stopped = true;
-    super.stop(now, effects);
+  protected override onEnded(now: Instant): void {
+    this.#pause(now, this.#jittered(this.context.interval));
   }
 
   protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
@@ -82,15 +78,9 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
     else this.#inspect(now, effects);
   }
 
-  protected override onResponse(
-    now: Instant,
-    _node: NodeId,
-    result: Result<Inspection>,
-    effects: ScheduleEffects,
-  ): void {
+  protected override onResponse(_node: NodeId, result: Result<Inspection>): void {
     this.#isInspectable ||= result.ok;
     this.#hasLeaders ||= result.ok && hasLeadership(result.value);
-    if (this.round.isComplete) this.#plan(now, effects);
   }
 
   #inspect(now: Instant, effects: ScheduleEffects): void {
@@ -138,7 +128,7 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
   }
 
   #pause(now: Instant, duration: Duration): void {
-    if (!this.#stopped) this.stage = { kind: 'pausing', until: plus(now, duration) };
+    if (!this.isStopped) this.stage = { kind: 'pausing', until: plus(now, duration) };
   }
 
   /** Returns 60% to 140% of the duration, so that the faults of different nemeses overlap in varying ways. */

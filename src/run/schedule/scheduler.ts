@@ -4,8 +4,8 @@ import type { Inspection } from '../../core/inspection.ts';
 import type { Random } from '../../core/random.ts';
 import type { Instant } from '../../core/time.ts';
 import type { Result, Trigger } from '../../environments/faults.ts';
-import type { ScheduleEffects } from './fault-record.ts';
-import type { FaultTracker } from './fault-tracker.ts';
+import type { FaultRecord, ScheduleEffects } from './fault-record.ts';
+import { FaultTracker } from './fault-tracker.ts';
 import type { NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
 import { InspectionRound } from './inspection-round.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
@@ -15,17 +15,21 @@ export abstract class FaultScheduler<
   Stage extends { readonly until: Instant | null } = { readonly until: Instant | null },
 > {
   /** Tracks this scheduler's faults. The schedule forwards the environment's results to it. */
-  abstract readonly tracker: FaultTracker;
+  readonly tracker: FaultTracker;
   /** Whether the schedule may extend this scheduler's faults, so that faults on the same nodes overlap. */
   readonly isExtendable: boolean = false;
+  /** Whether a stage that inspects the nodes ends as soon as all have responded, instead of at its deadline. */
+  protected readonly endsAtLastResponse: boolean = false;
   protected readonly context: SchedulerContext;
   protected readonly round: InspectionRound;
   /** The current stage, or null if nothing is due. */
   protected stage: Stage | null = null;
+  protected isStopped = false;
 
   constructor(context: SchedulerContext) {
     this.context = context;
     this.round = new InspectionRound(context);
+    this.tracker = new FaultTracker(context, (now, fault) => this.onEnded?.(now, fault));
   }
 
   /** The time at which to call `expire`. Null once the scheduler has stopped and its faults have ended. */
@@ -35,6 +39,7 @@ export abstract class FaultScheduler<
 
   /** Stops injecting faults and ends the active ones. */
   stop(now: Instant, effects: ScheduleEffects): void {
+    this.isStopped = true;
     this.stage = null;
     this.round.close();
     this.tracker.stop(now, effects);
@@ -47,13 +52,18 @@ export abstract class FaultScheduler<
 
   /** Receives a node's response to `ScheduleEffects.inspect`. */
   onInspection(now: Instant, round: number, node: NodeId, result: Result<Inspection>, effects: ScheduleEffects): void {
-    if (this.round.record(round, node, result)) this.onResponse?.(now, node, result, effects);
+    if (!this.round.record(round, node, result)) return;
+    this.onResponse?.(node, result);
+    if (this.endsAtLastResponse && this.round.isComplete && this.stage !== null)
+      this.endStage(now, this.stage, effects);
   }
 
   /** Called when the time of a stage is up. */
   protected abstract endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void;
   /** Called for each response in this scheduler's current inspection round. */
-  protected onResponse?(now: Instant, node: NodeId, result: Result<Inspection>, effects: ScheduleEffects): void;
+  protected onResponse?(node: NodeId, result: Result<Inspection>): void;
+  /** Called when the healing of a fault completes or times out. */
+  protected onEnded?(now: Instant, fault: FaultRecord): void;
 
   /** Ends the inspection round, and returns the view that a nemesis plans with. */
   protected closeRound(random: Random): NemesisView {

@@ -2,12 +2,9 @@
  * Injects exactly the given faults. The faults of a schedule file start at their recorded times, and those of a script
  * start when a `FaultOrder` arrives.
  */
-import type { NodeId } from '../../core/ids.ts';
-import type { Inspection } from '../../core/inspection.ts';
 import { type Instant, instant, plus } from '../../core/time.ts';
-import type { FaultId, Result } from '../../environments/faults.ts';
+import type { FaultId } from '../../environments/faults.ts';
 import type { ScheduleEffects } from './fault-record.ts';
-import { FaultTracker } from './fault-tracker.ts';
 import { type RecordedFault, RoleMapping } from './role-mapping.ts';
 import { type FaultOrder, FaultScheduler } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
@@ -32,7 +29,7 @@ interface Stage {
 export const openEnd: Instant = instant(Number.MAX_SAFE_INTEGER);
 
 export class ScriptedScheduler extends FaultScheduler<Stage> {
-  readonly tracker: FaultTracker;
+  protected override readonly endsAtLastResponse = true;
   /**
    * Maps the recorded nodes to the nodes that now have their roles. Null if faults hit the nodes that the script names.
    */
@@ -44,7 +41,6 @@ export class ScriptedScheduler extends FaultScheduler<Stage> {
   /** With `matchesRoles`, faults hit the nodes that have the recorded roles when the fault starts. */
   constructor(faults: readonly ScriptedFault[], context: SchedulerContext, matchesRoles = false) {
     super(context);
-    this.tracker = new FaultTracker(context);
     this.#roles = matchesRoles ? new RoleMapping() : null;
     this.#waiting = faults.toSorted((one, other) => one.at - other.at);
     this.stage = { kind: 'waiting', until: this.#waiting[0]?.at ?? null };
@@ -63,15 +59,6 @@ export class ScriptedScheduler extends FaultScheduler<Stage> {
   protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
     if (this.#roles === null || stage.kind === 'inspecting') this.#startDue(now, effects);
     else this.#inspect(now, effects);
-  }
-
-  protected override onResponse(
-    now: Instant,
-    _node: NodeId,
-    _result: Result<Inspection>,
-    effects: ScheduleEffects,
-  ): void {
-    if (this.round.isComplete) this.#startDue(now, effects);
   }
 
   /** Inspects the nodes. Skips killed and paused nodes, because waiting for them would delay the fault. */

@@ -9,11 +9,10 @@
 import type { NodeId } from '../../core/ids.ts';
 import { isLeading } from '../../core/inspection.ts';
 import type { Random } from '../../core/random.ts';
-import { type Instant, microseconds, nanoseconds, plus } from '../../core/time.ts';
+import { type Instant, microseconds, plus } from '../../core/time.ts';
 import type { Trigger } from '../../environments/faults.ts';
 import { type ScheduleEffects, shortFaultVariant } from './fault-record.ts';
-import { FaultRotation, type ShortFaultPlan, chooseTarget } from './fault-rotation.ts';
-import { FaultTracker } from './fault-tracker.ts';
+import { FaultRotation, type ShortFaultPlan, afterPaces, chooseTarget } from './fault-rotation.ts';
 import type { PlannedFault } from '../../nemesis/nemesis.ts';
 import { type CompletedOperation, FaultScheduler } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
@@ -69,7 +68,6 @@ const times = { restart: 0.05, minFault: 0.3, maxFault: 2.5, trigger: 2, firstBa
 const maxKeys = 3;
 
 export class TriggeredScheduler extends FaultScheduler<Stage> {
-  readonly tracker: FaultTracker;
   readonly #plan: ShortFaultPlan;
   readonly #random: Random;
   readonly #rotation: FaultRotation;
@@ -80,7 +78,6 @@ export class TriggeredScheduler extends FaultScheduler<Stage> {
 
   constructor(plan: ShortFaultPlan, context: SchedulerContext, random: Random) {
     super(context);
-    this.tracker = new FaultTracker(context);
     this.#plan = plan;
     this.#random = random;
     this.#rotation = new FaultRotation(plan);
@@ -104,7 +101,7 @@ export class TriggeredScheduler extends FaultScheduler<Stage> {
       case 'holding':
         return this.#readBack(
           now,
-          { keys: this.#written, deadline: this.#after(now, times.recovery), backoff: times.firstBackoff },
+          { keys: this.#written, deadline: afterPaces(now, times.recovery, this.#plan), backoff: times.firstBackoff },
           effects,
         );
       case 'reading':
@@ -138,7 +135,11 @@ export class TriggeredScheduler extends FaultScheduler<Stage> {
       this.stage = null;
       return effects.pauseClients(now);
     }
-    this.stage = { kind: 'awaiting', moment, until: this.#after(now, moment === 'leader' ? times.trigger : 0.5) };
+    this.stage = {
+      kind: 'awaiting',
+      moment,
+      until: afterPaces(now, moment === 'leader' ? times.trigger : 0.5, this.#plan),
+    };
     effects.watchTriggers(0);
     if (isStep(moment)) effects.countSteps({ steps: random.pick([1, 1, 2, 4]), changesOf: null, name: moment });
     if (moment !== 'leader') effects.sendRequest(random.pick(this.context.nodes), 'write');
@@ -155,11 +156,11 @@ export class TriggeredScheduler extends FaultScheduler<Stage> {
     const view = this.closeRound(random);
     const drawn = this.#rotation.next(view, () => chooseTarget(view, triggerNodes));
     if (drawn === null) {
-      this.stage = { kind: 'holding', until: this.#after(now, times.minFault) };
+      this.stage = { kind: 'holding', until: afterPaces(now, times.minFault, this.#plan) };
       return;
     }
     const { nemesis, planned } = drawn;
-    const until = this.#after(now, this.#drawDuration(planned));
+    const until = afterPaces(now, this.#drawDuration(planned), this.#plan);
     // Pause the clients. No call can succeed without a majority, and a write right after the restart would hide a lost
     // write.
     if (planned.fault.kind === 'kill' && 2 * planned.nodes.length > view.nodes.length)
@@ -180,14 +181,10 @@ export class TriggeredScheduler extends FaultScheduler<Stage> {
   #readBack(now: Instant, { keys, deadline, backoff }: ReadBack, effects: ScheduleEffects): void {
     const [key] = keys;
     if (key === undefined || now >= deadline) {
-      this.stage = { kind: 'resting', until: this.#after(now, 0.1 + 0.4 * this.#random.unit()) };
+      this.stage = { kind: 'resting', until: afterPaces(now, 0.1 + 0.4 * this.#random.unit(), this.#plan) };
       return effects.pauseClients(now);
     }
-    this.stage = { kind: 'reading', until: this.#after(now, backoff), keys, deadline, backoff };
+    this.stage = { kind: 'reading', until: afterPaces(now, backoff, this.#plan), keys, deadline, backoff };
     effects.sendRequest(this.#random.pick(this.context.nodes), 'read', key);
-  }
-
-  #after(now: Instant, paces: number): Instant {
-    return plus(now, nanoseconds(Math.ceil(paces * this.#plan.pace)));
   }
 }

@@ -93,14 +93,8 @@ async function tracePass(
   const all = captured.messages.filter(({ id, sentAt }) => ids.has(id) || (sentAt >= from && sentAt <= end));
   const messages = all.filter(({ id }, index) => ids.has(id) || index >= all.length - maxOtherMessages);
   const leftOut = captured.leftOut + all.length - messages.length;
-  return {
-    ...captured,
-    window: { from, to: end },
-    messages,
-    leftOut,
-    story,
-    ...(style.hasSegments ? { isStore: true } : {}),
-  };
+  const trace = { ...captured, window: { from, to: end }, messages, leftOut, story };
+  return style.hasSegments ? { ...trace, isStore: true } : trace;
 }
 
 async function traceFailure(

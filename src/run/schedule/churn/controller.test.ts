@@ -6,6 +6,7 @@ import { type Instant, instant, milliseconds, plus, seconds } from '../../../cor
 import { noLimits } from '../../../nemesis/bounds.ts';
 import type { ScheduleEffects } from '../fault-record.ts';
 import { shortFaultStyles } from '../short-fault-style.ts';
+import { FaultTracker } from '../fault-tracker.ts';
 import type { Nemesis, ChurnHook } from '../../../nemesis/nemesis.ts';
 import { ChurnFaults } from './transitions.ts';
 import { ChurnController } from './controller.ts';
@@ -76,7 +77,13 @@ function makeController(seed: number, preset?: ChurnPreset, selected = withHooks
   const [cluster, random] = [new ClusterView(nodes), seeded(seed)];
   for (const node of nodes) cluster.observe(node, node === n1 ? leader(1) : follower);
   if (preset !== undefined) cluster.recordRead(n2);
-  const controller = new ChurnController(now, plan, new ChurnFaults(plan, context, cluster, random), cluster, random);
+  const controller = new ChurnController(
+    now,
+    plan,
+    new ChurnFaults(plan, context, new FaultTracker(context, () => {}), cluster, random),
+    cluster,
+    random,
+  );
   const act = (at: Instant, action: () => void): readonly string[] => {
     [now, requests] = [at, []];
     action();

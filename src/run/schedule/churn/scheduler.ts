@@ -13,7 +13,6 @@ import type { Random } from '../../../core/random.ts';
 import { type Instant, microseconds, nanoseconds, plus } from '../../../core/time.ts';
 import type { Result, Trigger } from '../../../environments/faults.ts';
 import type { ScheduleEffects } from '../fault-record.ts';
-import type { FaultTracker } from '../fault-tracker.ts';
 import type { NemesisView } from '../../../nemesis/nemesis.ts';
 import { type CompletedOperation, FaultScheduler } from '../scheduler.ts';
 import type { SchedulerContext } from '../scheduler-context.ts';
@@ -48,7 +47,6 @@ type Stage =
 const warmup = { writes: 6, maxWrites: 40, timeout: 15 };
 
 export class ChurnScheduler extends FaultScheduler<Stage> {
-  readonly tracker: FaultTracker;
   readonly #plan: ChurnFaultsPlan & ChurnOptions;
   readonly #random: Random;
   readonly #cluster: ClusterView;
@@ -63,8 +61,7 @@ export class ChurnScheduler extends FaultScheduler<Stage> {
     this.#plan = plan;
     this.#random = random;
     this.#cluster = new ClusterView(context.nodes);
-    this.#faults = new ChurnFaults(plan, context, this.#cluster, random);
-    this.tracker = this.#faults.tracker;
+    this.#faults = new ChurnFaults(plan, context, this.tracker, this.#cluster, random);
     this.#pendingFunctions = new Set(plan.functions);
     const paces = this.#skipsWarmup ? 0 : warmup.timeout;
     this.stage = { kind: 'warmup', until: plus(plan.first, nanoseconds(paces * plan.pace)) };
@@ -97,7 +94,7 @@ export class ChurnScheduler extends FaultScheduler<Stage> {
     effects.finished();
   }
 
-  protected override onResponse(_now: Instant, node: NodeId, result: Result<Inspection>): void {
+  protected override onResponse(node: NodeId, result: Result<Inspection>): void {
     if (result.ok) this.#cluster.observe(node, result.value);
   }
 

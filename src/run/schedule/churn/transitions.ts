@@ -9,7 +9,7 @@ import { type FaultId, stoppedNodes } from '../../../environments/faults.ts';
 import { explainExcess } from '../../../nemesis/bounds.ts';
 import type { ShortFaultPlan } from '../fault-rotation.ts';
 import { type ScheduleEffects, shortFaultVariant } from '../fault-record.ts';
-import { FaultTracker } from '../fault-tracker.ts';
+import type { FaultTracker } from '../fault-tracker.ts';
 import { others } from '../../../nemesis/grudge.ts';
 import type { NemesisView, PlannedFault, ChurnHooks, ShortFaultContext } from '../../../nemesis/nemesis.ts';
 import type { SchedulerContext } from '../scheduler-context.ts';
@@ -286,8 +286,14 @@ export class ChurnFaults {
   readonly #used = new Set<string>();
   readonly #slots = new Map<Slot, { readonly id: FaultId; readonly nodes: readonly NodeId[] }>();
 
-  constructor(plan: ChurnFaultsPlan, context: SchedulerContext, cluster: ClusterView, random: Random) {
-    this.tracker = new FaultTracker(context);
+  constructor(
+    plan: ChurnFaultsPlan,
+    context: SchedulerContext,
+    tracker: FaultTracker,
+    cluster: ClusterView,
+    random: Random,
+  ) {
+    this.tracker = tracker;
     this.#plan = plan;
     this.#context = context;
     this.#cluster = cluster;
