@@ -56,12 +56,13 @@ export function formatValue(value: Value, limit = 200): string {
 export const formatKey = (key: Value, limit = 60): string =>
   typeof key === 'string' && /^[\w.:/-]+$/.test(key) ? clip(key, limit) : formatValue(key, limit);
 
+export const isTransaction = (operation: Operation): boolean => effectsOf(operation).target === 'transaction';
+
 /** Formats an operation with its result: `read 41`, `write 42`, `cas 3→4`, `cas 3→4 found 7`, `insert 4 found 7`. */
 export function formatOperation(operation: Operation, limit = 40): string {
-  const isTransaction = effectsOf(operation).target === 'transaction';
-  const value = (one: Value): string => formatValue(one, isTransaction ? undefined : limit);
+  const value = (one: Value): string => formatValue(one, isTransaction(operation) ? undefined : limit);
   const label = phrase({ ...operation, f: clip(operation.f, limit) }, 'label', { value, key: formatKey });
-  return isTransaction ? clip(label, limit) : label;
+  return isTransaction(operation) ? clip(label, limit) : label;
 }
 
 const acronyms: ReadonlySet<string> = new Set(['pram']);

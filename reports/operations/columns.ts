@@ -3,7 +3,7 @@
  * same columns, so code that reads them runs both in Node and in the browser.
  */
 import { type Operation, type Value, printable } from 'knossos-ts';
-import { formatOperation, clip, formatValue, formatKey } from '../wording.ts';
+import { formatOperation, clip, formatValue, formatKey, isTransaction } from '../wording.ts';
 
 /** Each column has one entry per operation, in invocation order. */
 export interface OperationColumns {
@@ -95,7 +95,7 @@ export function toColumns(
     marked,
     text(position) {
       const operation = operations[position] as Operation;
-      return formatOperation(operation, operation.f === 'txn' ? maxTransactionLength : maxValueLength);
+      return formatOperation(operation, isTransaction(operation) ? maxTransactionLength : maxValueLength);
     },
     error: (position) => clip(printable(errors.get((operations[position] as Operation).id) ?? ''), 200),
   };

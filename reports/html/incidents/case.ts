@@ -7,6 +7,7 @@ import { formatExactTime } from '../../../src/core/time-format.ts';
 import { formatCount } from '../../../src/core/format.ts';
 import type { Evidence, Incident, OperationEvidence, Reason } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
+import { isTransaction } from '../../wording.ts';
 import { fold } from '../fold.ts';
 import { functionClass } from '../marks.ts';
 import { type Content, type Markup, dataElement, html } from '../markup.ts';
@@ -118,7 +119,7 @@ function transactions(evidence: OperationEvidence, hasTimes: boolean): Content {
           <b class="${operation.id === evidence.impossible ? 'offending' : functionClass(operation.f)}"
             >${label(operation)}</b
           >
-          ${operation.f === 'txn' && html`<span class="mono">${formatSteps(operation, 300)}</span>`}
+          ${isTransaction(operation) && html`<span class="mono">${formatSteps(operation, 300)}</span>`}
           <small
             >process
             ${operation.process}${operation.node !== undefined && ` at ${operation.node}`}${hasTimes && `, ${formatExactTime(operation.invokedAt)}`}</small

@@ -2,7 +2,7 @@
 import { type Operation, printable } from 'knossos-ts';
 import { formatDuration, formatExactTime } from '../../../src/core/time-format.ts';
 import type { OperationEvidence, Reason } from '../../../src/report/incident.ts';
-import { formatOperation, clip, formatKey } from '../../wording.ts';
+import { formatOperation, clip, formatKey, isTransaction } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
 import type { Arrow, Item, Lane } from './scene.ts';
 import { shortestChain } from './shortest-chain.ts';
@@ -83,16 +83,15 @@ function operationItem(operation: Operation, look: Item['look'], until: number, 
     operation: id,
     open,
     colour: type === 'fail' ? 't-fail' : functionClass(f),
-    note:
-      f === 'txn'
-        ? formatSteps(operation, 59)
-        : look === 'impossible'
-          ? verdict
-          : open
-            ? 'indeterminate'
-            : type === 'fail'
-              ? 'failed'
-              : '',
+    note: isTransaction(operation)
+      ? formatSteps(operation, 59)
+      : look === 'impossible'
+        ? verdict
+        : open
+          ? 'indeterminate'
+          : type === 'fail'
+            ? 'failed'
+            : '',
     lines: [
       `process ${process}${node === undefined ? '' : ` at ${clip(printable(node), 40)}`}: ${formatOperation(operation, 240)}${on}`,
       `${times}, ${outcomes[type]}`,
@@ -107,7 +106,7 @@ function operationItem(operation: Operation, look: Item['look'], until: number, 
 export function operationLabeler(operations: readonly Operation[]): (operation: Operation) => string {
   const hasKeys = new Set(operations.map(keyId)).size > 1;
   return (operation) => {
-    if (operation.f === 'txn') return `transaction #${operation.id}`;
+    if (isTransaction(operation)) return `transaction #${operation.id}`;
     return hasKeys && operation.key !== null
       ? `${formatOperation(operation, 18)} (${formatKey(operation.key, 12)})`
       : formatOperation(operation, 18);

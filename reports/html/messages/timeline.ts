@@ -10,7 +10,7 @@ import {
 import { formatSteps } from '../incidents/operation-lanes.ts';
 import type { MessageTrace, StorySentence } from '../../../src/report/message-trace.ts';
 import type { FaultReport, FindingReport } from '../../../src/report/run-report.ts';
-import { clip, faultName, formatKey, formatOperation, formatValue } from '../../wording.ts';
+import { clip, faultName, formatKey, formatOperation, formatValue, isTransaction } from '../../wording.ts';
 import { formatRole } from '../incidents/context.ts';
 import { affectedNodes } from '../incidents/node-lanes.ts';
 import { faultClass, functionClass } from '../marks.ts';
@@ -57,12 +57,11 @@ export class Timeline {
     const lane = this.#laneOf(clientOf(operation));
     const on = key === null ? '' : ` on key ${formatKey(key)}`;
     const describe = (one: Operation): string =>
-      f === 'txn' ? `transaction #${id} ${formatSteps(one, 240)}` : `${formatOperation(one, 240)}${on}`;
+      isTransaction(operation) ? `transaction #${id} ${formatSteps(one, 240)}` : `${formatOperation(one, 240)}${on}`;
     const call = describe({ ...operation, type: 'info', output: null });
-    const label =
-      f === 'txn'
-        ? `transaction #${id}`
-        : `${key === null ? '' : `${formatKey(key, 10)}: `}${formatOperation(operation, 16)}`;
+    const label = isTransaction(operation)
+      ? `transaction #${id}`
+      : `${key === null ? '' : `${formatKey(key, 10)}: `}${formatOperation(operation, 16)}`;
     const start = this.#add({
       ...item,
       kind: 'invoke',
@@ -72,7 +71,7 @@ export class Timeline {
       text: `Process ${process} invokes ${call}`,
     });
     const outcome = {
-      ok: isOffending || f === 'txn' ? `Process ${process} completes ${describe(operation)}` : '',
+      ok: isOffending || isTransaction(operation) ? `Process ${process} completes ${describe(operation)}` : '',
       fail: `Process ${process}'s ${call} fails`,
       info: `Process ${process}'s ${call} is indeterminate`,
     }[type];

@@ -10,6 +10,7 @@ import type { Fault } from '../../environments/faults.ts';
 import type { Claim } from '../../protocol/system.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
+import { isPlainRead } from '../judge/coverage.ts';
 
 /**
  * Faults after which even a correct system may stay unavailable. A server may refuse writes after a disk error until an
@@ -66,9 +67,7 @@ export function withRequiredProgress(test: Test, faults: readonly Fault[], hasWo
 }
 
 /** A transaction counts as an update, because the liveness phase ignores read-only transactions. */
-export const isUpdate = ({ workload }: Test, f: string): boolean =>
-  workload.updates?.includes(f) ??
-  (f === 'txn' || !effectsOf({ f, key: null, type: 'info', input: null, output: null }).readOnly);
+export const isUpdate = ({ workload }: Test, f: string): boolean => workload.updates?.includes(f) ?? !isPlainRead(f);
 
 /**
  * Picks the functions whose failures can show a stall: the updates and reads that have succeeded before. If no update or

@@ -239,7 +239,7 @@ function transactionsCommitted(operations: readonly Operation[]): CoverageItem {
   const written = new Set<string>();
   let [committed, refused, overwrites] = [0, 0, 0];
   for (const operation of operations) {
-    if (operation.f !== 'txn' || operation.type !== 'ok') continue;
+    if (effectsOf(operation).target !== 'transaction' || operation.type !== 'ok') continue;
     const keys = effectsOf(operation).writes.map(({ key }) => pairId(key, null));
     if (keys.length > 0) committed++;
     if (effectsOf(operation).refused) refused++;
@@ -420,7 +420,13 @@ type Clients = Pick<RunPlan, 'nodes' | 'concurrency'>;
  * move a client.
  */
 const isPinned = ({ nodes, concurrency }: Clients, f: string): boolean =>
-  concurrency % nodes.length === 0 || ['read', 'elements', 'count'].includes(f);
+  concurrency % nodes.length === 0 || isPlainRead(f);
+
+/** Whether no call of `f` can write. That excludes transactions. */
+export function isPlainRead(f: string): boolean {
+  const { target, readOnly } = effectsOf({ f, key: null, type: 'info', input: null, output: null });
+  return readOnly && target !== 'transaction';
+}
 
 /**
  * Returns an id that is the same for all attempts of a planned final read. A transaction is identified by `input`,
