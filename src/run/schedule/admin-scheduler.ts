@@ -47,7 +47,6 @@ export class AdminScheduler extends FaultScheduler<Stage> {
   protected override readonly endsAtLastResponse = true;
   readonly #admin: NemesisSelection;
   readonly #kills: readonly NemesisSelection[];
-  readonly #random: Random;
   readonly #bag: VariantBag;
   /** The duration of each function's last successful call, in nanoseconds. */
   readonly #durations = new Map<string, number>();
@@ -55,11 +54,10 @@ export class AdminScheduler extends FaultScheduler<Stage> {
   #hasKilled = false;
 
   constructor({ admin, selections, start, awaitsFault }: AdminPlan, context: SchedulerContext, random: Random) {
-    super(context);
+    super(context, random);
     this.#admin = admin;
     this.#awaitsFault = awaitsFault;
     this.#kills = selections.filter(({ nemesis }) => nemesis.needs.includes('kill'));
-    this.#random = random;
     this.#bag = new VariantBag(admin.variants, random.fork('bag'));
     this.#pauseIfIdle(start);
   }
@@ -77,8 +75,8 @@ export class AdminScheduler extends FaultScheduler<Stage> {
   }
 
   #call(now: Instant, effects: ScheduleEffects): void {
-    const random = this.#random;
-    const view = this.closeRound(random);
+    const random = this.random;
+    const view = this.closeRound();
     const dealt = this.#bag.deal((variant) => variant.plan(view));
     if (dealt === null) return;
     const { variant, planned } = dealt;
@@ -94,7 +92,7 @@ export class AdminScheduler extends FaultScheduler<Stage> {
 
   /** Kills the node of the call, unless no selected variant may hit it now. */
   #kill(now: Instant, nodes: readonly NodeId[], seen: NemesisView, effects: ScheduleEffects): void {
-    const random = this.#random;
+    const random = this.random;
     const view = { ...seen, active: [...this.context.active.values()] };
     const { nemesis, variants, exceedsAssumptions } = random.pick(this.#kills);
     const candidates = random.shuffle(variants).flatMap((variant) => {
@@ -121,7 +119,7 @@ export class AdminScheduler extends FaultScheduler<Stage> {
   }
 
   #after(now: Instant, intervals: number): Instant {
-    return plus(now, nanoseconds(Math.ceil(intervals * this.context.interval * (0.5 + this.#random.unit()))));
+    return plus(now, nanoseconds(Math.ceil(intervals * this.context.interval * (0.5 + this.random.unit()))));
   }
 }
 

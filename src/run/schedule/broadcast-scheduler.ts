@@ -30,7 +30,6 @@ const times = { learning: 0.5, awaiting: 0.15, restart: 0.005, outage: 1.3, reco
 
 export class BroadcastScheduler extends FaultScheduler<Stage> {
   readonly #plan: ShortFaultPlan;
-  readonly #random: Random;
   /** The probability that the first node of a burst restarts immediately. */
   readonly #quickRestarts: number;
   /** The kinds of broadcasts that occurred before the first kill. */
@@ -42,9 +41,8 @@ export class BroadcastScheduler extends FaultScheduler<Stage> {
   readonly #causes = new Map<string, Set<string>>();
 
   constructor(plan: ShortFaultPlan, context: SchedulerContext, random: Random) {
-    super(context);
+    super(context, random);
     this.#plan = plan;
-    this.#random = random;
     this.#quickRestarts = random.pick([0.3, 0.9, 1]);
     this.stage = { kind: 'starting', until: plan.first };
   }
@@ -68,7 +66,7 @@ export class BroadcastScheduler extends FaultScheduler<Stage> {
 
   /** Ends a stage and returns the next one, or null if no time is left. */
   #advance(now: Instant, stage: Stage, effects: ScheduleEffects): Stage | null {
-    const random = this.#random;
+    const random = this.random;
     if (stage.kind === 'starting') {
       effects.watchTriggers(0);
       return { kind: 'learning', until: afterPaces(now, times.learning, this.#plan) };
@@ -88,7 +86,7 @@ export class BroadcastScheduler extends FaultScheduler<Stage> {
   }
 
   #startBurst(now: Instant, first: string, node: NodeId, effects: ScheduleEffects): Stage {
-    const random = this.#random;
+    const random = this.random;
     const duration = random.chance(this.#quickRestarts) ? times.restart : times.outage;
     this.#kill(now, node, duration, effects);
     const others = this.context.nodes.filter((other) => other !== node);

@@ -59,7 +59,6 @@ const drawBurstProfile = (random: Random): BurstProfile => ({
 
 export class BurstScheduler extends FaultScheduler<Stage> {
   readonly #plan: ShortFaultPlan;
-  readonly #random: Random;
   readonly #profile: BurstProfile;
   readonly #rotation: FaultRotation;
   /** The `round` number of the latest `awaitInput` request. */
@@ -67,9 +66,8 @@ export class BurstScheduler extends FaultScheduler<Stage> {
   #hasBackground = false;
 
   constructor(plan: ShortFaultPlan, context: SchedulerContext, random: Random) {
-    super(context);
+    super(context, random);
     this.#plan = plan;
-    this.#random = random;
     this.#rotation = new FaultRotation(plan);
     this.#profile = drawBurstProfile(random.fork('style'));
     this.stage = { kind: 'pausing', until: plan.first, burst: this.#newBurst() };
@@ -96,8 +94,8 @@ export class BurstScheduler extends FaultScheduler<Stage> {
   }
 
   #injectNext(now: Instant, { burst }: Stage, effects: ScheduleEffects): void {
-    const random = this.#random;
-    const view = this.closeRound(random);
+    const random = this.random;
+    const view = this.closeRound();
     if (!this.#hasBackground) this.#startBackground(now, view, effects);
     const drawn = this.#rotation.next(view, () => chooseTarget(view, burst.relatedNodes));
     if (drawn === null) return this.#pause(now, 0.2, this.#newBurst(), effects);
@@ -122,9 +120,9 @@ export class BurstScheduler extends FaultScheduler<Stage> {
   #pause(now: Instant, paces: number, burst: Burst, effects: ScheduleEffects): void {
     const until = afterPaces(now, paces, this.#plan);
     this.stage = until < this.#plan.until ? { kind: 'pausing', until, burst } : null;
-    if (this.stage === null || !this.#random.chance(this.#profile.onInput)) return;
+    if (this.stage === null || !this.random.chance(this.#profile.onInput)) return;
     this.#inputRound = this.context.nextRound();
-    effects.awaitInput?.(this.#inputRound, this.#random.fork(`moment ${this.#inputRound}`));
+    effects.awaitInput?.(this.#inputRound, this.random.fork(`moment ${this.#inputRound}`));
   }
 
   #startBackground(now: Instant, view: NemesisView, effects: ScheduleEffects): void {
@@ -146,6 +144,6 @@ export class BurstScheduler extends FaultScheduler<Stage> {
    */
   #drawDuration(): number {
     const maxDuration = this.#rotation.hasUsedAll ? this.#profile.maxDuration : Math.min(1, this.#profile.maxDuration);
-    return minDuration * (maxDuration / minDuration) ** this.#random.unit();
+    return minDuration * (maxDuration / minDuration) ** this.random.unit();
   }
 }

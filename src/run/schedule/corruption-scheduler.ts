@@ -44,16 +44,14 @@ const times = { first: 0.5, poll: 0.2, maxDowntime: 3, pause: 1 };
 export class CorruptionScheduler extends FaultScheduler<Stage> {
   protected override readonly endsAtLastResponse = true;
   readonly #plan: CorruptionPlan;
-  readonly #random: Random;
   /** The last inspection of each node. One that names no group does not replace an earlier one. */
   readonly #known = new Map<NodeId, Inspection>();
   #pending: Pending | null = null;
   #nextAt: Instant;
 
   constructor(plan: CorruptionPlan, context: SchedulerContext, random: Random) {
-    super(context);
+    super(context, random);
     this.#plan = plan;
-    this.#random = random;
     this.#nextAt = this.#after(plan.start, times.first);
     // Inspect at once, to learn the groups before other faults silence their nodes.
     this.stage = { kind: 'pausing', until: plan.start };
@@ -75,7 +73,7 @@ export class CorruptionScheduler extends FaultScheduler<Stage> {
       return this.round.open(effects);
     }
     this.stage = { kind: 'pausing', until: this.#after(now, times.poll) };
-    const view = this.closeRound(this.#random);
+    const view = this.closeRound();
     if (this.#pending !== null) this.#corrupt(now, this.#pending, view, effects);
     else if (now >= this.#nextAt && this.tracker.until === null && this.context.isQuiet?.(now) !== true)
       this.#kill(now, view, effects);
@@ -88,7 +86,7 @@ export class CorruptionScheduler extends FaultScheduler<Stage> {
 
   #kill(now: Instant, view: NemesisView, effects: ScheduleEffects): void {
     const { nemesis, variants, exceedsAssumptions } = this.#plan.selection;
-    const variant = this.#random.pick(variants);
+    const variant = this.random.pick(variants);
     // The variant skips unresponsive nodes, so list the nodes that must stay intact among them.
     const unresponsive = view.nodes.filter((node) => !view.inspections.has(node) || !this.#keepsMinority(node));
     const planned = variant.plan({ ...view, unresponsive });
@@ -123,6 +121,6 @@ export class CorruptionScheduler extends FaultScheduler<Stage> {
   }
 
   #after(now: Instant, intervals: number): Instant {
-    return plus(now, nanoseconds(Math.ceil(intervals * this.context.interval * (0.6 + 0.8 * this.#random.unit()))));
+    return plus(now, nanoseconds(Math.ceil(intervals * this.context.interval * (0.6 + 0.8 * this.random.unit()))));
   }
 }

@@ -16,9 +16,11 @@ export interface ShortFaultPlan {
   readonly until: Instant;
 }
 
-/** Returns the time that is this many multiples of the pace after `now`. */
-export const afterPaces = (now: Instant, paces: number, { pace }: Pick<ShortFaultPlan, 'pace'>): Instant =>
-  plus(now, nanoseconds(Math.ceil(paces * pace)));
+/** Converts multiples of the pace to a duration. */
+export const paces = (count: number, { pace }: Pick<ShortFaultPlan, 'pace'>): Duration =>
+  nanoseconds(Math.ceil(count * pace));
+
+export const afterPaces = (now: Instant, count: number, plan: ShortFaultPlan): Instant => plus(now, paces(count, plan));
 
 export class FaultRotation {
   readonly #plan: ShortFaultPlan;

@@ -50,7 +50,6 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
   protected override readonly endsAtLastResponse = true;
   override readonly isExtendable = true;
   readonly #name: string;
-  readonly #random: Random;
   readonly #bag: VariantBag;
   readonly #groups = new GroupRotation();
   readonly #isBounded: boolean;
@@ -60,9 +59,8 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
   #isInspectable = false;
 
   constructor(selection: NemesisSelection, context: SchedulerContext, random: Random, first: Instant) {
-    super(context);
+    super(context, random);
     this.#name = selection.nemesis.name;
-    this.#random = random;
     this.#isBounded = selection.exceedsAssumptions !== true;
     this.#bag = new VariantBag(selection.variants, random.fork('bag'));
     this.stage = { kind: 'pausing', until: first };
@@ -90,7 +88,7 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
 
   #plan(now: Instant, effects: ScheduleEffects): void {
     const { nodes, clocks, interval } = this.context;
-    const seen = this.closeRound(this.#random);
+    const seen = this.closeRound();
     const unresponsive = this.#isInspectable ? nodes.filter((node) => !seen.inspections.has(node)) : [];
     const view = { ...seen, unresponsive, clocks };
     const dealt = this.#bag.deal((variant) =>
@@ -133,7 +131,7 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
 
   /** Returns 60% to 140% of the duration, so that the faults of different nemeses overlap in varying ways. */
   #jittered(duration: Duration): Duration {
-    return nanoseconds(Math.ceil(duration * (0.6 + 0.8 * this.#random.unit())));
+    return nanoseconds(Math.ceil(duration * (0.6 + 0.8 * this.random.unit())));
   }
 }
 

@@ -164,8 +164,7 @@ export class Schedule {
       if (this.#stage === 'running') this.#stage = 'stopping';
     }
     for (const scheduler of this.#schedulers) dispatch(scheduler, now, input, effects);
-    if (input.kind === 'started')
-      extendOverlapping(this.#schedulers.filter(isExtendable), input.id, this.#context.nodes.length);
+    if (input.kind === 'started') extendOverlapping(this.#schedulers, input.id, this.#context.nodes.length);
     if (input.kind === 'ended' && input.result.ok) this.#context.active.delete(input.id);
     if (input.kind === 'stop' && this.#stage === 'running') this.#stage = 'stopping';
     // A real timer may fire slightly early. Clearing the deadline makes #arm request it again.
@@ -179,7 +178,7 @@ export class Schedule {
   /** The first periodic fault starts a third of an interval into the run, so that short runs have faults too. */
   #createSchedulers(now: Instant): readonly FaultScheduler[] {
     const { selections, interval, random, shortFaults, script, matchesRoles, nodes, roles = [nodes] } = this.#plan;
-    if (script !== undefined) return [new ScriptedScheduler(script(now), this.#context, matchesRoles)];
+    if (script !== undefined) return [new ScriptedScheduler(script(now), this.#context, random, matchesRoles)];
     const withShortFaults =
       shortFaults === undefined ? [] : selections.filter(({ nemesis }) => nemesis.shortFault !== undefined);
     const periodic = selections.filter(
@@ -239,7 +238,8 @@ export class Schedule {
  * Otherwise the faults would overlap only by chance, and usually too briefly for the cluster to react: a leader
  * election takes seconds.
  */
-function extendOverlapping(schedulers: readonly FaultScheduler[], id: FaultId, count: number): void {
+function extendOverlapping(all: readonly FaultScheduler[], id: FaultId, count: number): void {
+  const schedulers = all.filter(({ isExtendable }) => isExtendable);
   const latest = schedulers.find(({ tracker }) => tracker.held?.fault.id === id)?.tracker.held ?? null;
   if (latest === null) return;
   for (const { tracker } of schedulers) {
@@ -247,8 +247,6 @@ function extendOverlapping(schedulers: readonly FaultScheduler[], id: FaultId, c
     if (held !== null && overlap(held.fault.nodes, latest.fault.nodes, count)) tracker.holdUntil(latest.until);
   }
 }
-
-const isExtendable = (scheduler: FaultScheduler): boolean => scheduler.isExtendable;
 
 function dispatch(scheduler: FaultScheduler, now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
   switch (input.kind) {

@@ -21,13 +21,15 @@ export abstract class FaultScheduler<
   /** Whether a stage that inspects the nodes ends as soon as all have responded, instead of at its deadline. */
   protected readonly endsAtLastResponse: boolean = false;
   protected readonly context: SchedulerContext;
+  protected readonly random: Random;
   protected readonly round: InspectionRound;
   /** The current stage, or null if nothing is due. */
   protected stage: Stage | null = null;
   protected isStopped = false;
 
-  constructor(context: SchedulerContext) {
+  constructor(context: SchedulerContext, random: Random) {
     this.context = context;
+    this.random = random;
     this.round = new InspectionRound(context);
     this.tracker = new FaultTracker(context, (now, fault) => this.onEnded?.(now, fault));
   }
@@ -66,9 +68,9 @@ export abstract class FaultScheduler<
   protected onEnded?(now: Instant, fault: FaultRecord): void;
 
   /** Ends the inspection round, and returns the view that a nemesis plans with. */
-  protected closeRound(random: Random): NemesisView {
+  protected closeRound(): NemesisView {
     const { nodes, active, assumes } = this.context;
-    return { nodes, inspections: this.round.close(), active: [...active.values()], random, assumes };
+    return { nodes, inspections: this.round.close(), active: [...active.values()], random: this.random, assumes };
   }
 
   /** Called when the node input requested with `ScheduleEffects.awaitInput` occurs. */

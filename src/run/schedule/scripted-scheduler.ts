@@ -3,7 +3,8 @@
  * start when a `FaultOrder` arrives.
  */
 import { type Instant, instant, plus } from '../../core/time.ts';
-import type { FaultId } from '../../environments/faults.ts';
+import type { Random } from '../../core/random.ts';
+import { type FaultId, stoppedNodes } from '../../environments/faults.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import { type RecordedFault, RoleMapping } from './role-mapping.ts';
 import { type FaultOrder, FaultScheduler } from './scheduler.ts';
@@ -39,8 +40,8 @@ export class ScriptedScheduler extends FaultScheduler<Stage> {
   readonly #ordered = new Map<number, FaultId>();
 
   /** With `matchesRoles`, faults hit the nodes that have the recorded roles when the fault starts. */
-  constructor(faults: readonly ScriptedFault[], context: SchedulerContext, matchesRoles = false) {
-    super(context);
+  constructor(faults: readonly ScriptedFault[], context: SchedulerContext, random: Random, matchesRoles = false) {
+    super(context, random);
     this.#roles = matchesRoles ? new RoleMapping() : null;
     this.#waiting = faults.toSorted((one, other) => one.at - other.at);
     this.stage = { kind: 'waiting', until: this.#waiting[0]?.at ?? null };
@@ -64,9 +65,7 @@ export class ScriptedScheduler extends FaultScheduler<Stage> {
   /** Inspects the nodes. Skips killed and paused nodes, because waiting for them would delay the fault. */
   #inspect(now: Instant, effects: ScheduleEffects): void {
     const { nodes, active, inspectTimeout } = this.context;
-    const stopped = [...active.values()].flatMap(({ fault }) =>
-      fault.kind === 'kill' || fault.kind === 'pause' ? fault.nodes : [],
-    );
+    const stopped = [...active.values()].flatMap(({ fault }) => stoppedNodes(fault));
     const running = nodes.filter((node) => !stopped.includes(node));
     if (running.length === 0) return this.#startDue(now, effects);
     this.stage = { kind: 'inspecting', until: plus(now, inspectTimeout) };

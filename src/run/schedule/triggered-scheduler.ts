@@ -69,7 +69,6 @@ const maxKeys = 3;
 
 export class TriggeredScheduler extends FaultScheduler<Stage> {
   readonly #plan: ShortFaultPlan;
-  readonly #random: Random;
   readonly #rotation: FaultRotation;
   /** The probability that a burst continues after a fault. */
   readonly #continues: number;
@@ -77,9 +76,8 @@ export class TriggeredScheduler extends FaultScheduler<Stage> {
   #written: readonly string[] = [];
 
   constructor(plan: ShortFaultPlan, context: SchedulerContext, random: Random) {
-    super(context);
+    super(context, random);
     this.#plan = plan;
-    this.#random = random;
     this.#rotation = new FaultRotation(plan);
     this.#continues = random.fork('style').pick([0, 0.2, 0.5]);
     this.stage = { kind: 'resting', until: plan.first };
@@ -93,7 +91,7 @@ export class TriggeredScheduler extends FaultScheduler<Stage> {
   protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
     switch (stage.kind) {
       case 'resting':
-        return this.#await(now, this.#random.pick(moments.first), effects);
+        return this.#await(now, this.random.pick(moments.first), effects);
       case 'awaiting':
         return this.#inspect(now, [], effects);
       case 'inspecting':
@@ -130,7 +128,7 @@ export class TriggeredScheduler extends FaultScheduler<Stage> {
 
   /** Waits for a trigger, and sends a write that is likely to cause it. */
   #await(now: Instant, moment: Moment, effects: ScheduleEffects): void {
-    const random = this.#random;
+    const random = this.random;
     if (now >= this.#plan.until) {
       this.stage = null;
       return effects.pauseClients(now);
@@ -152,8 +150,8 @@ export class TriggeredScheduler extends FaultScheduler<Stage> {
   }
 
   #inject(now: Instant, triggerNodes: readonly NodeId[], effects: ScheduleEffects): void {
-    const random = this.#random;
-    const view = this.closeRound(random);
+    const random = this.random;
+    const view = this.closeRound();
     const drawn = this.#rotation.next(view, () => chooseTarget(view, triggerNodes));
     if (drawn === null) {
       this.stage = { kind: 'holding', until: afterPaces(now, times.minFault, this.#plan) };
@@ -173,18 +171,18 @@ export class TriggeredScheduler extends FaultScheduler<Stage> {
   /** Most killed nodes restart at once. Most other faults last long enough for a failover. */
   #drawDuration({ fault, nodes }: PlannedFault): number {
     const isTotal = nodes.length === this.context.nodes.length;
-    if (fault.kind === 'kill' && (isTotal || this.#random.chance(0.5))) return times.restart;
-    return times.minFault + (times.maxFault - times.minFault) * this.#random.unit();
+    if (fault.kind === 'kill' && (isTotal || this.random.chance(0.5))) return times.restart;
+    return times.minFault + (times.maxFault - times.minFault) * this.random.unit();
   }
 
   /** Reads the next key. Once all have been read, the clients resume, and the next burst follows shortly. */
   #readBack(now: Instant, { keys, deadline, backoff }: ReadBack, effects: ScheduleEffects): void {
     const [key] = keys;
     if (key === undefined || now >= deadline) {
-      this.stage = { kind: 'resting', until: afterPaces(now, 0.1 + 0.4 * this.#random.unit(), this.#plan) };
+      this.stage = { kind: 'resting', until: afterPaces(now, 0.1 + 0.4 * this.random.unit(), this.#plan) };
       return effects.pauseClients(now);
     }
     this.stage = { kind: 'reading', until: afterPaces(now, backoff, this.#plan), keys, deadline, backoff };
-    effects.sendRequest(this.#random.pick(this.context.nodes), 'read', key);
+    effects.sendRequest(this.random.pick(this.context.nodes), 'read', key);
   }
 }

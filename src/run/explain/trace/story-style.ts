@@ -1,8 +1,8 @@
 /** How the story of a run depends on the kind of system. */
+import { groupBy } from '../../../core/group-by.ts';
 import type { ByKind } from '../../../protocol/system-capabilities.ts';
 import type { System } from '../../../protocol/system.ts';
 import { componentPrefix } from './line-prose.ts';
-import { limitQuotations, scoreServerLine } from './server-lines.ts';
 import { type StoryEvent, lineScores } from './story-event.ts';
 
 const protocol = {
@@ -41,3 +41,28 @@ const styles: ByKind<StoryStyle> = {
 };
 
 export const styleOf = ({ kind }: Pick<System, 'kind'>): StoryStyle => styles[kind];
+
+const damage =
+  /truncat|corrupt|repair|discard(?!ing previously cached)|flushing|roll(?:ed|ing)? ?back|revok|(?:lease|session) expired|expiring session|restored 0 |\btorn|fatal|panic|no space|i\/o error|input\/output error/i;
+const replication = /quorum is|lost quorum|failover|full resync|restored|keys loaded/i;
+
+/** Scores a server's line by its keywords, because most lines are banners, settings and routine progress. */
+function scoreServerLine(text: string): number {
+  if (damage.test(text)) return lineScores.damage;
+  return replication.test(text) ? lineScores.replication : -lineScores.damage;
+}
+
+const maxQuotations = { perNode: 1, total: 2 };
+
+const isQuotation = ({ action, result }: StoryEvent): boolean => (action ?? result) === undefined;
+const byScore = (one: StoryEvent, other: StoryEvent): number => other.score - one.score;
+
+/**
+ * Limits the events that only quote a log line to the few with the highest scores, so that they do not fill the story.
+ */
+function limitQuotations(events: readonly StoryEvent[]): readonly StoryEvent[] {
+  const byNode = groupBy(events.filter(isQuotation).toSorted(byScore), ({ actors }) => actors?.[0]);
+  const best = [...byNode.values()].flatMap((own) => own.slice(0, maxQuotations.perNode));
+  const kept = new Set(best.toSorted(byScore).slice(0, maxQuotations.total));
+  return events.filter((event) => !isQuotation(event) || kept.has(event));
+}

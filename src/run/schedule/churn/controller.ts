@@ -11,6 +11,7 @@ import type { Trigger } from '../../../environments/faults.ts';
 import type { ScheduleEffects } from '../fault-record.ts';
 import type { NemesisView } from '../../../nemesis/nemesis.ts';
 import { type CompletedOperation, earlier } from '../scheduler.ts';
+import { afterPaces, paces } from '../fault-rotation.ts';
 import { primary } from '../../../nemesis/targets.ts';
 import { ChurnClients } from './clients.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -131,7 +132,7 @@ export class ChurnController {
   expire(now: Instant, effects: ScheduleEffects): void {
     this.#timers.expire(now, effects);
     if (this.#nextBatchAt === null || this.#nextBatchAt > now) return;
-    this.#nextBatchAt = this.#after(now, 0.2 + 0.6 * this.#random.unit());
+    this.#nextBatchAt = afterPaces(now, 0.2 + 0.6 * this.#random.unit(), this.#plan);
     this.#clients.maybeSendBatch(effects);
   }
 
@@ -147,8 +148,8 @@ export class ChurnController {
     this.#prolonged = this.transitionCount;
     faults.replace(now, 'lag', null, effects);
     this.#awaited = { ...this.#awaited, writes: 1 };
-    this.#due = this.#after(now, stallPaces);
-    this.#nextBatchAt = this.#after(now, 0.1);
+    this.#due = afterPaces(now, stallPaces, this.#plan);
+    this.#nextBatchAt = afterPaces(now, 0.1, this.#plan);
     return 'waiting';
   }
 
@@ -184,8 +185,8 @@ export class ChurnController {
       random,
     );
     this.#awaited = { kind: 'progress', ...wait, batches: Number.isFinite(wait.writes) ? 2 * wait.writes + 2 : 1 };
-    this.#due = this.#after(now, timeout);
-    this.#nextBatchAt = requestDelay === null ? null : this.#after(now, requestDelay);
+    this.#due = afterPaces(now, timeout, this.#plan);
+    this.#nextBatchAt = requestDelay === null ? null : afterPaces(now, requestDelay, this.#plan);
   }
 
   onTrigger(now: Instant, trigger: Trigger, effects: ScheduleEffects): void {
@@ -273,7 +274,7 @@ export class ChurnController {
     for (const slot of ['sideline', 'lag'] as const)
       if (transition[slot] !== undefined) faults.replace(now, slot, transition[slot], effects);
     for (const { fault, duration } of transition.shortFaults)
-      faults.start(now, fault, this.#after(now, duration), effects);
+      faults.start(now, fault, afterPaces(now, duration, this.#plan), effects);
     const at = plus(now, hasPendingRequest && transition.leader === 'sidelined' ? maxLatency.request : noDelay);
     if (transition.freeze !== null)
       this.#timers.add(at, (then, next) => faults.replace(then, 'freeze', transition.freeze, next));
@@ -296,7 +297,7 @@ export class ChurnController {
   #maybeAwaitReads(now: Instant): boolean {
     if (!this.#chance(this.#profile.onlyReads)) return false;
     this.#awaited = { kind: 'nothing' };
-    this.#due = this.#after(now, 0.05 + 0.25 * this.#random.unit());
+    this.#due = afterPaces(now, 0.05 + 0.25 * this.#random.unit(), this.#plan);
     this.#nextBatchAt = null;
     return true;
   }
@@ -305,8 +306,8 @@ export class ChurnController {
   #maybeAwaitWrite(now: Instant, effects: ScheduleEffects): boolean {
     if (this.#writeFunction === undefined || !this.#chance(this.#profile.interruptWrite)) return false;
     this.#awaited = { kind: 'write' };
-    this.#due = this.#after(now, 1);
-    this.#nextBatchAt = this.#after(now, 0.02 + 0.1 * this.#random.unit());
+    this.#due = afterPaces(now, 1, this.#plan);
+    this.#nextBatchAt = afterPaces(now, 0.02 + 0.1 * this.#random.unit(), this.#plan);
     const steps = 1 + this.#random.below(this.#profile.maxBatchSize);
     effects.countSteps({ steps, changesOf: null, name: `request ${this.#writeFunction}` });
     return true;
@@ -322,22 +323,22 @@ export class ChurnController {
 
   #scheduleReads(now: Instant): void {
     for (let left = this.#profile.readsPerTransition; left > 0; left--) {
-      const at = this.#after(plus(now, maxLatency.transition), 0.1 * this.#random.unit() ** 2);
+      const at = afterPaces(plus(now, maxLatency.transition), 0.1 * this.#random.unit() ** 2, this.#plan);
       this.#timers.add(at, (_at, effects) => this.#clients.sendRead(effects));
     }
   }
 
   /** Schedules the next transition within a few messages, for example while an operator request is being replicated. */
   #interruptSoon(now: Instant, effects: ScheduleEffects): void {
-    this.#due = this.#after(now, 0.5);
-    this.#nextBatchAt = this.#after(now, 0.02 + 0.1 * this.#random.unit());
+    this.#due = afterPaces(now, 0.5, this.#plan);
+    this.#nextBatchAt = afterPaces(now, 0.02 + 0.1 * this.#random.unit(), this.#plan);
     this.#countSteps(2, effects);
   }
 
   #onLeaderElected(now: Instant, leader: NodeId, effects: ScheduleEffects): void {
     const [awaited, profile, random] = [this.#awaited, this.#profile, this.#random];
     if (random.chance(profile.writeToNewLeader)) this.#clients.sendToNewLeader(effects, leader);
-    else this.#nextBatchAt = this.#after(now, 0.05 + 0.2 * random.unit());
+    else this.#nextBatchAt = afterPaces(now, 0.05 + 0.2 * random.unit(), this.#plan);
     if (random.chance(profile.request)) this.#faults.request(now, effects);
     // If this term already had another leader, do not interrupt the new leader. It should accept writes, so that
     // clients can observe the damage.
@@ -358,7 +359,7 @@ export class ChurnController {
       if (this.#scenario.length === 0) this.#scenario = this.#drawScenario();
       return this.#scheduleTransition(
         now,
-        random.chance(0.5) ? maxLatency.request : this.#paces(0.3 * random.unit()),
+        random.chance(0.5) ? maxLatency.request : paces(0.3 * random.unit(), this.#plan),
         [],
       );
     }
@@ -403,14 +404,6 @@ export class ChurnController {
     this.#awaited = { kind: 'nothing' };
     this.#due = plus(now, delay);
     this.#triggerNodes = triggerNodes;
-  }
-
-  #after(now: Instant, paces: number): Instant {
-    return plus(now, this.#paces(paces));
-  }
-
-  #paces(paces: number): Duration {
-    return nanoseconds(Math.ceil(paces * this.#plan.pace));
   }
 }
 

@@ -48,7 +48,6 @@ const warmup = { writes: 6, maxWrites: 40, timeout: 15 };
 
 export class ChurnScheduler extends FaultScheduler<Stage> {
   readonly #plan: ChurnFaultsPlan & ChurnOptions;
-  readonly #random: Random;
   readonly #cluster: ClusterView;
   readonly #faults: ChurnFaults;
   readonly #pendingFunctions: Set<string>;
@@ -57,9 +56,8 @@ export class ChurnScheduler extends FaultScheduler<Stage> {
   #hasWritten = false;
 
   constructor(plan: ChurnFaultsPlan & ChurnOptions, context: SchedulerContext, random: Random) {
-    super(context);
+    super(context, random);
     this.#plan = plan;
-    this.#random = random;
     this.#cluster = new ClusterView(context.nodes);
     this.#faults = new ChurnFaults(plan, context, this.tracker, this.#cluster, random);
     this.#pendingFunctions = new Set(plan.functions);
@@ -125,7 +123,7 @@ export class ChurnScheduler extends FaultScheduler<Stage> {
   }
 
   #advance(now: Instant, existing: ChurnController | null, effects: ScheduleEffects): void {
-    const controller = existing ?? new ChurnController(now, this.#plan, this.#faults, this.#cluster, this.#random);
+    const controller = existing ?? new ChurnController(now, this.#plan, this.#faults, this.#cluster, this.random);
     if (existing === null) controller.start(effects);
     this.stage = {
       kind: 'running',

@@ -12,6 +12,7 @@ import { type FaultSchedule, Schedule, type ScheduleInput, type SchedulePlan } f
 import { earlier } from '../scheduler.ts';
 import { type NemesisSelection, callsAdmin } from '../selection.ts';
 import { type ShortFaultStyle, onRealNodes } from '../short-fault-style.ts';
+import { paces } from '../fault-rotation.ts';
 import { type FaultPattern, canChurn, hasRealShortFaults } from './pattern.ts';
 import { RolePoller, pollingRound } from './role-poller.ts';
 import { ShortRound } from './short-round.ts';
@@ -66,7 +67,7 @@ export class RoundSchedule implements FaultSchedule {
   constructor(plan: SchedulePlan, options: RoundOptions) {
     this.#plan = plan;
     this.#options = options;
-    this.#poller = new RolePoller(plan.nodes, nanoseconds(Math.max(minPollInterval, this.#paces(times.poll))));
+    this.#poller = new RolePoller(plan.nodes, nanoseconds(Math.max(minPollInterval, paces(times.poll, this.#options))));
     this.#serial = new Serial((now, input, effects) => this.#handle(now, input, effects));
   }
 
@@ -95,7 +96,7 @@ export class RoundSchedule implements FaultSchedule {
     if (stage.kind === 'long' || stage.kind === 'short') stage.round.step(now, input, effects);
     if (stage.kind === 'long' && now >= stage.until) stage.round.step(now, { kind: 'stop' }, effects);
     if (stage.kind !== 'recovering' || this.#isStopping) return;
-    const rested = plus(now, this.#paces(times.rest));
+    const rested = plus(now, paces(times.rest, this.#options));
     const areAllUp = this.#poller.inspections.size === this.#plan.nodes.length;
     if (now >= stage.until) {
       const round = this.#createShortRound(now);
@@ -132,7 +133,7 @@ export class RoundSchedule implements FaultSchedule {
   }
 
   #recover(now: Instant): Stage {
-    return { kind: 'recovering', until: plus(now, this.#paces(times.maxRecovery)) };
+    return { kind: 'recovering', until: plus(now, paces(times.maxRecovery, this.#options)) };
   }
 
   /**
@@ -157,8 +158,8 @@ export class RoundSchedule implements FaultSchedule {
     };
     const faults =
       pattern === 'churn' || (pattern === 'mixed' && isChurnsTurn)
-        ? { within: this.#paces(times.maxChurn), churn }
-        : { within: this.#paces(scale * times.bursts) };
+        ? { within: paces(times.maxChurn, this.#options), churn }
+        : { within: paces(scale * times.bursts, this.#options) };
     const plan = {
       ...this.#plan,
       selections,
@@ -167,9 +168,5 @@ export class RoundSchedule implements FaultSchedule {
       shortFaults: { pace, style: { ...style, ...onRealNodes }, ...faults },
     };
     return new ShortRound(now, plan, inspections, group);
-  }
-
-  #paces(paces: number): Duration {
-    return nanoseconds(Math.ceil(paces * this.#options.pace));
   }
 }
