@@ -142,8 +142,8 @@ export class ContainerPlatform implements NodePlatform {
     this.#containers.explainFailedStart?.(error);
   }
 
-  async findCrashLoop(node: NodeId): Promise<string | null> {
-    return (await this.#containers.findCrashLoop?.(node)) ?? null;
+  async awaitRestarts(node: NodeId): Promise<void> {
+    await this.#containers.awaitRestarts?.(node);
   }
 
   createLauncher(node: NodeId, folder: string): NodeLauncher {

@@ -71,8 +71,8 @@ export interface NodePlatform {
   startInOrder?(node: NodeId, start: () => Promise<void>): Promise<void>;
   /** Adds to the error of a failed start what else was not ready. */
   explainFailedStart?(error: Error): void;
-  /** Called after the run. If the platform keeps restarting the node, resolves to a description of its exits. */
-  findCrashLoop?(node: NodeId): Promise<string | null>;
+  /** Called after the run. Resolves when a node that the platform restarts has recovered or stays down. */
+  awaitRestarts?(node: NodeId): Promise<void>;
   /** Called once all nodes have responded, to run deferred work. Must not throw. */
   afterStart?(): void;
   /** Steps to release the platform. All of them are run, even if some fail. */
@@ -311,8 +311,7 @@ export class RealCluster implements Cluster {
   async #awaitExits(): Promise<void> {
     const noticed = [...this.#nodes.values()].map(async (node) => {
       if (!node.isHealthy) return;
-      const text = (await this.#platform.findCrashLoop?.(node.name)) ?? null;
-      if (text !== null) this.#findings.push({ kind: 'exit', node: node.name, at: this.world.now(), text });
+      await this.#platform.awaitRestarts?.(node.name);
       const answers = await this.#control.inspect(node.name).then(
         () => true,
         () => false,

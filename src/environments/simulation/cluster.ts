@@ -197,7 +197,7 @@ export class SimulatedCluster implements Cluster {
     start(() => {
       state.finished = true;
     });
-    await this.#runUntil(() => state.finished);
+    await this.#runUntil(() => state.finished && this.#servers?.isLooping !== true);
   }
 
   findings(): readonly Finding[] {

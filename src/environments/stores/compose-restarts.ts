@@ -1,4 +1,7 @@
-/** Applies the restart policy of a Compose service, and detects crash loops. */
+/**
+ * The restart policy of a Compose service. Some stores exit by design, for example when a peer is not up yet, and rely
+ * on being restarted. The engine cannot do this during a run, because the harness must see every exit.
+ */
 import { pluralize } from '../../core/format.ts';
 import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import type { RestartPolicy } from '../../protocol/compose-project.ts';
@@ -7,54 +10,71 @@ const minDelay = milliseconds(100);
 const maxDelay = seconds(1);
 /** A service that has not exited for this long has recovered. */
 const minUptime = seconds(5);
-/** A service that keeps exiting for this long without a reason is no longer restarted. */
-const maxLoopTime = seconds(10);
+const minCrashLoopExits = 3;
 
 export interface ServiceExit {
   readonly at: number;
   readonly isSuccess: boolean;
   /** Whether a fault or the start of the cluster may be the reason. */
   readonly isExpected: boolean;
+  /** One sentence. */
   readonly text: string;
 }
 
 export class Restarts {
+  /** Whether the service stays down because it kept exiting without a reason for the whole start timeout. */
+  isCrashLoop = false;
   readonly #policy: RestartPolicy;
+  readonly #startTimeout: Duration;
   readonly #exits: ServiceExit[] = [];
   /** The exits since the service last recovered. */
   #loop: ServiceExit[] = [];
+  /** The restarts that count toward the policy's limit. */
+  #count = 0;
+  #isRestarting = false;
 
-  constructor(policy: RestartPolicy) {
+  constructor(policy: RestartPolicy, startTimeout: Duration) {
     this.#policy = policy;
+    this.#startTimeout = startTimeout;
+  }
+
+  /** Must be called at each start. As in Docker, a start that the policy did not cause resets the count. */
+  onStart(): void {
+    if (!this.#isRestarting) this.#count = 0;
+    this.#isRestarting = false;
   }
 
   /** Returns the delay before the restart, or null if the service stays down. */
   decide(exit: ServiceExit): Duration | null {
     const { maxRestarts, afterSuccess } = this.#policy;
-    if (this.#exits.length >= maxRestarts || (exit.isSuccess && !afterSuccess)) return null;
-    if (this.#hasRecovered(exit.at)) this.#loop = [];
+    if (this.#count++ >= maxRestarts || (exit.isSuccess && !afterSuccess)) return null;
+    if (this.hasRecovered(exit.at)) this.#loop = [];
     this.#loop.push(exit);
-    const unexplained = this.#loop[this.#loop.findLastIndex(({ isExpected }) => isExpected) + 1];
-    if (unexplained !== undefined && exit.at - unexplained.at >= maxLoopTime) return null;
+    const [first = exit, ...later] = this.#unexplained;
+    this.isCrashLoop = later.length + 1 >= minCrashLoopExits && exit.at - first.at >= this.#startTimeout;
+    if (this.isCrashLoop) return null;
     this.#exits.push(exit);
+    this.#isRestarting = true;
     return nanoseconds(Math.min(maxDelay, minDelay * 2 ** (this.#loop.length - 1)));
   }
 
-  /** Whether the service has exited repeatedly without a reason, and has not recovered yet. */
+  hasRecovered(now: number): boolean {
+    return now - (this.#loop.at(-1)?.at ?? -Infinity) >= minUptime;
+  }
+
+  /** Whether the service has exited repeatedly without a reason, and may still recover. */
   isLooping(now: number): boolean {
-    return !this.#hasRecovered(now) && this.#loop.filter(({ isExpected }) => !isExpected).length > 1;
+    return !this.isCrashLoop && !this.hasRecovered(now) && this.#unexplained.length > 1;
   }
 
   /** Returns a warning about the restarts since a time, if there were any. */
   describe(name: string, since: number): readonly string[] {
     const exits = this.#exits.filter(({ at }) => at >= since);
-    const reason = exits[0]?.text.split(/\.? ?\n|\. /, 1)[0];
-    return reason === undefined
-      ? []
-      : [`The restart policy restarted ${name} ${pluralize(exits.length, 'time')}. ${reason}.`];
+    const count = pluralize(exits.length, 'time');
+    return exits.slice(0, 1).map(({ text }) => `The restart policy restarted ${name} ${count}. ${text}`);
   }
 
-  #hasRecovered(now: number): boolean {
-    return now - (this.#loop.at(-1)?.at ?? -Infinity) >= minUptime;
+  get #unexplained(): readonly ServiceExit[] {
+    return this.#loop.slice(this.#loop.findLastIndex(({ isExpected }) => isExpected) + 1);
   }
 }

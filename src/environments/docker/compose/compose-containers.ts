@@ -13,6 +13,8 @@ import type { ServicePorts } from '../../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
 import { identify } from '../../real/process-table.ts';
 import type { NodeLauncher } from '../../real/real-node.ts';
+import { StartOrder } from '../../stores/compose-order.ts';
+import { Restarts } from '../../stores/compose-restarts.ts';
 import { Roster, type ServiceMembers } from '../../stores/service-membership.ts';
 import { addStuckServices, startTimeoutOf } from '../../stores/service-start.ts';
 import type { ContainerOptions } from '../container-launcher.ts';
@@ -25,7 +27,7 @@ import { projectModel } from './model.ts';
 import { createMounts, listWrittenFiles } from './mounts.ts';
 import { runGenerated } from './program.ts';
 import { containerName, runModel, serviceAddress, sidecarSettings } from './run-model.ts';
-import { ServiceContainer, firstLine } from './service-container.ts';
+import { ServiceContainer, now } from './service-container.ts';
 
 /** The host names, published ports and subnets of this process's runs, each with the end of the run that has it. */
 const reserved = new Map<string, AbortSignal>();
@@ -40,11 +42,9 @@ export class ComposeContainers implements NodeContainers {
   readonly #others: readonly ComposeService[];
   readonly #containers = new Map<string, ServiceContainer>();
   readonly #stopped = new AbortController();
-  /** The warnings about jobs that were still running when the test started. */
-  readonly #unfinished: string[] = [];
+  readonly #order: StartOrder;
   #images: ReadonlyMap<string, string> = new Map();
   #created: Promise<void> | null = null;
-  #othersStarted: Promise<unknown> | null = null;
   /** When the last node became ready. Restarts before that are routine. */
   #readyAt = Infinity;
 
@@ -54,7 +54,17 @@ export class ComposeContainers implements NodeContainers {
     this.#system = system;
     this.#project = project;
     this.#others = project.services.filter(({ node }) => node === null);
-    setMaxListeners(0, this.#stopped.signal);
+    const { signal } = this.#stopped;
+    setMaxListeners(0, signal);
+    this.#order = new StartOrder(project.services, {
+      start: async (service) => {
+        signal.throwIfAborted();
+        await this.#container(service).launch(1).started;
+      },
+      reach: ({ service: name, condition }) =>
+        this.#container({ name }).reach(condition, inMilliseconds(startTimeoutOf(system)), signal),
+      toError: (late) => new UsageError(late),
+    });
     const describe = (name: NodeId) => {
       const client = `${serviceAddress(context, project, this.#service(name))}:${this.portsOf(name).clients}`;
       return { name, client, peer: client };
@@ -137,42 +147,13 @@ export class ComposeContainers implements NodeContainers {
     return this.#add(this.#service(node), { ...options, prepare: async () => (options.sidecar(), '') });
   }
 
-  /** Also waits for the services that are not nodes, so that jobs have finished before the test starts. */
   async startInOrder(node: NodeId, start: () => Promise<void>): Promise<void> {
-    this.#othersStarted ??= Promise.all(this.#others.map((service) => this.#startOther(service)));
-    await Promise.all([this.#awaitDependencies(this.#service(node)).then(start), this.#othersStarted]).catch(
-      (error: unknown) => {
-        // A failed dependency is a better explanation than the node that waited for it.
-        for (const service of this.#others) if (this.#isNeeded(service)) this.#container(service).requireNoFailure();
-        throw error;
-      },
-    );
-    this.#readyAt = performance.now();
-  }
-
-  async #startOther(service: ComposeService): Promise<void> {
-    await this.#awaitDependencies(service);
-    const container = this.#container(service);
-    container.launch(1);
-    const finishes = isJob(service, this.#project.services);
-    const late = await container.reach(
-      finishes ? 'service_completed_successfully' : 'service_started',
-      this.#timeoutMs,
-      this.#stopped.signal,
-    );
-    // Some jobs idle after their work.
-    if (late !== null) this.#unfinished.push(firstLine(late));
-  }
-
-  async #awaitDependencies({ dependencies }: ComposeService): Promise<void> {
-    const { signal } = this.#stopped;
-    await Promise.all(
-      dependencies.map(async ({ service: name, condition }) => {
-        const late = await this.#container({ name }).reach(condition, this.#timeoutMs, signal);
-        if (late !== null) throw new UsageError(late);
-      }),
-    );
-    signal.throwIfAborted();
+    await this.#order.startNode(this.#service(node), start).catch((error: unknown) => {
+      // A failed dependency is a better explanation than the node that waited for it.
+      for (const service of this.#others) if (this.#isNeeded(service)) this.#container(service).requireNoFailure();
+      throw error;
+    });
+    this.#readyAt = now();
   }
 
   explainFailedStart(error: Error): void {
@@ -184,9 +165,9 @@ export class ComposeContainers implements NodeContainers {
     addStuckServices(error, stuck);
   }
 
-  async findCrashLoop(node: NodeId): Promise<string | null> {
+  async awaitRestarts(node: NodeId): Promise<void> {
     const container = this.#container(this.#service(node));
-    return container.describeRestarts(this.#readyAt) === null ? null : await container.findCrashLoop(this.#timeoutMs);
+    if (container.describeRestarts(this.#readyAt).length > 0) await container.awaitRestarts();
   }
 
   /** The store cannot be judged without a service that a node depends on. */
@@ -201,9 +182,9 @@ export class ComposeContainers implements NodeContainers {
       ...this.#others
         .filter((service) => this.#isNeeded(service) && !isJob(service, this.#project.services))
         .map(({ name }) => `The nodes depend on ${name}, which gets no faults. To test it too, list it in services.`),
-      ...this.#unfinished,
+      ...this.#order.unfinished,
       ...this.#failuresOf(this.#others.filter((service) => !this.#isNeeded(service))),
-      ...[...this.#containers.values()].flatMap((container) => container.describeRestarts(this.#readyAt) ?? []),
+      ...[...this.#containers.values()].flatMap((container) => container.describeRestarts(this.#readyAt)),
     ];
   }
 
@@ -221,10 +202,6 @@ export class ComposeContainers implements NodeContainers {
     for (const service of this.#others) this.#container(service).kill();
   }
 
-  get #timeoutMs(): number {
-    return inMilliseconds(startTimeoutOf(this.#system));
-  }
-
   #isNeeded({ name }: ComposeService): boolean {
     return this.#project.services.some(
       ({ node, dependencies }) => node !== null && dependencies.some(({ service }) => service === name),
@@ -240,7 +217,7 @@ export class ComposeContainers implements NodeContainers {
     const container = new ServiceContainer(
       node === null ? name : `${node} (${name})`,
       { ...options, container: () => this.#engineContainer(service) },
-      service.restart,
+      new Restarts(service.restart, startTimeoutOf(this.#system)),
     );
     this.#containers.set(name, container);
     return container;

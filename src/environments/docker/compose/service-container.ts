@@ -2,52 +2,61 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { UsageError } from '../../../core/errors.ts';
-import { pluralize } from '../../../core/format.ts';
-import type { ComposeDependency, RestartPolicy } from '../../../protocol/compose-project.ts';
+import { type Duration, milliseconds } from '../../../core/time.ts';
+import type { ComposeDependency } from '../../../protocol/compose-project.ts';
 import type { Exit } from '../../real/exit.ts';
 import { withLog } from '../../real/node-log.ts';
 import type { Incarnation, NodeLauncher } from '../../real/real-node.ts';
+import type { Restarts } from '../../stores/compose-restarts.ts';
 import { withLikelyCause } from '../../stores/start-failure.ts';
 import { ContainerLauncher, type ContainerOptions } from '../container-launcher.ts';
-import { RestartingIncarnation } from './restart-policy.ts';
+import { RestartingIncarnation } from './restarting-incarnation.ts';
 
 const pollIntervalMs = 100;
 
-/** A container is in a crash loop if this many of its starts in a row were shorter than `minUptimeMs`. */
-const crashLoopLength = 3;
-/** The time after which Docker considers a start successful. */
-const minUptimeMs = 10_000;
+export const now = (): number => milliseconds(performance.now());
 
 export class ServiceContainer implements NodeLauncher {
   readonly absence: string;
   readonly #title: string;
   readonly #options: ContainerOptions;
   readonly #launcher: ContainerLauncher;
-  readonly #policy: RestartPolicy;
+  readonly #restarts: Restarts;
   #current: Incarnation | null = null;
   /** The exit of the current incarnation. */
   #exit: Exit | null = null;
   /** The exits that the restart policy covered. */
-  readonly #restarts: { readonly at: number; readonly exit: Exit; readonly text: string }[] = [];
+  readonly #covered: Exit[] = [];
+  /** Until the run has ended, a fault may explain any exit. */
+  #hasRunEnded = false;
 
   /** `title` names the service in messages. */
-  constructor(title: string, options: ContainerOptions, policy: RestartPolicy) {
+  constructor(title: string, options: ContainerOptions, restarts: Restarts) {
     this.#title = title;
     this.#options = options;
     this.#launcher = new ContainerLauncher(options);
-    this.#policy = policy;
+    this.#restarts = restarts;
     this.absence = this.#launcher.absence;
   }
 
   launch(incarnation: number, onRelaunch?: () => void): Incarnation {
-    const onRestart = (exit: Exit): void => {
-      this.#restarts.push({ at: performance.now(), exit, text: firstLine(this.#describe(exit)) });
-      onRelaunch?.();
-    };
+    const launch = (): Incarnation => (this.#restarts.onStart(), this.#launcher.launch(incarnation));
     this.#exit = null;
-    this.#current = new RestartingIncarnation(() => this.#launcher.launch(incarnation), this.#policy, onRestart);
+    this.#current = new RestartingIncarnation(launch, (exit) => this.#decide(exit, onRelaunch));
     void this.#current.exited.then((exit) => (this.#exit = exit));
     return this.#current;
+  }
+
+  #decide(exit: Exit, onRelaunch?: () => void): Duration | Exit {
+    const { code } = exit;
+    const text = firstLine(this.#describe(exit));
+    const delay = this.#restarts.decide({ at: now(), isSuccess: code === 0, isExpected: !this.#hasRunEnded, text });
+    if (this.#restarts.isCrashLoop)
+      return { code, how: `keeps exiting after all faults were healed. It ${describeHow(exit)}` };
+    if (delay === null) return exit;
+    this.#covered.push(exit);
+    onRelaunch?.();
+    return delay;
   }
 
   kill(): void {
@@ -61,32 +70,20 @@ export class ServiceContainer implements NodeLauncher {
 
   /** Describes a job that has not finished, or a service that has failed. Returns null for any other container. */
   describeStuck(isJob: boolean): string | null {
-    const exits = [...this.#restarts.map(({ exit }) => exit), ...(this.#exit === null ? [] : [this.#exit])];
+    const exits = [...this.#covered, ...(this.#exit === null ? [] : [this.#exit])];
     if (this.#current === null || exits.some(({ code }) => code === 0) || (!isJob && exits.length === 0)) return null;
     const sentence = isJob ? `The job ${this.#title} has not finished` : `The service ${this.#title} has exited`;
     return withLog(sentence, this.#options.folder, true);
   }
 
-  /** Describes the restarts after an instant of `performance.now`, or returns null if there were none. */
-  describeRestarts(since: number): string | null {
-    const restarts = this.#restarts.filter(({ at }) => at >= since);
-    const [first] = restarts;
-    if (first === undefined) return null;
-    return `The restart policy restarted ${this.#title} ${pluralize(restarts.length, 'time')}. ${first.text}`;
+  describeRestarts(since: number): readonly string[] {
+    return this.#restarts.describe(this.#title, since);
   }
 
-  /**
-   * Waits until the container has left a crash loop. If it keeps exiting for `withinMs`, returns a description of its
-   * last exit.
-   */
-  async findCrashLoop(withinMs: number): Promise<string | null> {
-    const [start, before] = [performance.now(), this.#restarts.length];
-    while (performance.now() - (this.#restarts.at(-1)?.at ?? -Infinity) < minUptimeMs) {
-      if (performance.now() - start > withinMs && this.#restarts.length - before >= crashLoopLength)
-        return `${this.#title} keeps exiting after all faults were healed. ${this.#restarts.at(-1)?.text}`;
-      await sleep(pollIntervalMs);
-    }
-    return null;
+  /** Waits until the container has recovered or stays down. */
+  async awaitRestarts(): Promise<void> {
+    this.#hasRunEnded = true;
+    while (this.#exit === null && !this.#restarts.hasRecovered(now())) await sleep(pollIntervalMs);
   }
 
   /**
@@ -104,8 +101,7 @@ export class ServiceContainer implements NodeLauncher {
     const deadline = performance.now() + timeoutMs;
     const isJob = condition === 'service_completed_successfully';
     for (;;) {
-      if (isJob && [this.#exit, ...this.#restarts.map(({ exit }) => exit)].some((exit) => exit?.code === 0))
-        return null;
+      if (isJob && [this.#exit, ...this.#covered].some((exit) => exit?.code === 0)) return null;
       if (this.#exit !== null) throw this.#startError(this.#exit);
       const { State: state } = await this.#options.container().inspect();
       if (!isJob && this.#isHealthy(state)) return null;
@@ -120,7 +116,7 @@ export class ServiceContainer implements NodeLauncher {
 
   /** @throws UsageError if the container has failed, or has just been restarted after a failure. */
   requireNoFailure(): void {
-    const exit = this.#exit ?? this.#restarts.findLast(({ at }) => performance.now() - at < minUptimeMs)?.exit;
+    const exit = this.#exit ?? (this.#restarts.hasRecovered(now()) ? undefined : this.#covered.at(-1));
     if (exit !== undefined && exit.code !== 0) throw this.#startError(exit);
   }
 
@@ -139,10 +135,12 @@ export class ServiceContainer implements NodeLauncher {
     );
   }
 
-  #describe({ code, how, isExplained }: Exit): string {
-    return withLog(`${this.#title} ${code === 0 ? 'exited with code 0' : how}`, this.#options.folder, isExplained);
+  #describe(exit: Exit): string {
+    return withLog(`${this.#title} ${describeHow(exit)}`, this.#options.folder, exit.isExplained);
   }
 }
+
+const describeHow = ({ code, how }: Exit): string => (code === 0 ? 'exited with code 0' : how);
 
 type State = Docker.ContainerInspectInfo['State'];
 
@@ -153,4 +151,4 @@ function describeHealthCheck({ Health: health }: State): string {
   return `: its health check exited with code ${last.ExitCode}${output === '' ? '' : ` and printed ${JSON.stringify(output)}`}`;
 }
 
-export const firstLine = (text: string): string => text.replace(/\n.*/s, '');
+const firstLine = (text: string): string => text.replace(/\n.*/s, '');

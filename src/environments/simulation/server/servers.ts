@@ -310,8 +310,12 @@ export class Servers {
   }
 
   coverageGaps(): readonly string[] {
-    const disks = this.#options.images.size === 0 ? [] : this.#disks;
-    return [...findDiskGaps(disks), ...(this.#project?.coverageGaps() ?? [])];
+    return findDiskGaps(this.#options.images.size === 0 ? [] : this.#disks);
+  }
+
+  /** Whether a service keeps exiting, and may still recover. */
+  get isLooping(): boolean {
+    return this.#project?.isLooping === true;
   }
 
   /** Must be called when a server has exited. Returns the delay after which its restart policy restarts it, or null. */
@@ -467,6 +471,7 @@ export class Servers {
     });
     this.#poller.follow(self, true);
     this.#restartHook.started(self);
+    this.#project?.onStart(self);
     for (const watcher of this.#options.watchers) watcher.onStart?.(self);
     return server.machine;
   }

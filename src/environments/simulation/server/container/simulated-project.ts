@@ -1,4 +1,4 @@
-/** Starts the services of a Compose project in the order of their dependencies, and runs those that are not nodes. */
+/** Creates the simulated containers of a Compose project, and runs the services that are not nodes. */
 import { posix } from 'node:path';
 import { StartupError, UnsupportedError, UsageError } from '../../../../core/errors.ts';
 import type { NodeId } from '../../../../core/ids.ts';
@@ -13,6 +13,8 @@ import {
 } from '../../../../protocol/compose-project.ts';
 import type { Executable } from '../../../environment.ts';
 import type { ProgramEnd } from '../../../program-process.ts';
+import { StartOrder } from '../../../stores/compose-order.ts';
+import { Restarts } from '../../../stores/compose-restarts.ts';
 import { addStuckServices } from '../../../stores/service-start.ts';
 import type { Timeline } from '../../runtime/timeline.ts';
 import { explainServerEnd } from '../server-end.ts';
@@ -20,7 +22,6 @@ import type { StreamHost } from '../host-links.ts';
 import type { Streams } from '../streams.ts';
 import { AuxiliaryService } from './auxiliary-service.ts';
 import type { Container, MountUse } from './container.ts';
-import { Restarts } from '../../../stores/compose-restarts.ts';
 
 export interface ProjectOptions {
   readonly project: ComposeProject;
@@ -61,17 +62,23 @@ const maxHealthWait = seconds(10);
 
 const skipAdvice = (name: string): string => `If the store does not need ${name}, list it in skipServices.`;
 
+const firstSentence = (text: string): string => `${text.split(/\.? ?\n|\. /, 1)[0]}.`;
+
+function requireNoSharing({ name, node, sharingSettings }: ComposeService): void {
+  if (sharingSettings.length === 0) return;
+  const text = `${name} shares resources with another service through ${sharingSettings.join(' and ')}, which the simulation does not support. Test on real time with --env docker.`;
+  throw new UnsupportedError(node === null ? `${text} ${skipAdvice(name)}` : text);
+}
+
 export class SimulatedProject {
   readonly #options: ProjectOptions;
   readonly #members: readonly Member[];
   readonly #auxiliaries = new Map<Member, AuxiliaryService>();
   /** The services that have exited successfully, in that order. */
   readonly #finished: Member[] = [];
-  /** The warnings about jobs that kept running. */
-  readonly #unfinished: string[] = [];
   /** The services that were assumed to be healthy. */
   readonly #unchecked = new Set<string>();
-  #auxiliariesStarted: Promise<unknown> | undefined;
+  readonly #order: StartOrder;
   #readyAt = Infinity;
 
   constructor(options: ProjectOptions) {
@@ -80,22 +87,27 @@ export class SimulatedProject {
       service,
       host: options.hosts[index] as StreamHost,
       container: options.containers[index] as Container,
-      restarts: new Restarts(service.restart),
+      restarts: new Restarts(service.restart, options.startTimeout),
       startedAt: null,
       isReady: false,
     }));
+    this.#order = new StartOrder(options.project.services, {
+      start: ({ name }) => this.#startAuxiliary(this.#named(name)),
+      reach: ({ service, condition }) => this.#await(this.#named(service), condition),
+      toError: (late, { service }) => new StartupError(`${late} ${skipAdvice(service)}`),
+    });
   }
 
   /** Calls `start` once the node's dependencies are met. Resolves when the node is ready and no job is awaited. */
   async startNode(node: NodeId, start: () => Promise<void>): Promise<void> {
-    const others = this.#members.filter(({ service }) => service.node === null);
-    this.#auxiliariesStarted ??= Promise.all(others.map((other) => this.#startAuxiliary(other)));
+    for (const { service } of this.#members) requireNoSharing(service);
     const member = this.#node(node);
-    const ready = this.#create(member)
-      .then(start)
-      .then(() => (member.isReady = true));
-    await Promise.all([ready, this.#auxiliariesStarted]);
-    if (this.#members.every((one) => one.isReady || others.includes(one))) this.#readyAt = this.#options.timeline.now();
+    await this.#order.startNode(member.service, async () => {
+      await this.#create(member).then(start);
+      member.isReady = true;
+    });
+    if (this.#members.every(({ isReady, host }) => isReady || !host.isNode))
+      this.#readyAt = this.#options.timeline.now();
   }
 
   /** Adds the stuck services and the skipped health checks to the error, as possible causes. */
@@ -119,28 +131,32 @@ export class SimulatedProject {
     return this.#node(node).service;
   }
 
+  onStart(node: NodeId): void {
+    this.#node(node).restarts.onStart();
+  }
+
   /** Returns the delay after which the node's policy restarts it, or null. */
   restartDelay(node: NodeId, exit: { isSuccess: boolean; hasFaults: boolean; text: string }): Duration | null {
     const isExpected = exit.hasFaults || this.#readyAt === Infinity;
-    return this.#node(node).restarts.decide({ ...exit, at: this.#options.timeline.now(), isExpected });
+    return this.#node(node).restarts.decide({
+      ...exit,
+      at: this.#options.timeline.now(),
+      isExpected,
+      text: firstSentence(exit.text),
+    });
   }
 
   warnings(): readonly string[] {
     const skipped = this.#options.project.skipped.map(({ name }) => name).join(', ');
     return [
       ...(skipped === '' ? [] : [`The simulation left out ${skipped} (skipServices).`]),
-      ...this.#unfinished,
+      ...this.#order.unfinished,
       ...this.#members.flatMap(({ host, restarts }) => restarts.describe(host.name, this.#readyAt)),
     ];
   }
 
-  coverageGaps(): readonly string[] {
-    return this.#members
-      .filter(({ restarts }) => restarts.isLooping(this.#options.timeline.now()))
-      .map(
-        ({ host }) =>
-          `${host.name} kept exiting and restarting until the end of the run, so it may never recover. Read its log.`,
-      );
+  get isLooping(): boolean {
+    return this.#members.some(({ restarts }) => restarts.isLooping(this.#options.timeline.now()));
   }
 
   stop(): void {
@@ -156,16 +172,6 @@ export class SimulatedProject {
   }
 
   async #create(member: Member): Promise<void> {
-    const { name, node, sharingSettings, dependencies } = member.service;
-    if (sharingSettings.length > 0) {
-      const text = `${name} shares resources with another service through ${sharingSettings.join(' and ')}, which the simulation does not support. Test on real time with --env docker.`;
-      throw new UnsupportedError(node === null ? `${text} ${skipAdvice(name)}` : text);
-    }
-    for (const { service, condition } of dependencies) {
-      const late = await this.#await(this.#named(service), condition);
-      if (late !== null) throw new StartupError(`${late} ${skipAdvice(service)}`);
-      if (condition === 'service_healthy') this.#unchecked.add(service);
-    }
     member.container.create(member.service, (mount) => this.#findUse(member, mount));
     member.startedAt = this.#options.timeline.now();
   }
@@ -178,10 +184,12 @@ export class SimulatedProject {
       await new Promise<void>((resume) => void timeline.after(pollInterval, resume));
       if (member.startedAt === null) continue;
       const uptime = timeline.now() - member.startedAt;
-      if (condition === 'service_started' || this.#finished.includes(member)) return null;
+      const isDone = condition === 'service_started' || this.#finished.includes(member);
       if (condition === 'service_healthy') {
-        if (uptime >= maxHealthWait || (host.isNode ? member.isReady : streams.listeners(host).length > 0)) return null;
-      } else if (uptime >= startTimeout)
+        const isListening = host.isNode ? member.isReady : streams.listeners(host).length > 0;
+        if (isDone || isListening || uptime >= maxHealthWait) return (this.#unchecked.add(member.service.name), null);
+      } else if (isDone) return null;
+      else if (uptime >= startTimeout)
         return [
           `${host.name} did not finish within ${inSeconds(startTimeout)} s (startWithin).`,
           ...this.#describeCopies(member),
@@ -213,9 +221,6 @@ export class SimulatedProject {
     });
     this.#auxiliaries.set(member, auxiliary);
     auxiliary.start(service);
-    // Some jobs idle after their work. That is an error only for a service that waits for their completion.
-    const late = this.#isJob(member) ? await this.#await(member, 'service_completed_successfully') : null;
-    if (late !== null) this.#unfinished.push(late);
   }
 
   /** A service that fails for good makes the run inconclusive, because the nodes or the clients may need it. */
@@ -224,7 +229,8 @@ export class SimulatedProject {
     const { message: text } = explainServerEnd(service.name as NodeId, end, output, true);
     const isSuccess = end.kind === 'exit' && end.code === 0;
     const mayRestart = end.kind === 'exit' && !(isSuccess && this.#isJob(member));
-    const delay = mayRestart ? restarts.decide({ at: timeline.now(), isSuccess, isExpected: isSuccess, text }) : null;
+    const exit = { at: timeline.now(), isSuccess, isExpected: isSuccess, text: firstSentence(text) };
+    const delay = mayRestart ? restarts.decide(exit) : null;
     if (delay !== null) timeline.after(delay, () => auxiliary.start(service));
     else if (isSuccess) this.#finished.push(member);
     else

@@ -1,14 +1,11 @@
-/**
- * Carries out a service's restart policy. Some stores exit by design, for example when a peer is not up yet, and rely
- * on being restarted. The engine cannot do this during a run, because the harness must see every exit.
- */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { RestartPolicy } from '../../../protocol/compose-project.ts';
+import { type Duration, inMilliseconds } from '../../../core/time.ts';
 import type { Exit } from '../../real/exit.ts';
 import type { Incarnation, NodeState } from '../../real/real-node.ts';
 import { poll } from '../../os/timeouts.ts';
 
-const restartDelayMs = 100;
+/** Returns the delay before the restart, or the exit to report if the container stays down. */
+type Decide = (exit: Exit) => Duration | Exit;
 
 /** An incarnation that lasts through the restarts that its policy allows. */
 export class RestartingIncarnation implements Incarnation {
@@ -17,19 +14,19 @@ export class RestartingIncarnation implements Incarnation {
   #current: Incarnation;
   #isKilled = false;
 
-  constructor(launch: () => Incarnation, policy: RestartPolicy, onRestart: (exit: Exit) => void) {
+  constructor(launch: () => Incarnation, decide: Decide) {
     this.#current = launch();
     this.started = Promise.resolve(this.#current.started);
-    this.exited = this.#supervise(launch, policy, onRestart);
+    this.exited = this.#supervise(launch, decide);
   }
 
-  async #supervise(launch: () => Incarnation, policy: RestartPolicy, onRestart: (exit: Exit) => void): Promise<Exit> {
-    for (let restarts = 0; ; restarts++) {
+  async #supervise(launch: () => Incarnation, decide: Decide): Promise<Exit> {
+    for (;;) {
       const exit = await this.#current.exited;
-      const isCovered = exit.code === 0 ? policy.afterSuccess : exit.isEnvironmentFailure !== true;
-      if (this.#isKilled || !isCovered || exit.isInterruption === true || restarts >= policy.maxRestarts) return exit;
-      onRestart(exit);
-      await sleep(restartDelayMs);
+      const isExternal = exit.isInterruption === true || (exit.isEnvironmentFailure === true && exit.code !== 0);
+      const decision = this.#isKilled || isExternal ? exit : decide(exit);
+      if (typeof decision !== 'number') return decision;
+      await sleep(inMilliseconds(decision));
       if (this.#isKilled) return exit;
       this.#current = launch();
     }

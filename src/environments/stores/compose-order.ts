@@ -1,0 +1,46 @@
+/** Starts the services of a Compose project in the order of `depends_on`. */
+import { type ComposeDependency, type ComposeService, isJob } from '../../protocol/compose-project.ts';
+
+export interface ServiceRunner {
+  /** Starts a service that is not a node. */
+  start(service: ComposeService): void | Promise<void>;
+  /** Resolves to null once the condition holds, or to a message after the start timeout. */
+  reach(dependency: ComposeDependency): Promise<string | null>;
+  /** Turns a message of `reach` into the error of the service that waited. */
+  toError(late: string, dependency: ComposeDependency): Error;
+}
+
+export class StartOrder {
+  /** The warnings about jobs that were still running when the test started. */
+  readonly unfinished: string[] = [];
+  readonly #services: readonly ComposeService[];
+  readonly #runner: ServiceRunner;
+  #others: Promise<unknown> | undefined;
+
+  constructor(services: readonly ComposeService[], runner: ServiceRunner) {
+    this.#services = services;
+    this.#runner = runner;
+  }
+
+  /** Calls `start` once the node's dependencies are met. Also starts the other services, and waits for the jobs. */
+  async startNode(service: ComposeService, start: () => Promise<void>): Promise<void> {
+    this.#others ??= Promise.all(this.#services.flatMap((other) => (other.node === null ? this.#start(other) : [])));
+    await Promise.all([this.#awaitDependencies(service).then(start), this.#others]);
+  }
+
+  async #start(service: ComposeService): Promise<void> {
+    await this.#awaitDependencies(service);
+    await this.#runner.start(service);
+    if (!isJob(service, this.#services)) return;
+    // Some jobs idle after their work. That is an error only for a service that waits for their completion.
+    const late = await this.#runner.reach({ service: service.name, condition: 'service_completed_successfully' });
+    if (late !== null) this.unfinished.push(late.replace(/\n.*/s, ''));
+  }
+
+  async #awaitDependencies({ dependencies }: ComposeService): Promise<void> {
+    for (const dependency of dependencies) {
+      const late = await this.#runner.reach(dependency);
+      if (late !== null) throw this.#runner.toError(late, dependency);
+    }
+  }
+}
