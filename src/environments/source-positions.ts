@@ -1,7 +1,6 @@
 /** Translates the positions in stack traces of compiled programs to positions in the sources. */
 import { readFileSync } from 'node:fs';
-import type { SourceMapPayload, SourceOrigin } from 'node:module';
-import { SourceMap } from 'node:module';
+import { type SourceMapPayload, type SourceOrigin, SourceMap } from 'node:module';
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 

@@ -4,8 +4,7 @@
  * dropped like frames, but are left out of the frame counts. Because pings are dropped too, a cut link goes silent and
  * its sender keeps reconnecting, as in a real network failure. A slow link delays its frames and keeps their order.
  */
-import type { Server, Socket } from 'node:net';
-import { connect, createServer } from 'node:net';
+import { type Server, type Socket, connect, createServer } from 'node:net';
 import { Lines, decodeLines } from '../lines.ts';
 import type { ProbeFate } from '../real/link-checker.ts';
 import type { ShapingRule } from '../real/shaping.ts';

@@ -2,8 +2,7 @@
 import { Worker } from 'node:worker_threads';
 import { HarnessError } from '../../core/errors.ts';
 import type { Link } from '../faults.ts';
-import type { Body } from '../../protocol/wire.ts';
-import { encodeFrame } from '../../protocol/wire.ts';
+import { type Body, encodeFrame } from '../../protocol/wire.ts';
 import { linkName } from '../link-evidence.ts';
 import { compiledPath } from '../os/compiled-path.ts';
 import type { ProbeFate, LinkObserver } from '../real/link-checker.ts';

@@ -10,8 +10,15 @@ import { tmpdir, userInfo } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import * as v from 'valibot';
 import { HarnessError } from '../../core/errors.ts';
-import type { PidScope, ProcessIdentity } from '../real/process-table.ts';
-import { compareScopes, isDead, killProcess, ownIdentity, pidScope } from '../real/process-table.ts';
+import {
+  type PidScope,
+  type ProcessIdentity,
+  compareScopes,
+  isDead,
+  killProcess,
+  ownIdentity,
+  pidScope,
+} from '../real/process-table.ts';
 import { temporaryError } from '../os/temporary-folder.ts';
 
 export interface Ownership {

@@ -4,8 +4,7 @@
  * the log lines of all nodes can be compared.
  */
 import { performance } from 'node:perf_hooks';
-import type { Cancel, Duration, Instant, Now } from '../../core/time.ts';
-import { instant } from '../../core/time.ts';
+import { type Cancel, type Duration, type Instant, type Now, instant } from '../../core/time.ts';
 
 export interface Clock {
   now(): Now;

@@ -3,13 +3,11 @@
  * attempt was never sent and has definitely failed. If the connection broke after the attempt was written, the attempt
  * may have arrived and its outcome is unknown.
  */
-import type { Socket } from 'node:net';
-import { connect } from 'node:net';
+import { type Socket, connect } from 'node:net';
 import type { NodeId } from '../../core/ids.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { Attempt } from '../../protocol/client.ts';
-import type { ClientId, RequestBody, ResponseBody } from '../../protocol/wire.ts';
-import { decodeFrame, encodeFrame } from '../../protocol/wire.ts';
+import { type ClientId, type RequestBody, type ResponseBody, decodeFrame, encodeFrame } from '../../protocol/wire.ts';
 import { type Address, connectOptions } from '../os/address.ts';
 import { Lines, decodeLines } from '../lines.ts';
 import type { ClientReceiver } from '../environment.ts';

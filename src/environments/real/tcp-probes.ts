@@ -1,6 +1,5 @@
 /** TCP probes that show whether a link is open and how fast it is. */
-import type { AddressInfo } from 'node:net';
-import { connect, createServer } from 'node:net';
+import { type AddressInfo, connect, createServer } from 'node:net';
 
 /** `refused` shows that packets pass in both directions. `silent` means that nothing came back. */
 export type DialResult = 'connected' | 'refused' | 'silent';

@@ -4,8 +4,7 @@
  */
 import { formatElapsed } from '../../core/time-format.ts';
 import type { NodeId } from '../../core/ids.ts';
-import type { Cancel, Duration, Instant } from '../../core/time.ts';
-import { milliseconds, nanoseconds } from '../../core/time.ts';
+import { type Cancel, type Duration, type Instant, milliseconds, nanoseconds } from '../../core/time.ts';
 import type { SimulatedClocks } from './runtime/clocks.ts';
 import type { Result, ClockSkew, Done, Fault, FaultId } from '../faults.ts';
 import { type FaultHandler, collectResults, getNode, type SimulatedParts } from './parts.ts';

@@ -1,6 +1,5 @@
 /** Sends probes over links as if they were frames, and counts the outcomes. */
-import type { Duration } from '../../core/time.ts';
-import { milliseconds } from '../../core/time.ts';
+import { type Duration, milliseconds } from '../../core/time.ts';
 import type { Link } from '../faults.ts';
 import type { SimulatedParts } from './parts.ts';
 

@@ -4,8 +4,7 @@
  * when the node neither responds to a request nor receives a frame from a peer. The check is repeated before healing.
  */
 import type { NodeId } from '../../core/ids.ts';
-import type { Duration } from '../../core/time.ts';
-import { inMilliseconds, microseconds, milliseconds } from '../../core/time.ts';
+import { type Duration, inMilliseconds, microseconds, milliseconds } from '../../core/time.ts';
 import { describePowerLosses } from './server/power-loss.ts';
 import type { SimulatedNode } from './runtime/node.ts';
 import { type Done, type Fault, type FaultId, combineResults, failure, success } from '../faults.ts';

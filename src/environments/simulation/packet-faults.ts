@@ -5,8 +5,7 @@
  */
 import { formatElapsed } from '../../core/time-format.ts';
 import { seeded } from '../../core/random.ts';
-import type { Duration } from '../../core/time.ts';
-import { microseconds, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
+import { type Duration, microseconds, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import { type LinkFault, noLinkFault } from './runtime/link-fault.ts';
 import type { SimulatedProfile } from './runtime/network.ts';
 import type { Result, Done, Fault, FaultId, Link, PacketInterference, MessageFilter } from '../faults.ts';

@@ -3,8 +3,7 @@
  * down, but a simulated run would never end, because virtual time stops advancing. TigerBeetle's VOPR bounds its ticks
  * for the same reason.
  */
-import type { Instant } from '../../core/time.ts';
-import { seconds } from '../../core/time.ts';
+import { type Instant, seconds } from '../../core/time.ts';
 import type { Finding } from '../environment.ts';
 
 /**

@@ -18,8 +18,7 @@ import {
   translateAddress,
 } from '../../protocol/service.ts';
 import type { ServiceSystem } from '../../protocol/system.ts';
-import type { RequestBody, ResponseBody } from '../../protocol/wire.ts';
-import { errorBody } from '../../protocol/wire.ts';
+import { type RequestBody, type ResponseBody, errorBody } from '../../protocol/wire.ts';
 import type { Address } from '../os/address.ts';
 import type { Channel, ChannelEnds } from './real-world.ts';
 import { withTimeout } from '../os/timeouts.ts';

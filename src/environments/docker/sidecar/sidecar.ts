@@ -5,8 +5,7 @@ import { HarnessError } from '../../../core/errors.ts';
 import type { ClockSkew, FaultId } from '../../faults.ts';
 import type { DialResult } from '../../real/tcp-probes.ts';
 import { withTimeout } from '../../os/timeouts.ts';
-import type { ContainerStreams } from '../container-streams.ts';
-import { attach } from '../container-streams.ts';
+import { type ContainerStreams, attach } from '../container-streams.ts';
 import type { PushResult, ShapingRule } from '../../real/shaping.ts';
 import type { SidecarCapabilities, SidecarMessage, SidecarReport, SidecarRequest } from './protocol.ts';
 

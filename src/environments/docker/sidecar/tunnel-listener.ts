@@ -3,8 +3,7 @@
  * unreachable, as on a remote engine. The data travels through the engine, over the standard streams of the node's
  * sidecar.
  */
-import type { Server, Socket } from 'node:net';
-import { createServer } from 'node:net';
+import { type Server, type Socket, createServer } from 'node:net';
 import type { Address } from '../../os/address.ts';
 import type { Sidecar } from './sidecar.ts';
 

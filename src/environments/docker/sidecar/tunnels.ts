@@ -2,8 +2,7 @@
  * Forwards connections from the sidecar's standard streams into its network, for engines whose networks are not
  * directly reachable.
  */
-import type { Socket } from 'node:net';
-import { connect } from 'node:net';
+import { type Socket, connect } from 'node:net';
 
 export interface TunnelEnd {
   data(channel: number, chunk: Buffer): void;

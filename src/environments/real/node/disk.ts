@@ -5,8 +5,7 @@
  * "All File Systems Are Not Created Equal", OSDI 2014.
  */
 import { constants } from 'node:fs';
-import type { FileHandle } from 'node:fs/promises';
-import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
+import { type FileHandle, mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { invariant } from '../../../core/errors.ts';
 import type { DiskWrite, NodeDisk } from '../../../protocol/node-runtime.ts';

@@ -2,18 +2,14 @@
  * A node's network on sockets: one listener for peers, one for clients, and a separate link to every peer. Input is
  * delivered frame by frame. A connection that sends invalid data is closed and never harms the node.
  */
-import type { Server, Socket } from 'node:net';
-import { createServer } from 'node:net';
+import { type Server, type Socket, createServer } from 'node:net';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Encoded } from '../../../protocol/encoding.ts';
 import type { NodeNetwork } from '../../../protocol/node-runtime.ts';
-import type { ClientId } from '../../../protocol/wire.ts';
-import { decodeFrame } from '../../../protocol/wire.ts';
-import type { Address } from '../../os/address.ts';
-import { listenOptions } from '../../os/address.ts';
+import { type ClientId, decodeFrame } from '../../../protocol/wire.ts';
+import { type Address, listenOptions } from '../../os/address.ts';
 import { Lines, decodeLines } from '../../lines.ts';
-import type { LinkTiming } from './peer-link.ts';
-import { PeerLink, linkTiming, ping, pong } from './peer-link.ts';
+import { type LinkTiming, PeerLink, linkTiming, ping, pong } from './peer-link.ts';
 
 export interface NetworkOptions {
   /** Where this node listens. */

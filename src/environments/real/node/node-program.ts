@@ -4,24 +4,20 @@
  */
 import { readFileSync } from 'node:fs';
 import { messageOf } from '../../../core/errors.ts';
-import type { NodeId } from '../../../core/ids.ts';
-import { nodeId } from '../../../core/ids.ts';
+import { type NodeId, nodeId } from '../../../core/ids.ts';
 import { formatLogLine, formatStart, formatRecovery } from '../../../core/log-lines.ts';
 import { seeded } from '../../../core/random.ts';
 import { instant } from '../../../core/time.ts';
 import { Host } from '../../../protocol/host.ts';
 import type { NodeRuntime } from '../../../protocol/node-runtime.ts';
-import type { AnyProtocolSystem, System } from '../../../protocol/system.ts';
-import { asProtocol } from '../../../protocol/system.ts';
+import { type AnyProtocolSystem, type System, asProtocol } from '../../../protocol/system.ts';
 import { formatCrash } from '../../crash-format.ts';
 import { parseAddress } from '../../os/address.ts';
-import type { Clock } from '../../os/clock.ts';
-import { realClock } from '../../os/clock.ts';
+import { type Clock, realClock } from '../../os/clock.ts';
 import { RealDisk } from './disk.ts';
 import { exitCodes } from './exit-codes.ts';
 import { RealNetwork } from './network.ts';
-import type { NodeConfig } from './node-config.ts';
-import { parseNodeConfig } from './node-config.ts';
+import { type NodeConfig, parseNodeConfig } from './node-config.ts';
 
 /** Runs until the process exits. `argument` is described in node-config.ts. `find` looks up a system by name. */
 export async function runNode(argument: string, find: (name: string) => System | undefined): Promise<void> {

@@ -5,10 +5,8 @@
  * redialed, so recovery time does not depend on TCP's backoff. Silence is measured in unanswered pings and not in time,
  * so a node that was paused does not mistake its own pause for a dead peer.
  */
-import type { Socket } from 'node:net';
-import { connect } from 'node:net';
-import type { Address } from '../../os/address.ts';
-import { connectOptions } from '../../os/address.ts';
+import { type Socket, connect } from 'node:net';
+import { type Address, connectOptions } from '../../os/address.ts';
 
 export const ping = 'ping';
 export const pong = 'pong';

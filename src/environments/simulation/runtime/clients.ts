@@ -6,11 +6,9 @@
 import { chosenStream } from '../../../core/choices.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Random } from '../../../core/random.ts';
-import type { Duration } from '../../../core/time.ts';
-import { microseconds, milliseconds } from '../../../core/time.ts';
+import { type Duration, microseconds, milliseconds } from '../../../core/time.ts';
 import { type Encoded, type Encoder, encodeAsText } from '../../../protocol/encoding.ts';
-import type { ClientId, RequestBody, ResponseBody } from '../../../protocol/wire.ts';
-import { decodeFrame, withField } from '../../../protocol/wire.ts';
+import { type ClientId, type RequestBody, type ResponseBody, decodeFrame, withField } from '../../../protocol/wire.ts';
 import type { Transit } from './message-observer.ts';
 import type { TransportHooks } from './network.ts';
 import type { SimulatedNode } from './node.ts';

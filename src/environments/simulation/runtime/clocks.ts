@@ -5,8 +5,7 @@
  * new origin in each incarnation.
  */
 import { invariant } from '../../../core/errors.ts';
-import type { Cancel, Duration, Instant, Now } from '../../../core/time.ts';
-import { instant } from '../../../core/time.ts';
+import { type Cancel, type Duration, type Instant, type Now, instant } from '../../../core/time.ts';
 import type { Timeline } from './timeline.ts';
 
 interface Alarm {

@@ -5,8 +5,7 @@
  * write fail.
  */
 import type { Random } from '../../../core/random.ts';
-import { microseconds } from '../../../core/time.ts';
-import type { Cancel, Duration } from '../../../core/time.ts';
+import { microseconds, type Cancel, type Duration } from '../../../core/time.ts';
 import type { Encoded } from '../../../protocol/encoding.ts';
 import type { DiskWrite, NodeDisk } from '../../../protocol/node-runtime.ts';
 import { frameRecord } from '../../../protocol/record-log.ts';

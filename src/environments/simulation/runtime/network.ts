@@ -7,8 +7,7 @@
 import { type Choices, type Transmission, chosenStream } from '../../../core/choices.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Random } from '../../../core/random.ts';
-import { microseconds, milliseconds } from '../../../core/time.ts';
-import type { Cancel, Duration } from '../../../core/time.ts';
+import { microseconds, milliseconds, type Cancel, type Duration } from '../../../core/time.ts';
 import type { Encoded } from '../../../protocol/encoding.ts';
 import { frameType, messageType } from '../../../protocol/wire.ts';
 import type { Interruptions } from './interruptions.ts';
