@@ -51,6 +51,7 @@ export class ContainerPlatform implements NodePlatform {
   readonly links: FirewalledLinks;
   readonly cleanupSteps: NodePlatform['cleanupSteps'];
   readonly members: NodePlatform['members'];
+  readonly project: NodePlatform['project'];
   readonly run: string = randomBytes(4).toString('hex');
   readonly janitor: Janitor;
   readonly #parts: DockerParts;
@@ -87,10 +88,12 @@ export class ContainerPlatform implements NodePlatform {
     const [labels, closed] = [this.#labels, this.#closed.signal];
     this.#context = { deployment, parts, run, labels, epoch, folder, janitor, closed, network: () => this.#network };
     const { system } = deployment;
-    this.#containers =
+    const project =
       system.kind === 'service' && system.project !== undefined
         ? new ComposeContainers(this.#context, system, system.project)
-        : new ContainerFactory(this.#context);
+        : undefined;
+    this.project = project;
+    this.#containers = project ?? new ContainerFactory(this.#context);
     this.members = this.#containers.members;
     this.links = new FirewalledLinks(this.#sidecars, this.#containers.linkPorts);
     this.janitor.register(this.run, { kind: 'containers', run: this.run, location: parts.engine.location });
@@ -132,18 +135,6 @@ export class ContainerPlatform implements NodePlatform {
 
   warnings(): readonly string[] {
     return this.#containers.warnings?.() ?? [];
-  }
-
-  async startInOrder(node: NodeId, start: () => Promise<void>): Promise<void> {
-    await (this.#containers.startInOrder?.(node, start) ?? start());
-  }
-
-  explainFailedStart(error: Error): void {
-    this.#containers.explainFailedStart?.(error);
-  }
-
-  async awaitRestarts(node: NodeId): Promise<void> {
-    await this.#containers.awaitRestarts?.(node);
   }
 
   createLauncher(node: NodeId, folder: string): NodeLauncher {

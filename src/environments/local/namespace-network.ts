@@ -10,12 +10,9 @@ import { execa } from 'execa';
 import { HarnessError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { compiledPath } from '../os/compiled-path.ts';
-import type { LinkEnd } from '../real/firewalled-links.ts';
-import type { Shaper } from '../real/packet-faults.ts';
 import { runTool } from '../real/run-tool.ts';
-import type { PushResult, ShapingRule } from '../real/shaping.ts';
+import { NetworkRequests } from '../real/network-requests.ts';
 import { formatAddress, freeSubnets, hostRanges } from '../real/subnet.ts';
-import type { DialResult } from '../real/tcp-probes.ts';
 import { withTimeout } from '../os/timeouts.ts';
 import type { NamespaceAnswer, NamespaceRequest } from './namespace-program.ts';
 
@@ -116,7 +113,7 @@ export class NamespaceNetwork {
 const timeoutMs = 15_000;
 
 /** Controls a local network namespace through the process that owns it. */
-export class Namespace implements LinkEnd, Shaper {
+export class Namespace extends NetworkRequests {
   readonly address: string;
   readonly #process: ReturnType<typeof spawn>;
   readonly #waiting = new Map<number, (answer: NamespaceAnswer) => void>();
@@ -126,6 +123,7 @@ export class Namespace implements LinkEnd, Shaper {
 
   /** `address` is the node's future IP address. With `hasMounts`, a mount namespace is created as well. */
   constructor(address: string, hasMounts = false) {
+    super();
     this.address = address;
     this.#hasMounts = hasMounts;
     this.#process = spawn(hasMounts);
@@ -142,36 +140,12 @@ export class Namespace implements LinkEnd, Shaper {
 
   /** Resolves when the namespace exists and packets can be dropped in it. */
   async open(): Promise<void> {
-    await this.#request({ kind: 'open' });
+    await this.request({ kind: 'open' });
     if (!this.#hasMounts) return;
     // Use a private /dev/shm, so that files that a killed program leaves there, such as libfaketime's, disappear with
     // the namespace.
     const [program = '', ...args] = this.inside(['mount', '-t', 'tmpfs', '-o', 'mode=1777', 'harness', '/dev/shm']);
     await runTool(program, args);
-  }
-
-  async cut(sources: readonly string[], ports: readonly number[] | null): Promise<void> {
-    await this.#request({ kind: 'cut', sources, ports });
-  }
-
-  async dropped(): Promise<{ readonly [source: string]: number }> {
-    return (await this.#request({ kind: 'dropped' })) as { readonly [source: string]: number };
-  }
-
-  async dial(host: string, port: number, within: number): Promise<DialResult> {
-    return (await this.#request({ kind: 'dial', host, port, within })) as DialResult;
-  }
-
-  async shape(rules: readonly ShapingRule[]): Promise<void> {
-    await this.#request({ kind: 'shape', rules });
-  }
-
-  async push(host: string, port: number, bytes: number, within: number): Promise<PushResult> {
-    return (await this.#request({ kind: 'push', host, port, bytes, within })) as PushResult;
-  }
-
-  async answering(): Promise<number> {
-    return (await this.#request({ kind: 'answering', host: this.address })) as number;
   }
 
   /** Runs a batch of ip(8) commands in the namespace. */
@@ -192,7 +166,7 @@ export class Namespace implements LinkEnd, Shaper {
     if ((await withTimeout(timeoutMs, this.#process)) === null) this.#process.kill('SIGKILL');
   }
 
-  async #request(request: NamespaceRequest): Promise<unknown> {
+  protected async request(request: NamespaceRequest): Promise<unknown> {
     const id = ++this.#requests;
     const answered = new Promise<NamespaceAnswer>((resolve) => this.#waiting.set(id, resolve));
     this.#process.stdin.write(`${JSON.stringify({ id, ...request })}\n`);

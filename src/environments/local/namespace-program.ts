@@ -9,17 +9,11 @@ import { createInterface } from 'node:readline';
 import { messageOf } from '../../core/errors.ts';
 import { ignoreTerminationSignals } from '../real/termination-signals.ts';
 import { FirewallRules } from '../real/firewall-rules.ts';
-import { type ShapingRule, pushOver, shape } from '../real/shaping.ts';
-import { type Push, answerPushes, dial } from '../real/tcp-probes.ts';
+import type { NetworkRequest } from '../real/network-requests.ts';
+import { pushOver, shape } from '../real/shaping.ts';
+import { answerPushes, dial } from '../real/tcp-probes.ts';
 
-export type NamespaceRequest =
-  | { readonly kind: 'open' }
-  | { readonly kind: 'cut'; readonly sources: readonly string[]; readonly ports: readonly number[] | null }
-  | { readonly kind: 'dropped' }
-  | { readonly kind: 'shape'; readonly rules: readonly ShapingRule[] }
-  | ({ readonly kind: 'push' } & Push)
-  | { readonly kind: 'answering'; readonly host: string }
-  | { readonly kind: 'dial'; readonly host: string; readonly port: number; readonly within: number };
+export type NamespaceRequest = { readonly kind: 'open' } | NetworkRequest;
 
 export type NamespaceAnswer = { readonly id: number } & (
   | { readonly ok: true; readonly value: unknown }

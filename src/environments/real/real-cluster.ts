@@ -37,6 +37,16 @@ import { answersWithErrors } from '../stores/start-failure.ts';
 import { SuspicionWatch } from './suspicion-watch.ts';
 import { poll } from '../os/timeouts.ts';
 
+/** The Compose project that a platform runs. */
+interface RunningProject {
+  /** Calls `start` for the node's first start, once its dependencies allow that. */
+  startInOrder(node: NodeId, start: () => Promise<void>): Promise<void>;
+  /** Adds to the error of a failed start what else was not ready. */
+  explainFailedStart(error: Error): void;
+  /** Called after the run. Resolves when a node that its policy restarts has recovered or stays down. */
+  awaitRestarts(node: NodeId): Promise<void>;
+}
+
 /** The infrastructure that a cluster's nodes run on: processes and proxies, or containers and their networks. */
 export interface NodePlatform {
   /** Completes the sentence "The ... cluster could not be cleaned up". */
@@ -67,12 +77,7 @@ export interface NodePlatform {
   prepare(signal: AbortSignal): Promise<void>;
   /** Resolves when the node can be started. If absent, all nodes can be started once `prepare` has resolved. */
   whenStartable?(node: NodeId): Promise<void>;
-  /** Calls `start` for the node's first start, once its dependencies allow that. */
-  startInOrder?(node: NodeId, start: () => Promise<void>): Promise<void>;
-  /** Adds to the error of a failed start what else was not ready. */
-  explainFailedStart?(error: Error): void;
-  /** Called after the run. Resolves when a node that the platform restarts has recovered or stays down. */
-  awaitRestarts?(node: NodeId): Promise<void>;
+  readonly project?: RunningProject | undefined;
   /** Called once all nodes have responded, to run deferred work. Must not throw. */
   afterStart?(): void;
   /** Steps to release the platform. All of them are run, even if some fail. */
@@ -187,7 +192,7 @@ export class RealCluster implements Cluster {
       const first = system.startFirst ?? [];
       const start = { system, nodes, first, world, control: this.#control, startNode, hasFailed };
       await startService(start, signal).catch((error: unknown) => {
-        if (error instanceof UsageError) this.#platform.explainFailedStart?.(error);
+        if (error instanceof UsageError) this.#platform.project?.explainFailedStart(error);
         throw error;
       });
       this.#restartHook.enable(system);
@@ -225,7 +230,7 @@ export class RealCluster implements Cluster {
     await this.#platform.whenStartable?.(node.name);
     signal.throwIfAborted();
     const start = async (): Promise<void> => void (await node.settle());
-    await (this.#platform.startInOrder?.(node.name, start) ?? start()).catch((error: unknown) => {
+    await (this.#platform.project?.startInOrder(node.name, start) ?? start()).catch((error: unknown) => {
       if (this.#reported.has(node.name) || this.#hasPlatformFailed()) return;
       throw this.#service === null
         ? error
@@ -311,7 +316,7 @@ export class RealCluster implements Cluster {
   async #awaitExits(): Promise<void> {
     const noticed = [...this.#nodes.values()].map(async (node) => {
       if (!node.isHealthy) return;
-      await this.#platform.awaitRestarts?.(node.name);
+      await this.#platform.project?.awaitRestarts(node.name);
       const answers = await this.#control.inspect(node.name).then(
         () => true,
         () => false,

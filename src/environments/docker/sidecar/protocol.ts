@@ -2,33 +2,13 @@
  * The protocol between the harness and a network sidecar: one JSON message per line over the container's standard
  * streams. A response carries the id of its request.
  */
-import type { ShapingRule } from '../../real/shaping.ts';
+import type { NetworkRequest } from '../../real/network-requests.ts';
 import type { ClockSkew, FaultId } from '../../faults.ts';
 
 export type SidecarRequest =
+  | NetworkRequest
   /** Detects the supported faults. */
   | { readonly kind: 'capabilities' }
-  /** Replaces the firewall rules: drops packets from these addresses to these ports, or to all ports if null. */
-  | { readonly kind: 'cut'; readonly sources: readonly string[]; readonly ports: readonly number[] | null }
-  /** Returns the number of packets dropped from each address since it was blocked. */
-  | { readonly kind: 'dropped' }
-  /** Opens a TCP connection and closes it again. */
-  | { readonly kind: 'dial'; readonly host: string; readonly port: number; readonly within: number }
-  /** Sends `bytes` bytes to a node, the last of which are a ping, and waits for the pong. */
-  | {
-      readonly kind: 'push';
-      readonly host: string;
-      readonly port: number;
-      readonly bytes: number;
-      readonly within: number;
-    }
-  /**
-   * Starts a server in the sidecar that responds to `push` requests, unless it is already running. Returns the server's
-   * port.
-   */
-  | { readonly kind: 'answering'; readonly host: string }
-  /** Replaces the traffic shaping rules. */
-  | { readonly kind: 'shape'; readonly rules: readonly ShapingRule[] }
   /** Replaces the content of the file atomically. */
   | { readonly kind: 'write'; readonly path: string; readonly text: string }
   /** Creates a world-writable folder, because a service may run as a user other than root. */

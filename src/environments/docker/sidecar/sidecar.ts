@@ -3,10 +3,9 @@ import { createInterface } from 'node:readline';
 import type Docker from 'dockerode';
 import { HarnessError } from '../../../core/errors.ts';
 import type { ClockSkew, FaultId } from '../../faults.ts';
-import type { DialResult } from '../../real/tcp-probes.ts';
 import { withTimeout } from '../../os/timeouts.ts';
 import { type ContainerStreams, attach } from '../container-streams.ts';
-import type { PushResult, ShapingRule } from '../../real/shaping.ts';
+import { NetworkRequests } from '../../real/network-requests.ts';
 import type { SidecarCapabilities, SidecarMessage, SidecarReport, SidecarRequest } from './protocol.ts';
 
 /**
@@ -41,7 +40,7 @@ interface PendingRequest {
   readonly reject: (error: Error) => void;
 }
 
-export class Sidecar {
+export class Sidecar extends NetworkRequests {
   readonly id: string;
   /** The IP address that the sidecar shares with its node. */
   readonly address: string;
@@ -59,6 +58,7 @@ export class Sidecar {
   readonly ended: Promise<void>;
 
   private constructor(name: string, address: string, container: Docker.Container, streams: ContainerStreams) {
+    super();
     this.#name = name;
     this.id = container.id;
     this.#container = container;
@@ -99,52 +99,28 @@ export class Sidecar {
   }
 
   async capabilities(): Promise<SidecarCapabilities> {
-    return (await this.#request({ kind: 'capabilities' })) as SidecarCapabilities;
-  }
-
-  async cut(sources: readonly string[], ports: readonly number[] | null): Promise<void> {
-    await this.#request({ kind: 'cut', sources, ports });
-  }
-
-  async dropped(): Promise<{ readonly [source: string]: number }> {
-    return (await this.#request({ kind: 'dropped' })) as { readonly [source: string]: number };
-  }
-
-  async dial(host: string, port: number, within: number): Promise<DialResult> {
-    return (await this.#request({ kind: 'dial', host, port, within })) as DialResult;
-  }
-
-  async push(host: string, port: number, bytes: number, within: number): Promise<PushResult> {
-    return (await this.#request({ kind: 'push', host, port, bytes, within })) as PushResult;
-  }
-
-  async answering(): Promise<number> {
-    return (await this.#request({ kind: 'answering', host: this.address })) as number;
-  }
-
-  async shape(rules: readonly ShapingRule[]): Promise<void> {
-    await this.#request({ kind: 'shape', rules });
+    return (await this.request({ kind: 'capabilities' })) as SidecarCapabilities;
   }
 
   async write(path: string, text: string): Promise<void> {
-    await this.#request({ kind: 'write', path, text });
+    await this.request({ kind: 'write', path, text });
   }
 
   async share(path: string): Promise<void> {
-    await this.#request({ kind: 'share', path });
+    await this.request({ kind: 'share', path });
   }
 
   async skew(fault: FaultId, skew: ClockSkew | null): Promise<void> {
-    await this.#request({ kind: 'skew', fault, skew });
+    await this.request({ kind: 'skew', fault, skew });
   }
 
   /** Returns the wall clock of the engine's host, in milliseconds since the Unix epoch. */
   async clock(): Promise<number> {
-    return (await this.#request({ kind: 'clock' })) as number;
+    return (await this.request({ kind: 'clock' })) as number;
   }
 
   async ahead(): Promise<number> {
-    return (await this.#request({ kind: 'ahead' })) as number;
+    return (await this.request({ kind: 'ahead' })) as number;
   }
 
   /** Opens a tunnel to a port of the node. Incoming data is passed to `end` until `end.closed` is called. */
@@ -170,7 +146,7 @@ export class Sidecar {
     this.#streams.stdin.write(`${JSON.stringify(message)}\n`);
   }
 
-  async #request(request: SidecarRequest): Promise<unknown> {
+  protected async request(request: SidecarRequest): Promise<unknown> {
     this.assertConnected();
     const id = ++this.#requests;
     const answered = new Promise<unknown>((resolve, reject) => {
