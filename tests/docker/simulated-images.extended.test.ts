@@ -124,6 +124,12 @@ it('nodes that write to a shared volume are not blamed for having separate copie
 
 it.each([
   ['an exit at the first start', 'test -e /seen || { echo >/seen; exit 1; }', 0],
+  // The node is down for most of the main phase, so the run is inconclusive.
+  [
+    'a crash loop that ends before startWithin',
+    'n=$$(($$(cat /n || echo 0) + 1)); echo $$n >/n; [ $$n = 1 -o $$n -gt 20 ]',
+    2,
+  ],
   ['a crash loop', 'test ! -e /seen; echo >/seen', 1],
 ])(
   'a restart policy handles %s',
