@@ -6,9 +6,15 @@ const rounds = 15;
 
 const programs = {
   node: ['node', '-e', '0'],
-  'harness analyze': ['bin/harness', 'analyze', 'compat/files/history.jsonl'],
+  'harness analyze': ['bin/harness', 'analyze', 'compat/releases/f55098e/files/history.jsonl'],
   'harness --help': ['bin/harness', '--help'],
-  'knossos-ts check': ['knossos-ts/bin/knossos-ts', 'check', 'compat/files/history.jsonl', '--model', 'register'],
+  'knossos-ts check': [
+    'knossos-ts/bin/knossos-ts',
+    'check',
+    'compat/releases/f55098e/files/history.jsonl',
+    '--model',
+    'register',
+  ],
 };
 
 /**

@@ -6,7 +6,7 @@ import { page } from '../../reports/html/page.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 
 const stored = (path: string): string =>
-  readFileSync(new URL(`../../compat/run/broken/${path}`, import.meta.url), 'utf8');
+  readFileSync(new URL(`../../compat/releases/f55098e/stored/broken/${path}`, import.meta.url), 'utf8');
 
 test('a report from version 0.1.0 renders with the violation, its node and its fault', () => {
   const lines = stored('history.jsonl').trim().split('\n');

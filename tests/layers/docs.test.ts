@@ -9,7 +9,7 @@ import { checkReference } from './rules.ts';
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-/** All files of the project, except compat/, which is frozen at version 0.1.0. */
+/** All files of the project, except compat/, which holds the files of earlier releases. */
 const tree = readdirSync(root, { withFileTypes: true })
   .filter(({ name }) => !['node_modules', 'dist', 'store', 'compat'].includes(name) && !name.startsWith('.'))
   .flatMap((entry) =>

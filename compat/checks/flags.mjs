@@ -1,0 +1,52 @@
+// Every command and flag of frozen/flags.json is still accepted, whether --help shows it or not.
+// A command gets all its flags and then one that does not exist, so that it runs nothing. It must complain about that
+// flag alone, in whatever words. If it does not know one of the others, the complaint is another one.
+import assert from 'node:assert/strict';
+import { check, exits, harness, knossos } from '../lib.mjs';
+
+const unknown = '--zz-no-such-flag';
+const programs = { harness, 'knossos-ts': knossos };
+/** What keeps a command harmless even if it should run. */
+const always = { test: '--env sim', matrix: '--env sim', doctor: '--env sim', clean: '--runs --store none' };
+
+function complaint(run, line) {
+  const ended = run(`${line} ${unknown}`);
+  exits(254, ended);
+  return ended.err;
+}
+
+function addProgram(program, commands) {
+  const run = programs[program];
+  // If a complaint names only the first unknown flag, one call is enough. Otherwise two complaints are compared.
+  let namesOnlyFirst = false;
+  check(`${program} tells unknown flags and commands from known ones`, () => {
+    const text = complaint(run, `${program === 'harness' ? 'runs' : 'check none'} --zz-another`);
+    assert.ok(text.includes('zz-another'), `the unknown flag is not named: ${text}`);
+    namesOnlyFirst = !text.includes(unknown.slice(2));
+    exits(254, run('zz-no-such-command none'));
+  });
+  for (const [command, flags] of Object.entries(commands))
+    check(`${program} ${command} and its flags (${flags.length})`, () => {
+      const start = `${command} ${always[command] ?? ''}`;
+      const text = complaint(
+        run,
+        `${start} ${flags.filter((flag) => !start.includes(flag.split(/[ =]/)[0])).join(' ')}`,
+      );
+      assert.ok(
+        text.includes(unknown.slice(2)) && (namesOnlyFirst || text === complaint(run, start)),
+        `not accepted: ${text}`,
+      );
+    });
+}
+
+export function addChecks({ frozen }) {
+  if (frozen('flags') === null) return;
+  for (const [program, commands] of Object.entries(frozen('flags'))) addProgram(program, commands);
+  check('help and version', () => {
+    for (const line of ['--help', 'help']) assert.match(exits(0, harness(line)), /explore/, line);
+    assert.match(exits(0, harness('runs -h')), /--store/);
+    assert.match(exits(0, harness('--version')), /^\d+\.\d+\.\d+/);
+    assert.match(exits(0, harness('-v')), /^\d+\.\d+\.\d+/);
+    assert.match(exits(0, knossos('-h')), /convert/);
+  });
+}
