@@ -2,9 +2,19 @@
 // A command gets all its flags and then one that does not exist, so that it runs nothing. It must complain about that
 // flag alone, in whatever words. If it does not know one of the others, the complaint is another one.
 import assert from 'node:assert/strict';
-import { check, exits, harness, knossos } from '../lib.mjs';
+import * as lib from '../lib.mjs';
 
+const { check, exits } = lib;
 const unknown = '--zz-no-such-flag';
+
+/** Releases share many command lines, and each needs to run only once. */
+function cached(run) {
+  const results = new Map();
+  return (line) => results.get(line) ?? results.set(line, run(line)).get(line);
+}
+
+const harness = cached(lib.harness);
+const knossos = cached(lib.knossos);
 const programs = { harness, 'knossos-ts': knossos };
 /** What keeps a command harmless even if it should run. */
 const always = { test: '--env sim', matrix: '--env sim', doctor: '--env sim', clean: '--runs --store none' };
