@@ -9,6 +9,7 @@
  *
  * After sorting the writes, a register read takes one binary search, and a list read one pass over its elements.
  */
+import { findFirstIndex } from '../binary-search.ts';
 import type { Watch } from '../check/watch.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { sameValue, valueKey, type ValueKey } from '../history/value.ts';
@@ -131,13 +132,7 @@ class RegularCheck {
 
   /** Counts the writes that returned before the read was invoked. */
   #countBefore({ byReturn }: Writes, read: number): number {
-    let [low, high] = [0, byReturn.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.#precedes(byReturn[middle] as number, read)) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return findFirstIndex(byReturn.length, (at) => !this.#precedes(byReturn[at] as number, read));
   }
 
   #futureRead(read: number, write: number): readonly Edge[] {

@@ -2,6 +2,7 @@
  * A string with the functions `get`, `put` and `append`, as in the key-value store of Porcupine's tests. A `put`
  * replaces the whole string. A missing key holds the empty string.
  */
+import { findFirstIndex } from '../binary-search.ts';
 import { reportsNotFound, reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { showValue } from '../history/value.ts';
@@ -133,11 +134,5 @@ const byCodeUnits = (one: string, other: string): number => (one < other ? -1 : 
  * it is enough to test the returned string.
  */
 function firstFrom(sorted: readonly string[], text: string): string | undefined {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sorted[middle] as string) < text) low = middle + 1;
-    else high = middle;
-  }
-  return sorted[low];
+  return sorted[findFirstIndex(sorted.length, (at) => (sorted[at] as string) >= text)];
 }

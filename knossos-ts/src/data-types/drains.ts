@@ -3,6 +3,7 @@
  * queue concurrently, so a drain is not atomic. Each drain becomes one dequeue per value, plus a final dequeue that
  * finds the queue empty. These dequeues run sequentially within the duration of the drain.
  */
+import { groupBy } from '../grouping.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, valueKey, type ValueKey } from '../history/value.ts';
 import { Rejection, type DataType } from './data-type.ts';
@@ -69,15 +70,7 @@ const drainStep = ({ f, type, input }: Operation): DrainStep | undefined =>
 
 /** Returns the ordered dequeues of each drain that overlaps another operation. */
 function drainsIn(operations: readonly Operation[]): readonly (readonly Operation[])[] {
-  const drains = new Map<number, Operation[]>();
-  for (const operation of operations) {
-    const turn = drainStep(operation);
-    if (turn === undefined) continue;
-    const drain = drains.get(turn.drain);
-    if (drain === undefined) drains.set(turn.drain, [operation]);
-    else drain.push(operation);
-  }
-  return [...drains.values()];
+  return [...groupBy(operations, (operation) => drainStep(operation)?.drain).values()];
 }
 
 interface DrainState<S> {

@@ -5,7 +5,7 @@
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { parseCasResult, parseInsertResult, partsIn, tookEffect } from '../history/results.ts';
-import { isList, valueKey } from '../history/value.ts';
+import { fieldOf, isList, valueKey } from '../history/value.ts';
 import { type Micro, microsOf, partFunction } from './cells.ts';
 import { attemptedValue, expectedValue } from './register-values.ts';
 
@@ -194,9 +194,6 @@ export function parseParts({ input, output }: Pick<Call, 'input' | 'output'>): r
   }
   return parts;
 }
-
-export const fieldOf = (value: Value, name: string): Value | undefined =>
-  typeof value === 'object' && value !== null && !isList(value) ? value[name] : undefined;
 
 /**
  * Returns the individual values in a read's result: the elements of a list, nothing for null, and otherwise the value

@@ -1,9 +1,9 @@
 /** Formats an operation as text. Every sentence, label and story that mentions an operation uses `phrase`. */
 import type { Operation, Value } from '../history/operation.ts';
 import { printable, shortened } from '../history/printable.ts';
-import { abridged, isList, showKey, showValue } from '../history/value.ts';
+import { abridged, fieldOf, isList, showKey, showValue } from '../history/value.ts';
 import type { Words } from './data-type.ts';
-import { effectsOf, fieldOf, parseParts, type Part } from './effects.ts';
+import { effectsOf, parseParts, type Part } from './effects.ts';
 
 /**
  * - `label` fits into a drawing or a table: `write 42`, `cas 3→4 found 7`.

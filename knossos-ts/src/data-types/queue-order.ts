@@ -10,6 +10,7 @@
  * two values must each precede the other (Henzinger, Sezgin & Vafeiadis, "Aspect-oriented linearizability proofs",
  * 2013).
  */
+import { findFirstIndex } from '../binary-search.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
 import { EmptyMoments, passagesOf, type Inflow, type Passage, type Passages } from './queue-passages.ts';
@@ -113,13 +114,8 @@ function orderPassages(passages: readonly Passage[]): readonly Passage[] | undef
 
 /** Inserts a passage into `open`, which is sorted by `outCalled` in descending order. */
 function insert(open: Passage[], passage: Passage): void {
-  let [low, high] = [0, open.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((open[middle] as Passage).outCalled > passage.outCalled) low = middle + 1;
-    else high = middle;
-  }
-  open.splice(low, 0, passage);
+  const index = findFirstIndex(open.length, (at) => (open[at] as Passage).outCalled <= passage.outCalled);
+  open.splice(index, 0, passage);
 }
 
 /** Places each operation as early as its call and its predecessors allow. */

@@ -4,7 +4,7 @@
  */
 import type { InsertResult } from '../history/results.ts';
 import type { CasResult, Operation, Value } from '../history/operation.ts';
-import { isList, showValue } from '../history/value.ts';
+import { fieldOf, isList, showValue } from '../history/value.ts';
 import { MalformedOperation, malformed } from './malformed.ts';
 
 /** The value after the operation, if it takes effect; undefined if it writes nothing. */
@@ -102,9 +102,7 @@ export function casInput(operation: Operation): readonly [Value, Value] {
 export function casResult(operation: Operation): CasResult | undefined {
   if (operation.type !== 'ok') return undefined;
   const { output } = operation;
-  if (typeof output === 'object' && output !== null && !isList(output)) {
-    if (typeof output['swapped'] === 'boolean') return output as unknown as CasResult;
-  }
+  if (typeof fieldOf(output, 'swapped') === 'boolean') return output as unknown as CasResult;
   throw malformed(operation, 'the result of a cas', '{"swapped": ...}', output);
 }
 
@@ -115,8 +113,6 @@ export function casResult(operation: Operation): CasResult | undefined {
 export function insertResult(operation: Operation): InsertResult | undefined {
   if (operation.type !== 'ok') return undefined;
   const { output } = operation;
-  if (typeof output === 'object' && output !== null && !isList(output)) {
-    if (typeof output['inserted'] === 'boolean') return output as unknown as InsertResult;
-  }
+  if (typeof fieldOf(output, 'inserted') === 'boolean') return output as unknown as InsertResult;
   throw malformed(operation, 'the result of an insert', '{"inserted": ...}', output);
 }

@@ -3,6 +3,7 @@
  * value, the cas acts as a read of that value. Otherwise it shows only that the register did not hold the expected
  * value. An insert is a cas from null, which means that the register is empty.
  */
+import { addToGroup } from '../grouping.ts';
 import { parseCasResult, parseInsertResult, reportsNotFound, reportsNoEffect } from '../history/results.ts';
 import type { Value, Operation } from '../history/operation.ts';
 import { sameValue, showValue, valueKey, type ValueKey } from '../history/value.ts';
@@ -206,10 +207,7 @@ function withoutUnobserved(operations: readonly Operation[]): readonly Operation
     const observed = keyOf(observedValue(operation));
     if (observed !== undefined) observers.set(observed, (observers.get(observed) ?? 0) + 1);
     const produced = operation.type === 'info' ? keyOf(producedValue(operation)) : undefined;
-    if (produced === undefined) continue;
-    const writers = indeterminate.get(produced);
-    if (writers === undefined) indeterminate.set(produced, [operation]);
-    else writers.push(operation);
+    if (produced !== undefined) addToGroup(indeterminate, produced, operation);
   }
   const dropped = new Set<Operation>();
   const unseen = [...indeterminate.keys()].filter((value) => !observers.has(value));

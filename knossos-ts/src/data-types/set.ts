@@ -3,6 +3,7 @@
  * grow-only set of Jepsen's set tests. An add or a remove may return true or false to report whether it changed the
  * set. A result of null is legal in either case.
  */
+import { findFirstIndex } from '../binary-search.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { abridged, isList, sameValue, showValue, valueKey, type ValueKey } from '../history/value.ts';
 import { Rejection, type DataType, type Words, type Lookahead } from './data-type.ts';
@@ -138,13 +139,7 @@ function step(members: Members, operation: Operation): Members | Rejection {
 }
 
 function insertionIndex(members: Members, value: Value): number {
-  let [low, high] = [0, members.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (byValue(members[middle] ?? null, value) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return findFirstIndex(members.length, (at) => byValue(members[at] ?? null, value) >= 0);
 }
 
 const isSame = (one: Members, other: Members): boolean =>

@@ -3,6 +3,7 @@
  * state is the set of all possible contents (the subset construction of Rabin & Scott 1959). Without indeterminate
  * dequeues, that set has a single element.
  */
+import { findFirstIndex } from '../binary-search.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { sameValue, showValue, valueKey, type ValueKey } from '../history/value.ts';
 import { Rejection, TooLarge, type DataType, type Lookahead } from './data-type.ts';
@@ -78,13 +79,8 @@ function step(state: Possibilities, operation: Operation): Possibilities | Rejec
 
 /** Inserts the value in sorted order. */
 function withValue(contents: Contents, value: Value): Contents {
-  let [low, high] = [0, contents.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (byValue(contents[middle] as Value, value) <= 0) low = middle + 1;
-    else high = middle;
-  }
-  return contents.toSpliced(low, 0, value);
+  const index = findFirstIndex(contents.length, (at) => byValue(contents[at] as Value, value) > 0);
+  return contents.toSpliced(index, 0, value);
 }
 
 /**

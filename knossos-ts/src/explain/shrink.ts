@@ -8,6 +8,7 @@ import type { DataType } from '../data-types/data-type.ts';
 import { seesAbsence, observedValue, producedValue } from '../data-types/register-values.ts';
 import { advanceInSlices } from '../engines/resumable-search.ts';
 import { searchFor } from '../engines/search.ts';
+import { addToGroup } from '../grouping.ts';
 import type { Operation } from '../history/operation.ts';
 import { sameValue, valueKey, type ValueKey } from '../history/value.ts';
 
@@ -176,10 +177,10 @@ export class ValueBlocks {
     for (const operation of history) {
       const observed = observedValue(operation);
       const produced = producedValue(operation);
-      if (observed !== undefined) append(this.#touching, valueKey(observed), operation);
-      if (produced !== undefined) append(this.#touching, valueKey(produced), operation);
+      if (observed !== undefined) addToGroup(this.#touching, valueKey(observed), operation);
+      if (produced !== undefined) addToGroup(this.#touching, valueKey(produced), operation);
       if (observed !== undefined && produced !== undefined && !sameValue(observed, produced)) {
-        append(this.#derived, valueKey(observed), valueKey(produced));
+        addToGroup(this.#derived, valueKey(observed), valueKey(produced));
       }
     }
   }
@@ -195,10 +196,4 @@ export class ValueBlocks {
     for (const member of values) for (const next of this.#derived.get(member) ?? []) values.add(next);
     return new Set([...values].flatMap((member) => this.#touching.get(member) ?? []));
   }
-}
-
-function append<K, V>(lists: Map<K, V[]>, key: K, item: V): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [item]);
-  else list.push(item);
 }

@@ -2,7 +2,7 @@
  * Reads transactions that are recorded as completions only, which Elle accepts. This applies only to files without any
  * invocation; in other files a missing invocation is an error.
  */
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import { noRealTime } from '../history/markers.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
@@ -78,8 +78,7 @@ export class CompletionsReader implements EventReader {
     const f = keywordName(fields['f']) ?? 'txn';
     if (f !== 'txn' && !hasParts(value)) throw uninvoked(process, f, line);
     if (value === null && type !== 'fail') {
-      const message = `Line ${line}: the transaction has no invocation, so its completion must list its reads and writes`;
-      throw new HistoryError(message, { line });
+      throw lineError(line, `the transaction has no invocation, so its completion must list its reads and writes`);
     }
     this.#checkOrder(event, process, fields);
     yield* this.#transactions.eventsOf(fields);
@@ -93,8 +92,7 @@ export class CompletionsReader implements EventReader {
     if (index === -1 && isNoTime(time)) return;
     const [name, position] = index === -1 ? ['time', event.time] : ['index', event.index];
     if (position < (this.#lastPositions.get(process) ?? -Infinity)) {
-      const message = `Line ${line}: the ${name} of process ${process} decreases; sort the transactions by ${name}`;
-      throw new HistoryError(message, { line });
+      throw lineError(line, `the ${name} of process ${process} decreases; sort the transactions by ${name}`);
     }
     this.#lastPositions.set(process, position);
   }

@@ -1,5 +1,5 @@
 /** The CSV format: a header, then one row per operation with its call and return times. */
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { excerpt } from './excerpt.ts';
 import {
@@ -137,7 +137,7 @@ class CsvReader implements EventReader {
   }
 
   #error(message: string): HistoryError {
-    return new HistoryError(`Line ${this.#rowLine}: ${message}`, { line: this.#rowLine });
+    return lineError(this.#rowLine, message);
   }
 }
 

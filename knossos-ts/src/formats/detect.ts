@@ -2,9 +2,9 @@
  * Detects the format of a history from its first characters. EDN and JSON files do not declare whether their values are
  * `[key value]` pairs. That is inferred from the value of a cas, or of an operation without input such as a read.
  */
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
-import { isList, showValue, sameValue } from '../history/value.ts';
+import { isList, isPair, isRecord, showValue, sameValue } from '../history/value.ts';
 import { formats, formatNames } from './catalogue.ts';
 import { areCompletions, CompletionsReader } from './completions.ts';
 import { isCsv, csvExample } from './csv.ts';
@@ -136,8 +136,6 @@ function isAboutSingleObject({ f, value }: HistoryEvent): boolean | undefined {
   return value[1] === null ? false : undefined;
 }
 
-const isPair = (value: Value): value is readonly [Value, Value] => isList(value) && value.length === 2;
-
 /**
  * Whether the JSON text holds our own events rather than Jepsen's maps. Returns undefined if its start means the same
  * in both formats.
@@ -206,7 +204,7 @@ const hasSwapped = ({ type, f, value = null }: JsonRecord): boolean =>
   f === 'cas' && type === 'ok' && hasFields(value, ['swapped']);
 
 const hasFields = (value: Value, names: readonly string[]): boolean =>
-  typeof value === 'object' && value !== null && !isList(value) && names.every((name) => name in value);
+  isRecord(value) && names.every((name) => name in value);
 
 /** Selects the reader for the layout of a text in a given format. */
 export function createReader(format: FormatName, head: string, options: ReaderOptions): EventReader {
@@ -243,12 +241,7 @@ function notAHistory(head: string, isHistory: (text: string) => boolean): Histor
   const lines = head.split('\n', maxTitleLines);
   const line = lines.findIndex((text) => text.trim() !== '') + 1;
   const found = (lines[line - 1] ?? '').trim();
-  return new HistoryError(
-    `Line ${line}: expected a history (${formatNames.join(', ')}), found ${excerpt(found)}${fix()}`,
-    {
-      line,
-    },
-  );
+  return lineError(line, `expected a history (${formatNames.join(', ')}), found ${excerpt(found)}${fix()}`);
 
   function fix(): string {
     const wrapper = findWrapperField(head.trimStart());

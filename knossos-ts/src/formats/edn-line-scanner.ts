@@ -9,7 +9,7 @@ import { ednToValue } from './edn-values.ts';
 import type { JepsenMap } from './jepsen-events.ts';
 import type { LineScanner } from './scanned-lines.ts';
 import { mayBeIncomplete } from './unprinted.ts';
-import { HistoryError } from '../history/history-error.ts';
+import { unlessMalformed } from '../history/history-error.ts';
 
 const [lineEnd, carriageReturn, space, quote, hash, comma, semicolon] = [10, 13, 32, 34, 35, 44, 59] as const;
 const [openList, backslash, closeList, caret, openRecord, closeRecord] = [91, 92, 93, 94, 123, 125] as const;
@@ -34,13 +34,8 @@ const maxDepth = 16;
 /** Parses the text, or returns undefined unless it is exactly one complete form. */
 function parseSingleForm(text: string): Value | undefined {
   if (mayBeIncomplete(text)) return undefined;
-  try {
-    const [form, ...more] = readEdn(text);
-    return form === undefined || more.length > 0 ? undefined : ednToValue(form);
-  } catch (error) {
-    if (!(error instanceof HistoryError)) throw error;
-    return undefined;
-  }
+  const [form, ...more] = unlessMalformed(() => readEdn(text)) ?? [];
+  return form === undefined || more.length > 0 ? undefined : ednToValue(form);
 }
 
 /**

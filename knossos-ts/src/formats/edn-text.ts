@@ -2,7 +2,7 @@
  * Reads EDN (github.com/edn-format/edn), the data notation of Clojure. The existing libraries that we tried round
  * 64-bit integers, accept truncated texts, and do not report line numbers.
  */
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import { angleDepthChange } from './form-cutter.ts';
 import { maxValueDepth } from './format.ts';
 
@@ -195,7 +195,7 @@ class Reader {
   }
 
   #error(message: string): HistoryError {
-    return new HistoryError(`Line ${this.#line}: ${message}`, { line: this.#line });
+    return lineError(this.#line, message);
   }
 
   #cutOff(expected: string): HistoryError {

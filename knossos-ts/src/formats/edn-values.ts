@@ -16,7 +16,7 @@ import type { Value } from '../history/operation.ts';
 import { isList, valueKey } from '../history/value.ts';
 import { escapes, namedCharacters, EdnMap, EdnSet, Keyword, Literal, Tagged, type Edn, readEdn } from './edn-text.ts';
 import { readJson, writeJson } from './json-text.ts';
-import { HistoryError } from '../history/history-error.ts';
+import { unlessMalformed } from '../history/history-error.ts';
 
 export type Fields = { readonly [name: string]: Value };
 
@@ -69,13 +69,8 @@ const isAmbiguous = (key: string): boolean =>
 /** Parses the text if it is a single form other than a symbol. */
 function parseSingleForm(text: string): Edn | undefined {
   if (!/^[\d+\-[({#\\:"^;,\s]|^(nil|true|false)$/.test(text)) return undefined;
-  try {
-    const forms = readEdn(text);
-    return forms.length === 1 && !(forms[0] instanceof Literal && forms[0].kind === 'symbol') ? forms[0] : undefined;
-  } catch (error) {
-    if (!(error instanceof HistoryError)) throw error;
-    return undefined;
-  }
+  const forms = unlessMalformed(() => readEdn(text)) ?? [];
+  return forms.length === 1 && !(forms[0] instanceof Literal && forms[0].kind === 'symbol') ? forms[0] : undefined;
 }
 
 export function writeEdn(value: Value): string {
@@ -95,13 +90,8 @@ function writeRecord(record: Fields): string {
 }
 
 function isSame(written: string, record: Fields): boolean {
-  try {
-    const forms = readEdn(written);
-    return forms.length === 1 && valueKey(ednToValue(forms[0] ?? null)) === valueKey(record);
-  } catch (error) {
-    if (!(error instanceof HistoryError)) throw error;
-    return false;
-  }
+  const forms = unlessMalformed(() => readEdn(written)) ?? [];
+  return forms.length === 1 && valueKey(ednToValue(forms[0] ?? null)) === valueKey(record);
 }
 
 const writeFields = (record: Fields, names: readonly string[]): string =>

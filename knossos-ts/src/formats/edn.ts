@@ -2,7 +2,7 @@
  * Reads and writes histories in EDN, as a sequence of maps or one list of maps. jepsen-events.ts describes how Jepsen's
  * maps differ from our events.
  */
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { EdnLineScanner } from './edn-line-scanner.ts';
 import { EdnMap, Keyword, Literal, Tagged, type Edn, EndOfText, readEdn } from './edn-text.ts';
@@ -144,9 +144,7 @@ const keyword = (name: string): string => `:${name}`;
 function notAMap(form: Edn, { text, line }: Cut): HistoryError {
   const at = line + ((/^\s*/.exec(text) ?? [''])[0].split('\n').length - 1);
   const shown = excerpt(writeEdn(ednToValue(form)));
-  return new HistoryError(`Line ${at}: expected a map such as {:process 0, :type :invoke, ...}, found ${shown}`, {
-    line: at,
-  });
+  return lineError(at, `expected a map such as {:process 0, :type :invoke, ...}, found ${shown}`);
 }
 
 /** Jepsen tags its operations: `#jepsen.history.Op{...}`. */

@@ -1,18 +1,14 @@
 /** Validates the fields of events in our own format. */
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import type { EventType, HistoryEvent, Value } from '../history/operation.ts';
-import { showValue } from '../history/value.ts';
+import { isRecord, showValue } from '../history/value.ts';
 import { excerpt } from './excerpt.ts';
-import { missingField, invalidFieldHint } from './field-hints.ts';
-import { missingValueHint } from './jepsen-events.ts';
+import { missingField, invalidFieldHint, missingValueHint } from './field-hints.ts';
 import { isTooDeep, writeJson } from './json-text.ts';
 
 export type Fields = { readonly [name: string]: unknown };
 
-export const isRecord = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
-const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
+export const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
 
 export const isType = (value: unknown): value is EventType =>
   value === 'invoke' || value === 'ok' || value === 'fail' || value === 'info';
@@ -61,7 +57,7 @@ export function invalidEventError(value: Fields, line: number): HistoryError {
     found === undefined
       ? missingHint(field, Object.keys(value))
       : `, found ${typeof found === 'string' ? showValue(found) : excerpt(showJson(found))}${invalidFieldHint(field, found as Value)}`;
-  return new HistoryError(`Line ${line}: expected "${field}" to be ${expected}${shown}`, { line });
+  return lineError(line, `expected "${field}" to be ${expected}${shown}`);
 }
 
 function missingHint(field: string, names: readonly string[]): string {

@@ -45,3 +45,6 @@ export function invalidFieldHint(field: string, found: Value): string {
 const withoutQuotes = '; write the number without quotes';
 
 const types: ReadonlySet<string> = new Set(['invoke', 'ok', 'fail', 'info']);
+
+export const missingValueHint: string =
+  ', found no such field; write null if there was no value, and do not omit zeros (no omitempty in Go)';

@@ -3,7 +3,7 @@
  * outside strings, character literals and comments. If the whole text is one list, the forms are the items of that
  * list. Any text between two forms is attached to the form that follows it.
  */
-import { HistoryError } from '../history/history-error.ts';
+import { lineError } from '../history/history-error.ts';
 import { maxValueDepth, maxEventLength } from './format.ts';
 import { decodePiece, type Piece } from './piece.ts';
 import { tooLong, stripBom } from './text-lines.ts';
@@ -144,10 +144,7 @@ export class FormCutter {
   #open(): void {
     if (++this.#depth <= maxValueDepth) return;
     const line = this.#line + this.#newlines;
-    throw new HistoryError(
-      `Line ${line}: expected ${this.#hasComments ? 'forms' : 'values'} nested at most ${maxValueDepth} deep`,
-      { line },
-    );
+    throw lineError(line, `expected ${this.#hasComments ? 'forms' : 'values'} nested at most ${maxValueDepth} deep`);
   }
 
   #stepInLiteral(code: number): void {
@@ -179,6 +176,5 @@ export class FormCutter {
 
 /** Throws if a form follows the outer list. */
 export function rejectTrailing({ line, isAfterList }: Cut): void {
-  if (isAfterList)
-    throw new HistoryError(`Line ${line}: expected the end of the text after the list, found more`, { line });
+  if (isAfterList) throw lineError(line, 'expected the end of the text after the list, found more');
 }

@@ -5,7 +5,7 @@
 import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { TextDecoder } from 'node:util';
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import { maxEventLength } from './format.ts';
 import type { Piece } from './piece.ts';
 import { tooLong } from './text-lines.ts';
@@ -83,8 +83,10 @@ function notUtf8(path: string): HistoryError {
   for (const bytes of readRawLines(path)) {
     line++;
     if (isUtf8(bytes)) continue;
-    const message = `Line ${line}: expected text in UTF-8, found other bytes; save the file as UTF-8, or convert it (iconv -f WINDOWS-1252 -t UTF-8)`;
-    return new HistoryError(message, { line });
+    return lineError(
+      line,
+      `expected text in UTF-8, found other bytes; save the file as UTF-8, or convert it (iconv -f WINDOWS-1252 -t UTF-8)`,
+    );
   }
   return new HistoryError('expected text in UTF-8, found other bytes; save the file as UTF-8');
 }

@@ -7,7 +7,7 @@ import { readFirst } from './edn-text.ts';
 import { ednToValue } from './edn-values.ts';
 import { excerpt } from './excerpt.ts';
 import type { EventReader, FormatOptions } from './format.ts';
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { JepsenEvents } from './jepsen-events.ts';
 import type { Piece } from './piece.ts';
@@ -111,7 +111,7 @@ export class HistoryText implements EventReader {
   }
 
   #error(message: string): HistoryError {
-    return new HistoryError(`Line ${this.line}: ${message}`, { line: this.line });
+    return lineError(this.line, message);
   }
 }
 

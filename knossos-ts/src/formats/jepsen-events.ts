@@ -5,12 +5,13 @@
  * is lossless in both directions. EDN and JSON differ only in notation.
  */
 import { withAliases } from '../data-types/function-names.ts';
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import type { EventType, HistoryEvent, Value } from '../history/operation.ts';
-import { isList, sameValue, showValue } from '../history/value.ts';
+import { isList, isPair, sameValue, showValue } from '../history/value.ts';
 import { ByProcess } from './by-process.ts';
+import { isCount, isType } from './event-rules.ts';
 import { ExactTimes, isNoTime, withWrittenTime } from './exact-times.ts';
-import { missingField, invalidFieldHint } from './field-hints.ts';
+import { missingField, invalidFieldHint, missingValueHint } from './field-hints.ts';
 import type { EventFields, FormatOptions, ReaderOptions } from './format.ts';
 import { LineOrder } from './line-order.ts';
 import { isNonClient, mutators, keywordName, readers } from './names.ts';
@@ -186,7 +187,7 @@ export class JepsenEvents {
       : found === undefined
         ? ''
         : `, found ${showValue(found).slice(0, 60)}${invalidFieldHint(field, keywordName(found) ?? found)}`;
-    return new HistoryError(`Line ${line}: expected ${this.#label(field)} to be ${expected}${shown}${hint}`, { line });
+    return lineError(line, `expected ${this.#label(field)} to be ${expected}${shown}${hint}`);
   }
 
   #process(map: JepsenMap): number | 'nemesis' {
@@ -260,26 +261,16 @@ function extractResult({ f, type, value }: HistoryEvent, invocation: HistoryEven
 
 /** Returns the error for a map with `:valid?`. Such a map is a checker's result, not an event. */
 export const resultsFileError = (line: number): HistoryError =>
-  new HistoryError(
-    `Line ${line}: expected a history, found the results of a Jepsen test; use the history.edn or history.txt next to it`,
-    { line },
+  lineError(
+    line,
+    'expected a history, found the results of a Jepsen test; use the history.edn or history.txt next to it',
   );
-
-export const missingValueHint: string =
-  ', found no such field; write null if there was no value, and do not omit zeros (no omitempty in Go)';
 
 /** A hint for histories of a single object. It names both the library option and the command-line flag. */
 const singleObjectHint = '; for a history of a single object, use "independent: false" (--no-independent)';
 
 /** jepsen.history gives the index -1 to events without one. */
 const hasIndex = ({ index }: JepsenMap): boolean => index !== undefined && index !== -1;
-
-const isCount = (value: Value): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
-
-const isType = (name: string | undefined): name is EventType =>
-  name === 'invoke' || name === 'ok' || name === 'fail' || name === 'info';
-
-const isPair = (value: Value): value is readonly [Value, Value] => isList(value) && value.length === 2;
 
 function withRest(plain: HistoryEvent, map: JepsenMap): HistoryEvent {
   const { error: rawError = null, node, 'final?': final = map.final } = map;

@@ -1,6 +1,6 @@
 /** Translates our events back to those of Jepsen and its tools. */
 import type { HistoryEvent, Value } from '../history/operation.ts';
-import { isList, sameValue } from '../history/value.ts';
+import { fieldOf, sameValue } from '../history/value.ts';
 import { mutators } from './names.ts';
 import { encodeCurrent } from './observations.ts';
 
@@ -77,16 +77,10 @@ export function* withInvocations(
   }
 }
 
-const hasSwapped = (value: Value): boolean =>
-  typeof value === 'object' && value !== null && !isList(value) && value['swapped'] === true;
+const hasSwapped = (value: Value): boolean => fieldOf(value, 'swapped') === true;
 
 const isRefused = ({ f, type }: HistoryEvent, value: Value): value is { readonly [name: string]: Value } =>
-  f === 'cas' &&
-  type === 'ok' &&
-  typeof value === 'object' &&
-  value !== null &&
-  !isList(value) &&
-  value['swapped'] === false;
+  f === 'cas' && type === 'ok' && fieldOf(value, 'swapped') === false;
 
 function jepsenValue({ process, f, type, value }: HistoryEvent, invocation: HistoryEvent | undefined): Value {
   if (process === 'nemesis' || type === 'invoke') return value;

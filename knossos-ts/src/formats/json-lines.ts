@@ -2,9 +2,10 @@
  * The native format of harness: one JSON object per line and event, with the fields of `HistoryEvent` in order. If the
  * writer crashed in the middle of a line, that line is recognized by its missing newline.
  */
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
-import { invalidEventError, isEvent, isRecord, isType, type Fields } from './event-rules.ts';
+import { isRecord } from '../history/value.ts';
+import { invalidEventError, isEvent, isType, type Fields } from './event-rules.ts';
 import { ExactTimes, withWrittenTime, writtenTime, type WrittenTime } from './exact-times.ts';
 import { maxValueDepth, type EventFields, type EventReader, type Format, type ReaderOptions } from './format.ts';
 import { reportIgnored } from './jepsen-events.ts';
@@ -138,7 +139,7 @@ export class JsonLinesReader implements EventReader, LineReader<HistoryEvent> {
 const isBlank = (line: string): boolean => !line.startsWith('{') && line.trim() === '';
 
 const notJson = (piece: string, line: number): HistoryError =>
-  new HistoryError(`Line ${line}: expected a JSON object, found ${describeInvalidJson(piece)}`, { line });
+  lineError(line, `expected a JSON object, found ${describeInvalidJson(piece)}`);
 
 export class OwnEvents {
   readonly #times: Times;
@@ -184,7 +185,7 @@ function toEvent(record: Fields, written: unknown, line: number, times: Times): 
   if (!isEvent(value)) throw invalidEventError(value, line);
   const { index, time, process, type, f, key, value: data, error, node } = value;
   if (isTooDeep(data) || isTooDeep(key)) {
-    throw new HistoryError(`Line ${line}: expected values nested at most ${maxValueDepth} deep`, { line });
+    throw lineError(line, `expected values nested at most ${maxValueDepth} deep`);
   }
   const plain = { index, time, process, type, f, key, value: data };
   const event = record['final'] === true || record['final?'] === true ? { ...plain, final: true as const } : plain;

@@ -1,5 +1,5 @@
 /** Reads a sequence or list of JSON objects in any line layout, and converts each to an event or another item. */
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { FormCutter, rejectTrailing, type Cut } from './form-cutter.ts';
 import { maxValueDepth, maxEventLength } from './format.ts';
@@ -56,7 +56,7 @@ export class JsonObjects<Item = HistoryEvent> {
     const text = trimCut(cut);
     const { line } = text;
     if (cut.isOpen) {
-      this.torn = new HistoryError(`Line ${line}: expected ] or }, found the end of the text`, { line });
+      this.torn = lineError(line, 'expected ] or }, found the end of the text');
       // An incomplete object that spans several lines means that a bracket is missing further up. Throw, so that the
       // events after it are not dropped silently.
       if (text.text.trimEnd().includes('\n')) throw this.torn;
@@ -70,7 +70,7 @@ export class JsonObjects<Item = HistoryEvent> {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) throw notAnObject(form);
     const { line } = form;
     if (isTooDeep(value)) {
-      throw new HistoryError(`Line ${line}: expected values nested at most ${maxValueDepth} deep`, { line });
+      throw lineError(line, `expected values nested at most ${maxValueDepth} deep`);
     }
     this.line = line;
     return this.#convert(value as JsonRecord, form);
@@ -85,9 +85,9 @@ function parseObjectLine(line: string): JsonRecord | undefined {
 }
 
 const notAnObject = ({ text, line }: Cut): HistoryError =>
-  new HistoryError(
-    `Line ${line}: expected a JSON object such as {"process": 0, "type": "invoke", ...}, found ${describeInvalidJson(text)}`,
-    { line },
+  lineError(
+    line,
+    `expected a JSON object such as {"process": 0, "type": "invoke", ...}, found ${describeInvalidJson(text)}`,
   );
 
 /** Strips the whitespace and comma before a form. */

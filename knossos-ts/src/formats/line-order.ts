@@ -2,7 +2,7 @@
  * Determines the source of the event order: indices if present, otherwise times, otherwise line order. Also finds the
  * first line whose time is out of order. The times of nemesis events are ignored, since no operation depends on them.
  */
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { writtenTime, type WrittenTime } from './exact-times.ts';
 
@@ -65,6 +65,6 @@ export class LineOrder {
     const what = has
       ? `found ${index}, but earlier events have none`
       : `expected ${index}, because earlier events have one`;
-    return new HistoryError(`Line ${line}: ${what}; set it on all events or on none`, { line });
+    return lineError(line, `${what}; set it on all events or on none`);
   }
 }

@@ -2,7 +2,7 @@
  * Orders records of whole operations by their times, and splits each into two events. As in Porcupine, the times are
  * authoritative, and calls come before returns with the same time.
  */
-import { HistoryError } from '../history/history-error.ts';
+import { lineError } from '../history/history-error.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { overlappingCalls } from '../history/markers.ts';
 import { showValue, valueKey, type ValueKey } from '../history/value.ts';
@@ -90,9 +90,9 @@ export class OperationEvents {
     const { ignoredFields } = this;
     const first = this.#calls.find(({ operation }) => operation.f !== 'txn')?.operation;
     if (this.#records.hasKeys || ignoredFields.length === 0 || first === undefined) return;
-    throw new HistoryError(
-      `Line ${first.line}: found no field "key", and unknown fields: ${showValue(ignoredFields).slice(1, -1)}; rename the one that holds the key to "key", or remove them if there is only one object`,
-      { line: first.line },
+    throw lineError(
+      first.line,
+      `found no field "key", and unknown fields: ${showValue(ignoredFields).slice(1, -1)}; rename the one that holds the key to "key", or remove them if there is only one object`,
     );
   }
 

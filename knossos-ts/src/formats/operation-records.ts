@@ -3,9 +3,9 @@
  * `output` objects as in Porcupine. An unclear outcome counts as indeterminate, which cannot cause a false positive.
  */
 import { withAliases } from '../data-types/function-names.ts';
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import type { Operation, Value } from '../history/operation.ts';
-import { isList, showValue } from '../history/value.ts';
+import { isList, isRecord, showValue } from '../history/value.ts';
 import { ExactTimes, type WrittenTime } from './exact-times.ts';
 import type { Interpretation } from './interpretations.ts';
 import { keywordName, readers } from './names.ts';
@@ -63,9 +63,6 @@ function parseOutcome(status: Value | undefined): Operation['type'] | undefined 
   const known = outcomes.get(word) ?? outcomes.get(plainWord(word));
   return known ?? (isRefusal(status) ? 'fail' : undefined);
 }
-
-const isRecord = (value: Value | undefined): value is { readonly [name: string]: Value } =>
-  typeof value === 'object' && value !== null && !isList(value);
 
 /**
  * Whether the value is missing or one of Go's zero values. Go writes those for the fields that an operation does not
@@ -193,7 +190,7 @@ export class OperationRecords {
 
   #malformed(expected: string, found: Value | undefined): HistoryError {
     const shown = found === undefined ? 'nothing' : showValue(found).slice(0, 60);
-    return new HistoryError(`Line ${this.#line}: expected ${expected}, found ${shown}`, { line: this.#line });
+    return lineError(this.#line, `expected ${expected}, found ${shown}`);
   }
 }
 

@@ -4,7 +4,7 @@
  * A session runs its transactions in the order of their first lines; there is no real time.
  */
 import { reportsNoEffect } from '../history/results.ts';
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList, showValue } from '../history/value.ts';
 import { excerpt } from './excerpt.ts';
@@ -84,8 +84,10 @@ class PlumeReader implements EventReader {
 
   #malformed(text: string): HistoryError {
     const line = this.#lines.number;
-    const message = `Line ${line}: expected r(key,value,session,transaction) or w(...) with integer arguments, found ${excerpt(text)}`;
-    return new HistoryError(message, { line });
+    return lineError(
+      line,
+      `expected r(key,value,session,transaction) or w(...) with integer arguments, found ${excerpt(text)}`,
+    );
   }
 }
 

@@ -4,7 +4,7 @@
  * it counts as an observation. A read that timed out is a failure. The format has no keys, indices or times.
  */
 import { tookEffect } from '../history/results.ts';
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import type { EventType, HistoryEvent, Value } from '../history/operation.ts';
 import { isList, showValue } from '../history/value.ts';
 import { readEdn } from './edn-text.ts';
@@ -54,10 +54,7 @@ class LogReader implements EventReader {
     try {
       // A trailing number may be truncated: 12 may be the start of 123.
       if (/[^\]"})]$/.test(last))
-        throw new HistoryError(
-          `Line ${line}: the last line has no newline and may be truncated; add one if the line is complete`,
-          { line },
-        );
+        throw lineError(line, 'the last line has no newline and may be truncated; add one if the line is complete');
       yield* this.#read(last);
     } catch (error) {
       if (!(error instanceof HistoryError)) throw error;
@@ -70,8 +67,7 @@ class LogReader implements EventReader {
     const [, process = '', type, f = '', data = ''] = operation.exec(text) ?? [];
     if (type !== undefined) yield this.#event(process, type as EventType, f, this.#value(data));
     else if (!other.test(text)) {
-      const message = `Line ${line}: expected a line such as INFO  jepsen.util - 0 :invoke :read nil, found ${excerpt(text)}`;
-      throw new HistoryError(message, { line });
+      throw lineError(line, `expected a line such as INFO  jepsen.util - 0 :invoke :read nil, found ${excerpt(text)}`);
     }
   }
 
@@ -79,7 +75,7 @@ class LogReader implements EventReader {
     const { line } = this;
     const [form, more] = readEdn(data, line);
     if (form !== undefined && more === undefined) return ednToValue(form);
-    throw new HistoryError(`Line ${line}: expected one value, found ${excerpt(data)}`, { line });
+    throw lineError(line, `expected one value, found ${excerpt(data)}`);
   }
 
   #event(process: string, type: EventType, f: string, value: Value): HistoryEvent {

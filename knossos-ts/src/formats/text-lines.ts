@@ -1,5 +1,5 @@
 /** Splits a text that arrives in pieces into lines. A line ends with LF or CR LF. A byte order mark is removed. */
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import { maxEventLength } from './format.ts';
 import { decodePiece, type Piece } from './piece.ts';
 
@@ -42,7 +42,4 @@ export class TextLines {
 export const stripBom = (text: string): string => (text.startsWith('\uFEFF') ? text.slice(1) : text);
 
 export const tooLong = (line: number): HistoryError =>
-  new HistoryError(
-    `Line ${line}: expected an event of at most ${maxEventLength} characters, found a longer one; is this a history?`,
-    { line },
-  );
+  lineError(line, `expected an event of at most ${maxEventLength} characters, found a longer one; is this a history?`);

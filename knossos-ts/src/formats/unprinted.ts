@@ -3,7 +3,7 @@
  * address, so equal objects look different. It also writes `...` and `#` for data beyond `*print-length*` and
  * `*print-level*`, so different values look equal. Either could cause a false positive.
  */
-import { HistoryError } from '../history/history-error.ts';
+import { lineError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
 
@@ -16,7 +16,7 @@ export const mayBeIncomplete = (text: string): boolean => text.includes('#') || 
  */
 export function rejectUnprinted({ process, key, value }: HistoryEvent, line: number): void {
   const problem = process === 'nemesis' ? undefined : (findProblem(value) ?? findProblem(key));
-  if (problem !== undefined) throw new HistoryError(`Line ${line}: ${problem}`, { line });
+  if (problem !== undefined) throw lineError(line, problem);
 }
 
 const objectMessage =

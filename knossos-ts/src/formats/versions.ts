@@ -4,7 +4,7 @@
  * hold pairs that were never written.
  */
 import type { HistoryEvent, Value } from '../history/operation.ts';
-import { isList, sameValue } from '../history/value.ts';
+import { isPair, sameValue } from '../history/value.ts';
 
 const functions: ReadonlySet<string> = new Set(['read', 'write', 'cas']);
 
@@ -24,8 +24,6 @@ export function haveVersions(events: Iterable<HistoryEvent>): boolean {
   }
   return isShown;
 }
-
-const isPair = (value: Value): value is readonly [Value, Value] => isList(value) && value.length === 2;
 
 const isUnversioned = (value: Value): value is readonly [null, Value] => isPair(value) && value[0] === null;
 

@@ -13,7 +13,7 @@ import { withValue } from './with-value.ts';
 import { HistoryError } from '../history/history-error.ts';
 import { marksNoRealTime } from '../history/markers.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
-import { isList, sameValue, showKey, showValue } from '../history/value.ts';
+import { fieldOf, sameValue, showKey, showValue } from '../history/value.ts';
 
 /** Thrown if the events are not a well-formed history when taken in line order. */
 export class BrokenRule extends HistoryError {}
@@ -105,8 +105,7 @@ const busy = (process: number, f: string, invocation: HistoryEvent, line: number
     `process ${process} invokes ${f} while its ${invocation.f} is in progress; give concurrent clients different process numbers`,
   );
 
-const isCasResult = (value: Value): boolean =>
-  typeof value === 'object' && value !== null && !isList(value) && typeof value['swapped'] === 'boolean';
+const isCasResult = (value: Value): boolean => typeof fieldOf(value, 'swapped') === 'boolean';
 
 /** The error for a completion without an earlier invocation. */
 export const uninvoked = (process: number, f: string, line: number): BrokenRule =>

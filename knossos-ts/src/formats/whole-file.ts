@@ -3,7 +3,7 @@
  * not in time order.
  */
 import { getHeapStatistics } from 'node:v8';
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 
 /**
  * Returns the error for a truncated file. An event log can drop its incomplete end, but these formats cannot: they are
@@ -23,8 +23,8 @@ export function checkMemory(count: number, line: number): void {
   if (count % 2 ** 14 !== 0) return;
   const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
   if (used < limit / 2) return;
-  throw new HistoryError(
-    `Line ${line}: this format must be read whole, and the file does not fit in memory; raise the heap limit (node --max-old-space-size=8192)`,
-    { line },
+  throw lineError(
+    line,
+    'this format must be read whole, and the file does not fit in memory; raise the heap limit (node --max-old-space-size=8192)',
   );
 }

@@ -15,3 +15,16 @@ export class HistoryError extends Error {
     if (location.index !== undefined) this.index = location.index;
   }
 }
+
+export const lineError = (line: number, message: string): HistoryError =>
+  new HistoryError(`Line ${line}: ${message}`, { line });
+
+/** Returns the result of `read`, or undefined if it throws a HistoryError. */
+export function unlessMalformed<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof HistoryError) return undefined;
+    throw error;
+  }
+}

@@ -2,6 +2,7 @@
  * Views of a recorded history: its operations, in total or by key, and its nemesis events. The operations of a long
  * history are created on each access, so iterate over them instead of collecting them.
  */
+import { groupBy } from '../grouping.ts';
 import { type GroupedOperations, longHistoryOf } from '../intake/long-history.ts';
 import type { HistoryEvent, Operation, Value } from './operation.ts';
 import { pairOperations } from './pair-operations.ts';
@@ -42,13 +43,5 @@ export function keyedOperations(operations: readonly Operation[]): (key: Value) 
   return (key) => (groups ??= grouped(operations)).get(valueKey(key)) ?? [];
 }
 
-function grouped(operations: readonly Operation[]): ReadonlyMap<ValueKey, readonly Operation[]> {
-  const groups = new Map<ValueKey, Operation[]>();
-  for (const operation of operations) {
-    const key = valueKey(operation.key);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [operation]);
-    else group.push(operation);
-  }
-  return groups;
-}
+const grouped = (operations: readonly Operation[]): ReadonlyMap<ValueKey, readonly Operation[]> =>
+  groupBy(operations, ({ key }) => valueKey(key));

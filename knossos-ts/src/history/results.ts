@@ -4,7 +4,7 @@
  * unreadable; its meaning is never guessed.
  */
 import type { CasResult, Value } from './operation.ts';
-import { isList, sameValue } from './value.ts';
+import { fieldOf, isList, sameValue } from './value.ts';
 
 /** Status strings or keywords, and whether each means success. */
 const statuses: ReadonlyMap<string, boolean> = new Map([
@@ -18,9 +18,6 @@ const statuses: ReadonlyMap<string, boolean> = new Map([
  */
 const fields = ['success', 'succeeded', 'applied'];
 
-const asRecord = (result: Value): { readonly [name: string]: Value } =>
-  typeof result === 'object' && result !== null && !isList(result) ? result : {};
-
 /**
  * Whether the result reports success, or undefined if it is inconclusive. `name` is the function's own field, such as
  * `swapped` for a cas.
@@ -28,9 +25,9 @@ const asRecord = (result: Value): { readonly [name: string]: Value } =>
 export function tookEffect(result: Value, name: string): boolean | undefined {
   if (typeof result === 'boolean') return result;
   if (typeof result === 'string') return statuses.get(result.replace(/^:/, '').toLowerCase());
-  const given = asRecord(result);
-  const field = [name, ...fields].find((one) => typeof given[one] === 'boolean');
-  return field === undefined ? undefined : given[field] === true;
+
+  const field = [name, ...fields].find((one) => typeof fieldOf(result, one) === 'boolean');
+  return field === undefined ? undefined : fieldOf(result, field) === true;
 }
 
 /**
@@ -63,7 +60,7 @@ const notFoundKeywords: ReadonlySet<string> = new Set(
  * ambiguous, because the store may have returned either the value before the cas or the value after it.
  */
 export function parseCasResult(result: Value, input: Value): CasResult | undefined {
-  if (typeof asRecord(result)['swapped'] === 'boolean') return result as unknown as CasResult;
+  if (typeof fieldOf(result, 'swapped') === 'boolean') return result as unknown as CasResult;
   if (sameValue(result, input)) return { swapped: true };
   if (isList(input) && input.some((value) => sameValue(value, result))) return undefined;
   const swapped = tookEffect(result, 'swapped');
@@ -75,7 +72,7 @@ export type InsertResult = { readonly inserted: true } | { readonly inserted: fa
 
 /** Parses the result of an insert. For a successful insert, most clients record nothing or repeat the input. */
 export function parseInsertResult(result: Value, input: Value): InsertResult | undefined {
-  if (typeof asRecord(result)['inserted'] === 'boolean') return result as unknown as InsertResult;
+  if (typeof fieldOf(result, 'inserted') === 'boolean') return result as unknown as InsertResult;
   if (result === null || sameValue(result, input)) return { inserted: true };
   const inserted = tookEffect(result, 'inserted');
   return inserted === false ? { inserted, ...currentOf(result) } : inserted && { inserted };
@@ -83,12 +80,12 @@ export function parseInsertResult(result: Value, input: Value): InsertResult | u
 
 /** The current value, if a refusal contains it. */
 function currentOf(result: Value): { readonly current?: Value } {
-  const { current } = asRecord(result);
+  const current = fieldOf(result, 'current');
   return current === undefined ? {} : { current };
 }
 
 /** Returns the parts of a transaction's result, which is either a list of parts or `{committed, parts}`. */
 export function partsIn(output: Value): readonly Value[] | undefined {
-  const parts = isList(output) ? output : asRecord(output)['parts'];
+  const parts = isList(output) ? output : fieldOf(output, 'parts');
   return parts !== undefined && isList(parts) ? parts : undefined;
 }

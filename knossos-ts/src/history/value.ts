@@ -40,6 +40,14 @@ const nestedKey = (value: Value): string =>
 
 export const isList = (value: Value): value is readonly Value[] => Array.isArray(value);
 
+export const isPair = (value: Value): value is readonly [Value, Value] => isList(value) && value.length === 2;
+
+export const isRecord = (value: unknown): value is { readonly [name: string]: Value } =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Returns a field of a record, or undefined if the value is no record or lacks the field. */
+export const fieldOf = (value: Value, name: string): Value | undefined => (isRecord(value) ? value[name] : undefined);
+
 /**
  * Formats a value for display: like JSON, but with bigints as digits, long values shortened and invisible characters
  * escaped.

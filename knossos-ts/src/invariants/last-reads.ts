@@ -2,6 +2,7 @@
  * Collects the reads that decide whether an eventually consistent object converged: the last read of each reader. A
  * reader is a node, or a process if the history does not name the nodes.
  */
+import { groupBy } from '../grouping.ts';
 import type { Operation } from '../history/operation.ts';
 import { reportsNoEffect } from '../history/results.ts';
 import { pluralize } from '../text/format.ts';
@@ -137,11 +138,7 @@ export class LastReads {
     processes: ReadonlyMap<number, Process>,
   ) {
     this.#processes = processes;
-    const readers = new Map<string | number, Operation[]>();
-    for (const read of attempts) {
-      const reader = this.#nodeOf(read) ?? read.process;
-      if (readers.get(reader)?.push(read) === undefined) readers.set(reader, [read]);
-    }
+    const readers = groupBy(attempts, (read) => this.#nodeOf(read) ?? read.process);
     this.#attempts = [...readers.values()];
     this.reads = this.#attempts.flatMap((own) => own.findLast(isOk) ?? []).toSorted(byInvocation);
     this.areFinal = finality !== 'none';

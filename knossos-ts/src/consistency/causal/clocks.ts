@@ -7,6 +7,7 @@
  * extend any chain whose last write causally precedes it, so several sessions can share a chain (a greedy path cover).
  * A write that ends its session and is never read precedes no operation, so it needs no chain.
  */
+import { groupBy } from '../../grouping.ts';
 import { nothing, countSessions, type HistoryIndex } from '../index/history-index.ts';
 import { buildGraph, topologicalSort } from '../index/graph.ts';
 import { unwatched, type Watch } from '../../check/watch.ts';
@@ -187,14 +188,8 @@ class ClockBuilder {
 
   #writesOf(): ChainWrites[][] {
     return this.#index.writesOf.map((writes) => {
-      const byChain = new Map<number, number[]>();
-      for (const vertex of writes) {
-        const chain = this.#chain[vertex] as number;
-        if (chain < 0) continue;
-        const members = byChain.get(chain);
-        if (members === undefined) byChain.set(chain, [vertex]);
-        else members.push(vertex);
-      }
+      const chained = writes.filter((vertex) => (this.#chain[vertex] as number) >= 0);
+      const byChain = groupBy(chained, (vertex) => this.#chain[vertex]);
       return [...byChain].map(([chain, members]) => {
         const vertices = Int32Array.from(
           members.toSorted((one, other) => this.#position[one]! - this.#position[other]!),

@@ -15,7 +15,9 @@
  * alone are the conflict edges of causal convergence. If those have already been computed, the check starts from them
  * instead of deriving them again.
  */
+import { findFirstIndex } from '../../binary-search.ts';
 import { unwatched, type Watch } from '../../check/watch.ts';
+import { addToGroup } from '../../grouping.ts';
 import { DerivedEdges, type EdgeColumns } from '../index/graph.ts';
 import { initially, nothing, type HistoryIndex } from '../index/history-index.ts';
 import { countUpTo, type ChainWrites } from './clocks.ts';
@@ -87,7 +89,7 @@ export class View {
    * session's edges are contiguous.
    */
   #adopt({ read, count, from, to }: DerivedEdges): void {
-    let edge = firstAtLeast(read, count, this.#first);
+    let edge = findFirstIndex(count, (at) => (read[at] as number) >= this.#first);
     for (; edge < count && (read[edge] as number) < this.#end; edge++) {
       const name = (from[edge] as number) * this.#index.vertices + (to[edge] as number);
       if (this.#known.has(name)) continue;
@@ -205,21 +207,6 @@ export class View {
 }
 
 /**
- * Binary search in the first `count` entries of the ascending array `numbers`. Returns the index of the first entry
- * that is at least `min`.
- */
-function firstAtLeast(numbers: Int32Array, count: number, min: number): number {
-  let low = 0;
-  let high = count;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((numbers[middle] as number) >= min) high = middle;
-    else low = middle + 1;
-  }
-  return low;
-}
-
-/**
  * The order that every view must respect, before any edges are derived from the session's reads. It is stored as a
  * table of vector clocks. Each row is the clock of an operation, and each column stands for a chain of totally ordered
  * writes.
@@ -284,10 +271,7 @@ class EndpointGraph {
     this.#number.set(write, this.#writes.push(write) - 1);
     this.#next.push([]);
     this.#incoming.push(0);
-    const column = this.#base.columnOf(write);
-    const members = this.#columns.get(column);
-    if (members === undefined) this.#columns.set(column, [write]);
-    else members.push(write);
+    addToGroup(this.#columns, this.#base.columnOf(write), write);
   }
 
   /** Adds the links of the base order: each write in this graph gets a link from its direct predecessors. */
@@ -310,14 +294,7 @@ class EndpointGraph {
   }
 
   #lastBefore(members: readonly number[], write: number): number | undefined {
-    let low = 0;
-    let high = members.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.#base.reaches(members[middle] as number, write)) low = middle + 1;
-      else high = middle;
-    }
-    return members[low - 1];
+    return members[findFirstIndex(members.length, (at) => !this.#base.reaches(members[at] as number, write)) - 1];
   }
 
   link(from: number, to: number): void {

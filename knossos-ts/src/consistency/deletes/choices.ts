@@ -4,6 +4,7 @@
  * sources are operation ids.
  */
 import type { Watch } from '../../check/watch.ts';
+import { addToGroup } from '../../grouping.ts';
 import type { Assumed, Source } from '../index/history-index.ts';
 
 /** An impossible combination of choices. `proof` lists the cases that rule out the combination. */
@@ -112,10 +113,6 @@ export class Choices<Case> {
   }
 
   #learn(conflict: Conflict<Case>): void {
-    for (const read of conflict.choices.keys()) {
-      const known = this.#conflicts.get(read);
-      if (known === undefined) this.#conflicts.set(read, [conflict]);
-      else known.push(conflict);
-    }
+    for (const read of conflict.choices.keys()) addToGroup(this.#conflicts, read, conflict);
   }
 }

@@ -2,7 +2,7 @@
  * Finds a short cycle to report. Searches from a limited number of start vertices and keeps the shortest cycle found.
  */
 import type { HistoryIndex } from '../index/history-index.ts';
-import type { DerivedEdges, Successors } from '../index/graph.ts';
+import { type DerivedEdges, type Successors, topologicalSort } from '../index/graph.ts';
 import type { Edge } from './edges.ts';
 import { shortestPath, type Step } from './shortest-path.ts';
 import type { Explainer } from './explainer.ts';
@@ -52,22 +52,10 @@ function* candidates(core: Uint8Array, derived: DerivedEdges | undefined): Gener
  * Marks the vertices that may lie on a cycle. These are the vertices that remain after repeatedly removing all vertices
  * without predecessors, and then all vertices without successors.
  */
-export function findCyclicCore(vertices: number, { start, to }: Successors): Uint8Array {
-  const incoming = new Int32Array(vertices);
-  for (const target of to) incoming[target] = (incoming[target] as number) + 1;
+export function findCyclicCore(vertices: number, successors: Successors): Uint8Array {
   const core = new Uint8Array(vertices).fill(1);
-  const free: number[] = [];
-  for (let vertex = 0; vertex < vertices; vertex++) if (incoming[vertex] === 0) free.push(vertex);
-  for (let vertex = free.pop(); vertex !== undefined; vertex = free.pop()) {
-    core[vertex] = 0;
-    for (let slot = start[vertex] as number; slot < (start[vertex + 1] as number); slot++) {
-      const target = to[slot] as number;
-      const left = (incoming[target] as number) - 1;
-      incoming[target] = left;
-      if (left === 0) free.push(target);
-    }
-  }
-  removeSinks(core, start, to);
+  for (const vertex of topologicalSort(vertices, successors).order) core[vertex] = 0;
+  removeSinks(core, successors.start, successors.to);
   return core;
 }
 

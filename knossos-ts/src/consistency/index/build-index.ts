@@ -3,6 +3,7 @@ import { unwatched, type Watch } from '../../check/watch.ts';
 import { renameHint } from '../../data-types/function-names.ts';
 import { effectsOf } from '../../data-types/effects.ts';
 import { casInput, casResult } from '../../data-types/register-values.ts';
+import { groupBy } from '../../grouping.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue, showKey, showValue, valueKey, type ValueKey } from '../../history/value.ts';
 import {
@@ -120,13 +121,9 @@ class IndexBuilder {
 
   /** Numbers the vertices session by session, in invocation order. */
   #numberVertices(): { vertexOf: Int32Array; order: number[]; sessionStart: Int32Array; session: Int32Array } {
-    const members = new Map<number, number[]>();
-    this.#drafts.forEach(({ operation }, number) => {
-      if (this.#effective[number] === 0) return;
-      const session = members.get(operation.process);
-      if (session === undefined) members.set(operation.process, [number]);
-      else session.push(number);
-    });
+    const members = groupBy(this.#drafts.keys(), (number) =>
+      this.#effective[number] === 0 ? undefined : (this.#drafts[number] as Draft).operation.process,
+    );
     const order = [...members.values()].flat();
     const vertexOf = new Int32Array(this.#drafts.length).fill(nothing);
     order.forEach((number, vertex) => (vertexOf[number] = vertex));

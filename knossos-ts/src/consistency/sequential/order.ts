@@ -1,5 +1,6 @@
 /** Checks whether a given order explains a whole history sequentially, in one pass without a search. */
 import { casInput, casResult, producedValue } from '../../data-types/register-values.ts';
+import { addToGroup, groupBy } from '../../grouping.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { sameValue, valueKey, type ValueKey } from '../../history/value.ts';
 import { isListHistory } from '../index/build-index.ts';
@@ -24,9 +25,7 @@ export function isLegalOrder(order: readonly Operation[], history: readonly Oper
     if (operation.type === 'ok') done++;
     const key = valueKey(operation.key);
     if (operation.f === 'append') {
-      const list = lists.get(key);
-      if (list === undefined) lists.set(key, [operation.input]);
-      else list.push(operation.input);
+      addToGroup(lists, key, operation.input);
     } else if (areLists && operation.f === 'read' && operation.type === 'ok') {
       if (!sameValue(lists.get(key) ?? [], operation.output ?? [])) return false;
     } else {
@@ -103,17 +102,6 @@ export function insertAbsences(index: HistoryIndex, order: Int32Array): Operatio
  * session.
  */
 function groupAbsences(absences: readonly Absence[]): Map<number, Absence[][]> {
-  const bySession = new Map<string, Absence[]>();
-  for (const absence of absences) {
-    const name = `${absence.operation.process} ${absence.after}`;
-    const queue = bySession.get(name);
-    if (queue === undefined) bySession.set(name, [absence]);
-    else queue.push(absence);
-  }
-  const queues = new Map<number, Absence[][]>();
-  for (const queue of bySession.values()) {
-    const after = queue[0]?.after ?? -1;
-    queues.set(after, [...(queues.get(after) ?? []), queue]);
-  }
-  return queues;
+  const bySession = groupBy(absences, ({ operation, after }) => `${operation.process} ${after}`);
+  return groupBy(bySession.values(), (queue) => queue[0]?.after);
 }

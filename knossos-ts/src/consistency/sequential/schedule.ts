@@ -5,6 +5,7 @@
  * If every resolution fails, the search jumps back to the latest assumption involved in the conflict (conflict-directed
  * backjumping; Prosser 1993). The search is complete: it finds an order if one exists.
  */
+import { groupIndices } from '../../grouping.ts';
 import type { Successors } from '../index/graph.ts';
 import { type HistoryIndex, initially, nothing } from '../index/history-index.ts';
 import { PartialOrder, type Precedence } from './partial-order.ts';
@@ -232,14 +233,6 @@ function traceCycle(
 
 /** Groups the members in compressed sparse row form. */
 function grouped(groups: number, group: Int32Array, member: Int32Array): { start: Int32Array; list: Int32Array } {
-  const start = new Int32Array(groups + 2);
-  for (const of of group) start[of + 2] = (start[of + 2] as number) + 1;
-  for (let of = 2; of < start.length; of++) start[of] = (start[of] as number) + (start[of - 1] as number);
-  const list = new Int32Array(group.length);
-  for (let at = 0; at < group.length; at++) {
-    const of = group[at] as number;
-    list[start[of + 1] as number] = member[at] as number;
-    start[of + 1] = (start[of + 1] as number) + 1;
-  }
-  return { start, list };
+  const { first, members } = groupIndices(group, groups);
+  return { start: first, list: members.map((at) => member[at] as number) };
 }

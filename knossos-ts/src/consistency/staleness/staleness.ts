@@ -6,6 +6,7 @@
  *
  * Both are lower bounds on the true staleness, and both are 0 if the read is not provably stale.
  */
+import { findFirstIndex } from '../../binary-search.ts';
 import { observedValue, producedValue } from '../../data-types/register-values.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { operationsByKey } from '../../history/operations-in.ts';
@@ -180,14 +181,7 @@ function measureObservations({ writes, observations, seen }: Key, visit: ReadVis
 
 /** Returns the index of the first write invoked after `position`. */
 function firstAfter(byCall: readonly Pick<Write, 'called'>[], position: number): number {
-  let low = 0;
-  let high = byCall.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((byCall[middle]?.called ?? 0) > position) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return findFirstIndex(byCall.length, (at) => (byCall[at]?.called ?? 0) > position);
 }
 
 export interface StaleRead {

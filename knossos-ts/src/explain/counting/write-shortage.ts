@@ -9,10 +9,10 @@
  * it counts one value at a time, and assumes that every indeterminate cas can succeed.
  */
 import { observedValue, producedValue } from '../../data-types/register-values.ts';
+import { groupBy } from '../../grouping.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { completed } from '../../history/prefix.ts';
 import { valueKey, type ValueKey } from '../../history/value.ts';
-import { groupBy } from '../direct/violation.ts';
 
 export interface Shortage {
   readonly value: Value;

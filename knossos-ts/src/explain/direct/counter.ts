@@ -1,4 +1,5 @@
 /** Detects an observed count that is higher or lower than the adds so far can explain. */
+import { findFirstIndex } from '../../binary-search.ts';
 import type { Operation } from '../../history/operation.ts';
 import { amountOf, countSeen, sum, type Count } from '../../data-types/counter.ts';
 import type { Words } from '../../data-types/data-type.ts';
@@ -77,15 +78,8 @@ function prefixSums(changes: readonly Change[], isInclusive: boolean): PrefixSum
     else down = sum(down, amount);
     sums.push({ at, up, down });
   }
-  const before = (position: number): (typeof sums)[number] | undefined => {
-    let [low, high] = [0, sums.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const { at } = sums[middle] as { readonly at: number };
-      if (at < position || (at === position && isInclusive)) low = middle + 1;
-      else high = middle;
-    }
-    return sums[low - 1];
-  };
+  const isAfter = ({ at }: Change, position: number): boolean => (isInclusive ? at > position : at >= position);
+  const before = (position: number): (typeof sums)[number] | undefined =>
+    sums[findFirstIndex(sorted.length, (index) => isAfter(sorted[index] as Change, position)) - 1];
   return { up: (position) => before(position)?.up ?? 0, down: (position) => before(position)?.down ?? 0 };
 }

@@ -5,12 +5,13 @@
 import type { Words } from '../../data-types/data-type.ts';
 import { isRefusedAcquire, type Lock } from '../../data-types/mutex.ts';
 import { wasRefused } from '../../data-types/owned-lock.ts';
+import { groupBy } from '../../grouping.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type ValueKey, valueKey } from '../../history/value.ts';
 import { phrase } from '../../data-types/phrase.ts';
 import { describeGap } from '../phrases.ts';
 import { pluralize } from '../../text/format.ts';
-import { isOk, mayComeBetween, mayHaveHappened, type DirectViolation, type Suspected, groupBy } from './violation.ts';
+import { isOk, mayComeBetween, mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
 
 export function findMutexViolation(
   history: readonly Operation[],

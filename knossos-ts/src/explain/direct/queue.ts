@@ -6,12 +6,13 @@
  */
 import { foundEmpty, queueWords, type Contents } from '../../data-types/fifo-queue.ts';
 import { passagesOf, type Inflow, type Passage, type Passages, EmptyMoments } from '../../data-types/queue-passages.ts';
+import { groupBy } from '../../grouping.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { sameValue, showValue, valueKey, type ValueKey } from '../../history/value.ts';
 import { phrase } from '../../data-types/phrase.ts';
 import { describeGap, describeNever, nameWithProcess } from '../phrases.ts';
 import { count, listed, pluralize } from '../../text/format.ts';
-import { groupBy, isOk, mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
+import { isOk, mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
 
 interface Traffic {
   readonly value: Value;

@@ -1,13 +1,14 @@
 /**
  * Detects set violations: elements that were never added, and elements that are missing although nothing removed them.
  */
+import { groupBy } from '../../grouping.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { showValue, valueKey, type ValueKey } from '../../history/value.ts';
 import type { Words } from '../../data-types/data-type.ts';
 import { membersSeen, presenceSeen, seenTwice, type Members } from '../../data-types/set.ts';
 import { phrase } from '../../data-types/phrase.ts';
 import { describeGap, describeNever, nameWithProcess } from '../phrases.ts';
-import { firstReturned, groupBy, isOk, mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
+import { firstReturned, isOk, mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
 
 export function findSetViolation(
   history: readonly Operation[],

@@ -38,19 +38,3 @@ export const firstReturned = (operations: readonly Operation[]): Operation | und
 /** Whether `one` may have taken effect between the call of `since` and the return of `until`. */
 export const mayComeBetween = (one: Operation, since: Operation, until: Operation): boolean =>
   one.called <= until.returned && one.returned >= since.called;
-
-/** Groups operations by the key that `of` returns, and omits those without a key. */
-export function groupBy<K>(
-  operations: readonly Operation[],
-  of: (operation: Operation) => K | undefined,
-): Map<K, Operation[]> {
-  const groups = new Map<K, Operation[]>();
-  for (const operation of operations) {
-    const name = of(operation);
-    if (name === undefined) continue;
-    const group = groups.get(name);
-    if (group === undefined) groups.set(name, [operation]);
-    else group.push(operation);
-  }
-  return groups;
-}

@@ -2,6 +2,7 @@
  * Finds strongly connected components in linear time (Tarjan 1972). The search is iterative, because a history can form
  * one long path.
  */
+import { groupIndices } from '../../grouping.ts';
 
 /** Adjacency lists in compressed sparse row form. `edge` maps each entry to its index in the edge columns. */
 export interface Successors {
@@ -13,27 +14,10 @@ export interface Successors {
 /** Builds the adjacency lists of the edges that `wanted` accepts. */
 export function buildSuccessors(
   vertices: number,
-  columns: { readonly from: readonly number[]; readonly to: readonly number[] },
-  wanted: (edge: number) => boolean,
+  { from, to }: { readonly from: readonly number[]; readonly to: readonly number[] },
 ): Successors {
-  const { from, to } = columns;
-  const start = new Int32Array(vertices + 1);
-  const chosen: number[] = [];
-  for (let edge = 0; edge < from.length; edge++) {
-    if (!wanted(edge)) continue;
-    chosen.push(edge);
-    start[from[edge]! + 1]!++;
-  }
-  for (let vertex = 0; vertex < vertices; vertex++) start[vertex + 1]! += start[vertex]!;
-  const next = start.slice();
-  const targets = new Int32Array(chosen.length);
-  const edges = new Int32Array(chosen.length);
-  for (const edge of chosen) {
-    const index = next[from[edge]!]!++;
-    targets[index] = to[edge]!;
-    edges[index] = edge;
-  }
-  return { start, to: targets, edge: edges };
+  const { first, members } = groupIndices(from, vertices);
+  return { start: first, to: members.map((edge) => to[edge]!), edge: members };
 }
 
 /** Returns the component of each vertex and the size of each component. The graph must have no self-loops. */

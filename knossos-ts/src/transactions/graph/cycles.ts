@@ -5,6 +5,7 @@
  * Real-time order is not stored as edges. A cycle that uses real time exists if and only if the other edges form a path
  * from a transaction A to a transaction B, and B returned before A was invoked.
  */
+import { groupIndices } from '../../grouping.ts';
 import { IntColumn } from '../../intake/columns.ts';
 import { findComponents, type Successors } from './components.ts';
 import { type DependencyGraph, missing, Dependency, never } from './dependency-graph.ts';
@@ -194,7 +195,7 @@ function markBackwards(
   isSuspect: Uint8Array,
 ): void {
   const count = isSuspect.length;
-  const { first, members } = byComponent(of, count);
+  const { first, members } = groupIndices(of, count);
   const latest = new Int32Array(count).fill(missing);
   const earliest = new Int32Array(count).fill(never);
   for (let one = count - 1; one >= 0; one--) {
@@ -224,17 +225,6 @@ function markBackwards(
     earliest[one] = minUntil;
     if (minUntil <= latest[one]!) isSuspect[one] = 1;
   }
-}
-
-/** Groups the vertices by component. The vertices of component c are `members.subarray(first[c], first[c + 1])`. */
-function byComponent(of: Int32Array, count: number): { readonly first: Int32Array; readonly members: Int32Array } {
-  const first = new Int32Array(count + 1);
-  for (const component of of) first[component + 1]!++;
-  for (let one = 0; one < count; one++) first[one + 1]! += first[one]!;
-  const index = first.slice();
-  const members = new Int32Array(of.length);
-  for (let vertex = 0; vertex < of.length; vertex++) members[index[of[vertex]!]!++] = vertex;
-  return { first, members };
 }
 
 export interface Step {

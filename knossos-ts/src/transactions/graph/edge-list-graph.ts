@@ -41,7 +41,7 @@ export class EdgeListGraph<Cause> implements DependencyGraph {
   }
 
   edgesFrom(vertex: number, kinds: number): number {
-    const { start, to, edge } = (this.#successors ??= buildSuccessors(this.size, this.#edges, () => true));
+    const { start, to, edge } = (this.#successors ??= buildSuccessors(this.size, this.#edges));
     let count = 0;
     for (let index = start[vertex]!; index < start[vertex + 1]!; index++) {
       const kind = this.#edges.kind[edge[index]!]!;

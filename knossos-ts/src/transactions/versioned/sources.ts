@@ -5,6 +5,7 @@
  *
  * An indeterminate transaction counts as committed if and only if one of its writes was observed.
  */
+import { addToGroup } from '../../grouping.ts';
 import type { Value } from '../../history/operation.ts';
 import { valueKey, type ValueKey } from '../../history/value.ts';
 import type { Observation, Transaction, Write } from './transaction.ts';
@@ -67,7 +68,7 @@ export class VersionIndex {
         const version = { key, value, writer, number, replacedBy: [] };
         put(this.#byValue, key, valueKey(value), version);
         if (number !== null) put(this.#byNumber, key, number, version);
-        else this.#unnumbered.set(key, [...(this.#unnumbered.get(key) ?? []), version]);
+        else addToGroup(this.#unnumbered, key, version);
       }
     }
   }
@@ -108,9 +109,7 @@ type VersionMap = Map<ValueKey, Map<ValueKey, Version[]>>;
 function put(versions: VersionMap, key: ValueKey, what: ValueKey, version: Version): void {
   const ofKey = versions.get(key) ?? new Map<ValueKey, Version[]>();
   versions.set(key, ofKey);
-  const known = ofKey.get(what);
-  if (known === undefined) ofKey.set(what, [version]);
-  else known.push(version);
+  addToGroup(ofKey, what, version);
 }
 
 export const traceSources = (transactions: readonly Transaction[], initial: Value): Sources =>

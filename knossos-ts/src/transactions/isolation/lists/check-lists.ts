@@ -3,6 +3,7 @@
  * the others. Every anomaly is verified independently from the operations.
  */
 import { firstViolated, type Violated } from '../../../explain/first-violated.ts';
+import { groupIndices } from '../../../grouping.ts';
 import { HistoryError } from '../../../history/history-error.ts';
 import type { Value } from '../../../history/operation.ts';
 import { isList, showValue } from '../../../history/value.ts';
@@ -15,6 +16,7 @@ import {
   type TransactionVerdict,
 } from '../../analysis.ts';
 import { isCycle } from '../../anomalies.ts';
+import { missing } from '../../graph/dependency-graph.ts';
 import { transactionModels, type TransactionModel } from '../../models.ts';
 import { judgeLevels, weakestRuledOut } from '../judge-levels.ts';
 import { knownHistory, levelPositions } from '../known-history.ts';
@@ -247,10 +249,7 @@ export function findProof(level: IsolationLevel, { proofs }: Pick<JudgedLists, '
 function byReturn({ lists, positions: { returned, isJudged } }: ListHistory): Int32Array {
   const { size, outcome } = lists.columns;
   const isKnown = (one: number): boolean => outcome.cells[one] === Outcome.ok && isJudged?.[one] !== 0;
-  const first = new Int32Array(returned.reduce((max, at) => Math.max(max, at), 0) + 2);
-  for (let one = 0; one < size; one++) if (isKnown(one)) first[returned[one]! + 1]!++;
-  for (let at = 1; at < first.length; at++) first[at]! += first[at - 1]!;
-  const ends = new Int32Array(first.at(-1)!);
-  for (let one = 0; one < size; one++) if (isKnown(one)) ends[first[returned[one]!]!++] = one;
-  return ends;
+  const positions = returned.subarray(0, size).map((at, one) => (isKnown(one) ? at : missing));
+  const last = positions.reduce((max, at) => Math.max(max, at), 0);
+  return groupIndices(positions, last + 1).members;
 }

@@ -1,4 +1,5 @@
 /** Explains the anomalies of list-append transactions, and collects the transactions involved in each. */
+import { findFirstIndex } from '../../../binary-search.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { showKey, showValue } from '../../../history/value.ts';
 import { type Anomaly, type TransactionEdge, classifyCycle, nameCycle } from '../../anomalies.ts';
@@ -180,12 +181,6 @@ class ListSteps {
   /** Returns the key of a version. */
   #keyOf(version: number): number {
     const { base } = this.#found;
-    let [low, high] = [0, base.length];
-    while (high - low > 1) {
-      const middle = (low + high) >> 1;
-      if (base[middle]! <= version) low = middle;
-      else high = middle;
-    }
-    return low;
+    return findFirstIndex(base.length - 1, (key) => base[key + 1]! > version);
   }
 }

@@ -2,10 +2,11 @@
  * Matches each read to its source, the write that produced the value. The match is unambiguous because values are
  * unique. An indeterminate write counts as committed if it was read.
  */
+import { groupIndices } from '../../../grouping.ts';
 import { missing } from '../../graph/dependency-graph.ts';
 import { Findings } from '../findings.ts';
 import type { KnownHistory } from '../known-history.ts';
-import { Outcome, WriteTable, type TransactionColumns } from '../transaction-columns.ts';
+import { Outcome, WriteTable } from '../transaction-columns.ts';
 import type { RegisterTransactions } from './register-transactions.ts';
 
 /** The source of a read that returned the initial value. */
@@ -39,22 +40,10 @@ export class RegisterSources {
     for (let part = 0; part < parts; part++)
       if (columns.isWrite.cells[part] === 0 && isOk[columns.owner.cells[part]!] === 1 && isRepeated[part] === 0)
         this.#trace(part, write[part]!);
-    this.firstReader = new Int32Array(parts + 1);
-    this.readers = this.#index();
+    const { first, members } = groupIndices(this.from, parts);
+    this.firstReader = first;
+    this.readers = members.map((read) => columns.owner.cells[read]!);
     for (const part of contradictions) if (isOk[columns.owner.cells[part]!] === 1) this.#report('internal', part);
-  }
-
-  /** Sorts all reads by their source, with a counting sort. */
-  #index(): Int32Array {
-    const { from, firstReader } = this;
-    const { owner } = this.registers.columns;
-    for (const write of from) if (write >= 0) firstReader[write + 1]!++;
-    for (let write = 0; write < from.length; write++) firstReader[write + 1]! += firstReader[write]!;
-    const index = firstReader.slice();
-    const readers = new Int32Array(firstReader[from.length]!);
-    for (let part = 0; part < from.length; part++)
-      if (from[part]! >= 0) readers[index[from[part]!]!++] = owner.cells[part]!;
-    return readers;
   }
 
   #trace(read: number, write: number): void {
@@ -143,7 +132,7 @@ function findWrites({ columns, initial }: RegisterTransactions): WrittenValues {
   const { keys, isWrite, value, owner, outcome } = columns;
   const write = new Int32Array(columns.key.length).fill(missing);
   const isAmbiguous = new Uint8Array(keys.length);
-  const { first, members } = partsByKey(columns);
+  const { first, members } = groupIndices(columns.key.all, keys.length);
   const table = new WriteTable();
   const isFailed = (part: number): boolean => outcome.cells[owner.cells[part]!] === Outcome.failed;
   for (let key = 0; key < keys.length; key++) {
@@ -168,15 +157,4 @@ function findWrites({ columns, initial }: RegisterTransactions): WrittenValues {
     for (const part of parts) if (isWrite.cells[part] === 1) table.set(value.cells[part]!, missing);
   }
   return { write, isAmbiguous };
-}
-
-/** Groups the micro-operations by key, in ascending order. Key k has `members.subarray(first[k], first[k + 1])`. */
-function partsByKey({ key, keys }: TransactionColumns): { readonly first: Int32Array; readonly members: Int32Array } {
-  const first = new Int32Array(keys.length + 1);
-  for (let part = 0; part < key.length; part++) first[key.cells[part]! + 1]!++;
-  for (let one = 0; one < keys.length; one++) first[one + 1]! += first[one]!;
-  const index = first.slice();
-  const members = new Int32Array(key.length);
-  for (let part = 0; part < key.length; part++) members[index[key.cells[part]!]!++] = part;
-  return { first, members };
 }

@@ -1,13 +1,12 @@
 /** Reads register transactions into columns. Each read stores the code of the value that it returned. */
 import type { Value, Operation } from '../../../history/operation.ts';
-import { isList } from '../../../history/value.ts';
+import { fieldOf } from '../../../history/value.ts';
 import type { EventColumns } from '../../../intake/event-columns.ts';
 import { replay, type Positions } from '../known-history.ts';
 import { TransactionReader } from '../transaction-reader.ts';
 
 /** Whether a read result has a version number. The versioned checker handles such histories. */
-const isVersioned = (result: Value | undefined): boolean =>
-  typeof result === 'object' && result !== null && !isList(result) && typeof result['version'] === 'number';
+const isVersioned = (result: Value | undefined): boolean => typeof fieldOf(result ?? null, 'version') === 'number';
 
 export class RegisterTransactions extends TransactionReader {
   /** The code of every key's initial value. */

@@ -125,10 +125,7 @@ export class Pruning {
   /** Returns the edges of a short cycle. Call this only after `run` has returned `impossible`. */
   cycle(): readonly number[] {
     const { graph, orderEdges } = this.#polygraph;
-    const { of } = findComponents(
-      graph.vertices,
-      buildSuccessors(graph.vertices, graph, () => true),
-    );
+    const { of } = findComponents(graph.vertices, buildSuccessors(graph.vertices, graph));
     const inside = [...graph.from.keys()].filter(
       (edge) => edge >= orderEdges && of[graph.from[edge]!] === of[graph.to[edge]!],
     );
