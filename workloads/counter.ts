@@ -13,16 +13,11 @@ import type { Workload, Settlement } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 import { countReaders } from './register.ts';
 import { formatRatio, groupByKey, formatValue } from './remarks.ts';
+import { recentKeys, rotationOptions } from './rotating-keys.ts';
 import { mergeSettlements } from './settlement.ts';
 
 const options: readonly OptionDefinition[] = [
-  { name: 'keys', summary: 'Number of counters in use at a time.', fallback: 5, range: [1, 1000] },
-  {
-    name: 'operations-per-key',
-    summary: 'Number of operations on a counter before it is replaced. Larger values make checking slower.',
-    fallback: 100,
-    range: [2, 1000],
-  },
+  ...rotationOptions('counter'),
   {
     name: 'read-fraction',
     summary: 'Fraction of the operations that are reads, not counting read-only clients. The rest are increments.',
@@ -64,16 +59,12 @@ export const counter: Workload = {
       change: { f: 'increment', input: (_count, random) => 1 + random.below(Number(values['max-increment'])) },
     });
   },
-  final({ values }) {
-    const keys = Number(values['keys']);
-    return settledReads({
+  final: ({ values }) =>
+    settledReads({
+      ...recentKeys(values),
       f: 'count',
-      newest: 2 * keys,
-      sample: keys,
-      repeats: 10,
       shows: (read: Json, increments) => Number(read) >= increments.reduce((sum, { value }) => sum + Number(value), 0),
-    });
-  },
+    }),
 };
 
 /** A successful read of a counter, with the bounds that its value must lie within. */
@@ -111,19 +102,10 @@ const isHigh = ({ seen, max }: CounterRead): boolean => seen > max;
 function describeReads(counts: readonly CounterRead[]): readonly string[] {
   if (counts.length === 0) return ['No counter was read.'];
   const [low, high] = [counts.filter(isLow), counts.filter(isHigh)];
-  const sentences = [
-    ...low
-      .slice(0, 1)
-      .map(
-        (first) => `${formatRatio(low.length, counts.length, 'read')} returned too low a value: ${describeLow(first)}.`,
-      ),
-    ...high
-      .slice(0, 1)
-      .map(
-        (first) =>
-          `${formatRatio(high.length, counts.length, 'read')} returned too high a value: ${describeHigh(first)}.`,
-      ),
-  ];
+  const ratio = (some: readonly CounterRead[]): string => formatRatio(some.length, counts.length, 'read');
+  const sentences: string[] = [];
+  if (low[0] !== undefined) sentences.push(`${ratio(low)} returned too low a value: ${describeLow(low[0])}.`);
+  if (high[0] !== undefined) sentences.push(`${ratio(high)} returned too high a value: ${describeHigh(high[0])}.`);
   if (sentences.length > 0) return sentences;
   return [
     `Every read was between the acknowledged and the attempted total of increments (${pluralize(counts.length, 'read')}).`,

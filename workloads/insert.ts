@@ -4,13 +4,13 @@
  * winner to all of them and to every later reader. Values are unique per key, so a value identifies the insert that
  * wrote it.
  */
+import { changesAndReads } from '../src/generators/changes-and-reads.ts';
 import { finalReads } from '../src/generators/final-reads.ts';
-import type { Generator, GeneratorContext, GeneratorStep } from '../src/generators/generator.ts';
-import { KeyRotation } from '../src/generators/key-rotation.ts';
 import { callsWith, integerInput, noInput } from '../src/generators/inputs.ts';
 import type { OptionValues, Workload } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 import { countReaders } from './register.ts';
+import { recentKeys } from './rotating-keys.ts';
 
 const options: readonly OptionDefinition[] = [
   { name: 'keys', summary: 'Number of keys in use at a time.', fallback: 5, range: [1, 1000] },
@@ -44,35 +44,6 @@ const options: readonly OptionDefinition[] = [
 
 const number = (values: OptionValues, name: string): number => Number(values[name]);
 
-interface Settings {
-  /** Fraction of the operations that are reads, on threads that also insert. */
-  readonly readFraction: number;
-  readonly readers: number;
-  readonly hotFraction: number;
-}
-
-/** Generates inserts and reads. For each key, `#keys` stores the last value issued. Values count up from 1. */
-class InsertCalls implements Generator {
-  readonly #settings: Settings;
-  readonly #keys: KeyRotation<number>;
-
-  constructor(settings: Settings, keys: KeyRotation<number>) {
-    this.#settings = settings;
-    this.#keys = keys;
-  }
-
-  next({ free, random }: GeneratorContext): GeneratorStep {
-    const { readFraction, readers, hotFraction } = this.#settings;
-    const { index, process } = random.pick(free);
-    const { key, state: issued } = this.#keys.draw(random, hotFraction);
-    const reads = index < readers || random.chance(readFraction);
-    const value = issued + 1;
-    const call = reads ? { f: 'read', key, value: null } : { f: 'insert', key, value };
-    const rest = new InsertCalls(this.#settings, this.#keys.use(key, reads ? issued : value));
-    return { kind: 'call', process, call, rest };
-  }
-}
-
 export const insert: Workload = {
   name: 'insert',
   summary: 'Inserts and reads of single keys. Only the first insert of each key may succeed.',
@@ -83,15 +54,15 @@ export const insert: Workload = {
   generator(plan) {
     const { values } = plan;
     const [read, inserts] = [number(values, 'read'), number(values, 'insert')];
-    const settings = {
+    return changesAndReads({
+      keys: number(values, 'keys'),
+      operationsPerKey: number(values, 'operations-per-key'),
       readFraction: read / (read + inserts),
       readers: read === 0 ? 0 : countReaders(plan),
       hotFraction: number(values, 'hot-key-fraction'),
-    };
-    return new InsertCalls(settings, KeyRotation.of(number(values, 'keys'), number(values, 'operations-per-key'), 0));
+      read: 'read',
+      change: { f: 'insert', input: (count) => count },
+    });
   },
-  final({ values }) {
-    const keys = number(values, 'keys');
-    return finalReads({ newest: 2 * keys, sample: keys, repeats: 10 });
-  },
+  final: ({ values }) => finalReads(recentKeys(values)),
 };

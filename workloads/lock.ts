@@ -14,15 +14,10 @@ import { callsWith } from '../src/generators/inputs.ts';
 import type { Workload } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 import { formatRatio, groupByKey, formatValue } from './remarks.ts';
+import { recentKeys, rotationOptions } from './rotating-keys.ts';
 
 const options: readonly OptionDefinition[] = [
-  { name: 'keys', summary: 'Number of locks in use at a time.', fallback: 5, range: [1, 1000] },
-  {
-    name: 'operations-per-key',
-    summary: 'Number of operations on a lock before it is replaced. Larger values make checking slower.',
-    fallback: 100,
-    range: [2, 1000],
-  },
+  ...rotationOptions('lock'),
   {
     name: 'release-fraction',
     summary: 'Probability that an operation on a held lock releases it.',
@@ -59,10 +54,7 @@ export const lock: Workload = {
       releaseProbability: Number(values['release-fraction']),
       nonOwnerProbability: Number(values['non-owner-fraction']),
     }),
-  final({ values }) {
-    const keys = Number(values['keys']);
-    return finalAcquires({ newest: 2 * keys, sample: keys, repeats: 10 });
-  },
+  final: ({ values }) => finalAcquires(recentKeys(values)),
 };
 
 interface LockCallsPlan {
@@ -255,29 +247,20 @@ function describeOwnership({
   nonOwnerReleases,
   staleTokens,
 }: Ownership): readonly string[] {
-  const sentences = [
-    ...doubleOwners
-      .slice(0, 1)
-      .map(
-        (first) =>
-          `${formatRatio(doubleOwners.length, acquired, 'acquire')} succeeded while another owner held the lock: ${first}.`,
-      ),
-    ...(doubleOwners.length > 0
-      ? ['This may be correct if locks can expire. Make them last longer than the run.']
-      : []),
-    ...nonOwnerReleases
-      .slice(0, 1)
-      .map(
-        (first) =>
-          `${formatRatio(nonOwnerReleases.length, released, 'accepted release')} did not come from the lock's owner: ${first}.`,
-      ),
-    ...staleTokens
-      .slice(0, 1)
-      .map(
-        (first) =>
-          `${formatRatio(staleTokens.length, acquired, 'fencing token')} did not exceed an earlier one: ${first}.`,
-      ),
-  ];
+  const sentences: string[] = [];
+  if (doubleOwners.length > 0)
+    sentences.push(
+      `${formatRatio(doubleOwners.length, acquired, 'acquire')} succeeded while another owner held the lock: ${doubleOwners[0]}.`,
+      'This may be correct if locks can expire. Make them last longer than the run.',
+    );
+  if (nonOwnerReleases.length > 0)
+    sentences.push(
+      `${formatRatio(nonOwnerReleases.length, released, 'accepted release')} did not come from the lock's owner: ${nonOwnerReleases[0]}.`,
+    );
+  if (staleTokens.length > 0)
+    sentences.push(
+      `${formatRatio(staleTokens.length, acquired, 'fencing token')} did not exceed an earlier one: ${staleTokens[0]}.`,
+    );
   if (sentences.length > 0) return sentences;
   return [`No lock is known to have had two owners at once (${pluralize(acquired, 'successful acquire')}).`];
 }

@@ -11,15 +11,10 @@ import { callsWith, integerInput, noInput } from '../src/generators/inputs.ts';
 import type { Workload } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 import { groupByKey, formatValue } from './remarks.ts';
+import { rotationOptions } from './rotating-keys.ts';
 
 const options: readonly OptionDefinition[] = [
-  { name: 'keys', summary: 'Number of queues in use at a time.', fallback: 5, range: [1, 1000] },
-  {
-    name: 'operations-per-key',
-    summary: 'Number of operations on a queue before it is replaced. Larger values make checking slower.',
-    fallback: 100,
-    range: [2, 1000],
-  },
+  ...rotationOptions('queue'),
   {
     name: 'dequeue-fraction',
     summary: 'Fraction of the operations that are dequeues. The rest are enqueues.',

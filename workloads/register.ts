@@ -14,6 +14,7 @@ import { callsWith, integerInput, noInput } from '../src/generators/inputs.ts';
 import type { OptionValues, Workload, WorkloadPlan } from '../src/generators/workload.ts';
 import type { Call } from '../src/protocol/client.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
+import { recentKeys } from './rotating-keys.ts';
 
 const weightOption = (f: string, fallback: number, more = ''): OptionDefinition => ({
   name: f,
@@ -187,8 +188,5 @@ export const register: Workload = {
     const keys = KeyRotation.of(number(values, 'keys'), number(values, 'operations-per-key'), unwritten);
     return new RegisterCalls(settings, keys);
   },
-  final({ values }) {
-    const keys = number(values, 'keys');
-    return finalReads({ newest: 2 * keys, sample: keys, repeats: 10 });
-  },
+  final: ({ values }) => finalReads(recentKeys(values)),
 };

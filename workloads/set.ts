@@ -13,17 +13,12 @@ import type { Workload, Settlement } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 import { countReaders } from './register.ts';
 import { formatRatio, groupByKey, formatValue } from './remarks.ts';
+import { recentKeys, rotationOptions } from './rotating-keys.ts';
 import { type ElementHistory, traceElements } from './set-elements.ts';
 import { mergeSettlements } from './settlement.ts';
 
 const options: readonly OptionDefinition[] = [
-  { name: 'keys', summary: 'Number of sets in use at a time.', fallback: 5, range: [1, 1000] },
-  {
-    name: 'operations-per-key',
-    summary: 'Number of operations on a set before it is replaced. Larger values make checking slower.',
-    fallback: 100,
-    range: [2, 1000],
-  },
+  ...rotationOptions('set'),
   {
     name: 'read-fraction',
     summary: 'Fraction of the operations that are reads, not counting read-only clients. The rest are adds.',
@@ -58,19 +53,15 @@ export const set: Workload = {
       change: { f: 'add', input: (count) => count },
     });
   },
-  final({ values }) {
-    const keys = Number(values['keys']);
-    return settledReads({
+  final: ({ values }) =>
+    settledReads({
+      ...recentKeys(values),
       f: 'elements',
-      newest: 2 * keys,
-      sample: keys,
-      repeats: 10,
       shows: (read, adds) => {
         const present = new Set(read as readonly Json[]);
         return adds.every(({ value }) => present.has(value));
       },
-    });
-  },
+    }),
 };
 
 /**

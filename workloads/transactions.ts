@@ -12,6 +12,7 @@ import { KeyRotation } from '../src/generators/key-rotation.ts';
 import { callsWith, integerInput, noInput, partsInput } from '../src/generators/inputs.ts';
 import type { Workload } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
+import { recentKeys } from './rotating-keys.ts';
 
 /** The properties in which the transactional workloads differ. */
 interface Kind {
@@ -91,10 +92,6 @@ class Transactions implements Generator {
     return { kind: 'call', process, call, rest: new Transactions(this.#settings, keys) };
   }
 
-  update(): Generator {
-    return this;
-  }
-
   #draw(keys: KeyRotation<number>, random: Random): readonly [Json, KeyRotation<number>] {
     const { key, state } = keys.draw(random, 0);
     const { change, readFraction, countsReads } = this.#settings;
@@ -118,8 +115,5 @@ export const transactionsOver = (kind: Kind): Omit<Workload, 'name' | 'summary'>
     };
     return new Transactions(settings, KeyRotation.of(number('keys'), number(kind.limit ?? 'operations-per-key'), 0));
   },
-  final({ values }) {
-    const keys = Number(values['keys']);
-    return finalReads({ newest: 2 * keys, sample: keys, repeats: 10, f: 'txn' });
-  },
+  final: ({ values }) => finalReads({ ...recentKeys(values), f: 'txn' }),
 });

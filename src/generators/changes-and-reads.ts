@@ -13,6 +13,8 @@ export interface ChangesAndReadsPlan {
   readonly operationsPerKey: number;
   /** The fraction of reads among the operations of the threads that both read and update. */
   readonly readFraction: number;
+  /** The fraction of the operations that go to one hot key. Defaults to 0. */
+  readonly hotFraction?: number;
   /** Number of threads that only read. */
   readonly readers: number;
   /** The function that reads an object. */
@@ -38,9 +40,9 @@ class ChangesAndReads implements Generator {
   }
 
   next({ free, random }: GeneratorContext): GeneratorStep {
-    const { readFraction, readers, read, change } = this.#plan;
+    const { readFraction, hotFraction = 0, readers, read, change } = this.#plan;
     const { index, process } = random.pick(free);
-    const { key, state: issued } = this.#keys.draw(random, 0);
+    const { key, state: issued } = this.#keys.draw(random, hotFraction);
     const reads = index < readers || random.chance(readFraction);
     const count = reads ? issued : issued + 1;
     const call = reads ? { f: read, key, value: null } : { f: change.f, key, value: change.input(count, random) };

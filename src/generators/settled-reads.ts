@@ -71,7 +71,7 @@ export const repeatReads = (plan: RepeatPlan): Generator =>
   });
 
 /** An immutable linked list, so that adding a completion takes constant time. */
-interface Completions {
+export interface Completions {
   readonly event: Completion;
   readonly before: Completions | null;
 }

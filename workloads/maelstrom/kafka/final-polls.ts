@@ -5,7 +5,7 @@
  */
 import { type Instant, milliseconds, plus, seconds, since } from '../../../src/core/time.ts';
 import type { Generator, GeneratorContext, GeneratorEvent, GeneratorStep } from '../../../src/generators/generator.ts';
-import type { Completion } from '../../../src/generators/settled-reads.ts';
+import type { Completions } from '../../../src/generators/settled-reads.ts';
 import type { Call } from '../../../src/protocol/client.ts';
 import {
   type Consumer,
@@ -26,12 +26,6 @@ const backoff = milliseconds(200);
  */
 const fastPoll = milliseconds(50);
 const maxBatchSize = 8;
-
-/** An immutable linked list, so that adding a completion takes constant time. */
-interface Completions {
-  readonly event: Completion;
-  readonly before: Completions | null;
-}
 
 export const finalPolls = (completions: Completions | null = null): Generator => ({
   update: (event) => finalPolls(event.kind === 'complete' ? { event, before: completions } : completions),
