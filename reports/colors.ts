@@ -1,33 +1,8 @@
 /** The color palette of the HTML pages and plots, with a light and a dark variant of each color. */
 
-export type Color =
-  | 'page'
-  | 'card'
-  | 'sunk'
-  | 'line'
-  | 'hair'
-  | 'ink'
-  | 'ink-2'
-  | 'ink-3'
-  | 'bad'
-  | 'bad-soft'
-  | 'bad-line'
-  | 'ok'
-  | 'ok-soft'
-  | 'ok-line'
-  | 'open'
-  | 'open-soft'
-  | 'open-line'
-  | 'read'
-  | 'write'
-  | 'cas'
-  | 'partition'
-  | 'kill'
-  | 'pause'
-  | 'clock'
-  | 'focus';
+export type Color = keyof typeof colors;
 
-export const colors: { readonly [name in Color]: readonly [light: string, dark: string] } = {
+export const colors = {
   page: ['#fbfbfa', '#0d0e10'],
   card: ['#ffffff', '#141618'],
   sunk: ['#f5f5f3', '#1b1d20'],
@@ -53,4 +28,4 @@ export const colors: { readonly [name in Color]: readonly [light: string, dark: 
   pause: ['#a3477f', '#e08fbe'],
   clock: ['#0c7590', '#5bbbd6'],
   focus: ['#2d63d2', '#7fa6f8'],
-};
+} as const;

@@ -1,6 +1,7 @@
 /** Shared code for the remarks that workloads make about a history. */
 import { type Operation, type Value, showValue } from 'knossos-ts';
 import { formatCount, pluralize } from '../src/core/format.ts';
+import { groupBy } from '../src/core/group-by.ts';
 import { unmarkNumbers } from '../src/core/json.ts';
 
 /** Formats a key or value for use in a message. */
@@ -21,11 +22,5 @@ export const locate = ({ node, process, completedAt }: Operation): string =>
   `${node === undefined ? `of process ${process}` : `on ${node}`} at ${(completedAt / 1e9).toFixed(2)} s`;
 
 export function groupByKey(operations: readonly Operation[]): ReadonlyMap<Value, readonly Operation[]> {
-  const byKey = new Map<Value, Operation[]>();
-  for (const operation of operations) {
-    const group = byKey.get(operation.key);
-    if (group === undefined) byKey.set(operation.key, [operation]);
-    else group.push(operation);
-  }
-  return byKey;
+  return groupBy(operations, ({ key }) => key);
 }

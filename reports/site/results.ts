@@ -2,6 +2,7 @@
  * The results section: all results by day, newest first. A matrix is shown as a grid with a row per system and option
  * set, and a column per nemesis.
  */
+import { groupBy } from '../../src/core/group-by.ts';
 import { formatDuration } from '../../src/core/time-format.ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
@@ -241,15 +242,4 @@ function gridResult(one: ListedRow): Markup {
     ${row.bug !== null && html`<small>bug ${row.bug}</small>`}
     <small>${figures.map((figure) => html`<span>${figure}</span> `)}</small>
   </div>`;
-}
-
-/** Groups items by key, in order of first appearance. */
-function groupBy<Key, Item>(items: readonly Item[], keyOf: (item: Item) => Key): ReadonlyMap<Key, readonly Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
 }

@@ -38,6 +38,15 @@ export function invariant(fact: boolean, message: () => string): asserts fact {
   if (!fact) throw new Error(`Invariant broken: ${message()}`);
 }
 
+/** Returns the result of `action`, or null if it throws. */
+export function ignoreErrors<T>(action: () => T): T | null {
+  try {
+    return action();
+  } catch {
+    return null;
+  }
+}
+
 /** Returns the message of any thrown value. */
 export const messageOf = (thrown: unknown): string => (thrown instanceof Error ? thrown.message : String(thrown));
 

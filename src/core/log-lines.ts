@@ -7,6 +7,7 @@
  *
  * The log of an external program also contains that program's own output, unchanged.
  */
+import { ignoreErrors } from './errors.ts';
 import { pluralize } from './format.ts';
 import { type NodeId, nodeId } from './ids.ts';
 import { type Inspection, isLeading } from './inspection.ts';
@@ -151,9 +152,5 @@ function parseRole(text: string): LoggedRole | null {
 
 /** Parses a JSON string. Returns null if it is invalid, because external programs may print anything. */
 function parseQuoted(text: string): string | null {
-  try {
-    return JSON.parse(text) as string;
-  } catch {
-    return null;
-  }
+  return ignoreErrors(() => JSON.parse(text) as string);
 }

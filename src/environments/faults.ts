@@ -4,6 +4,7 @@
  * Faults may overlap: a link stays cut, and a node stays down or paused, until the last fault that affects it is
  * healed.
  */
+import { messageOf } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
@@ -248,4 +249,13 @@ export function combineResults(results: readonly Result<string>[]): Result<strin
   const errors = results.flatMap((result) => (result.ok ? [] : [result.error]));
   if (errors.length > 0) return failure(errors.join('; '));
   return success(results.flatMap((result) => (result.ok ? [result.value] : [])).join('; '));
+}
+
+/** Acts on all nodes concurrently, and combines the results. An exception becomes a failure that names the node. */
+export async function onEachNode(
+  nodes: readonly NodeId[],
+  act: (node: NodeId) => Promise<Result<string>>,
+): Promise<Result<string>> {
+  const results = nodes.map((node) => act(node).catch((error: unknown) => failure(`${node}: ${messageOf(error)}`)));
+  return combineResults(await Promise.all(results));
 }

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { type SourceMapPayload, type SourceOrigin, SourceMap } from 'node:module';
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { ignoreErrors } from '../core/errors.ts';
 
 /**
  * Replaces the positions in a stack trace with source positions, relative to the package root. Requires a source map
@@ -67,10 +68,6 @@ class SourceMaps {
 }
 
 function readSourceMap(path: string): SourceMap | null {
-  try {
-    return new SourceMap(JSON.parse(readFileSync(`${path}.map`, 'utf8')) as SourceMapPayload);
-  } catch {
-    // The source map is missing or incomplete, so the caller keeps the position in the compiled program.
-    return null;
-  }
+  // If the source map is missing or incomplete, the caller keeps the position in the compiled program.
+  return ignoreErrors(() => new SourceMap(JSON.parse(readFileSync(`${path}.map`, 'utf8')) as SourceMapPayload));
 }

@@ -4,8 +4,8 @@ import { accessSync, constants, existsSync, appendFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { resolve as resolvePath } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { UsageError, clauseOf } from '../core/errors.ts';
-import type { Json } from '../core/json.ts';
+import { ignoreErrors, UsageError, clauseOf } from '../core/errors.ts';
+import { isObject, type Json } from '../core/json.ts';
 import { unknownName } from '../core/suggest.ts';
 import { Lines, decodeLines } from '../environments/lines.ts';
 import type { StoreAddress, StoreClient } from './definition.ts';
@@ -250,13 +250,11 @@ class ProgramProcess {
 
   #onStderr(chunk: Buffer): void {
     this.#lastStderrLine = excerpt(String(chunk).trim().split('\n').at(-1) ?? '');
-    if (this.log === undefined) return;
-    try {
-      appendFileSync(this.log, chunk);
-    } catch {
-      // Ignore the error. Logging fails if the run's folder was deleted or the disk is full, and that must not change
-      // the outcome of an operation.
-    }
+    const { log } = this;
+    if (log === undefined) return;
+    // Ignore the error. Logging fails if the run's folder was deleted or the disk is full, and that must not change
+    // the outcome of an operation.
+    ignoreErrors(() => appendFileSync(log, chunk));
   }
 
   #pendingDescription(): string {
@@ -275,12 +273,8 @@ const firstLineHint = 'Its first line must list its functions, for example {"fun
 const excerpt = (text: string): string => (text.length > 120 ? `${text.slice(0, 120)}...` : text);
 
 function parseMessage(text: string): ProgramMessage | undefined {
-  try {
-    const value = JSON.parse(text) as unknown;
-    return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as ProgramMessage) : undefined;
-  } catch {
-    return undefined;
-  }
+  const value: unknown = ignoreErrors(() => JSON.parse(text));
+  return isObject(value) ? value : undefined;
 }
 
 interface Pooled {

@@ -25,7 +25,6 @@ const fields = ['success', 'succeeded', 'applied'];
 export function tookEffect(result: Value, name: string): boolean | undefined {
   if (typeof result === 'boolean') return result;
   if (typeof result === 'string') return statuses.get(result.replace(/^:/, '').toLowerCase());
-
   const field = [name, ...fields].find((one) => typeof fieldOf(result, one) === 'boolean');
   return field === undefined ? undefined : fieldOf(result, field) === true;
 }

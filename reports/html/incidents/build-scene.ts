@@ -3,6 +3,7 @@
  * lack of progress, the drawing instead shows when each operation type succeeded and when it stopped succeeding.
  */
 import { type HistoryEvent, type Operation, printable } from 'knossos-ts';
+import { findFirstIndex } from '../../../src/core/binary-search.ts';
 import { formatTime, formatDuration } from '../../../src/core/time-format.ts';
 import { pluralize } from '../../../src/core/format.ts';
 import type { Incident, Interval } from '../../../src/report/incident.ts';
@@ -198,11 +199,5 @@ function progressLane(f: string, times: readonly number[], drawn: Interval, firs
 
 /** Returns the index of the first event at or after `time`, by binary search. Events must be sorted by time. */
 function firstEventAt(history: readonly HistoryEvent[], time: number): number {
-  let [low, high] = [0, history.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((history[middle]?.time ?? Infinity) < time) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return findFirstIndex(history.length, (index) => (history[index]?.time ?? Infinity) >= time);
 }

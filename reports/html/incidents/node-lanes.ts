@@ -146,7 +146,7 @@ function faultBand(fault: FaultReport, { messageTrace, roles = [] }: RunReport, 
 
 export type Replicas = Extract<Evidence, { kind: 'replicas' }>;
 
-const valueId = (value: Value): string => formatValue(value, 10_000);
+export const valueId = (value: Value): string => formatValue(value, 10_000);
 
 /** Returns the last write of each final value that a replica held, plus the lost write if there is one. */
 export function findWrites({ key, held, lost }: Replicas, history: readonly HistoryEvent[]): readonly Operation[] {

@@ -1,5 +1,5 @@
 /** Renders incidents. The first violation is at the top of the page, and the others are folded in their own section. */
-import type { HistoryEvent, Value } from 'knossos-ts';
+import type { HistoryEvent } from 'knossos-ts';
 import { formatTime } from '../../../src/core/time-format.ts';
 import { capitalize, pluralize } from '../../../src/core/format.ts';
 import { type Incident, keyEvidence } from '../../../src/report/incident.ts';
@@ -8,11 +8,12 @@ import type { RunReport } from '../../../src/report/run-report.ts';
 import { describeFailure, findCause } from '../../failure-summary.ts';
 import { groupName } from '../../groups.ts';
 import { getIncidents, incidentTime } from '../../incidents.ts';
-import { clip, formatValue, formatKey } from '../../wording.ts';
+import { clip, formatKey } from '../../wording.ts';
 import { fold } from '../fold.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { renderCase } from './case.ts';
 import { incidentContext } from './context.ts';
+import { valueId } from './node-lanes.ts';
 
 const sectionLimits = { incidents: 11, cases: 10, log: 200, logOfOthers: 40 } as const;
 
@@ -98,8 +99,6 @@ export function incidentBody(
       </p>`,
   ])}`;
 }
-
-const valueId = (value: Value): string => formatValue(value, 10_000);
 
 /**
  * Returns one copy of the incident for each of its additional keys that has a counterexample. Each copy has the node

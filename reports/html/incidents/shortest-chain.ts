@@ -3,9 +3,9 @@
  * it traces each value back through every cas to a plain write. The violation does not depend on that prefix: an
  * operation that precedes all the rest determines the register's value, whatever happened before it.
  */
-import { type Operation, type Value, effectsOf } from 'knossos-ts';
+import { type Operation, effectsOf } from 'knossos-ts';
 import type { OperationEvidence, Reason } from '../../../src/report/incident.ts';
-import { formatValue } from '../../wording.ts';
+import { valueId } from './node-lanes.ts';
 
 type Chain = Pick<OperationEvidence, 'operations' | 'impossible' | 'reasons'>;
 
@@ -28,8 +28,6 @@ export function shortestChain({ operations, impossible, reasons }: Chain): reado
   }
   return operations;
 }
-
-const valueId = (value: Value): string => formatValue(value, 10_000);
 
 type End = 'before' | 'after';
 

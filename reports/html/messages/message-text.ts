@@ -1,20 +1,15 @@
 /** Describes messages in words, for the diagram and for the listing below it. */
+import { ignoreErrors } from '../../../src/core/errors.ts';
+import { isObject } from '../../../src/core/json.ts';
 import { formatDuration } from '../../../src/core/time-format.ts';
 import type { DiagramMessage } from './diagram.ts';
 import { fates } from './fates.ts';
 
 /** Returns the fields of a message body, or null if the body is truncated or is not an object. */
 export function parseBody(body: string): { readonly [field: string]: unknown } | null {
-  try {
-    const parsed: unknown = JSON.parse(body);
-    return isRecord(parsed) ? parsed : null;
-  } catch {
-    return null;
-  }
+  const parsed: unknown = ignoreErrors(() => JSON.parse(body));
+  return isObject(parsed) ? parsed : null;
 }
-
-const isRecord = (value: unknown): value is { readonly [field: string]: unknown } =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Fields that the route and the arrow already show. */
 const envelope: ReadonlySet<string> = new Set(['type', 'msg_id', 'in_reply_to']);
@@ -30,7 +25,7 @@ const formatFields = (fields: readonly (readonly [string, unknown])[]): string =
 
 function formatField(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(formatField).join(' ')}]`;
-  if (isRecord(value)) return `{${formatFields(Object.entries(value))}}`;
+  if (isObject(value)) return `{${formatFields(Object.entries(value))}}`;
   // A string keeps its quotes if it could be mistaken for another type.
   const isWord = typeof value === 'string' && /^(?!(?:true|false|null)$)[a-z][\w.:/-]*$/i.test(value);
   return isWord ? value : JSON.stringify(value);

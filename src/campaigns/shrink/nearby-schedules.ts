@@ -3,10 +3,10 @@
  * after a change of timeouts or of the first leader, although the bug remains. A nearby schedule has the same faults
  * and calls in the same order, but at different times, and the nodes may swap roles.
  */
+import { findFirstIndex } from '../../core/binary-search.ts';
 import { type Random, seeded } from '../../core/random.ts';
 import { type Duration, type Instant, instant, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import type { Environment } from '../../environments/environment.ts';
-import { findFirstIndex } from '../../run/judge/spans.ts';
 import { type RunPlan, type Test, durationLimits } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
 import { listTiming } from '../../run/script/recorded-failure.ts';

@@ -2,7 +2,7 @@
 import { constants, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { execa } from 'execa';
-import { UsageError, HarnessError } from '../../core/errors.ts';
+import { ignoreErrors, UsageError, HarnessError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import type { FaultKind } from '../faults.ts';
 import { canAccess } from '../os/file-access.ts';
@@ -98,11 +98,8 @@ export class FaultScript {
 
 function killGroup(pid: number | undefined): void {
   if (pid === undefined) return;
-  try {
-    process.kill(-pid, 'SIGKILL');
-  } catch {
-    // The process group has already exited.
-  }
+  // The process group may have exited already.
+  ignoreErrors(() => process.kill(-pid, 'SIGKILL'));
 }
 
 /**

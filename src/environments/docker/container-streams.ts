@@ -74,17 +74,7 @@ interface Modem {
  * The restrictions that apply to every container: no Linux capabilities except the listed ones, and no writable paths
  * except its mounts.
  */
-export interface Confinement {
-  readonly CapDrop: string[];
-  readonly CapAdd: string[];
-  readonly SecurityOpt: string[];
-  readonly ReadonlyRootfs: boolean;
-  readonly PidsLimit: number;
-  readonly Tmpfs: { readonly [path: string]: string };
-  readonly LogConfig: { readonly Type: string; readonly Config: object };
-}
-
-export const confinement = (capabilities: readonly string[]): Confinement => ({
+export const confinement = (capabilities: readonly string[]): Docker.HostConfig => ({
   CapDrop: ['ALL'],
   CapAdd: [...capabilities],
   SecurityOpt: ['no-new-privileges'],

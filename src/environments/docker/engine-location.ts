@@ -4,11 +4,11 @@
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
-import { access } from 'node:fs/promises';
 import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { UsageError } from '../../core/errors.ts';
+import { ignoreErrors, UsageError } from '../../core/errors.ts';
+import { pathExists } from './images/package-root.ts';
 
 /** Where and how to connect to an engine. It is plain data, so that it can be sent to the janitor process. */
 export interface EngineLocation {
@@ -56,7 +56,7 @@ export class NoEngine extends UsageError implements EngineFailure {
  */
 export async function findEngineLocations(
   variables: Variables,
-  pathExists: (path: string) => Promise<boolean> = exists,
+  exists: (path: string) => Promise<boolean> = pathExists,
 ): Promise<readonly EngineLocation[]> {
   const folder = dockerFolder(variables);
   const tls = readTlsSettings(variables, folder);
@@ -70,7 +70,7 @@ export async function findEngineLocations(
   if (name !== null) return [contextLocation(folder, name, given === '', tls)];
   const because = 'no engine is configured and this is the first socket that responded';
   const all = knownSockets(variables);
-  const present = await Promise.all(all.map((socket) => pathExists(socket.replace(/^\w+:\/\//, ''))));
+  const present = await Promise.all(all.map((socket) => exists(socket.replace(/^\w+:\/\//, ''))));
   const found = all.filter((_, index) => present[index]);
   // If no socket exists, return the default socket, so that the error message can name it.
   return (found.length === 0 ? all.slice(0, 1) : found).map((endpoint) => ({
@@ -165,12 +165,6 @@ function knownSockets(variables: Variables): readonly string[] {
   return [defaultSocket, ...others.map((path) => `unix://${path}`)];
 }
 
-const exists = (path: string): Promise<boolean> =>
-  access(path).then(
-    () => true,
-    () => false,
-  );
-
 export type Variables = { readonly [name: string]: string | undefined };
 
 /**
@@ -232,9 +226,5 @@ function contextNames(folder: string): readonly string[] {
 
 /** Reads a JSON file. Returns null if it does not exist or does not match the schema. */
 function readJson<Schema extends v.GenericSchema>(schema: Schema, path: string): v.InferOutput<Schema> | null {
-  try {
-    return v.parse(schema, JSON.parse(readFileSync(path, 'utf8')));
-  } catch {
-    return null;
-  }
+  return ignoreErrors(() => v.parse(schema, JSON.parse(readFileSync(path, 'utf8'))));
 }

@@ -12,6 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import * as v from 'valibot';
 import { messageOf } from '../../core/errors.ts';
+import { groupBy } from '../../core/group-by.ts';
 import {
   type Liveness,
   type PidScope,
@@ -104,11 +105,7 @@ export interface Resource {
 /** Finds the resources of all runs on the engine, including active runs. */
 export async function findRuns({ docker, facts }: Engine): Promise<readonly RunResources[]> {
   const here = { scope: pidScope(), remote: facts.remote };
-  const runs = new Map<string, Resource[]>();
-  for (const found of await findAll(docker, runLabel)) {
-    const run = found.labels[runLabel] ?? '';
-    runs.set(run, [...(runs.get(run) ?? []), found]);
-  }
+  const runs = groupBy(await findAll(docker, runLabel), ({ labels }) => labels[runLabel] ?? '');
   return [...runs].map(([run, found]) => groupResources(run, found, here));
 }
 

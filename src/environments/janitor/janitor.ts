@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { bundledPath } from '../os/compiled-path.ts';
 import type { EngineLocation } from '../docker/engine-location.ts';
+import { withTimeout } from '../os/timeouts.ts';
 import type { ProcessIdentity } from '../real/process-table.ts';
 
 /** Something that must not outlive the harness. */
@@ -63,9 +63,7 @@ export class Janitor {
   async close(): Promise<void> {
     this.#closing = true;
     this.#process.stdin.end();
-    const timer = new AbortController();
-    await Promise.race([this.#process, sleep(timeoutMs, null, { signal: timer.signal }).catch(() => null)]);
-    timer.abort();
+    await withTimeout(timeoutMs, this.#process);
     this.#process.kill('SIGKILL');
   }
 

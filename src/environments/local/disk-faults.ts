@@ -4,18 +4,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatElapsed } from '../../core/time-format.ts';
-import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds } from '../../core/time.ts';
-import {
-  combineResults,
-  failure,
-  success,
-  type Result,
-  type DiskProblem,
-  type Fault,
-  type FaultId,
-} from '../faults.ts';
+import { failure, onEachNode, success, type Result, type DiskProblem, type Fault, type FaultId } from '../faults.ts';
 import type { Control } from '../stores/control.ts';
 import type { FaultHandler } from '../real/real-faults.ts';
 import type { RealNode } from '../real/real-node.ts';
@@ -147,13 +138,6 @@ export class DiskFaults implements FaultHandler {
 
   async #each(fault: Fault, act: (node: NodeId, problem: DiskProblem) => Promise<string>): Promise<Result<string>> {
     if (fault.kind !== 'disk') return failure(`${fault.kind} is not a disk fault`);
-    const { nodes, trouble: problem } = fault;
-    return combineResults(
-      await Promise.all(
-        nodes.map((node) =>
-          act(node, problem).then(success, (error: unknown) => failure(`${node}: ${messageOf(error)}`)),
-        ),
-      ),
-    );
+    return await onEachNode(fault.nodes, (node) => act(node, fault.trouble).then(success));
   }
 }

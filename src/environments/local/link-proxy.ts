@@ -4,6 +4,7 @@
  * dropped like frames, but are left out of the frame counts. Because pings are dropped too, a cut link goes silent and
  * its sender keeps reconnecting, as in a real network failure. A slow link delays its frames and keeps their order.
  */
+import { once } from 'node:events';
 import { type Server, type Socket, connect, createServer } from 'node:net';
 import { Lines, decodeLines } from '../lines.ts';
 import type { ProbeFate } from '../real/link-checker.ts';
@@ -51,14 +52,8 @@ export class LinkProxy {
   }
 
   async open(): Promise<void> {
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen(this.#address.listen, () => {
-        this.#server.off('error', reject);
-        this.#server.on('error', () => {});
-        resolve();
-      });
-    });
+    await once(this.#server.listen(this.#address.listen), 'listening');
+    this.#server.on('error', () => {});
   }
 
   setDelay(delay: ShapingRule['delay']): void {

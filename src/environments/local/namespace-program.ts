@@ -9,9 +9,7 @@ import { createInterface } from 'node:readline';
 import { messageOf } from '../../core/errors.ts';
 import { ignoreTerminationSignals } from '../real/termination-signals.ts';
 import { FirewallRules } from '../real/firewall-rules.ts';
-import type { NetworkRequest } from '../real/network-requests.ts';
-import { pushOver, shape } from '../real/shaping.ts';
-import { answerPushes, dial } from '../real/tcp-probes.ts';
+import { type NetworkRequest, performNetworkRequest } from '../real/network-requests.ts';
 
 export type NamespaceRequest = { readonly kind: 'open' } | NetworkRequest;
 
@@ -21,18 +19,11 @@ export type NamespaceAnswer = { readonly id: number } & (
 );
 
 ignoreTerminationSignals();
-let rules: Promise<FirewallRules> | null = null;
-let pushServerPort: Promise<number> | undefined;
+let opened: Promise<FirewallRules> | undefined;
+const rules = (): Promise<FirewallRules> => (opened ??= FirewallRules.open());
 
-async function perform(request: NamespaceRequest): Promise<unknown> {
-  if (request.kind === 'dial') return await dial(request.host, request.port, request.within);
-  if (request.kind === 'shape') return await shape(request.rules);
-  if (request.kind === 'push') return await pushOver(request);
-  if (request.kind === 'answering') return await (pushServerPort ??= answerPushes(request.host));
-  const opened = await (rules ??= FirewallRules.open());
-  if (request.kind === 'cut') await opened.cut(request.sources, request.ports);
-  return request.kind === 'dropped' ? await opened.dropped() : null;
-}
+const perform = (request: NamespaceRequest): Promise<unknown> =>
+  request.kind === 'open' ? rules().then(() => null) : performNetworkRequest(request, rules);
 
 const answer = (message: NamespaceAnswer): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
 

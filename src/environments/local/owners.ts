@@ -9,7 +9,7 @@ import { lstatSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, wr
 import { tmpdir, userInfo } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import * as v from 'valibot';
-import { HarnessError } from '../../core/errors.ts';
+import { HarnessError, ignoreErrors } from '../../core/errors.ts';
 import {
   type PidScope,
   type ProcessIdentity,
@@ -117,7 +117,8 @@ export function reapDeadOwners(owners: string = ownersFolder(), scope: PidScope 
   const folders: string[] = [];
   for (const name of listOwnerFiles(owners)) {
     const path = join(owners, name);
-    const ownership = read(path);
+    // The file may be gone, or have an unknown format.
+    const ownership = ignoreErrors(() => v.parse(schema, JSON.parse(readFileSync(path, 'utf8'))));
     if (ownership === null || compareScopes(ownership.scope, scope) !== 'same' || !isDead(ownership.harness)) continue;
     for (const left of ownership.processes) if (killProcess(left)) processes++;
     if (basename(ownership.folder).startsWith(folderPrefix) && dirname(ownership.folder) === dirname(owners)) {
@@ -134,19 +135,6 @@ export function reapDeadOwners(owners: string = ownersFolder(), scope: PidScope 
  * which processes are killed and which folders are removed.
  */
 function listOwnerFiles(owners: string): string[] {
-  try {
-    if (!isOwn(owners)) return [];
-    return readdirSync(owners).filter((name) => name.endsWith('.json'));
-  } catch {
-    return [];
-  }
-}
-
-/** Returns null if the file is gone or has an unknown format. */
-function read(path: string): Ownership | null {
-  try {
-    return v.parse(schema, JSON.parse(readFileSync(path, 'utf8')));
-  } catch {
-    return null;
-  }
+  const names = ignoreErrors(() => (isOwn(owners) ? readdirSync(owners) : [])) ?? [];
+  return names.filter((name) => name.endsWith('.json'));
 }

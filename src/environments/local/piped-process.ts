@@ -1,5 +1,6 @@
 /** Runs a node program on real time, as a child process in a process group of its own. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { ignoreErrors } from '../../core/errors.ts';
 import type { Now } from '../../core/time.ts';
 import {
   type ProgramEnd,
@@ -108,11 +109,9 @@ export class PipedProcess implements ProgramProcess {
 
   #signal(signal: NodeJS.Signals): void {
     // Send no signal after the exit, because another process may have reused the pid.
-    if (this.pid === undefined || this.#hasExited) return;
-    try {
-      process.kill(-this.pid, signal);
-    } catch {
-      // The group has no process left.
-    }
+    const { pid } = this;
+    if (pid === undefined || this.#hasExited) return;
+    // The group may have no process left.
+    ignoreErrors(() => process.kill(-pid, signal));
   }
 }

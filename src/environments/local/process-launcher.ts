@@ -2,7 +2,7 @@
 import { createWriteStream, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { clauseOf } from '../../core/errors.ts';
+import { clauseOf, ignoreErrors } from '../../core/errors.ts';
 import { type ErrorLocation, deletedFolder, machineError } from '../../core/machine-error.ts';
 import { exitCodes } from '../real/node/exit-codes.ts';
 import { exitBySignal, type Exit } from '../real/exit.ts';
@@ -196,9 +196,6 @@ class ProcessIncarnation implements Incarnation {
 /** Sends a signal to the process group that `pid` leads. */
 function send(pid: number, signal: NodeJS.Signals): void {
   if (pid <= 1) return;
-  try {
-    process.kill(-pid, signal);
-  } catch {
-    // The group is gone. The exit is reported elsewhere.
-  }
+  // The group may be gone. The exit is reported elsewhere.
+  ignoreErrors(() => process.kill(-pid, signal));
 }

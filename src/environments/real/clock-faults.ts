@@ -6,9 +6,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatElapsed } from '../../core/time-format.ts';
-import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { type Result, type ClockSkew, type Fault, type FaultId, combineResults, failure, success } from '../faults.ts';
+import { onEachNode, type Result, type ClockSkew, type Fault, type FaultId, failure, success } from '../faults.ts';
 import { type Range, type Span, precisionMs, ClockModel } from './clock-model.ts';
 import type { FaultHandler, RealParts } from './real-faults.ts';
 import { poll } from '../os/timeouts.ts';
@@ -79,7 +78,7 @@ export class ClockFaults implements FaultHandler {
     const { nodes, skew } = fault;
     const why = validateSkew(skew);
     if (why !== null) return failure(why);
-    return await each(nodes, async (node) => {
+    return await onEachNode(nodes, async (node) => {
       const before = await this.#sample(node);
       const since = await this.#ask(node, id, skew);
       this.#models.set(node, this.#model(node).withInjected(id, skew, since));
@@ -89,13 +88,13 @@ export class ClockFaults implements FaultHandler {
 
   async checkActive(id: FaultId, fault: Fault): Promise<Result<string>> {
     if (fault.kind !== 'clock' || validateSkew(fault.skew) !== null) return success('');
-    return await each(fault.nodes, (node) => this.#confirmActive(node, id, fault.skew, null));
+    return await onEachNode(fault.nodes, (node) => this.#confirmActive(node, id, fault.skew, null));
   }
 
   async heal(id: FaultId, fault: Fault): Promise<Result<string>> {
     if (fault.kind !== 'clock' || validateSkew(fault.skew) !== null) return success('nothing was changed');
     const { nodes, skew } = fault;
-    return await each(nodes, async (node) => {
+    return await onEachNode(nodes, async (node) => {
       const before = await this.#sample(node);
       const since = this.#model(node).injectedAt(id);
       const when = await this.#ask(node, id, null);
@@ -268,14 +267,6 @@ export class ClockFaults implements FaultHandler {
   #lookUp(node: NodeId): SkewedClock {
     return this.#parts.clocks.get(node) as SkewedClock;
   }
-}
-
-async function each(nodes: readonly NodeId[], act: (node: NodeId) => Promise<Result<string>>): Promise<Result<string>> {
-  return combineResults(
-    await Promise.all(
-      nodes.map((node) => act(node).catch((error: unknown) => failure(`${node}: ${messageOf(error)}`))),
-    ),
-  );
 }
 
 function validateSkew(skew: ClockSkew): string | null {

@@ -1,5 +1,6 @@
-import type { PushResult, ShapingRule } from './shaping.ts';
-import type { DialResult, Push } from './tcp-probes.ts';
+import type { FirewallRules } from './firewall-rules.ts';
+import { pushOver, type PushResult, shape, type ShapingRule } from './shaping.ts';
+import { answerPushes, dial, type DialResult, type Push } from './tcp-probes.ts';
 
 export type NetworkRequest =
   /** Replaces the firewall rules: drops packets from these addresses to these ports, or to all ports if null. */
@@ -43,4 +44,19 @@ export abstract class NetworkRequests {
   async answering(): Promise<number> {
     return (await this.request({ kind: 'answering', host: this.address })) as number;
   }
+}
+
+let pushServerPort: Promise<number> | undefined;
+
+/** Performs a request in the program that owns a node's network namespace. */
+export async function performNetworkRequest(
+  request: NetworkRequest,
+  rules: () => Promise<FirewallRules>,
+): Promise<unknown> {
+  if (request.kind === 'dial') return await dial(request.host, request.port, request.within);
+  if (request.kind === 'shape') return await shape(request.rules);
+  if (request.kind === 'push') return await pushOver(request);
+  if (request.kind === 'answering') return await (pushServerPort ??= answerPushes(request.host));
+  if (request.kind === 'cut') return await (await rules()).cut(request.sources, request.ports);
+  return await (await rules()).dropped();
 }

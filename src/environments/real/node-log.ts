@@ -4,7 +4,7 @@
  */
 import { appendFileSync, closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf } from '../../core/errors.ts';
+import { ignoreErrors, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { formatLogLine } from '../../core/log-lines.ts';
 import type { Instant } from '../../core/time.ts';
@@ -27,11 +27,7 @@ export function withLog(sentence: string, folder: string, isExplained = false): 
 
 /** Returns the cause of the node's crash as one line, or null if the log does not contain it. */
 export function readCrash(folder: string): string | null {
-  try {
-    return findLastCrash(readTail(folder, tailBytes));
-  } catch {
-    return null;
-  }
+  return ignoreErrors(() => findLastCrash(readTail(folder, tailBytes)));
 }
 
 const readTail = (folder: string, bytes: number): string => readEnd(folder, (size) => size - bytes).toString('utf8');
@@ -74,10 +70,7 @@ export const logEvents = (folder: string, at: Instant, node: NodeId, ...texts: r
 
 /** Appends the output of a node that cannot write to the file itself. */
 export function appendToLog(folder: string, text: string | Buffer): void {
-  try {
-    appendFileSync(logPath(folder), text);
-  } catch {
-    // Ignore the error: the folder may have been deleted or the disk may be full, and a failure to log should not fail
-    // the run.
-  }
+  // Ignore the error: the folder may have been deleted or the disk may be full, and a failure to log should not fail
+  // the run.
+  ignoreErrors(() => appendFileSync(logPath(folder), text));
 }

@@ -5,6 +5,7 @@
  * fault's settings. After healing, the same probe must be faster than the fault would have allowed. Faults on
  * individual frames are not supported, because TCP retransmits, deduplicates and reorders packets.
  */
+import { groupBy } from '../../core/group-by.ts';
 import { formatElapsed } from '../../core/time-format.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -148,8 +149,7 @@ export class PacketFaults implements FaultHandler {
     const observable = await poll(timeoutMs, async () => (this.#observable(links).length === 0 ? await pause() : true));
     if (observable === null)
       return failure('no link could be probed, because other faults cut the links or stopped their nodes');
-    const senders = new Map<NodeId, Link[]>();
-    for (const link of links) senders.set(link[0], [...(senders.get(link[0]) ?? []), link]);
+    const senders = groupBy(links, ([from]) => from);
     // Each sender probes its links sequentially, because concurrent probes would slow each other down.
     const results = await Promise.all(
       [...senders.values()].map(async (own) => {

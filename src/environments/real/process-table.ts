@@ -7,6 +7,8 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, readdirSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { ignoreErrors } from '../../core/errors.ts';
+import { readProcStat } from '../os/proc-stat.ts';
 
 export interface ProcessIdentity {
   readonly pid: number;
@@ -38,7 +40,7 @@ const hasProc = isLinux && linkTarget('/proc/self') === String(process.pid);
 
 /** Returns the identity of a process, or null if it does not exist or is a zombie. */
 export function identify(pid: number): ProcessIdentity | null {
-  const stat = hasProc ? readStat(`/proc/${pid}/stat`) : isLinux ? null : readPs(pid);
+  const stat = hasProc ? readStat(String(pid)) : isLinux ? null : readPs(pid);
   if (stat === null) return mayExist(pid) ? { pid, startedAt: unknown } : null;
   return 'ZX'.includes(stat.state) ? null : { pid, startedAt: stat.startedAt };
 }
@@ -92,7 +94,7 @@ export function findDescendants({ pid, startedAt }: ProcessIdentity): readonly P
 function parentsByProc(): readonly (readonly [pid: number, parent: number])[] {
   const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
   return pids.flatMap((pid) => {
-    const stat = readStat(`/proc/${pid}/stat`);
+    const stat = readStat(pid);
     return stat === null ? [] : [[Number(pid), stat.parent] as const];
   });
 }
@@ -106,13 +108,8 @@ const parentsByPs = (): readonly (readonly [pid: number, parent: number])[] =>
 /** Returns the number of threads if all of them are stopped, and 0 if any is running or the process is gone. */
 export function stoppedThreads(pid: number): number {
   if (!hasProc) return readPs(pid)?.state === 'T' ? 1 : 0;
-  let threads: string[];
-  try {
-    threads = readdirSync(`/proc/${pid}/task`);
-  } catch {
-    return 0;
-  }
-  const stopped = threads.every((thread) => readStat(`/proc/${pid}/task/${thread}/stat`)?.state === 'T');
+  const threads = ignoreErrors(() => readdirSync(`/proc/${pid}/task`)) ?? [];
+  const stopped = threads.every((thread) => readStat(`${pid}/task/${thread}`)?.state === 'T');
   return stopped ? threads.length : 0;
 }
 
@@ -127,11 +124,7 @@ export function killProcess(identity: ProcessIdentity): boolean {
 }
 
 function kill(pid: number): boolean {
-  try {
-    return process.kill(pid, 'SIGKILL');
-  } catch {
-    return false;
-  }
+  return ignoreErrors(() => process.kill(pid, 'SIGKILL')) ?? false;
 }
 
 export function pidScope(): PidScope {
@@ -177,14 +170,8 @@ interface Stat {
   readonly parent: number;
 }
 
-/**
- * Parses a stat file (see proc(5)). The command in parentheses may contain any character, so fields are counted from
- * the last parenthesis.
- */
-function readStat(path: string): Stat | null {
-  const text = firstLine(path);
-  if (text === null) return null;
-  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
+function readStat(name: string): Stat | null {
+  const fields = readProcStat(name) ?? [];
   const [state, startedAt] = [fields[0], fields[19]];
   return state && startedAt ? { state, startedAt, parent: Number(fields[1]) } : null;
 }
@@ -208,17 +195,9 @@ function runQuery(program: string, args: readonly string[]): string | null {
 }
 
 function firstLine(path: string): string | null {
-  try {
-    return readFileSync(path, 'utf8').split('\n')[0] as string;
-  } catch {
-    return null;
-  }
+  return ignoreErrors(() => readFileSync(path, 'utf8').split('\n')[0] as string);
 }
 
 function linkTarget(path: string): string | null {
-  try {
-    return readlinkSync(path);
-  } catch {
-    return null;
-  }
+  return ignoreErrors(() => readlinkSync(path));
 }

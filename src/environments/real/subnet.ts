@@ -5,6 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
+import { ignoreErrors } from '../../core/errors.ts';
 
 /** The addresses from `first` to `last`, as unsigned 32-bit numbers. */
 export interface AddressRange {
@@ -59,12 +60,7 @@ export function hostRanges(): readonly AddressRange[] {
  * no routes on systems without /proc.
  */
 function routes(): readonly (AddressRange | null)[] {
-  let table: string;
-  try {
-    table = readFileSync('/proc/net/route', 'utf8');
-  } catch {
-    return [];
-  }
+  const table = ignoreErrors(() => readFileSync('/proc/net/route', 'utf8')) ?? '';
   return table
     .split('\n')
     .slice(1)

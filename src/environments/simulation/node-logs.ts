@@ -1,6 +1,7 @@
 /** Writes the logs of simulated nodes. Lines are buffered, because writing a line takes longer than simulating it. */
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { ignoreErrors } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { formatLogLine } from '../../core/log-lines.ts';
 import type { Instant } from '../../core/time.ts';
@@ -8,6 +9,10 @@ import type { Instant } from '../../core/time.ts';
 /** The size of each node's buffer, in characters. */
 const bufferLength = 2 ** 16;
 
+/**
+ * Ignores errors: the folder may have been deleted or the disk may be full, and a log should not fail the run. They do
+ * not go unnoticed, because the history is written to the same disk, and its writer reports them.
+ */
 export class NodeLogs {
   readonly #directory: string;
   readonly #now: () => Instant;
@@ -43,14 +48,5 @@ export class NodeLogs {
   #write(node: NodeId, buffer: string): string {
     ignoreErrors(() => appendFileSync(join(this.#directory, node, 'node.log'), buffer));
     return '';
-  }
-}
-
-/** Ignores errors. The folder may have been deleted or the disk may be full, and a log should not fail the run. */
-function ignoreErrors(write: () => void): void {
-  try {
-    write();
-  } catch {
-    // The error does not go unnoticed: the history is written to the same disk, and its writer reports errors.
   }
 }

@@ -5,13 +5,13 @@
  * memory counts against the protocol only if a step is clearly endless, because the protocol may just have a large
  * state.
  */
-import { readFileSync } from 'node:fs';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { formatCount } from '../../core/format.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
 import { currentStep, setStepOwner } from '../../protocol/current-step.ts';
+import { readProcStat } from '../os/proc-stat.ts';
 import type { Timeline } from './runtime/timeline.ts';
 import { findSystemPosition, mapStackToSources } from '../source-positions.ts';
 import type { Finding } from '../environment.ts';
@@ -241,16 +241,7 @@ function threadCpuMs(): number {
 }
 
 function readLinuxCpuMs(): number | null {
-  try {
-    const stat = readFileSync('/proc/thread-self/stat', 'utf8');
-    // Fields 14 and 15 are the user and system time, in hundredths of a second. Field 2, the command name, may contain
-    // spaces.
-    const [user, system] = stat
-      .slice(stat.lastIndexOf(')') + 2)
-      .split(' ')
-      .slice(11);
-    return 10 * (Number(user) + Number(system));
-  } catch {
-    return null;
-  }
+  const stat = readProcStat('thread-self');
+  // Fields 14 and 15 are the user and system time, in hundredths of a second.
+  return stat && 10 * (Number(stat[11]) + Number(stat[12]));
 }

@@ -1,5 +1,5 @@
 /** Reads the lines that a node program writes, and formats the lines that it reads. */
-import { type Json, markNumber, unmarkNumbers } from '../../core/json.ts';
+import { isObject, type Json, markNumber, unmarkNumbers } from '../../core/json.ts';
 import type { RequestBody } from '../wire.ts';
 
 export type JsonObject = { readonly [field: string]: Json };
@@ -18,9 +18,6 @@ const markInexact = (token: string): string =>
 
 /** Formats a value from a message as the program wrote it. */
 export const formatJson = (value: unknown): string => unmarkNumbers(JSON.stringify(value));
-
-export const isObject = (value: unknown): value is JsonObject =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /**
  * Parses a line of a program's output. If the line is not a valid message, returns an error text to put after the

@@ -2,9 +2,9 @@
  * Recognizes Raft's messages in the traffic of a node program. Types and fields are guessed from their usual names, in
  * any letter case, also inside a wrapper such as `args`.
  */
-import type { Json } from '../../core/json.ts';
+import { isObject, type Json } from '../../core/json.ts';
 import type { SystemOptions } from '../protocol.ts';
-import { type JsonObject, isObject } from './envelope.ts';
+import type { JsonObject } from './envelope.ts';
 
 export interface RaftMessage {
   /** `append` includes heartbeats. The term of a `pre-vote` may not have started. */

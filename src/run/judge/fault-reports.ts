@@ -3,10 +3,10 @@
  * it.
  */
 import { type Operation, effectsOf } from 'knossos-ts';
+import { findFirstIndex } from '../../core/binary-search.ts';
 import type { Link } from '../../environments/faults.ts';
 import type { FaultReport } from '../../report/run-report.ts';
 import { type LoggedFault, isWithin, overlapsAnyFault } from './fault-log.ts';
-import { findFirstIndex } from './spans.ts';
 
 export function faultReports(
   faults: readonly LoggedFault[],

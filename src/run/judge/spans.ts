@@ -1,4 +1,5 @@
 /** Binary search over intervals. A long run has too many faults to scan them for every operation. */
+import { findFirstIndex } from '../../core/binary-search.ts';
 
 export interface Span {
   readonly from: number;
@@ -22,14 +23,4 @@ export class Spans {
     const count = findFirstIndex(this.#sorted.length, (index) => (this.#sorted[index] as Span).from >= before);
     return (this.#latest[count - 1] ?? -Infinity) > after;
   }
-}
-
-export function findFirstIndex(length: number, holds: (index: number) => boolean): number {
-  let [from, to] = [0, length];
-  while (from < to) {
-    const middle = (from + to) >> 1;
-    if (holds(middle)) to = middle;
-    else from = middle + 1;
-  }
-  return from;
 }

@@ -3,7 +3,7 @@
  * harness is killed, the last batch may be lost or its last line torn. After a failed write, nothing more is written.
  * All events also stay in memory, in a compact form if there are many.
  */
-import { closeSync, openSync, statSync, writeSync } from 'node:fs';
+import { appendFileSync, closeSync, openSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type HistoryEvent, RecordedHistory, formatJsonLine } from 'knossos-ts';
 import { messageOf } from '../../core/errors.ts';
@@ -86,13 +86,9 @@ export function fileSink(path: string, location: ErrorLocation): JournalSink {
   };
   const file = attempt(() => openSync(path, 'a'));
   const write = (text: string): void => {
-    writeAll(file, Buffer.from(text));
+    appendFileSync(file, text);
     // Check that the file still exists. Writes to a deleted file succeed, but are lost.
     if (statSync(path, { throwIfNoEntry: false }) === undefined) throw deletedFolder(dirname(path));
   };
   return { write: (text) => attempt(() => write(text)), close: () => closeSync(file) };
-}
-
-function writeAll(file: number, bytes: Buffer): void {
-  for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at);
 }

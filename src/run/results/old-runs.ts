@@ -1,6 +1,7 @@
 /** Finds and deletes old runs. Their records are kept. */
-import { type Dirent, lstatSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { lstatSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { ignoreErrors } from '../../core/errors.ts';
 import { type StoredRun, runFolders, repairLinks } from './run-folders.ts';
 
 export interface OldRunCriteria {
@@ -67,21 +68,15 @@ function folderSize(folder: string): number {
   let size = 0;
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     const path = join(folder, entry.name);
-    size += isFolder(entry) ? folderSize(path) : (lstatSync(path, { throwIfNoEntry: false })?.size ?? 0);
+    size += entry.isDirectory() ? folderSize(path) : (lstatSync(path, { throwIfNoEntry: false })?.size ?? 0);
   }
   return size;
 }
 
-/** False for a symlink to a folder. */
-const isFolder = (entry: Dirent): boolean => entry.isDirectory();
-
 /** Deletes a run that has been superseded. Ignores errors, because a leftover folder must not prevent the verdict. */
 export function discardRun(resultsFolder: string, run: Pick<StoredRun, 'name'>): void {
-  try {
-    removeRun(resultsFolder, run);
-  } catch {
-    // Ignore the error. `harness clean --runs` can remove the folder later.
-  }
+  // If this fails, `harness clean --runs` can remove the folder later.
+  ignoreErrors(() => removeRun(resultsFolder, run));
 }
 
 /** Deletes a run and repairs the `latest` links. Symlinks inside the run are removed, not followed. */

@@ -4,7 +4,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { HistoryError, type RecordedFile, readRecordedFile } from 'knossos-ts';
 import * as v from 'valibot';
 import { upgradeCommand } from '../../core/aliases.ts';
-import { UsageError, messageOf } from '../../core/errors.ts';
+import { ignoreErrors, UsageError, messageOf } from '../../core/errors.ts';
 import type { Recording } from '../judge/run-analysis.ts';
 import type { Catalogue } from '../plan/catalogue.ts';
 import { resolve } from '../plan/expand.ts';
@@ -79,12 +79,7 @@ const messageCounts = v.object({ messages: v.object({ servers: v.number(), clien
 
 /** Reads an earlier report of the run, to recover the measurements that are not in the history. */
 function readMeasurements(folder: string, { system }: Test): Pick<Recording, 'setup' | 'messages'> {
-  let report: unknown;
-  try {
-    report = JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8'));
-  } catch {
-    return { setup: 0 };
-  }
+  const report: unknown = ignoreErrors(() => JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8')));
   const setup = v.is(setupTime, report) ? report.durations.setup : 0;
   if (system.kind !== 'protocol' || !v.is(messageCounts, report)) return { setup };
   return { setup, messages: { serverMessages: report.messages.servers, clientMessages: report.messages.clients } };

@@ -3,14 +3,15 @@
  * earlier results of the same plan.
  */
 import { randomInt } from 'node:crypto';
-import { readFileSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
+import { ignoreErrors } from '../../core/errors.ts';
 import type { CommandRecord, Shard } from '../../report/run-summary.ts';
 import { upgradeCommand, upgradeFlags, upgradeSettings, upgradeTestCommand } from '../../core/aliases.ts';
 import { maxShards } from '../plan/shard.ts';
 import { writeAtomically } from './atomic-write.ts';
-import { formatFolderTime } from './run-folders.ts';
+import { formatFolderTime, listEntries } from './run-folders.ts';
 import { runSizeSchema } from './stored-plan.ts';
 
 export const recordsFolder = (resultsFolder: string): string => join(resultsFolder, 'records');
@@ -48,14 +49,10 @@ export const readRecordsIn = (path: string, newest: number = Infinity): readonly
 
 /** Lists the names of the record files, oldest first. Empty if the folder cannot be read. */
 function recordFiles(path: string): readonly string[] {
-  try {
-    return readdirSync(path, { withFileTypes: true })
-      .flatMap((entry) => (entry.isFile() ? [entry.name] : []))
-      .filter((name) => /^\d{8}T\d{6}\.\d{3}Z-[\da-f]{4}\.json$/.test(name))
-      .toSorted();
-  } catch {
-    return [];
-  }
+  return listEntries(path)
+    .flatMap((entry) => (entry.isFile() ? [entry.name] : []))
+    .filter((name) => /^\d{8}T\d{6}\.\d{3}Z-[\da-f]{4}\.json$/.test(name))
+    .toSorted();
 }
 
 /** Deletes records. `path` is the folder that directly contains them. */
@@ -65,11 +62,7 @@ export function removeRecords(path: string, ids: readonly string[]): void {
 
 /** Returns null if the file is invalid or unreadable. A stray file must not prevent a verdict. */
 function readRecord(path: string): CommandRecord | null {
-  try {
-    return parseRecord(readFileSync(path, 'utf8'));
-  } catch {
-    return null;
-  }
+  return ignoreErrors(() => parseRecord(readFileSync(path, 'utf8')));
 }
 
 /**

@@ -15,7 +15,7 @@ import {
   lstatSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { HarnessError, UsageError, messageOf } from '../../core/errors.ts';
+import { HarnessError, ignoreErrors, UsageError, messageOf } from '../../core/errors.ts';
 import {
   MachineError,
   type ErrorLocation,
@@ -231,13 +231,8 @@ function listFolders(path: string): readonly string[] {
   return listEntries(path).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []));
 }
 
-function listEntries(path: string): readonly Dirent[] {
-  try {
-    return readdirSync(path, { withFileTypes: true });
-  } catch {
-    return [];
-  }
-}
+export const listEntries = (path: string): readonly Dirent[] =>
+  ignoreErrors(() => readdirSync(path, { withFileTypes: true })) ?? [];
 
 /** Parses a folder name such as `20261120T134502.123Z`. Returns null for any other name. */
 function parseFolderTime(name: string): number | null {

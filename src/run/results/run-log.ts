@@ -1,6 +1,7 @@
 /** Writes harness.log: a timestamped log of the phases and faults of a run, and of any error that ended it. */
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { ignoreErrors } from '../../core/errors.ts';
 import type { Progress } from '../drive/phases.ts';
 
 export interface RunLog {
@@ -14,11 +15,8 @@ export const silentLog: RunLog = { write: () => {}, follow: () => {} };
 /** `folder` is called for every line, because a run may be renamed. */
 export function fileLog(folder: () => string): RunLog {
   const write = (text: string): void => {
-    try {
-      appendFileSync(join(folder(), 'harness.log'), `${new Date().toISOString()} ${text}\n`);
-    } catch {
-      // The disk may be full or the folder deleted. The journal reports that, so ignore the error here.
-    }
+    // The disk may be full or the folder deleted. The journal reports that, so ignore the error here.
+    ignoreErrors(() => appendFileSync(join(folder(), 'harness.log'), `${new Date().toISOString()} ${text}\n`));
   };
   let last = '';
   return {

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import * as v from 'valibot';
-import { UsageError, messageOf } from '../../core/errors.ts';
+import { ignoreErrors, UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Duration } from '../../core/time.ts';
 import { churnPresets } from '../schedule/churn/profile.ts';
@@ -269,11 +269,7 @@ const fromPlanFile = ({ plan, script, ...rest }: PlanFile, folder: string): Stor
 
 /** Returns the user's file that the run depended on. Null if there was none, or if the plan cannot be read. */
 export function readRunSource(folder: string): Source | null {
-  try {
-    return readStoredPlan(folder).plan.source;
-  } catch {
-    return null;
-  }
+  return ignoreErrors(() => readStoredPlan(folder).plan.source);
 }
 
 /**

@@ -4,6 +4,7 @@
  * messages, and neither polls nor committed offsets have to be recent. Takes O(n log n) time for a correct log.
  */
 import type { Operation } from 'knossos-ts';
+import { findFirstIndex } from '../../../src/core/binary-search.ts';
 import { groupBy } from '../../../src/core/group-by.ts';
 import { type Json, brief, sameJson } from '../../../src/core/json.ts';
 import { inSeconds, nanoseconds, seconds } from '../../../src/core/time.ts';
@@ -180,13 +181,7 @@ function checkPollOrder(log: Log, poll: Poll): readonly PropertyViolation[] {
 
 /** Returns the index of the first entry at or after an offset. */
 function seek({ entries }: Log, offset: number): number {
-  let [low, high] = [0, entries.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((entries[middle] as Entry).offset < offset) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return findFirstIndex(entries.length, (index) => (entries[index] as Entry).offset >= offset);
 }
 
 /** Returns the entries that a poll passed over, each with the next offset that the poll returned. */

@@ -1,6 +1,6 @@
 /** Maelstrom's kafka: append-only logs with offsets, which clients send to and poll. Each call is one request. */
 import { noKey } from '../../../src/core/ids.ts';
-import { type Json, brief } from '../../../src/core/json.ts';
+import { isObject, type Json, brief } from '../../../src/core/json.ts';
 import { integerInput, keylessCallsWith, noInput } from '../../../src/generators/inputs.ts';
 import type { ProgramWorkload } from '../../../src/generators/workload.ts';
 import type { Call } from '../../../src/protocol/client.ts';
@@ -13,9 +13,6 @@ import { KafkaConverter } from './recorded.ts';
 type JsonObject = { readonly [name: string]: Json };
 
 const operations = ['send', 'poll', 'commit_offsets', 'list_committed_offsets'];
-
-const isObject = (value: Json | undefined): value is JsonObject =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 const objectInput =
   (isValid: (value: Json) => boolean) =>

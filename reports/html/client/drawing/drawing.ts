@@ -58,14 +58,12 @@ export class Drawing {
     return width;
   }
 
-  #element(name: string, attributes: Attributes, ...children: readonly PageElement[]): PageElement {
+  #element(name: string, attributes: Attributes, ...children: readonly (PageElement | string)[]): PageElement {
     return svgElement(this.#document, name, attributes, ...children);
   }
 
   #text({ text, style, x, y, colour }: PlacedText): PageElement {
-    const element = this.#element('text', { class: `${style} ${colour}`, x, y });
-    element.textContent = text;
-    return element;
+    return this.#element('text', { class: `${style} ${colour}`, x, y }, text);
   }
 
   #fault({ fault, left, right, lanes }: PlacedFault, { bottom }: Picture): PageElement {
@@ -137,11 +135,9 @@ export class Drawing {
     );
     if (badge !== null) {
       const { text, x, y, width } = badge;
-      const label = this.#element('text', { class: 'badge', x, y: y + 3.5, 'text-anchor': 'middle' });
-      label.textContent = text;
       group.append(
         this.#element('rect', { x: x - width / 2 + 0.5, y: y - 7.5, width: width - 1, height: 15, rx: 7.5 }),
-        label,
+        this.#element('text', { class: 'badge', x, y: y + 3.5, 'text-anchor': 'middle' }, text),
       );
     }
     group.setAttribute('data-before', String(before));

@@ -2,6 +2,7 @@
 import { formatDuration } from '../../../../src/core/time-format.ts';
 import { type OperationColumns, flags, outcomes } from '../../../operations/columns.ts';
 import type { RunOperations, LeaderSpan } from '../../../operations/run-operations.ts';
+import { outcomeNames } from '../../../plots/appearance.ts';
 
 /** Describes an operation in full, including the details that do not fit in its row. */
 export function describeOperation(run: RunOperations, index: number): string {
@@ -40,14 +41,12 @@ export interface ShownOutcome {
   readonly label: string;
 }
 
-const outcomeLabels = { ok: 'ok', fail: 'failed', info: 'indeterminate' } as const;
-
 export function displayOutcome({ type, marked }: OperationColumns, index: number): ShownOutcome {
   const outcome = outcomes[type[index] as number] ?? 'info';
   const flagged = marked[index] as number;
   if ((flagged & flags.impossible) !== 0) return { mark: 'impossible', label: 'impossible' };
   if ((flagged & flags.stale) !== 0) return { mark: 'stale', label: 'stale' };
-  return { mark: outcome, label: outcomeLabels[outcome] };
+  return { mark: outcome, label: outcomeNames[outcome] };
 }
 
 /** Returns the nodes that considered themselves leader at `time`. */

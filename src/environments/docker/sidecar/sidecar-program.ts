@@ -9,62 +9,30 @@ import { createInterface } from 'node:readline';
 import { messageOf } from '../../../core/errors.ts';
 import { measureClockOffset, ClockFile } from '../../real/faketime.ts';
 import { FirewallRules } from '../../real/firewall-rules.ts';
-import { answerPushes, dial } from '../../real/tcp-probes.ts';
+import { performNetworkRequest } from '../../real/network-requests.ts';
 import type { SidecarCapabilities, SidecarMessage, SidecarReport, SidecarRequest, TunnelMessage } from './protocol.ts';
-import { pushOver, shape, shapingCapabilities } from '../../real/shaping.ts';
+import { shapingCapabilities } from '../../real/shaping.ts';
 import { Tunnels } from './tunnels.ts';
 import { write } from './volume.ts';
 
 /** The arguments are the node's clock file and the path of libfaketime. */
 const [clockPath = '', library = ''] = process.argv.slice(2);
 const clock = new ClockFile(clockPath);
-let pushServerPort: Promise<number> | undefined;
 const opened: Promise<FirewallRules | Error> = FirewallRules.open().catch(
   (error: unknown) => new Error(messageOf(error)),
 );
 
 async function perform(request: SidecarRequest): Promise<unknown> {
-  let value: unknown = null;
-  switch (request.kind) {
-    case 'capabilities':
-      value = await detectCapabilities();
-      break;
-    case 'cut':
-      await (await rules()).cut(request.sources, request.ports);
-      break;
-    case 'dropped':
-      value = await (await rules()).dropped();
-      break;
-    case 'dial':
-      value = await dial(request.host, request.port, request.within);
-      break;
-    case 'push':
-      value = await pushOver(request);
-      break;
-    case 'answering':
-      value = await (pushServerPort ??= answerPushes(request.host));
-      break;
-    case 'shape':
-      await shape(request.rules);
-      break;
-    case 'write':
-      write(request.path, request.text);
-      break;
-    case 'share':
-      mkdirSync(request.path, { recursive: true });
-      chmodSync(request.path, 0o777);
-      break;
-    case 'skew':
-      clock.set(request.fault, request.skew);
-      break;
-    case 'clock':
-      value = Date.now();
-      break;
-    case 'ahead':
-      value = await measureClockOffset(library, clockPath);
-      break;
+  if (request.kind === 'capabilities') return await detectCapabilities();
+  if (request.kind === 'clock') return Date.now();
+  if (request.kind === 'ahead') return await measureClockOffset(library, clockPath);
+  if (request.kind === 'skew') return clock.set(request.fault, request.skew);
+  if (request.kind === 'write') return write(request.path, request.text);
+  if (request.kind === 'share') {
+    mkdirSync(request.path, { recursive: true });
+    return chmodSync(request.path, 0o777);
   }
-  return value;
+  return await performNetworkRequest(request, rules);
 }
 
 async function rules(): Promise<FirewallRules> {

@@ -1,7 +1,7 @@
 /** Controls a network sidecar: manages its container and sends requests to the program inside. */
 import { createInterface } from 'node:readline';
 import type Docker from 'dockerode';
-import { HarnessError } from '../../../core/errors.ts';
+import { HarnessError, ignoreErrors } from '../../../core/errors.ts';
 import type { ClockSkew, FaultId } from '../../faults.ts';
 import { withTimeout } from '../../os/timeouts.ts';
 import { type ContainerStreams, attach } from '../container-streams.ts';
@@ -166,7 +166,7 @@ export class Sidecar extends NetworkRequests {
   }
 
   #handleLine(line: string): void {
-    const answer = parseReport(line);
+    const answer = ignoreErrors(() => JSON.parse(line) as SidecarReport);
     if (answer === null) return;
     if ('channel' in answer) return this.#handleTunnelMessage(answer);
     const waiting = this.#waiting.get(answer.id);
@@ -192,14 +192,5 @@ export class Sidecar extends NetworkRequests {
   #exitError(): HarnessError {
     const why = this.#stderr.trim();
     return new HarnessError(`The network sidecar ${this.#name} has exited${why === '' ? '' : `: ${why}`}`);
-  }
-}
-
-/** Returns null for a truncated line, which occurs when the connection breaks. */
-function parseReport(line: string): SidecarReport | null {
-  try {
-    return JSON.parse(line) as SidecarReport;
-  } catch {
-    return null;
   }
 }

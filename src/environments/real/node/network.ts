@@ -2,7 +2,9 @@
  * A node's network on sockets: one listener for peers, one for clients, and a separate link to every peer. Input is
  * delivered frame by frame. A connection that sends invalid data is closed and never harms the node.
  */
+import { once } from 'node:events';
 import { type Server, type Socket, createServer } from 'node:net';
+import { ignoreErrors } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Encoded } from '../../../protocol/encoding.ts';
 import type { NodeNetwork } from '../../../protocol/node-runtime.ts';
@@ -76,15 +78,9 @@ export class RealNetwork implements NodeNetwork {
       accept(socket);
     });
     this.#servers.push(server);
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen(listenOptions(address), () => {
-        server.off('error', reject);
-        // If accepting fails, for example for lack of file descriptors, the connection is lost but the node continues.
-        server.on('error', () => {});
-        resolve();
-      });
-    });
+    await once(server.listen(listenOptions(address)), 'listening');
+    // If accepting fails, for example for lack of file descriptors, the connection is lost but the node continues.
+    server.on('error', () => {});
   }
 
   #acceptPeer(socket: Socket, receiver: FrameReceiver): void {
@@ -103,7 +99,7 @@ export class RealNetwork implements NodeNetwork {
       for (const name of names) if (this.#clients.get(name) === socket) this.#clients.delete(name);
     });
     eachLine(socket, (line) => {
-      const name = parseSender(line);
+      const name = ignoreErrors(() => decodeFrame(line).src as ClientId);
       if (name === null) {
         socket.destroy();
         return;
@@ -131,12 +127,4 @@ function eachLine(socket: Socket, onLine: (line: string) => void): void {
       onLine(line);
     }
   });
-}
-
-function parseSender(line: string): ClientId | null {
-  try {
-    return decodeFrame(line).src as ClientId;
-  } catch {
-    return null;
-  }
 }

@@ -3,7 +3,7 @@
  * `ready`. Its output is the log of the node (core/log-lines.ts).
  */
 import { readFileSync } from 'node:fs';
-import { messageOf } from '../../../core/errors.ts';
+import { ignoreErrors, messageOf } from '../../../core/errors.ts';
 import { type NodeId, nodeId } from '../../../core/ids.ts';
 import { formatLogLine, formatStart, formatRecovery } from '../../../core/log-lines.ts';
 import { seeded } from '../../../core/random.ts';
@@ -60,11 +60,7 @@ export async function runNode(argument: string, find: (name: string) => System |
 
 /** Returns the wall clock's offset in nanoseconds, or 0 if the file cannot be read. */
 function readClockOffset(clockFile: string): number {
-  try {
-    return Math.round(Number.parseFloat(readFileSync(clockFile, 'utf8')) * 1e9);
-  } catch {
-    return 0;
-  }
+  return ignoreErrors(() => Math.round(Number.parseFloat(readFileSync(clockFile, 'utf8')) * 1e9)) ?? 0;
 }
 
 interface NodeParts {

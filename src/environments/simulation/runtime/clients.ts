@@ -8,36 +8,21 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { Random } from '../../../core/random.ts';
 import { type Duration, microseconds, milliseconds } from '../../../core/time.ts';
 import { type Encoded, type Encoder, encodeAsText } from '../../../protocol/encoding.ts';
-import { type ClientId, type RequestBody, type ResponseBody, decodeFrame, withField } from '../../../protocol/wire.ts';
+import { type ClientId, type ResponseBody, decodeFrame, withField } from '../../../protocol/wire.ts';
+import type { ClientConnection, ClientReceiver, NetworkProfile } from '../../environment.ts';
 import type { Transit } from './message-observer.ts';
 import type { TransportHooks } from './network.ts';
 import type { SimulatedNode } from './node.ts';
 import type { Timeline } from './timeline.ts';
 
-export interface SimulatedReceiver {
-  reply(attempt: number, body: ResponseBody): void;
-  undeliverable(attempt: number, when: 'before' | 'after', why: string): void;
-}
-
-export interface SimulatedConnection {
-  request(attempt: number, node: NodeId, body: RequestBody): void;
-  close(): void;
-}
-
 /** The network conditions for client requests. */
-export interface ClientProfile {
-  /** Added to every message in both directions. Default: none. */
-  readonly clientDelay?: Duration;
-  /** The fraction of requests that are delayed by up to `latest`. */
-  readonly lateShare: number;
-  readonly latest: Duration;
-}
+type ClientProfile = Pick<NetworkProfile, 'clientDelay' | 'lateShare' | 'latest'>;
 
 const noDelays: ClientProfile = { lateShare: 0, latest: milliseconds(0) };
 
 interface Client {
   readonly id: ClientId;
-  readonly receive: SimulatedReceiver;
+  readonly receive: ClientReceiver;
   /** The constant delay of each message. */
   readonly delay: number;
   /** The attempts that each node has received but not answered. */
@@ -80,7 +65,7 @@ export class SimulatedClients {
   }
 
   /** Opens a connection. With `isUndelayed`, it is exempt from the profile's delays. */
-  connect(id: ClientId, receive: SimulatedReceiver, isUndelayed = false): SimulatedConnection {
+  connect(id: ClientId, receive: ClientReceiver, isUndelayed = false): ClientConnection {
     const client: Client = {
       id,
       receive,

@@ -10,31 +10,16 @@ import type { Random } from '../../../core/random.ts';
 import { microseconds, milliseconds, type Cancel, type Duration } from '../../../core/time.ts';
 import type { Encoded } from '../../../protocol/encoding.ts';
 import { frameType, messageType } from '../../../protocol/wire.ts';
+import type { NetworkProfile } from '../../environment.ts';
 import type { Interruptions } from './interruptions.ts';
 import type { Delivery } from './message-in-flight.ts';
 import { copyDelays, type LinkFault } from './link-fault.ts';
 import type { MessageObserver, Transit } from './message-observer.ts';
 import type { Timeline } from './timeline.ts';
 
-export interface SimulatedProfile {
-  /** The normal delay of a frame, uniformly distributed in this range. */
-  readonly delay: readonly [min: Duration, max: Duration];
-  /** The fraction of frames that take up to `slowest` instead. */
-  readonly slowShare: number;
-  readonly slowest: Duration;
-  readonly loss: number;
-  readonly duplication: number;
-  /** The fraction of frames that get a late duplicate, which arrives up to `oldest` later. */
-  readonly oldShare: number;
-  readonly oldest: Duration;
-  /** The fraction of frames that are held back for up to `longestHold`. */
-  readonly heldShare?: number;
-  readonly longestHold?: Duration;
-  /** The fraction of the frames with a type in `repairMessages` that are lost. */
-  readonly repairLoss?: number;
+export interface SimulatedProfile extends Omit<NetworkProfile, 'lateShare' | 'latest' | 'echoShare' | 'echoWithin'> {
+  /** The types of the frames to which `repairLoss` applies. */
   readonly repairMessages?: readonly string[];
-  /** The mean of an exponentially distributed delay, which is added to the normal one. */
-  readonly exponential?: Duration;
   /**
    * Whether probes always take the longest normal delay instead of a random one. Otherwise a wide range of delays could
    * hide the effect of a fault.
@@ -77,13 +62,9 @@ export interface TransportHooks {
   readonly hold?: ((delivery: Delivery, frame: Encoded, revise: Transmission['revise']) => boolean) | undefined;
 }
 
-interface Packet {
-  readonly from: NodeId;
-  readonly to: NodeId;
+interface Packet extends Delivery {
   /** Null for a probe. */
   readonly frame: Encoded | null;
-  readonly transit: Transit | undefined;
-  readonly arrive: () => void;
 }
 
 const noDuplicates: readonly number[] = [];

@@ -1,4 +1,5 @@
 /** Selects a bounded number of messages from those in the window of a failure. */
+import { findFirstIndex } from '../../../core/binary-search.ts';
 import type { ObservedMessage } from '../../../environments/environment.ts';
 import { type Body, decodeFrame } from '../../../protocol/wire.ts';
 import { type MessageTrace, type TracedMessage, isDisturbed, segmentShape } from '../../../report/message-trace.ts';
@@ -108,13 +109,8 @@ export class MessageSample {
 
   #distanceOf(at: number): number {
     const moments = this.#moments;
-    let [low, high] = [0, moments.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((moments[middle] as number) < at) low = middle + 1;
-      else high = middle;
-    }
-    return Math.min(at - (moments[low - 1] ?? -Infinity), (moments[low] ?? Infinity) - at);
+    const next = findFirstIndex(moments.length, (index) => (moments[index] as number) >= at);
+    return Math.min(at - (moments[next - 1] ?? -Infinity), (moments[next] ?? Infinity) - at);
   }
 }
 

@@ -17,7 +17,7 @@ import type { ReadLogs } from '../../results/node-logs.ts';
 import { findFaultEnds } from './fault-events.ts';
 import { findFocus, fitFocus } from './focus.ts';
 import { logMessage } from '../../../core/log-message.ts';
-import { messageOf } from '../../../core/errors.ts';
+import { ignoreErrors, messageOf } from '../../../core/errors.ts';
 import type { Capture } from './capture.ts';
 import type { CapturedMessages, Scope } from './message-sample.ts';
 import { findCandidates, tellPass } from './pass-story.ts';
@@ -177,9 +177,5 @@ const fileSchema = v.object({
 
 /** Reads the messages that a run saved. Returns null if the file is missing or damaged; the verdict does not need it. */
 export function readMessages(folder: string): CapturedMessages | null {
-  try {
-    return v.parse(fileSchema, JSON.parse(readFileSync(join(folder, messagesFile), 'utf8')));
-  } catch {
-    return null;
-  }
+  return ignoreErrors(() => v.parse(fileSchema, JSON.parse(readFileSync(join(folder, messagesFile), 'utf8'))));
 }

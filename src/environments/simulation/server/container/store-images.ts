@@ -1,6 +1,7 @@
 /** Decides which servers of a store run in images, and provides those images. */
 import { existsSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
+import { ignoreErrors } from '../../../../core/errors.ts';
 import type { NodeId } from '../../../../core/ids.ts';
 import type { ComposeProject } from '../../../../protocol/compose-project.ts';
 import { type ServiceLaunch, peerPort } from '../../../../protocol/service.ts';
@@ -65,12 +66,10 @@ function previewLaunch(system: ServiceSystem, { nodes, options }: Deployment, se
   const addressOf = (node: NodeId): string => defaultAddress(nodes.indexOf(node));
   const clientOf = (node: NodeId): string => `${addressOf(node)}:${portsOf(system, node).clients}`;
   const peerOf = (node: NodeId): string => `${addressOf(node)}:${peerPort(portsOf(system, node))}`;
-  try {
-    const directory = imageFolder;
-    return system.launch({ self, nodes, options, life: 1, joins: false, directory, addressOf, clientOf, peerOf });
-  } catch {
-    return null;
-  }
+  const directory = imageFolder;
+  return ignoreErrors(() =>
+    system.launch({ self, nodes, options, life: 1, joins: false, directory, addressOf, clientOf, peerOf }),
+  );
 }
 
 export function needsImage({ image, build, data, command, environment }: ServiceLaunch, searchPath: string): boolean {
