@@ -1,10 +1,10 @@
 /** Measures how many seeds per second `harness explore` runs with one thread and with one thread per core. */
 import { availableParallelism } from 'node:os';
-import { catalogue } from '../src/cli/catalogue.ts';
-import { SeedPool } from '../src/cli/execution/seed-pool.ts';
-import { simulated } from '../src/cli/execution/environments.ts';
-import { createSwarm } from '../src/cli/execution/seed-draws.ts';
-import { runSeeds } from '../src/campaigns/run-seeds.ts';
+import { catalogue } from '../src/catalogue/built-in.ts';
+import { SeedPool } from '../src/campaigns/seeds/seed-pool.ts';
+import { simulated } from '../src/campaigns/environments.ts';
+import { createSwarm } from '../src/campaigns/explore/seed-draws.ts';
+import { runSeeds } from '../src/campaigns/seeds/run-seeds.ts';
 import { type Figure, measure } from './figure.ts';
 
 const seedsPerThread = 60;

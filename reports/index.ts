@@ -1,7 +1,7 @@
 /**
- * The only module of this folder that the command line imports. The bundler resolves each import directly to the
- * declaring module, so a command loads only the reports that it uses. The bundler also drops unused modules of this
- * folder, including their side effects (see scripts/build/bundle.js).
+ * The only module of this folder that the command line and the API import. The bundler resolves each import directly
+ * to the declaring module, so a command loads only the reports that it uses. The bundler also drops unused modules of
+ * this folder, including their side effects (see scripts/build/bundle.js).
  */
 import type { Reporter } from '../src/report/reporter.ts';
 import { consoleReport } from './console.ts';
@@ -15,24 +15,15 @@ export { type LogEntry, mergeLog } from './merged-log.ts';
 export { resultsText } from './json.ts';
 export { readFindings } from './html/file/findings.ts';
 export { filePage } from './html/file/page.ts';
-export { briefLine, briefText, statusMark, formatSentence } from './rows/brief.ts';
+export { briefLine, statusMark, formatSentence } from './rows/brief.ts';
 export { describeChanges } from './rows/describe-changes.ts';
 export { listGaps } from './rows/gaps.ts';
 export { withoutCommands } from './rows/github/commands.ts';
 export { rowReporters } from './rows/index.ts';
-export {
-  identifyRun,
-  missedText,
-  outcomeLabels,
-  rowExitCode,
-  summarizeRun,
-  summarizeShrunkRun,
-  formatTitle,
-  type Identity,
-} from './rows/summary.ts';
+export { outcomeLabels, summarizeRun, summarizeShrunkRun } from './rows/summary.ts';
 export { buildListing } from './site/listing.ts';
 export { indexPage } from './site/page.ts';
-export type { Running, RunningTest } from './site/running-test.ts';
+export type { Running } from './site/running-test.ts';
 export { latestPerPlan } from './site/status.ts';
 export { describeBugDefaults, formatDate, formatSeeds, formatVersion } from './wording.ts';
 

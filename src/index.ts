@@ -23,7 +23,7 @@ export { translateAddress } from './protocol/service.ts';
 export { assertPassed } from './api/assert-passed.ts';
 export { check, explore, replay, test } from './api/commands.ts';
 export type { CheckOptions, ExploreOptions, ReplayOptions, TestOptions } from './api/options.ts';
-export type { Result, ResultIncident } from './api/result.ts';
+export type { Result, ResultIncident } from './frontend/result.ts';
 
 // Recording a history from existing tests.
 export { type Recorder, recorder } from './store-api/recorder.ts';

@@ -8,10 +8,10 @@ import { simulation } from '../../src/environments/simulation/simulation.ts';
 import type { Search } from '../../src/campaigns/explore/searches.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import { type RunPlan, faultNemesisNames } from '../../src/run/plan/plan.ts';
-import { isFailing, seedResult } from '../../src/campaigns/seed-result.ts';
-import { catalogue } from '../../src/cli/catalogue.ts';
-import { seedEnvironment, tuneCompiler } from '../../src/cli/execution/explore-seed.ts';
-import { createSwarm } from '../../src/cli/execution/seed-draws.ts';
+import { isFailing, seedResult } from '../../src/campaigns/seeds/seed-result.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
+import { seedEnvironment, tuneCompiler } from '../../src/campaigns/seeds/shortcuts.ts';
+import { createSwarm } from '../../src/campaigns/explore/seed-draws.ts';
 import { type ShrunkCase, replayExitCode, shrinkCase, simulate, startCpuClock } from './shrink-case.ts';
 
 export interface CampaignPlan {

@@ -10,11 +10,12 @@
  */
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { parseSearch } from '../../src/cli/execution/seed-draws.ts';
 import { seeded } from '../../src/core/random.ts';
 import type { CampaignPlan } from './campaign.ts';
 import { type Mutant, type Programs, listMutants, measureAll, mutatedSystems } from './programs.ts';
 import { type Measured, formatSummary } from './summary.ts';
+import { asOneOf } from '../../src/frontend/options/values.ts';
+import { type Search, defaultSearch, searches } from '../../src/campaigns/explore/searches.ts';
 
 const { values: flags } = parseArgs({
   options: {
@@ -66,7 +67,7 @@ async function measure(mutant: Mutant, programs: Programs): Promise<Measured> {
   const { program, request } = await programs.mutated(mutant);
   const plan: CampaignPlan = {
     request: { ...request, seed: Number(flags.seed), assertions: flags.assertions },
-    search: parseSearch({ search: flags.search }),
+    search: asOneOf('search', Object.keys(searches) as Search[])(flags.search ?? defaultSearch, 'search'),
     cpuSeconds: Number(flags.seconds),
   };
   const result = await program.campaign(plan);

@@ -5,7 +5,7 @@ import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
 import { resolve } from '../../src/run/plan/expand.ts';
 import type { RunPlan, Test } from '../../src/run/plan/plan.ts';
 import { run } from '../../src/run/run.ts';
-import { catalogue } from '../../src/cli/catalogue.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { findFailure } from '../../src/campaigns/shrink/failure.ts';
 import { shrinkSimulation } from '../../src/campaigns/shrink/shrink-simulation.ts';

@@ -5,9 +5,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { catalogue } from '../../src/cli/catalogue.ts';
-import { simulated } from '../../src/cli/execution/environments.ts';
-import { planTest, savingSettings } from '../../src/cli/execution/run-test.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
+import { simulated } from '../../src/campaigns/environments.ts';
+import { planTest, savingSettings } from '../../src/campaigns/run-test.ts';
 import { run } from '../../src/run/run.ts';
 import { totalCpuSeconds } from '../../src/environments/supervisor/supervised-cpu.ts';
 import { requireSupervisor } from '../../src/environments/supervisor/supervised-process.ts';

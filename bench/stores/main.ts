@@ -10,7 +10,7 @@ import { execFile } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { chooseEnvironment } from '../../src/cli/execution/environments.ts';
+import { chooseEnvironment } from '../../src/campaigns/environments.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import type { CommandRecord } from '../../src/report/run-summary.ts';
 import { type StoreCase, cases, defaultFlags, buildArgs } from './cases.ts';

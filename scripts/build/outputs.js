@@ -13,10 +13,10 @@ export const commandLine = {
     'index',
     'knossos',
     'cli/completion',
-    'cli/seed-program',
-    'cli/store-client',
+    'campaigns/seeds/seed-program',
+    'catalogue/store-client',
     'environments/janitor/janitor-program',
-    'cli/api/call-program',
+    'api/thread/call-program',
   ].map((name) => `src/${name}.ts`),
   chunks: 'chunk-',
 };

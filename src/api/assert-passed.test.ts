@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { assertPassed } from './assert-passed.ts';
-import { bareResult } from './result.ts';
+import { bareResult } from '../frontend/result.ts';
 
 it('accepts a pass', () => {
   expect(() => assertPassed(bareResult({ exitCode: 0, headline: 'Passed.', reasons: [] }))).not.toThrow();

@@ -1,6 +1,6 @@
 /** Fails a test of any test runner with the explanation of a result. */
 import { printableLines } from 'knossos-ts';
-import type { Result } from './result.ts';
+import type { Result } from '../frontend/result.ts';
 
 const maxIncidents = 3;
 

@@ -1,5 +1,5 @@
 /**
- * Runs a command in a worker thread of its own (`src/cli/api/call-program.ts`). A thread has its own modules, heap,
+ * Runs a command in a worker thread of its own (`src/api/thread/call-program.ts`). A thread has its own modules, heap,
  * timers, environment variables, output and handlers for uncaught errors. Concurrent calls therefore share no state,
  * and a test runner's sandbox and fake timers cannot affect a verdict. Ending the thread closes the sockets and timers
  * that a client library left open.
@@ -10,7 +10,7 @@ import { Worker, getEnvironmentData } from 'node:worker_threads';
 import { HarnessError, UnsupportedError, UsageError, messageOf } from '../core/errors.ts';
 import { MachineError } from '../core/machine-error.ts';
 import type { CallOptions } from './options.ts';
-import { type Result, interruptedResult } from './result.ts';
+import { type Result, interruptedResult } from '../frontend/result.ts';
 
 export interface CallRequest {
   readonly command: 'test' | 'explore' | 'replay' | 'check';

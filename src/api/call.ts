@@ -6,7 +6,7 @@ import type { System } from '../protocol/system.ts';
 import { type Entry, findCallingFile, listDefiningFiles, listDefinitions } from '../store-api/defining-files.ts';
 import type { CallRequest } from './call-thread.ts';
 import type { CallOptions, Path } from './options.ts';
-import { type Result, interruptedResult } from './result.ts';
+import { type Result, interruptedResult } from '../frontend/result.ts';
 
 interface Call extends Pick<CallRequest, 'command'> {
   /** The function that the user called. */

@@ -4,7 +4,7 @@
  */
 import { call } from './call.ts';
 import type { CheckOptions, ExploreOptions, Path, ReplayOptions, TestOptions } from './options.ts';
-import type { Result } from './result.ts';
+import type { Result } from '../frontend/result.ts';
 
 /** Runs a system under faults and checks its history, as `harness test` does. */
 export function test(options: TestOptions = {}): Promise<Result> {

@@ -2,33 +2,25 @@
  * The table of commands, in the order of `--help`. A command's code is loaded only when it runs, because loading all of it
  * takes longer than most commands do.
  *
- * The code of `harness NAME` is in `commands/NAME.ts`. The commands share `execution/`, which runs tests, and `results/`,
- * which saves and reports their outcomes.
+ * The code of `harness NAME` is in `commands/NAME.ts` or, if the API has the command too, in `src/frontend/`.
  */
 import { readFileSync } from 'node:fs';
+import { type SharedCommand, checkCommand, exploreCommand, replayCommand, testCommand } from '../frontend/commands.ts';
+import { type Choices, type Flags, type FlagValues, noChoices, readOptions } from '../frontend/options/flag.ts';
+import { shrinkFlags } from '../frontend/options/saved-run-flags.ts';
+import type { Terminal } from '../frontend/terminal.ts';
 import {
-  type Choices,
-  type Flags,
   bugsFlags,
   cleanFlags,
   doctorFlags,
-  exploreFlags,
   imagesFlags,
   listFlags,
   logsFlags,
-  matrixFlags,
   mergeFlags,
-  replayFlags,
   runsFlags,
-  savedRunFlags,
   serveFlags,
-  shrinkFlags,
-  testFlags,
 } from './flag-definitions.ts';
-import type { FlagValues } from './flag-values.ts';
-import type { Terminal } from './terminal.ts';
-import type { CallRequest } from '../api/call-thread.ts';
-import type { Result } from '../api/result.ts';
+import { readString } from './flag-values.ts';
 
 export interface Command {
   readonly summary: string;
@@ -61,25 +53,18 @@ interface Positional {
 
 type Commands = { readonly [name: string]: Command };
 
-type ResultCommand = (flags: FlagValues, terminal: Terminal) => Promise<Result>;
-
-/** The commands that the API exports too. The API returns their result, and the command line exits with its code. */
-export const resultCommands: { readonly [Name in CallRequest['command']]: ResultCommand } = {
-  test: async (flags, terminal) => (await import('./commands/test.ts')).testCommand(flags, terminal),
-  explore: async (flags, terminal) => (await import('./commands/explore.ts')).exploreCommand(flags, terminal),
-  replay: async (flags, terminal) => (await import('./commands/replay.ts')).replayCommand(flags, terminal),
-  check: async (flags, terminal) => (await import('./commands/check.ts')).checkCommand(flags, terminal),
-};
-
-const toExitCode =
-  (run: ResultCommand): Command['run'] =>
-  async (flags, terminal) =>
-    (await run(flags, terminal)).exitCode;
+/** Reads the flags of a command that the API has too, and exits with the code of its result. */
+const adapt = <Options>({ flags, run }: SharedCommand<Options>): Pick<Command, 'flags' | 'run'> => ({
+  flags,
+  async run(values, terminal) {
+    const options = readOptions(await flags(noChoices), values);
+    return (await run(options, terminal, { path: readString(values, 'path'), flags: values })).exitCode;
+  },
+});
 
 const testing: Commands = {
   test: {
     summary: 'run a system under faults and check its history',
-    flags: testFlags,
     shortHelp: {
       flags:
         'system compose client bin lab workload set bug claim nemesis time-limit concurrency rate env node-count seeds seed store json',
@@ -95,11 +80,10 @@ const testing: Commands = {
       ['test --system raft --nemesis partition,kill --env sim --seeds 500 --seed 1', '500 simulated runs'],
       ['test --system raft --bug stale-read --nemesis partition', 'Watch the checker find a planted bug'],
     ],
-    run: toExitCode(resultCommands.test),
+    ...adapt(testCommand),
   },
   explore: {
     summary: 'simulate many seeds, each with random faults, cluster size, network and load',
-    flags: exploreFlags,
     shortHelp: {
       flags:
         'system compose client bin lab workload set bug claim nemesis node-count seeds for seed jobs keep-going store json',
@@ -119,11 +103,11 @@ const testing: Commands = {
       ['explore --system etcd --nemesis all', 'Search for a bug in the installed etcd'],
       ['explore --system raft --seeds 100 --check-determinism 100', 'Run each seed twice and compare the steps'],
     ],
-    run: toExitCode(resultCommands.explore),
+    ...adapt(exploreCommand),
   },
   matrix: {
     summary: 'run every combination of systems, options and faults, and print one table',
-    flags: matrixFlags,
+    flags: async (choices) => (await import('../frontend/options/run-flags.ts')).matrixFlags(choices),
     shortHelp: {
       flags: 'system bin workload set claim nemesis time-limit env node-count seeds seed jobs resume store json',
       others: ['fault timing, load, the simulated network, running clusters, shards and CI'],
@@ -177,10 +161,6 @@ const results: Commands = {
       description:
         'run folder, history file, folder with a history file, or - for standard input (default: the latest run)',
     },
-    flags: async () => {
-      const { historyFileFlags, maelstromFlags } = await import('./commands/check-flags.ts');
-      return { ...savedRunFlags, ...historyFileFlags, ...maelstromFlags };
-    },
     examples: [
       ['check', 'The latest run'],
       ['check history.edn', 'A Jepsen history; its data type is detected'],
@@ -188,7 +168,7 @@ const results: Commands = {
       ['check history.edn --model cas-register --init 0', 'The same, with a data type and an initial value'],
       ['check history.edn --workload broadcast', 'A history that Maelstrom recorded'],
     ],
-    run: toExitCode(resultCommands.check),
+    ...adapt(checkCommand),
   },
   replay: {
     summary: 'repeat a saved run or a script: step for step in simulation, with the same faults on real nodes',
@@ -197,13 +177,12 @@ const results: Commands = {
       placeholder: 'PATH',
       description: 'run folder or script file (default: the latest run)',
     },
-    flags: () => replayFlags,
     examples: [
       ['replay store/raft-register-kill/20261122T084501.210Z', 'Repeat this run with the current code'],
       ['replay tests/stale-read.json', 'A regression test: exit code 1 with the bug, 0 after the fix'],
       ['replay --repeat 10', 'Count how often a failure on real nodes recurs'],
     ],
-    run: toExitCode(resultCommands.replay),
+    ...adapt(replayCommand),
   },
   shrink: {
     summary: 'reduce a failed run to a smaller run with the same kind of failure',

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { stores } from '../../systems/stores/index.ts';
-import { catalogue } from './catalogue.ts';
+import { catalogue } from '../catalogue/built-in.ts';
 import { complete } from './completion.ts';
 
 const variants = (nemesis: string): readonly string[] =>

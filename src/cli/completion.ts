@@ -1,9 +1,10 @@
 /** Shell completion. Loads the catalogue only if a name has to be completed. */
+import { currentFlagName, faultPatternSettings } from '../core/aliases.ts';
+import { noChoices } from '../frontend/options/flag.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { Catalogue } from '../run/plan/catalogue.ts';
-import { currentFlagName, faultPatternSettings } from '../core/aliases.ts';
 import { commands, findCommand } from './commands.ts';
-import { noChoices, visibleFlags } from './flag-definitions.ts';
+import { visibleFlags } from './flag-definitions.ts';
 
 /**
  * Returns the completions for the last word of `line`, the command line up to the cursor. Returns none if a file name
@@ -35,7 +36,7 @@ async function findCandidates(words: readonly string[], word: string): Promise<r
     .map(([spelling]) => spelling);
 }
 
-const catalogue = async (): Promise<Catalogue> => (await import('./catalogue.ts')).catalogue;
+const catalogue = async (): Promise<Catalogue> => (await import('../catalogue/built-in.ts')).catalogue;
 
 const stores = async (): Promise<readonly string[]> =>
   Object.keys((await import('../../systems/stores/index.ts')).stores);
@@ -61,7 +62,7 @@ const valueCompleters: { readonly [flag: string]: (context: CompletionContext) =
   workload: async ({ name, words, value }) => {
     const isProgram = name === 'maelstrom' || words.includes('--bin');
     const names = Object.keys(
-      isProgram ? (await import('./catalogue.ts')).maelstromWorkloads : (await catalogue()).workloads,
+      isProgram ? (await import('../catalogue/built-in.ts')).maelstromWorkloads : (await catalogue()).workloads,
     );
     return name === 'matrix' ? completeList(value, names) : names;
   },
@@ -91,7 +92,7 @@ const valueCompleters: { readonly [flag: string]: (context: CompletionContext) =
   claim: async () => (await import('../protocol/system.ts')).anyConsistencyModels,
   pull: async () => (await import('../environments/docker/images/pull-policy.ts')).pullPolicies,
   env: async ({ name }) => {
-    const { environmentNames } = await import('./execution/environments.ts');
+    const { environmentNames } = await import('../campaigns/options.ts');
     if (name === 'explore' || name === 'bugs') return ['sim'];
     if (name === 'maelstrom') return ['local', 'sim'];
     return environmentNames.filter((environment) => name !== 'doctor' || environment !== 'attached');

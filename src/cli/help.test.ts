@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { loadChoices } from '../frontend/options/flag.ts';
 import { commands } from './commands.ts';
-import { loadChoices } from './flag-definitions.ts';
 import { formatCommandHelp, formatProgramHelp } from './help.ts';
 
 /** The path to the manual depends on whether the code is compiled. */

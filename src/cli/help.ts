@@ -1,10 +1,11 @@
 /** The output of `--help`. */
+import { resolveDocLinks } from '../campaigns/installation.ts';
 import { invariant } from '../core/errors.ts';
 import { capitalize } from '../core/format.ts';
+import type { Choices, Flag, Flags } from '../frontend/options/flag.ts';
 import { type Section, formatSections, wrap } from './columns.ts';
 import { type Command, commandGroups } from './commands.ts';
-import { type Choices, type Flag, type Flags, formatUsage, visibleFlags } from './flag-definitions.ts';
-import { resolveDocLinks } from './program.ts';
+import { formatUsage, visibleFlags } from './flag-definitions.ts';
 
 const generalFlags: Section = {
   title: 'General:',

@@ -4,19 +4,19 @@
  * Exit codes: 0 passed; 1 a violation or another failure of the system; 2 unknown, inconclusive or interrupted; 254 bad
  * arguments; 255 the harness itself failed.
  */
+import { isWindows, platformNote, harnessVersion } from '../campaigns/installation.ts';
 import { Interruption, UsageError, messageOf } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
-import { onUnownedError } from '../store-api/isolation.ts';
 import { mapStackToSources } from '../environments/source-positions.ts';
 import { configureImages } from '../environments/unpacked-images/image-provider.ts';
+import { loadChoices, noChoices } from '../frontend/options/flag.ts';
+import { type Terminal, terminal } from '../frontend/terminal.ts';
+import { describeUserError, toUserError } from '../frontend/user-error.ts';
+import { onUnownedError } from '../store-api/isolation.ts';
 import { terminalWidth } from './columns.ts';
 import { commands, findCommand } from './commands.ts';
-import { loadChoices, noChoices } from './flag-definitions.ts';
 import { readString } from './flag-values.ts';
 import { beforeSeparator, parseFlags } from './parse.ts';
-import { isWindows, platformNote, harnessVersion } from './program.ts';
-import { type Terminal, terminal } from './terminal.ts';
-import { describeUserError, toUserError } from './user-error.ts';
 
 export const exitCodes = { interrupted: 2, badArguments: 254, failed: 255 } as const;
 

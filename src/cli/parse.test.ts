@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { noChoices } from '../frontend/options/flag.ts';
 import { commands, findCommand } from './commands.ts';
-import { noChoices } from './flag-definitions.ts';
 import { parseFlags } from './parse.ts';
 
 async function parse(line: string): Promise<unknown> {

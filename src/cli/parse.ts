@@ -1,11 +1,11 @@
 /** Parses the arguments of a command. */
 import yargs, { type Options } from 'yargs';
+import { currentFlagName } from '../core/aliases.ts';
 import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
-import { currentFlagName } from '../core/aliases.ts';
+import { type Flag, type Flags, type FlagValues, toggle } from '../frontend/options/flag.ts';
 import type { Command } from './commands.ts';
-import { type Flag, type Flags, toggle, visibleFlags } from './flag-definitions.ts';
-import type { FlagValues } from './flag-values.ts';
+import { visibleFlags } from './flag-definitions.ts';
 
 interface Syntax {
   /** The name of the command, for error messages. */
@@ -22,7 +22,7 @@ export function parseFlags(args: readonly string[], syntax: Syntax): FlagValues 
   const { name, flags, positional } = syntax;
   const ownArgs = beforeSeparator(args);
   const words = ownArgs.map((word) => resolveAlias(expandShortFlag(word, flags), flags));
-  const accepted = { ...flags, ...listFileFlags(flags), verbose: toggle('') };
+  const accepted = { ...flags, verbose: toggle('') };
   const spelled = words.map((word) => spellFileFlag(word, flags));
   for (const [index, word] of spelled.entries()) validateWord(word, spelled[index + 1], { name, flags: accepted });
   const { _: rest, $0: _program, ...values } = parseLeniently([...spelled, ...args.slice(ownArgs.length)], accepted);
@@ -30,6 +30,8 @@ export function parseFlags(args: readonly string[], syntax: Syntax): FlagValues 
   // check for unknown flags again.
   const unknown = Object.keys(values).find((key) => !Object.hasOwn(accepted, key));
   if (unknown !== undefined) throw unknownFlag(`-${unknown}`, syntax);
+  const twice = Object.keys(values).find((key) => Array.isArray(values[key]) && flags[key]?.isRepeatable !== true);
+  if (twice !== undefined) throw new UsageError(`--${twice.replace(/^json-file$/, 'json')} was given twice. Keep one.`);
   // The folder in `--lab 6.5840 DIR`.
   if (values['lab'] !== undefined && rest.length > 0) values['solution'] ??= rest.shift();
   const [extra] = positional?.isVariadic === true ? [] : rest.slice(positional === undefined ? 0 : 1);
@@ -58,13 +60,6 @@ const resolveAlias = (word: string, flags: Flags): string =>
     Object.hasOwn(flags, currentFlagName(typed))
       ? currentFlagName(typed)
       : (Object.keys(flags).find((name) => flags[name]?.alias === typed) ?? typed),
-  );
-
-const listFileFlags = (flags: Flags): Flags =>
-  Object.fromEntries(
-    Object.entries(flags)
-      .filter(([, { takesFile }]) => takesFile === true)
-      .map(([name]) => [`${name}-file`, { value: 'FILE', description: '', isHidden: true }]),
   );
 
 /** Turns `--json=FILE` into `--json-file=FILE`, because yargs has no flag with an optional value. */

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { execa } from 'execa';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { defineComposeStore, withProject } from '../../src/cli/compose-store.ts';
+import { defineComposeStore, withProject } from '../../src/catalogue/compose-store.ts';
 import { nodeNames } from '../../src/core/ids.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
 import { ledgerNode } from '../local/programs.ts';

@@ -16,7 +16,7 @@ import { needs } from '../../src/environments/testing/needs.ts';
 import { expand } from '../../src/run/plan/expand.ts';
 import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
 import { run } from '../../src/run/run.ts';
-import { catalogue } from '../../src/cli/catalogue.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
 import { redisIn } from '../fixtures/redis.ts';
 import { TestCluster } from '../contract/test-cluster.ts';
 import { ledgerNode } from '../local/programs.ts';

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { findChangedBinaries } from '../../src/cli/commands/changed-binaries.ts';
+import { findChangedBinaries } from '../../src/campaigns/replay/changed-binaries.ts';
 import { requireEngine } from '../../src/environments/docker/engine.ts';
 import { replaceText, simulate } from '../integration/simulated-stores.ts';
 import { TempProject } from '../integration/temp-project.ts';

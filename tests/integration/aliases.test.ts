@@ -1,7 +1,7 @@
 /** The aliases of options and network keys produce the same plans as the current names. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { catalogue } from '../../src/cli/catalogue.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { storedOptions } from '../../src/core/aliases.ts';
 import { expand, resolve } from '../../src/run/plan/expand.ts';

@@ -1,15 +1,17 @@
 /** Checks the declarations of the compiled package with a user's compiler settings. */
 import { expect, it } from 'vitest';
-import { listOptions } from '../../src/cli/api/option-flags.ts';
-import { type Command, commands, resultCommands } from '../../src/cli/commands.ts';
-import { noChoices } from '../../src/cli/flag-definitions.ts';
+import { listOptions } from '../../src/api/thread/call-options.ts';
+import { type Command, commands } from '../../src/cli/commands.ts';
+import { noChoices } from '../../src/frontend/options/flag.ts';
 import { capitalize } from '../../src/core/format.ts';
 import { ApiProject } from './api-project.ts';
 
 /** Returns code that compiles only if the options of a command are its flags, and its switches are booleans. */
 async function compareWithFlags(command: string): Promise<string> {
-  const flags = [...listOptions(await (commands[command] as Command).flags(noChoices))];
-  const switches = Object.fromEntries(flags.map(([option, [, { value }]]) => [option, value === undefined]));
+  const flags = await (commands[command] as Command).flags(noChoices);
+  const switches = Object.fromEntries(
+    [...listOptions(flags)].map(([option, flag]) => [option, flags[flag]?.value === undefined]),
+  );
   const all = JSON.stringify({ ...switches, system: false, signal: false, log: false });
   return `export const ${command}: Switches<harness.${capitalize(command)}Options> = ${all};`;
 }
@@ -18,7 +20,7 @@ it('the vitest example and its configuration compile under strict, and the optio
   using project = new ApiProject({
     'example/options.ts': `import type * as harness from 'harness-ts';
       type Switches<T> = { [Name in keyof T]-?: T[Name] extends boolean | undefined ? true : false };
-      ${(await Promise.all(Object.keys(resultCommands).map(compareWithFlags))).join('\n')}`,
+      ${(await Promise.all(['test', 'explore', 'replay', 'check'].map(compareWithFlags))).join('\n')}`,
   });
   expect(await project.shell('node_modules/.bin/tsc -p example')).toEqual({ code: 0, out: '', err: '' });
 });

@@ -1,7 +1,7 @@
 /** Usage errors exit with 254 and print a message that includes the fix. */
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { catalogue, maelstromWorkloads } from '../../src/cli/catalogue.ts';
-import { reporters } from '../../src/cli/reporters.ts';
+import { catalogue, maelstromWorkloads } from '../../src/catalogue/built-in.ts';
+import { reporters } from '../../src/frontend/run-reports.ts';
 import { stores } from '../../systems/stores/index.ts';
 import { workloads } from '../../workloads/index.ts';
 import { TempProject, program } from './temp-project.ts';

@@ -1,8 +1,8 @@
 /** Tests the measurements behind docs/cap.md, and the committed page against the registry. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { catalogue } from '../../src/cli/catalogue.ts';
-import { simulated } from '../../src/cli/execution/environments.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
+import { simulated } from '../../src/campaigns/environments.ts';
 import { capPage, formatLoss } from '../../src/campaigns/measure/cap-page.ts';
 import { measureCap } from '../../src/campaigns/measure/cap.ts';
 import { raft } from '../../systems/raft/system.ts';

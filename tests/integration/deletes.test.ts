@@ -1,6 +1,6 @@
 /** The judge and the reports have no code for `delete`. They learn its meaning from the checker library. */
 import { expect, it } from 'vitest';
-import { catalogue } from '../../src/cli/catalogue.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';

@@ -1,7 +1,7 @@
 /** Tests the plans that an exploration draws for the built-in systems, nemeses and workloads. */
 import { expect, it } from 'vitest';
-import { catalogue } from '../../src/cli/catalogue.ts';
-import { createSwarm } from '../../src/cli/execution/seed-draws.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
+import { createSwarm } from '../../src/campaigns/explore/seed-draws.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import type { Search } from '../../src/campaigns/explore/searches.ts';
 import { drawSwarm, expandWidest } from '../../src/campaigns/explore/swarm.ts';

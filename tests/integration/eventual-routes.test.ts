@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type CheckFileOptions, type Value, checkFile, formatHistory, operationsIn, readEdnFile } from 'knossos-ts';
 import { afterAll, describe, expect, test } from 'vitest';
-import { catalogue } from '../../src/cli/catalogue.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
 import type { ProgramWorkload, Workload } from '../../src/generators/workload.ts';
 import { checkImported, importedTest } from '../../src/run/imported/check-imported.ts';
 import { convertHistory } from '../../src/run/imported/convert-history.ts';

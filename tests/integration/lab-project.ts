@@ -1,6 +1,6 @@
 /** A temporary project whose `src` folder has tests/fixtures/lab in the layout of one year. */
 import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { listGoFiles } from '../../src/cli/lab/solution.ts';
+import { listGoFiles } from '../../src/catalogue/lab/solution.ts';
 import { TempProject } from './temp-project.ts';
 
 export class LabProject extends TempProject {

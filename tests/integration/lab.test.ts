@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readSolution } from '../../src/cli/lab/solution.ts';
+import { readSolution } from '../../src/catalogue/lab/solution.ts';
 import { LabProject } from './lab-project.ts';
 
 test.each(['.', 'src', 'src/raft1'])('the solution is found from the folder %s', (folder) => {

@@ -1,6 +1,6 @@
 /** Tests faults that target the primary, on systems with a leader, without one, and with an unreported one. */
 import { describe, expect, it } from 'vitest';
-import { catalogue } from '../../src/cli/catalogue.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { expand } from '../../src/run/plan/expand.ts';
 import { run } from '../../src/run/run.ts';

@@ -1,6 +1,6 @@
 /** The plans of node programs: their nodes, faults and network. */
 import { expect, test } from 'vitest';
-import { programCatalogue } from '../../src/cli/catalogue.ts';
+import { programCatalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { repeatCommand } from '../../src/run/plan/command.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';

@@ -1,6 +1,6 @@
 /** Tests the report of a run that the simulation aborts because of a message storm. */
 import { expect, test } from 'vitest';
-import { catalogue } from '../../src/cli/catalogue.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { expand } from '../../src/run/plan/expand.ts';
 import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';

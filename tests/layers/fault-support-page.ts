@@ -1,6 +1,6 @@
 /** Generates docs/generated/faults.md by planning a run for each fault, environment and kind of node. */
 import { markdownTable } from '../../src/campaigns/measure/markdown-table.ts';
-import { catalogue, programCatalogue } from '../../src/cli/catalogue.ts';
+import { catalogue, programCatalogue } from '../../src/catalogue/built-in.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { scriptedKinds } from '../../src/environments/attached/fault-script.ts';
 import { dockerFaultKinds, dockerLimitations } from '../../src/environments/docker/docker.ts';

@@ -78,8 +78,16 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
   ['src/run/schedule/x.ts', "import { a } from '../drive/a.ts';", 'src/run/schedule may not import src/run/drive/a.ts'],
   [
     'src/campaigns/x.ts',
-    "import { a } from './explore/a.ts';",
-    'src/campaigns may not import src/campaigns/explore/a.ts',
+    "import type { a } from '../frontend/a.ts';",
+    'src/campaigns may not import src/frontend/a.ts',
+  ],
+  ['src/catalogue/x.ts', "import { a } from '../campaigns/a.ts';", 'src/catalogue may not import src/campaigns/a.ts'],
+  ['src/frontend/x.ts', "import { a } from '../cli/a.ts';", 'src/frontend may not import src/cli/a.ts'],
+  ['src/api/thread/x.ts', "import { a } from '../../cli/a.ts';", 'src/api/thread may not import src/cli/a.ts'],
+  [
+    'src/api/x.ts',
+    "import { a } from '../campaigns/a.ts';",
+    'src/api may import only types of src/campaigns: src/campaigns/a.ts',
   ],
   [
     'src/campaigns/measure/x.ts',
@@ -155,16 +163,7 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
   ['src/run/x.ts', "import { a } from '../../nemeses/partition.ts';", 'src/run may not import nemeses/partition.ts'],
   ['src/run/x.ts', "import { a } from '../../systems/index.ts';", 'only the catalogue may import systems/index.ts'],
   ['src/run/x.ts', "import type { a } from '../environments/environment.ts';", null],
-  [
-    'src/campaigns/explore/x.ts',
-    "import { a } from '../../protocol/a.ts';",
-    'src/campaigns/explore may not import src/protocol/a.ts',
-  ],
-  [
-    'src/campaigns/shrink/x.ts',
-    "import { a } from '../../cli/a.ts';",
-    'src/campaigns/shrink may not import src/cli/a.ts',
-  ],
+  ['src/campaigns/shrink/x.ts', "import { a } from '../../cli/a.ts';", 'src/campaigns may not import src/cli/a.ts'],
   [
     'systems/x/a.ts',
     "import { a } from '../../src/environments/real/node/a.ts';",
@@ -193,18 +192,18 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
     "import { a } from '../../systems/raft/system.ts';",
     'src/cli may not import systems/raft/system.ts',
   ],
-  ['src/cli/catalogue.ts', "import { a } from '../../systems/index.ts';", null],
+  ['src/catalogue/built-in.ts', "import { a } from '../../systems/index.ts';", null],
   [
-    'src/cli/catalogue.ts',
+    'src/campaigns/x.ts',
     "import { a } from '../../reports/index.ts';",
-    'only the command line may import reports/index.ts',
+    'only the front ends may import reports/index.ts',
   ],
   ['src/cli/x.ts', "import { a } from '../../reports/index.ts';", null],
   ['src/cli/x.ts', "import { a } from '../../reports/rows/a.ts';", 'src/cli may not import reports/rows/a.ts'],
   [
-    'src/cli/catalogue.ts',
+    'src/catalogue/built-in.ts',
     "import { a } from '../../systems/raft/system.ts';",
-    'src/cli/catalogue.ts may not import systems/raft/system.ts',
+    'src/catalogue/built-in.ts may not import systems/raft/system.ts',
   ],
   ['src/cli/node.ts', "import { a } from '../../systems/index.ts';", null],
   ['src/cli/node.ts', "import { a } from '../run/a.ts';", 'src/cli/node.ts may not import src/run/a.ts'],
@@ -230,11 +229,6 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
   ['src/core/x.ts', "import a = require('../run/a.ts');", 'src/core may not import src/run/a.ts'],
   ['src/core/x.ts', "export const a = require('../run/a.ts');", 'src/core may not import src/run/a.ts'],
   ['src/core/x.ts', "import '../run/a.ts';", 'src/core may not import src/run/a.ts'],
-  [
-    'src/campaigns/matrix/x.ts',
-    "import { a } from '../../cli/a.ts';",
-    'src/campaigns/matrix may not import src/cli/a.ts',
-  ],
   [
     'src/run/x.ts',
     "export const a = new URL('../environments/local/a.js', import.meta.url);",

@@ -1,14 +1,15 @@
 /** Generates docs/generated/reference.md, and the tables in the READMEs, from the commands and registries. */
 import { stores } from '../../systems/stores/index.ts';
-import { catalogue, programCatalogue } from '../../src/cli/catalogue.ts';
+import { catalogue, programCatalogue } from '../../src/catalogue/built-in.ts';
 import { commands } from '../../src/cli/commands.ts';
-import { formatUsage, loadChoices, visibleFlags } from '../../src/cli/flag-definitions.ts';
-import { reporters } from '../../src/cli/reporters.ts';
+import { formatUsage, visibleFlags } from '../../src/cli/flag-definitions.ts';
+import { loadChoices } from '../../src/frontend/options/flag.ts';
+import { reporters } from '../../src/frontend/run-reports.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { nodeNames } from '../../src/core/ids.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { markdownTable } from '../../src/campaigns/measure/markdown-table.ts';
-import { expand, type PlanRequest } from '../../src/run/plan/expand.ts';
+import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import { defaultNodeCount } from '../../src/run/plan/plan.ts';
 import type { Bug, OptionDefinition, System } from '../../src/protocol/system.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { catalogue } from '../../src/cli/catalogue.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
 import { faultSupportPage } from './fault-support-page.ts';
 import { root } from './program.ts';
 import { referencePage, regenerateCommand, withSystemList, withSystemTables } from './reference-page.ts';

@@ -2,7 +2,7 @@ import { constants, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { isExportAssignment, isExportSpecifier, ModifierFlags, SyntaxKind, type Node } from 'typescript/unstable/ast';
 import { afterAll, describe, expect, it } from 'vitest';
-import { listFiles, openCanaries, openSources, root, type Source } from './program.ts';
+import { isTest, listFiles, openCanaries, openSources, root, type Source } from './program.ts';
 
 interface LockEntry {
   readonly resolved?: string;
@@ -24,6 +24,16 @@ describe('the repository', () => {
     expect(
       readdirSync(join(root, 'src')).filter((name) => isFolder(`src/${name}`) && !layers.includes(`src/${name}/`)),
     ).toEqual([]);
+  });
+
+  it('has campaigns that print nothing and parse no arguments', () => {
+    const files = [...listFiles('src/campaigns/'), ...listFiles('src/catalogue/')];
+    const sources = files.filter((path) => path.endsWith('.ts') && !isTest(path));
+    const offending = sources.filter((path) =>
+      /process\.(?:stdout|stderr|exit)\b|\bconsole\.\w|'yargs'/.test(read(path)),
+    );
+    // This file is the entry point of a process of its own.
+    expect(offending).toEqual(['src/catalogue/store-client.ts']);
   });
 
   it('has executable entry points', () => {

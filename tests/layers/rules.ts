@@ -22,7 +22,7 @@ interface Layer {
   readonly packages?: readonly string[];
 }
 
-const cliFile = (name: string): string => `src/cli/${name}.ts`;
+const builtIn = 'src/catalogue/built-in.ts';
 const interfaces = ['environment', 'faults'].map((name) => `src/environments/${name}.ts`);
 const implementations = ['simulation', 'local', 'docker', 'attached'].map((name) => `src/environments/${name}`);
 /** The code shared by the environments with real nodes. */
@@ -45,6 +45,19 @@ const existingStores = 'systems/stores/index.ts';
 /** The one-line run summaries, which commands render in several formats. */
 const rows = 'reports/rows';
 const registries = [...runnable, reported, existingStores];
+
+const belowCampaigns = [
+  ...engine,
+  'src/run',
+  'src/environments',
+  ...implementations,
+  unpackedImages,
+  supervisor,
+  'src/store-api',
+  'src/catalogue',
+  builtIn,
+  existingStores,
+];
 
 /** The files that may re-export: the public APIs, and the entry points of the program and the reports. */
 const entryPoints = ['knossos-ts/src/index.ts', 'src/index.ts', 'src/knossos.ts', 'src/main.ts', reported];
@@ -90,33 +103,39 @@ export const layers: readonly Layer[] = [
   { path: 'src/report', allowed: ['src/core', 'knossos-ts'], external: true },
   { path: 'src/run', allowed: [...engine, ...interfaces], external: true },
   { path: schedule, allowed: ['src/core', 'src/nemesis', 'src/environments/faults.ts'], external: false },
-  { path: 'src/campaigns', allowed: ['src/core', 'src/report', 'src/run'], external: true },
-  { path: 'src/campaigns/shrink', allowed: [...engine, ...interfaces, 'src/run', 'src/campaigns'], external: true },
   {
-    path: 'src/campaigns/explore',
-    allowed: ['src/core', 'src/run', 'src/campaigns'],
-    types: ['src/report', 'src/environments', 'src/generators'],
-    external: true,
-  },
-  {
-    path: 'src/campaigns/measure',
-    allowed: ['src/core', 'src/run', 'src/campaigns', 'src/campaigns/explore'],
-    external: true,
-  },
-  {
-    path: 'src/campaigns/matrix',
+    path: 'src/catalogue',
     allowed: [
-      'src/core',
+      ...engine,
       'src/run',
-      'src/campaigns',
-      'src/report',
-      ...interfaces,
-      rows,
-      'reports/wording.ts',
-      'knossos-ts',
+      'src/environments',
+      ...implementations,
+      'src/store-api',
+      existingStores,
+      builtIn,
+      'src/index.ts',
+      'src/knossos.ts',
     ],
     external: true,
   },
+  // The only file besides the node program that may import specific plugins.
+  { path: builtIn, allowed: [...engine, 'src/run', ...runnable], external: true },
+  // Campaigns know neither flags nor the terminal. They take wording from the reports, but no reporter.
+  {
+    path: 'src/campaigns',
+    allowed: [
+      ...belowCampaigns,
+      rows,
+      'reports/wording.ts',
+      'reports/shrinkage.ts',
+      'reports/site/running-test.ts',
+      `${real}/process-table.ts`,
+      'src/cli/node-bundle.ts',
+    ],
+    external: true,
+  },
+  { path: 'src/campaigns/measure', allowed: ['src/core', 'src/run', 'src/campaigns'], external: true },
+  { path: 'src/frontend', allowed: [...belowCampaigns, 'src/campaigns', reported], external: true },
   { path: 'systems', allowed: ['src/core', 'src/protocol', 'knossos-ts'], external: false },
   { path: 'systems/stores', allowed: ['src/core', 'src/protocol', 'src/store-api'], external: true },
   {
@@ -129,41 +148,10 @@ export const layers: readonly Layer[] = [
   { path: 'reports', allowed: ['src/core', 'src/report', 'knossos-ts'], external: true },
   {
     path: 'src/cli',
-    allowed: [
-      ...engine,
-      'src/run',
-      'src/campaigns',
-      'src/campaigns/measure',
-      'src/campaigns/shrink',
-      'src/campaigns/explore',
-      'src/campaigns/matrix',
-      'src/environments',
-      ...implementations,
-      // This import is needed to check whether the process of a run is still alive.
-      `${real}/process-table.ts`,
-      unpackedImages,
-      supervisor,
-      'src/store-api',
-      'src/api',
-      reported,
-      existingStores,
-      'src/index.ts',
-      'src/knossos.ts',
-      ...['catalogue', 'node'].map(cliFile),
-    ],
+    allowed: [...belowCampaigns, 'src/campaigns', 'src/campaigns/measure', 'src/frontend', reported, 'src/cli/node.ts'],
     external: true,
   },
-  // The only CLI files that may import specific plugins: the catalogue and the node program.
-  {
-    path: cliFile('catalogue'),
-    allowed: [...engine, 'src/run', 'src/environments', ...implementations, 'src/cli', ...runnable],
-    external: true,
-  },
-  {
-    path: cliFile('node'),
-    allowed: ['src/core', 'src/protocol', nodeRuntime, 'systems/index.ts'],
-    external: true,
-  },
+  { path: 'src/cli/node.ts', allowed: ['src/core', 'src/protocol', nodeRuntime, 'systems/index.ts'], external: true },
   {
     path: 'src/store-api',
     allowed: [
@@ -180,8 +168,13 @@ export const layers: readonly Layer[] = [
   // The API reaches the engine only through a thread, so importing it stays cheap.
   {
     path: 'src/api',
-    allowed: ['src/core', 'src/store-api', 'knossos-ts'],
-    types: ['src/protocol', 'src/report'],
+    allowed: ['src/core', 'src/store-api', 'knossos-ts', 'src/frontend/result.ts'],
+    types: ['src/protocol', 'src/report', 'src/catalogue', 'src/campaigns', 'src/frontend'],
+    external: true,
+  },
+  {
+    path: 'src/api/thread',
+    allowed: [...belowCampaigns, 'src/campaigns', 'src/frontend', 'src/api', reported],
     external: true,
   },
   { path: 'src/main.ts', allowed: ['src/core', 'src/cli'], external: true },
@@ -195,6 +188,7 @@ export const layers: readonly Layer[] = [
       'src/report',
       'src/store-api',
       'src/api',
+      'src/frontend/result.ts',
       'systems/shared',
     ],
     external: false,
@@ -234,7 +228,7 @@ function checkFileReference(layer: Layer, { from, kind }: Reference, target: str
   if (layer.allowed.includes(target)) return null;
   if (isTest(from) && (kind === 'type' || targetLayer.path === layer.path)) return null;
   if (registries.includes(target))
-    return `only the ${target === reported ? 'command line' : 'catalogue'} may import ${target}`;
+    return `only the ${target === reported ? 'front ends' : 'catalogue'} may import ${target}`;
   if (targetLayer.path === layer.path) return null;
   if (targetLayer.path === 'knossos-ts') return 'knossos-ts is imported by its name';
   if (layer.allowed.some((path) => isWithin(path, target) && path.length >= targetLayer.path.length)) return null;

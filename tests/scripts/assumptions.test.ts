@@ -1,7 +1,7 @@
 /** Tests assumptions, default node counts and interrupted broadcasts in complete simulations of a small system. */
 import { describe, expect, it } from 'vitest';
 import { namesVariant } from '../../src/core/nemesis-list.ts';
-import { catalogue } from '../../src/cli/catalogue.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { nodeNames } from '../../src/core/ids.ts';
 import type { Json } from '../../src/core/json.ts';

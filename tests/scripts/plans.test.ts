@@ -1,6 +1,6 @@
 /** Tests that the options and calls of a script file are validated against the system and the workload. */
 import { expect, it } from 'vitest';
-import { catalogue } from '../../src/cli/catalogue.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
 import { instant } from '../../src/core/time.ts';
 import type { RunPlan } from '../../src/run/plan/plan.ts';
 import { resolveScript } from '../../src/run/plan/script-plan.ts';

@@ -1,9 +1,9 @@
 /** A script repeats the run that it was recorded from, whichever options `explore` draws. */
 import { expect, it } from 'vitest';
 import { sampleSize } from '../../knossos-ts/src/testing/sample-size.ts';
-import { catalogue } from '../../src/cli/catalogue.ts';
-import { simulated } from '../../src/cli/execution/environments.ts';
-import { createSwarm } from '../../src/cli/execution/seed-draws.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
+import { simulated } from '../../src/campaigns/environments.ts';
+import { createSwarm } from '../../src/campaigns/explore/seed-draws.ts';
 import { seeded } from '../../src/core/random.ts';
 import { instant, seconds } from '../../src/core/time.ts';
 import { workloadFallbacks } from '../../src/run/plan/options.ts';

@@ -1,5 +1,5 @@
 /** Runs simulations in memory, and records them as scripts. */
-import { catalogue } from '../../src/cli/catalogue.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
 import { type PlanRequest, expand, resolve } from '../../src/run/plan/expand.ts';

@@ -1,6 +1,6 @@
 /** Shrinks one short run for each kind of failure, without worker threads. */
 import { expect, it } from 'vitest';
-import { catalogue } from '../../src/cli/catalogue.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { type PlanRequest, resolve } from '../../src/run/plan/expand.ts';
 import type { RunPlan, Test } from '../../src/run/plan/plan.ts';

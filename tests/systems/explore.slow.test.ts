@@ -1,8 +1,8 @@
 /** Explores a few seeds of every registered system. The nightly workflow explores many more. */
 import { expect, it } from 'vitest';
-import { catalogue } from '../../src/cli/catalogue.ts';
-import { simulated } from '../../src/cli/execution/environments.ts';
-import { createSwarm } from '../../src/cli/execution/seed-draws.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
+import { simulated } from '../../src/campaigns/environments.ts';
+import { createSwarm } from '../../src/campaigns/explore/seed-draws.ts';
 import { recoveryGuarantee } from '../../src/run/drive/recovery.ts';
 import { claimsOf } from '../../src/run/plan/plan.ts';
 import { TempProject } from '../integration/temp-project.ts';

@@ -3,8 +3,8 @@
  * One short run with a light load isolates a node a few times:
  *
  * - If the nodes elect leaders, the estimate is the median time until an isolated leader was replaced.
- * - Otherwise it is the typical period of the messages that timers send, such as retries and gossip. The messages of a
- *   store are opaque, so it gets a default instead.
+ * - Otherwise, for a node program, it is the typical period of the messages that timers send, such as retries and
+ *   gossip. The messages of a store are opaque, so it gets a default instead.
  */
 import { UnsupportedError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -13,9 +13,9 @@ import { type Duration, milliseconds, seconds } from '../../core/time.ts';
 import type { Cluster, Environment, ObservedMessage } from '../../environments/environment.ts';
 import { measureBestLatency } from '../../run/judge/latency.ts';
 import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
-import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
-import { type RunSettings, run } from '../../run/run.ts';
+import { type RunSettings, type FinishedRun, run } from '../../run/run.ts';
+import { type Setup, planTest } from '../run-test.ts';
 import { rounded } from './draw-options.ts';
 import { defaultTimeout } from './draw-program.ts';
 
@@ -40,15 +40,12 @@ export interface Calibration extends Measurements {
 }
 
 /** The bounds of the estimated timeout, in milliseconds. */
-const timeouts = { min: 100, max: 10_000 };
-/** How long to wait for the first leader, and then for a reaction to each isolation. */
-const [maxStartTime, maxIsolationTime] = [seconds(4), milliseconds(timeouts.max)];
+export const timeoutLimits: Readonly<Record<'min' | 'max', number>> = { min: 100, max: 10_000 };
+/** How long to wait for the first leader. */
+const maxStartTime = seconds(4);
 const isolations = 3;
-/** Stores are tuned for real networks, and some take several timeouts to fail over. */
-const maxFailoverTime = seconds(20);
 /** In milliseconds. A slower system may miss the clients' default timeout, so its stalls are not findings. */
 export const maxLatency = 500;
-const faultFreeTime = seconds(15);
 
 export const unsavedRun: Pick<RunSettings, 'resultsFolder' | 'version' | 'program' | 'limits'> = {
   resultsFolder: null,
@@ -57,55 +54,59 @@ export const unsavedRun: Pick<RunSettings, 'resultsFolder' | 'version' | 'progra
   limits: { ...defaultCheckLimits, workers: 0, onlyClaims: true },
 };
 
-/**
- * Returns the request for the calibration run. Its seed is fixed, so that all shards of a campaign get the same result.
- * A store keeps the requested node count, because it may not work with any other.
- */
-export const calibrationRequest = (
-  { system, source, workload, set, nodeCount }: PlanRequest,
-  isStore: boolean,
-): PlanRequest => ({
-  system,
-  source,
-  workload,
-  set,
-  seed: 1,
-  nodeCount: (isStore ? nodeCount : undefined) ?? 3,
-  rate: 2,
-  timeLimit: 60,
-});
+/** Plans the calibration run. Its seed is fixed, so that all shards of a campaign get the same result. */
+export function planCalibration(setup: Setup, nodeCount: number): Test {
+  const { system, source, workload, set } = setup.request;
+  return planTest(
+    { ...setup, request: { system, source, workload, set, seed: 1, nodeCount, rate: 2, timeLimit: 60 } },
+    1,
+  );
+}
+
+interface Method {
+  /** How long to wait for a new leader. */
+  readonly maxWait: Duration;
+  /** Whether the waiting starts only once the cluster is up. */
+  readonly skipsStartup?: boolean;
+  /** If given, it collects the messages of the run. */
+  readonly messages?: ObservedMessage[];
+}
+
+interface Observation extends Pick<Calibration, 'failsOver' | 'findings' | 'restoresState'> {
+  /** The duration of each election, in nanoseconds. */
+  readonly elections: readonly number[];
+  readonly history: FinishedRun['history'];
+}
 
 /**
- * Runs the calibration. `test` is the expanded `calibrationRequest`, and `environment` is the simulation. Rejects with
- * a UsageError if the system does not start, and with an UnsupportedError if the simulation cannot run it.
+ * Runs the calibration in the simulation. Rejects with a UsageError if the system does not start, and with an
+ * UnsupportedError if the simulation cannot run it.
  */
-export async function calibrate(
-  { test, completed, ...saving }: Required<Pick<RunSettings, 'test' | 'completed'>> & Partial<RunSettings>,
-  environment: Environment,
-  signal: AbortSignal,
-): Promise<Calibration> {
+export async function observeElections(
+  settings: Pick<RunSettings, 'test' | 'environment' | 'signal'> & Partial<RunSettings>,
+  method: Method,
+): Promise<Observation> {
+  const { environment, signal } = settings;
+  const { messages } = method;
   const done = new AbortController();
-  const isStore = test.system.kind === 'service';
-  const messages: ObservedMessage[] = [];
   const deployed: { cluster: Cluster; elections: ElectionTimer }[] = [];
   let restoresState = false;
   const deploy: Environment['deploy'] = async (deployment, own) => {
-    const observer = isStore
-      ? {}
-      : { onMessage: (one: ObservedMessage) => void messages.push(one), maxObservedMessages: Infinity };
+    const observer = messages && {
+      onMessage: (one: ObservedMessage) => void messages.push(one),
+      maxObservedMessages: Infinity,
+    };
     const cluster = await environment.deploy({ ...deployment, ...observer }, own);
     const finish = (): void => {
       restoresState = cluster.findings().length === 0 && cluster.restoresSavedState?.() === true;
       done.abort();
     };
-    deployed.push({ cluster, elections: new ElectionTimer(cluster, test, finish) });
+    deployed.push({ cluster, elections: new ElectionTimer(cluster, method, finish) });
     return cluster;
   };
   const { folder, history, report } = await run({
     ...unsavedRun,
-    ...saving,
-    test,
-    completed,
+    ...settings,
     environment: { ...environment, deploy },
     signal: AbortSignal.any([signal, done.signal]),
     onProgress: ({ phase }) => (phase === 'setup' || phase === 'main' ? deployed[0]?.elections.poll() : undefined),
@@ -116,34 +117,38 @@ export async function calibrate(
   if (failure !== undefined)
     throw new UnsupportedError(folder === null ? failure : `${failure}\nThe logs and files are in ${folder.path}`);
   const elections = deployed[0]?.elections.durations ?? [];
-  // The first election often starts without waiting for a timeout, so use its duration only if there was no other
-  // election. Never use it for a store, whose first election is part of its startup.
-  const time =
-    median(elections.slice(1)) ?? (isStore ? null : (elections[0] ?? findTimerPeriod(messages, test.plan.nodes)));
   const failsOver = elections.length > 2 && (report.groups ?? report.fixedRoles) === undefined;
-  const histories = [history];
-  // The failovers may have delayed every call, so a program that seems slow is also measured without faults.
-  if (
-    !isStore &&
-    findings.length === 0 &&
-    !signal.aborted &&
-    measureBestLatency(histories) > milliseconds(maxLatency)
-  ) {
-    const short = { ...test, plan: { ...test.plan, timeLimit: faultFreeTime } };
-    histories.push((await run({ ...unsavedRun, test: short, environment, signal })).history);
-  }
-  const hasServed = histories.flat().some(({ type, process }) => type === 'ok' && process !== 'nemesis');
-  const observed = { failsOver, latency: measureBestLatency(histories) / 1e6, findings, restoresState, hasServed };
-  if (time === null) return { timeout: defaultTimeout, evidence: 'none', ...observed };
-  const timeout = Math.min(timeouts.max, Math.max(timeouts.min, rounded(time / 1e6)));
-  return { timeout, evidence: elections.length > 0 ? 'elections' : 'timers', ...observed };
+  return { elections, history, failsOver, findings, restoresState };
 }
 
-/** Returns how long to wait for a new leader. Returns 0 for a store whose failover cannot be observed. */
-function maxWait({ system, plan }: Test): Duration {
-  if (system.kind !== 'service') return maxIsolationTime;
-  return plan.nodes.length < 3 || system.leadership !== undefined ? seconds(0) : maxFailoverTime;
+/**
+ * Derives the timeout from the elections after the first, which often starts without waiting for a timeout. Without
+ * any, uses `fallback`, in nanoseconds. `others` are the histories of further runs.
+ */
+export function estimate(
+  { elections, history, ...observed }: Observation,
+  fallback: number | null = null,
+  others: readonly FinishedRun['history'][] = [],
+): Calibration {
+  const histories = [history, ...others];
+  const hasServed = histories.flat().some(({ type, process }) => type === 'ok' && process !== 'nemesis');
+  const measured = { ...observed, latency: measureBestLatency(histories) / 1e6, hasServed };
+  const time = median(elections.slice(1)) ?? fallback;
+  if (time === null) return { timeout: defaultTimeout, evidence: 'none', ...measured };
+  const timeout = Math.min(timeoutLimits.max, Math.max(timeoutLimits.min, rounded(time / 1e6)));
+  return { timeout, evidence: elections.length > 0 ? 'elections' : 'timers', ...measured };
 }
+
+/** A result of the calibration. The long form adds its source and how to change it. */
+export interface Remark {
+  readonly short: string;
+  readonly long: string;
+}
+
+export const describeTimeout = ({ timeout, evidence }: Calibration, long: string, advice = ''): Remark => ({
+  short: (evidence === 'none' ? long : `Measured timeout: ${timeout} ms.`) + advice,
+  long: long + advice,
+});
 
 /** Isolates each new leader, or the first node if there is none, and measures the time until the next election. */
 class ElectionTimer {
@@ -159,11 +164,10 @@ class ElectionTimer {
   #highestTerm = -Infinity;
   #isFinished = false;
 
-  constructor(cluster: Cluster, test: Test, finish: () => void) {
+  constructor(cluster: Cluster, { maxWait, skipsStartup }: Method, finish: () => void) {
     this.#cluster = cluster;
-    this.#maxWait = maxWait(test);
-    // A store may have taken a long time to start, so measure from now instead of from time 0.
-    this.#since = test.system.kind === 'service' ? cluster.world.now() : 0;
+    this.#maxWait = maxWait;
+    this.#since = skipsStartup === true ? cluster.world.now() : 0;
     this.#finish = finish;
   }
 

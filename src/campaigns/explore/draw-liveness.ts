@@ -7,25 +7,32 @@ import { inSeconds } from '../../core/time.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { parseNetwork } from '../../run/plan/network.ts';
 import { type Test, durationLimits } from '../../run/plan/plan.ts';
-import { type Measurements, maxLatency } from './calibration.ts';
+import { type Measurements, type Remark, maxLatency } from './calibration.ts';
 import type { SearchPolicy } from './searches.ts';
 
 /** The probability that a minority stays down in the liveness phase. */
 const minorityDown = 0.3;
 /** The number of timeouts that a recovery may take. It allows for a long series of split votes. */
 const maxTimeouts = 40;
-/** In seconds. Stores restart slowly, and reconnect with a backoff that is unrelated to their election timeout. */
-const floors = { program: 30, storeWithFailover: 60, store: 120 };
+
+/**
+ * The floors of the recovery time are in seconds. Stores restart slowly, and reconnect with a backoff that is unrelated
+ * to their election timeout. A node program is often a simple Raft, whose leader repairs a follower's log by one entry
+ * per heartbeat.
+ */
+const programRecovery = { floor: 30, floorWithFailover: 30, entriesPerTimeout: 5, followsChurn: true };
+const storeRecovery = { floor: 120, floorWithFailover: 60, entriesPerTimeout: Infinity, followsChurn: false };
+const recoveryOf = ({ kind }: Test['system']) => (kind === 'program' ? programRecovery : storeRecovery);
 
 /** Returns the shortest recovery time that is derived for the system, in seconds. */
-export function minRecoveryTime({ kind, failoverWithin }: Test['system'], measured: Measurements): number {
-  const floor = floors[kind === 'program' ? 'program' : measured.failsOver ? 'storeWithFailover' : 'store'];
-  const declared = failoverWithin === undefined ? 0 : 10 * inSeconds(failoverWithin);
+function minRecoveryTime(system: Test['system'], measured: Measurements): number {
+  const floor = recoveryOf(system)[measured.failsOver ? 'floorWithFailover' : 'floor'];
+  const declared = system.failoverWithin === undefined ? 0 : 10 * inSeconds(system.failoverWithin);
   return Math.ceil(Math.max(floor, declared, (maxTimeouts * measured.timeout) / 1000));
 }
 
 /** Explains why even a correct system may serve nothing with the user's options, or returns null. */
-export function explainSlowService(base: PlanRequest, { timeout, latency }: Measurements): string | null {
+function explainSlowService(base: PlanRequest, { timeout, latency }: Measurements): string | null {
   const { delay = [0, 0], clientDelay = 0 } = parseNetwork(base.network);
   if (Math.max(delay[1], clientDelay) / 1e6 > Math.min(1000, timeout) / 10) return 'the network is slow (--network)';
   const wait = base.attemptTimeout ?? base.operationTimeout;
@@ -44,16 +51,32 @@ export function drawLiveness(
 ): PlanRequest {
   if (base.liveness !== true) return drawn;
   // See `judgesLastMajority`.
-  const followsChurn = system.kind === 'program' && drawn.quorumChurn !== undefined;
+  const followsChurn = recoveryOf(system).followsChurn && drawn.quorumChurn !== undefined;
   const liveness =
     measured.failsOver && (followsChurn || seeded(drawn.seed).fork('minority down').chance(minorityDown));
   if (base.recoveryTime !== undefined) return { ...drawn, liveness };
   if (policy.isDeep !== true || explainSlowService(base, measured) !== null) return drawn;
   const { timeLimit = 0, rate = 0 } = drawn;
   const backoff = 2 * timeLimit;
-  // A simple Raft leader repairs a follower's log by one entry per heartbeat.
-  const logRepair = system.kind === 'program' ? (rate * timeLimit * measured.timeout) / 1000 / 5 : 0;
+  const logRepair = (rate * timeLimit * measured.timeout) / 1000 / recoveryOf(system).entriesPerTimeout;
   const time = Math.ceil(Math.max(minRecoveryTime(system, measured), backoff, logRepair));
   const recoveryTime = Math.min(time, durationLimits['recovery-time'][1]);
   return { ...drawn, recoveryTime, liveness };
+}
+
+/** Says which stalls a search detects. Returns nothing unless the search derives its recovery times. */
+export function describeRecoveryTime(
+  base: PlanRequest,
+  { system }: Test,
+  policy: SearchPolicy,
+  measured: Measurements,
+): readonly Remark[] {
+  if (policy.isDeep !== true || base.liveness !== true || base.recoveryTime !== undefined) return [];
+  const why = explainSlowService(base, measured);
+  const caveat = `Stalls are not findings, because ${why}. To detect them, use --recovery-time TIME.`;
+  if (why !== null) return [{ short: caveat, long: caveat }];
+  const nodes = measured.failsOver ? 'a healthy majority' : 'the healed cluster';
+  const time = `at least ${minRecoveryTime(system, measured)} s`;
+  const long = `Recovery time: ${nodes} gets ${time} to serve again. To change it, use --recovery-time TIME or --no-liveness.`;
+  return [{ short: `Recovery time: ${time}.`, long }];
 }

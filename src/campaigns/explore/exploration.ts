@@ -1,7 +1,7 @@
 /** Combines the results of an exploration: the verdict, the failures and the coverage. */
-import { type BatchReport, batchReport } from '../batch.ts';
-import type { SeedResult } from '../seed-result.ts';
-import type { Counts, InconclusiveReason, SeedTotals } from '../seed-totals.ts';
+import { type BatchReport, batchReport } from '../seeds/batch.ts';
+import type { SeedResult } from '../seeds/seed-result.ts';
+import type { Counts, InconclusiveReason, SeedTotals } from '../seeds/seed-totals.ts';
 
 export interface Exploration extends BatchReport {
   /** The first failures, in seed order. Without --keep-going there is at most one. */

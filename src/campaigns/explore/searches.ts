@@ -1,8 +1,9 @@
 /**
- * The searches that `--search` selects. Users repeat a search by its seeds, so a released search must keep drawing the
- * same plans (see tests/integration/pinned). To draw something new, add a search to the table.
+ * The searches that `--search` selects. A released search keeps its plans for the reference systems (see
+ * tests/integration/pinned). Those of `deep` for programs and stores depend on measurements, and may change.
  */
 import type { Workload } from '../../generators/workload.ts';
+import type { ExploreOptions } from '../options.ts';
 
 export interface SearchPolicy {
   readonly hasBursts: boolean;
@@ -22,7 +23,7 @@ export interface SearchPolicy {
   readonly isDeep?: boolean;
 }
 
-export type Search = 'deep' | 'focused' | 'mixed' | 'bursts' | 'classic';
+export type Search = NonNullable<ExploreOptions['search']>;
 
 export const searches: { readonly [Name in Search]: SearchPolicy } = {
   deep: { hasBursts: true, churn: 'focused', broadcastBursts: 0.5, beyondClockBound: 0.15, isDeep: true },
@@ -33,7 +34,6 @@ export const searches: { readonly [Name in Search]: SearchPolicy } = {
 };
 
 export const defaultSearch: Search = 'deep';
-export const isSearch = (name: string): name is Search => Object.hasOwn(searches, name);
 
 const rotation = ['keys', 'operations-per-key'];
 const register = [...rotation, 'read', 'write', 'cas', 'hot-key-fraction'];

@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { upgradeFlags } from '../../core/aliases.ts';
 import { seedRange } from '../../run/plan/shard.ts';
-import { type SeedTotals, mergeTotals, emptyTotals } from '../seed-totals.ts';
+import { type SeedTotals, mergeTotals, emptyTotals } from '../seeds/seed-totals.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';

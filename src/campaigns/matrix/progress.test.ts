@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { CommandRecord } from '../../report/run-summary.ts';
-import { type MatrixPlan, Progress, requireSameCells, findInterrupted } from './progress.ts';
+import { type MatrixPlan, type MatrixRecord, Progress, requireSameCells } from './progress.ts';
 import { fakeRow } from './testing/rows.ts';
 
 const plan: MatrixPlan = {
@@ -74,7 +74,7 @@ describe('the progress of a matrix', () => {
   });
 
   it('counts skipped cells as a gap with --fail-on-skip, unless there is a violation', () => {
-    const progress = new Progress({ ...plan, asked: { 'fail-on-skip': true }, own: [0, 1] }, null);
+    const progress = new Progress({ ...plan, failsOnSkip: true, own: [0, 1] }, null);
     progress.add(0, fakeRow('a'));
     progress.skip(1, 'No clocks here.');
     expect(progress.exitCode).toBe(2);
@@ -87,32 +87,9 @@ describe('the progress of a matrix', () => {
   });
 });
 
-describe('resuming', () => {
-  const finished = { ...interrupted(), matrix: { ...plan, rows: [], skipped: [], left: [] } };
-
-  it('picks the newest interrupted matrix', () => {
-    const older = { ...interrupted(), id: 'older' };
-    expect(findInterrupted([older, interrupted(), finished, record], { systems: 'raft' }, 'store')).toEqual(
-      interrupted(),
-    );
-  });
-
-  it('fails if no matrix was interrupted', () => {
-    expect(() => findInterrupted([finished, record], {}, 'night')).toThrow(
-      'There is no interrupted matrix in night. Remove --resume, or choose another --store.',
-    );
-  });
-
-  it('fails if the flags or the cells differ, and names the difference', () => {
-    expect(() => findInterrupted([interrupted()], { systems: 'craq' }, 'store')).toThrow(
-      'The interrupted matrix from 2026-12-01T02:00:00.000Z has --system raft, not --system craq.',
-    );
-    expect(() => findInterrupted([interrupted()], { set: ['x=1', 'y=2'] }, 'store')).toThrow(
-      'has no --set, not --set x=1 --set y=2.',
-    );
-    const earlier = findInterrupted([interrupted()], {}, 'store');
-    requireSameCells(earlier, plan.cells);
-    expect(() => requireSameCells(earlier, ['a', 'b', 'c'])).toThrow('had different cells: d was removed.');
-    expect(() => requireSameCells(earlier, [...plan.cells, 'e'])).toThrow('had different cells: e was added.');
-  });
+it('resuming fails if the cells differ, and names the difference', () => {
+  const earlier = interrupted() as MatrixRecord;
+  requireSameCells(earlier, plan.cells);
+  expect(() => requireSameCells(earlier, ['a', 'b', 'c'])).toThrow('had different cells: d was removed.');
+  expect(() => requireSameCells(earlier, [...plan.cells, 'e'])).toThrow('had different cells: e was added.');
 });

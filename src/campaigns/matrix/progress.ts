@@ -2,13 +2,15 @@
  * Tracks which cells of a matrix have run, were skipped or remain. The command record stores this, so that an
  * interrupted matrix can be resumed.
  */
+import { upgradeTitle } from '../../core/aliases.ts';
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
-import { currentFlagName, upgradeTitle } from '../../core/aliases.ts';
 import type { CommandRecord, Gap, MatrixProgress, RunSummary, Shard } from '../../report/run-summary.ts';
 
 export interface MatrixPlan {
+  /** What the caller needs to resume the matrix. It is only stored. */
   readonly asked: MatrixProgress['asked'];
+  readonly failsOnSkip?: boolean | undefined;
   /** The titles of all cells. */
   readonly cells: readonly string[];
   /** The indexes of the cells that are assigned to this machine, including those that it skips. */
@@ -62,9 +64,9 @@ export class Progress {
    * cells together.
    */
   #gaps(): readonly Gap[] {
-    const { asked, cells, whyLeft } = this.#plan;
+    const { failsOnSkip, cells, whyLeft } = this.#plan;
     const left = this.left.map((cell): Gap => ({ title: cells[cell] ?? '', brief: 'not run', ...whyLeft(cell) }));
-    if (asked['fail-on-skip'] !== true || this.#skipped.size === 0) return left;
+    if (failsOnSkip !== true || this.#skipped.size === 0) return left;
     const sentence =
       `--fail-on-skip was given, and the matrix skipped ${pluralize(this.#skipped.size, 'cell')}. ` +
       'Fix the reason given for each, or select only supported cells, for example with --nemesis.';
@@ -99,41 +101,6 @@ const inOrder = <T>(cells: ReadonlyMap<number, T>): readonly (readonly [number, 
   [...cells].toSorted(([one], [other]) => one - other);
 
 export type MatrixRecord = CommandRecord & { readonly matrix: MatrixProgress };
-
-const isUnfinished = (record: CommandRecord): record is MatrixRecord =>
-  record.matrix !== undefined && record.matrix.left.length > 0;
-
-/**
- * Returns the newest matrix that has cells left to run. `flags` holds the flags that select cells, if the user typed
- * any; they are optional when resuming. Throws a UsageError if there is no such matrix, or if a flag differs from its
- * stored value.
- */
-export function findInterrupted(
-  records: readonly CommandRecord[],
-  flags: MatrixProgress['asked'],
-  store: string,
-): MatrixRecord {
-  const found = records.findLast(isUnfinished);
-  if (found === undefined)
-    throw new UsageError(`There is no interrupted matrix in ${store}. Remove --resume, or choose another --store.`);
-  for (const [flag, value] of Object.entries(flags)) {
-    const before = found.matrix.asked[flag];
-    if (JSON.stringify(before) !== JSON.stringify(value))
-      throw new UsageError(
-        `The interrupted matrix from ${found.startedAt} has ${formatFlag(flag, before)}, not ${formatFlag(flag, value)}. ` +
-          `Remove --${currentFlagName(flag)} to resume that matrix, or remove --resume to start a new one.`,
-      );
-  }
-  return found;
-}
-
-const formatFlag = (flag: string, value: unknown): string =>
-  value === undefined
-    ? `no --${currentFlagName(flag)}`
-    : [value]
-        .flat()
-        .map((one) => `--${currentFlagName(flag)} ${typeof one === 'string' ? one : JSON.stringify(one)}`)
-        .join(' ');
 
 /**
  * Throws a UsageError if the stored flags now select different cells. That happens when the harness or the

@@ -10,7 +10,7 @@ import { type PlanRequest, expand } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { primaryCutOff, withConfinedClients } from '../../run/plan/situations.ts';
 import { type FinishedRun, run } from '../../run/run.ts';
-import { isFailing } from '../seed-result.ts';
+import { isFailing } from '../seeds/seed-result.ts';
 import {
   type MeasurePlan,
   type Measurement,

@@ -19,7 +19,7 @@ import { type OptionSet, systemOptionSets, withFallbacks, workloadFallbacks } fr
 import { minorityAway, noMajority, oneDown } from '../../run/plan/situations.ts';
 import { restrictTo, unsupported } from '../../run/plan/workload-support.ts';
 import { type FinishedRun, type RunSettings, run } from '../../run/run.ts';
-import { isFailing } from '../seed-result.ts';
+import { isFailing } from '../seeds/seed-result.ts';
 import { ownedBy } from '../../core/settings.ts';
 
 /** The settings shared by all runs. The generated page lists them. */

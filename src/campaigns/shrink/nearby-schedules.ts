@@ -7,6 +7,7 @@ import { findFirstIndex } from '../../core/binary-search.ts';
 import { type Random, seeded } from '../../core/random.ts';
 import { type Duration, type Instant, instant, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import type { Environment } from '../../environments/environment.ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type RunPlan, type Test, durationLimits } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
 import { listTiming } from '../../run/script/recorded-failure.ts';
@@ -79,7 +80,7 @@ export async function searchNearby(
 
 /** Alternates between schedules that only scale the times, and random ones. */
 function* nearbySchedules({ plan, system }: Test, script: Script, count: number): Iterable<NearbySchedule> {
-  const isProtocol = system.kind === 'protocol';
+  const isProtocol = !capabilitiesOf(system).isSupervised;
   const scales = listScales(isProtocol || script.ending.kind === 'stop' ? maxScales.any : maxScales.beforeFinalReads);
   const original = { nodes: plan.nodes, concurrency: plan.concurrency, script: { ...script, failed: true as const } };
   const random = seeded(script.seed).fork('nearby');

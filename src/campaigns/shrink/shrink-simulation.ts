@@ -4,20 +4,21 @@
  * same failure in short runs with the same options, and shrinks those too.
  */
 import { UsageError } from '../../core/errors.ts';
-import { inSeconds, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
+import { inSeconds, nanoseconds } from '../../core/time.ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
 import { isUnfoundedRead } from '../../run/explain/incidents/anomalies.ts';
-import { longestTimeout } from '../../run/plan/options.ts';
 import { type RunPlan, type Test, claimsOf, ownClaims } from '../../run/plan/plan.ts';
 import { markFailed } from '../../run/script/recorded-failure.ts';
 import { callsIn, faultsIn } from '../../run/script/script.ts';
-import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
+import { kindOf } from '../kinds/kind-of.ts';
 import { type Candidate, filterDraws, withScript } from './edits.ts';
 import type { Failure } from './failure.ts';
 import {
+  type Pass,
   coarsePasses,
   finePasses,
   finalPasses,
-  type Pass,
   removeIncidentalCauses,
   removeSingleCauses,
 } from './passes.ts';
@@ -25,7 +26,7 @@ import { programPasses } from './program-passes.ts';
 import { type Budget, type Problem, Search, Trials, candidatePlan, withoutRepeats } from './search.ts';
 import type { FailedTrial, RunTrial, TrialRequest } from './trial.ts';
 
-export interface ShrinkOptions {
+export interface SimulationOptions {
   readonly test: Test;
   readonly failure: Failure;
   /** The name of the run in the results folder. */
@@ -56,7 +57,7 @@ const searchRounds = [
 ] as const;
 
 /** Returns the plan of the shrunk run, or null if the run does not have the failure when it is repeated. */
-export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan | null> {
+export async function shrinkSimulation(options: SimulationOptions): Promise<RunPlan | null> {
   const { test, failure, runners, budget, onProgress } = options;
   const { plan } = test;
   let smallest = Infinity;
@@ -66,20 +67,18 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
     const known = { from: options.from, before, isComplete: false };
     onProgress?.(measure(best), () => describePlan(problem, best, result, known, false));
   };
-  const { kind } = test.system;
-  const isSlow = kind !== 'protocol';
+  const { shrinking } = kindOf(test.system);
+  const isSlow = capabilitiesOf(test.system).isSupervised;
   const trials = new Trials(isSlow ? withoutRepeats(runners) : runners, budget);
-  const pace =
-    plan.faultBursts ??
-    ((kind === 'program' && milliseconds(longestTimeout(test.system.options, plan.systemOptions))) || seconds(1));
+  const pace = plan.faultBursts ?? shrinking.pace(test);
   // The first recording is not subject to the budget, so that there is always a result.
   const original = await trials.findFirst([{ plan, failure }]);
   if (original === null) return null;
   // Without the write whose value an operation observed, the run fails in a way that the original did not.
   if (!isUnfoundedRead(original.failed.anomaly)) trials.isSameFailure = (one) => !isUnfoundedRead(one.anomaly);
   const anomaly = plan.shrunk?.anomaly?.before ?? original.failed.anomaly;
-  const readyAt = kind === 'service' ? original.failed.script.actions[0]?.at : undefined;
-  const allows = kind === 'service' ? keepsCluster(plan, readyAt) : claimsChecker(test);
+  const readyAt = shrinking.keepsCluster ? original.failed.script.actions[0]?.at : undefined;
+  const allows = shrinking.keepsCluster ? keepsCluster(plan, readyAt) : claimsChecker(test);
   const problem: Problem = { plan, failure, anomaly, pace, isSlow, readyAt, allows, trials, onChange };
   const replayed = await startSearch(problem, original.failed);
   const others = new OtherRuns(problem);
@@ -89,7 +88,7 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
   if (first === null) return null;
   const before = plan.shrunk?.before ?? measure(replayed?.best ?? { ...plan, script: original.failed.script });
   onChange(first);
-  const best = await findSmallest(first, kind === 'service' ? null : others);
+  const best = await findSmallest(first, shrinking.keepsCluster ? null : others);
   if (!isSlow) await best.apply(removeIncidentalCauses);
   await reduceFinely(best);
   const reducedCost = trials.isOver ? null : cost(best.best);
@@ -100,7 +99,8 @@ export async function shrinkSimulation(options: ShrinkOptions): Promise<RunPlan 
   trials.limit = 1;
   const areNeeded = await removeSingleCauses(best);
   trials.limit = Infinity;
-  const needsFinalReads = kind === 'program' && failure.kind === 'violation' && test.workload.property !== undefined;
+  const needsFinalReads =
+    shrinking.needsFinalReads && failure.kind === 'violation' && test.workload.property !== undefined;
   await restoreFinalReads(best, original.failed.anomaly, needsFinalReads);
   const isComplete = areNeeded && reducedCost !== null && cost(best.best) <= reducedCost;
   return await toPlan(best, { from: options.from, before, isComplete }, areNeeded);

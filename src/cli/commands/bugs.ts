@@ -5,55 +5,51 @@ import { randomInt } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { UsageError, messageOf } from '../../core/errors.ts';
-import { pluralize } from '../../core/format.ts';
-import { inResultsFolder, machineError } from '../../core/machine-error.ts';
+import { stores } from '../../../systems/stores/index.ts';
+import { simulated } from '../../campaigns/environments.ts';
+import { programName } from '../../campaigns/installation.ts';
 import {
-  resume,
   type FoundScoreboard,
   type ScoreboardSettings,
+  resume,
   readScoreboard,
   writeScoreboard,
 } from '../../campaigns/measure/scoreboard-file.ts';
 import {
   type Entry,
+  type BugTarget,
   findEntry,
   runScoreboard,
   seedsPerCampaign,
-  type BugTarget,
   formatCommands,
 } from '../../campaigns/measure/scoreboard.ts';
 import {
+  type Score,
+  type Effort,
   recordPage,
   recordSection,
-  type Score,
   scoreboardExitCode,
   isRepresentative,
   defaultEffort,
   shortCode,
   computeScore,
-  type Effort,
   describeProblem,
   scoreTable,
 } from '../../campaigns/measure/track-record.ts';
+import { defaultResultsFolder } from '../../campaigns/options.ts';
+import { SeedPool } from '../../campaigns/seeds/seed-pool.ts';
+import { requireFile, requireFolder } from '../../campaigns/writable.ts';
+import { UsageError, messageOf } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
+import { inResultsFolder, machineError } from '../../core/machine-error.ts';
+import { type FlagValues, readOptions } from '../../frontend/options/flag.ts';
+import { simulationOnly } from '../../frontend/options/shared-flags.ts';
+import { asSeconds } from '../../frontend/options/values.ts';
+import { type Terminal, interruptible } from '../../frontend/terminal.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
+import { readCount, readNumber, readString } from '../flag-values.ts';
 import { hashBuiltCode } from './code-hash.ts';
-import { simulated } from '../execution/environments.ts';
-import {
-  type FlagValues,
-  readCount,
-  defaultResultsFolder,
-  readNumber,
-  readSeconds,
-  readString,
-} from '../flag-values.ts';
-import { stores } from '../../../systems/stores/index.ts';
-import { requireSimulation } from '../execution/simulation-only.ts';
 import { type PlantedBugRequest, type BugFilter, createTarget, plantedBugs } from './planted-bugs.ts';
-import { programName } from '../program.ts';
-import { SeedPool } from '../execution/seed-pool.ts';
-import { type Terminal, interruptible } from '../terminal.ts';
-import { requireFile, requireFolder } from '../results/writable.ts';
 
 /**
  * The path of the project's track record. The page is updated only if it already exists and the scoreboard ran with at
@@ -72,12 +68,12 @@ function parseFilter(flags: FlagValues): BugFilter {
 }
 
 export async function bugsCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
-  requireSimulation(flags);
+  readOptions<{ env?: 'sim' }>({ env: simulationOnly }, flags);
   const wanted = parseFilter(flags);
   const planted = plantedBugs(wanted);
   const campaigns = readCount(flags, 'campaigns', defaultEffort.campaigns);
   const effort = {
-    campaignSeconds: readCount(flags, 'campaign-seconds', defaultEffort.campaignSeconds, readSeconds),
+    campaignSeconds: readCount(flags, 'campaign-seconds', defaultEffort.campaignSeconds, asSeconds),
     twinRuns: readCount(flags, 'control-runs', defaultEffort.twinRuns),
   };
   const [store, output] = [readString(flags, 'store') ?? defaultResultsFolder, readString(flags, 'output')];

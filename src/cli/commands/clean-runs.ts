@@ -2,15 +2,17 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildListing, latestPerPlan } from '../../../reports/index.ts';
-import { pluralize } from '../../core/format.ts';
+import { defaultResultsFolder } from '../../campaigns/options.ts';
+import { listRunningTests } from '../../campaigns/running-tests.ts';
+import { requireFolder } from '../../campaigns/writable.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
+import type { FlagValues } from '../../frontend/options/flag.ts';
+import { writeIndexPage } from '../../frontend/records/index-page.ts';
+import { loadRecords } from '../../frontend/records/load-records.ts';
+import type { Terminal } from '../../frontend/terminal.ts';
 import { findOldRuns, removeRun, runSize } from '../../run/results/old-runs.ts';
-import { type FlagValues, defaultResultsFolder, readSeconds, readString } from '../flag-values.ts';
-import { loadRecords } from '../results/load-records.ts';
-import { listRunningTests } from '../results/running-tests.ts';
-import { writeIndexPage } from '../results/index-page.ts';
-import type { Terminal } from '../terminal.ts';
-import { requireFolder } from '../results/writable.ts';
+import { readSeconds, readString } from '../flag-values.ts';
 
 const flagsNeedingRuns = ['older-than', 'include-newest', 'dry-run', 'store'];
 

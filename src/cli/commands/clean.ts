@@ -6,9 +6,9 @@ import { requireEngine } from '../../environments/docker/engine.ts';
 import { removeImages } from '../../environments/docker/images/images.ts';
 import { type RunResources, reapDeadRuns } from '../../environments/docker/leftovers.ts';
 import { removeUnpackedImages } from '../../environments/unpacked-images/image-cache.ts';
+import type { FlagValues } from '../../frontend/options/flag.ts';
+import type { Terminal } from '../../frontend/terminal.ts';
 import { checkCleanFlags, cleanRuns } from './clean-runs.ts';
-import type { FlagValues } from '../flag-values.ts';
-import type { Terminal } from '../terminal.ts';
 
 /** Resolves to exit code 255 if something could not be removed. */
 export async function cleanCommand(flags: FlagValues, terminal: Terminal): Promise<number> {

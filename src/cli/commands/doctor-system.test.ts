@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Terminal } from '../terminal.ts';
+import type { Terminal } from '../../frontend/terminal.ts';
 import { doctorSystemCommand } from './doctor-system.ts';
 
 const printed: string[] = [];

@@ -1,28 +1,32 @@
 /** `harness doctor --system`: runs a store twice in simulation, and reports whether the runs are identical. */
-import { formatDuration } from '../../core/time-format.ts';
-import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import { outputLines } from '../../../reports/index.ts';
+import { type Step, describeFirstDifference } from '../../campaigns/explore/determinism.ts';
+import { defaultResultsFolder } from '../../campaigns/options.ts';
+import { buildRequest } from '../../campaigns/request.ts';
+import { planTest, savingSettings } from '../../campaigns/run-test.ts';
+import { catalogue as own } from '../../catalogue/built-in.ts';
+import { loadDefinitions } from '../../catalogue/configuration.ts';
 import { Interruption, UnsupportedError, UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
+import { formatDuration } from '../../core/time-format.ts';
 import { inSeconds, nanoseconds, seconds } from '../../core/time.ts';
+import type { Environment } from '../../environments/environment.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
-import { type Step, describeFirstDifference } from '../../campaigns/explore/determinism.ts';
+import { totalCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
+import { findMachineLimitation, requireSupervisor } from '../../environments/supervisor/supervised-process.ts';
+import { withDefaults } from '../../frontend/options/defaults.ts';
+import { type FlagValues, noChoices, readOptions } from '../../frontend/options/flag.ts';
+import { testFlags } from '../../frontend/options/run-flags.ts';
+import { reportersOfBatches } from '../../frontend/run-reports.ts';
+import { type Terminal, interruptible } from '../../frontend/terminal.ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import type { RunReport } from '../../report/run-report.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { discardRun } from '../../run/results/old-runs.ts';
 import { run, writeReports } from '../../run/run.ts';
-import { outputLines } from '../../../reports/index.ts';
-import type { Environment } from '../../environments/environment.ts';
-import { reportersOfBatches } from '../reporters.ts';
-import type { RunReport } from '../../report/run-report.ts';
-import { findMachineLimitation, requireSupervisor } from '../../environments/supervisor/supervised-process.ts';
-import { totalCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
-import { catalogue as own } from '../catalogue.ts';
-import { configure } from '../configuration.ts';
-import { readRequest } from '../execution/request.ts';
-import { planTest, savingSettings } from '../execution/run-test.ts';
-import { type FlagValues, defaultResultsFolder, readNumber, readString } from '../flag-values.ts';
-import { type Terminal, interruptible } from '../terminal.ts';
+import { readString } from '../flag-values.ts';
 
 /** The output of `--json`. */
 export interface Diagnosis {
@@ -69,10 +73,12 @@ interface Trial {
 export async function doctorSystemCommand(given: FlagValues, { print, note }: Terminal): Promise<number> {
   if ((readString(given, 'env') ?? 'sim') !== 'sim')
     throw new UsageError('doctor tries a system only in simulation. Remove --env.');
-  const { catalogue, flags, source } = await configure(given, own);
-  const { system, workload, nodeCount: requested, set } = readRequest(flags, Object.keys(catalogue.systems));
+  const options = readOptions(testFlags(noChoices), given);
+  const definitions = await loadDefinitions(options, own);
+  const { catalogue, source } = definitions;
+  const { system, workload, nodeCount: requested, set } = buildRequest(withDefaults(options, definitions), definitions);
   const nodeCount = requested ?? catalogue.systems[system]?.nodeCount ?? 3;
-  const seed = readNumber(given, 'seed') ?? 1;
+  const seed = options.seed ?? 1;
   // A fault lasts for two failovers.
   const timeLimit = Math.max(10, 5 * inSeconds(catalogue.systems[system]?.failoverWithin ?? seconds(0)));
   // Most nemeses need a node without another fault, so on a single node they must take turns.

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { supported, unsupported, unusable } from '../../environments/capabilities.ts';
 import type { Capabilities } from '../../environments/capabilities.ts';
 import { doctorCommand, formatCapabilities } from './doctor.ts';
-import type { Terminal } from '../terminal.ts';
+import type { Terminal } from '../../frontend/terminal.ts';
 
 describe('the output of harness doctor', () => {
   it('shows the result for each fault, and a fix for unavailable ones', () => {

@@ -1,17 +1,18 @@
 /** `harness doctor`: probes every environment and fault, and explains how to fix the ones that do not work here. */
+import { isWindows, noNodesOnWindows } from '../../campaigns/installation.ts';
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
+import { type FaultSupport, type Capabilities, unusable } from '../../environments/capabilities.ts';
 import { dockerCapabilities } from '../../environments/docker/docker-capabilities.ts';
 import { type PullPolicy, resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
-import { type FaultSupport, type Capabilities, unusable } from '../../environments/capabilities.ts';
 import { localCapabilities } from '../../environments/local/local-capabilities.ts';
 import { simulatedCapabilities } from '../../environments/simulation/simulation.ts';
-import { describeSupervisor } from '../../environments/supervisor/supervised-process.ts';
 import { findServerLimitation } from '../../environments/supervisor/server-support.ts';
+import { describeSupervisor } from '../../environments/supervisor/supervised-process.ts';
+import type { FlagValues } from '../../frontend/options/flag.ts';
+import { type Terminal, interruptible } from '../../frontend/terminal.ts';
 import { wrap } from '../columns.ts';
-import { type FlagValues, readString } from '../flag-values.ts';
-import { isWindows, noNodesOnWindows } from '../program.ts';
-import { type Terminal, interruptible } from '../terminal.ts';
+import { readString } from '../flag-values.ts';
 
 type Probe = (progress: (line: string) => void, signal: AbortSignal, pull: PullPolicy) => Promise<Capabilities>;
 

@@ -3,8 +3,9 @@ import { UsageError } from '../../core/errors.ts';
 import { requireEngine } from '../../environments/docker/engine.ts';
 import { imageSizes, ensureImages } from '../../environments/docker/images/images.ts';
 import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
-import { type FlagValues, readString } from '../flag-values.ts';
-import { type Terminal, interruptible } from '../terminal.ts';
+import type { FlagValues } from '../../frontend/options/flag.ts';
+import { type Terminal, interruptible } from '../../frontend/terminal.ts';
+import { readString } from '../flag-values.ts';
 
 /** Resolves to exit code 0, or rejects with a UsageError that explains the fix. */
 export async function imagesCommand(flags: FlagValues, { print, note }: Terminal): Promise<number> {

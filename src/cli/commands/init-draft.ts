@@ -6,7 +6,7 @@ import { isUsageError } from '../../core/errors.ts';
 import { readProject } from '../../environments/docker/compose/read-project.ts';
 import { requireIsolation } from '../../environments/docker/compose/refusals.ts';
 import { defineStore } from '../../store-api/define-store.ts';
-import { describeServices, nameAfterFolder } from '../compose-store.ts';
+import { describeServices, nameAfterFolder } from '../../catalogue/compose-store.ts';
 import { readLastStage } from './init-dockerfile.ts';
 
 export interface Draft {

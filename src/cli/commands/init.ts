@@ -2,8 +2,8 @@
 import { copyFileSync, lstatSync, writeFileSync } from 'node:fs';
 import { UsageError } from '../../core/errors.ts';
 import { defaultConfigFiles } from '../../run/plan/plan.ts';
-import { programName } from '../program.ts';
-import type { Terminal } from '../terminal.ts';
+import { programName } from '../../campaigns/installation.ts';
+import type { Terminal } from '../../frontend/terminal.ts';
 import { type Draft, draftStore, renderDraft } from './init-draft.ts';
 
 const configuration = 'harness.config.mjs';

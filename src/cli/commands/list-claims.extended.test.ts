@@ -1,8 +1,8 @@
 /** Tests the measurements behind the consistency page. */
 import { describe, expect, it } from 'vitest';
 import { measure, workloadsFor } from '../../campaigns/measure/measure.ts';
-import { catalogue } from '../catalogue.ts';
-import { simulated } from '../execution/environments.ts';
+import { catalogue } from '../../catalogue/built-in.ts';
+import { simulated } from '../../campaigns/environments.ts';
 
 describe('a measurement', () => {
   const { environment, reason } = simulated();

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { claimsTable, formatMinNodes } from '../../campaigns/measure/claims-table.ts';
 import { listOptionSets } from '../../campaigns/measure/measure.ts';
-import { catalogue } from '../catalogue.ts';
+import { catalogue } from '../../catalogue/built-in.ts';
 import { listCommand } from './list.ts';
 
 const page = readFileSync(new URL('../../../docs/generated/consistency.md', import.meta.url), 'utf8');

@@ -4,20 +4,21 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageError } from '../../core/errors.ts';
-import { unknownName } from '../../core/suggest.ts';
+import { simulated } from '../../campaigns/environments.ts';
+import { programName } from '../../campaigns/installation.ts';
 import { capPage } from '../../campaigns/measure/cap-page.ts';
 import { measureCap } from '../../campaigns/measure/cap.ts';
 import { claimsTable } from '../../campaigns/measure/claims-table.ts';
 import { consistencyPage } from '../../campaigns/measure/consistency-page.ts';
 import { type MeasurePlan, type Measurement, listOptionSets, measure } from '../../campaigns/measure/measure.ts';
+import { requireFile } from '../../campaigns/writable.ts';
+import { catalogue } from '../../catalogue/built-in.ts';
+import { UsageError } from '../../core/errors.ts';
+import { unknownName } from '../../core/suggest.ts';
+import type { FlagValues } from '../../frontend/options/flag.ts';
+import { type Terminal, interruptible } from '../../frontend/terminal.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
-import { catalogue } from '../catalogue.ts';
-import { simulated } from '../execution/environments.ts';
-import { type FlagValues, readCount, readString } from '../flag-values.ts';
-import { programName } from '../program.ts';
-import { type Terminal, interruptible } from '../terminal.ts';
-import { requireFile } from '../results/writable.ts';
+import { readCount, readString } from '../flag-values.ts';
 
 /** A fixed seed, so that the page changes only with the code. */
 const defaultSeed = 1;

@@ -3,7 +3,7 @@ import type { Workload } from '../../generators/workload.ts';
 import type { Nemesis, NemesisVariant } from '../../nemesis/nemesis.ts';
 import type { Bug, OptionDefinition, System } from '../../protocol/system.ts';
 import type { Reporter } from '../../report/reporter.ts';
-import { catalogue } from '../catalogue.ts';
+import { catalogue } from '../../catalogue/built-in.ts';
 import { type Section, formatSections, wrap } from '../columns.ts';
 
 /** The output of `harness list --json`. */

@@ -1,20 +1,21 @@
 /**
  * `harness list`: lists the built-in and configured systems, workloads, nemeses and reports, or describes one of them.
  */
+import { catalogue as own, maelstromWorkloads } from '../../catalogue/built-in.ts';
+import { type Definitions, loadDefinitions } from '../../catalogue/configuration.ts';
 import { UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
+import type { FlagValues } from '../../frontend/options/flag.ts';
+import { reporters } from '../../frontend/run-reports.ts';
+import type { Terminal } from '../../frontend/terminal.ts';
 import type { Workload } from '../../generators/workload.ts';
-import { defaultNodeCount } from '../../run/plan/plan.ts';
 import type { OptionDefinition } from '../../protocol/system.ts';
-import { catalogue as own, maelstromWorkloads } from '../catalogue.ts';
+import { defaultNodeCount } from '../../run/plan/plan.ts';
 import { terminalWidth } from '../columns.ts';
-import { type Configured, configure } from '../configuration.ts';
-import { type FlagValues, readString } from '../flag-values.ts';
+import { readString } from '../flag-values.ts';
 import { listCap, listClaims } from './list-claims.ts';
 import { type Listing, formatDetails, formatOverview } from './list-text.ts';
-import { reporters } from '../reporters.ts';
-import type { Terminal } from '../terminal.ts';
 
 /** Resolves to the exit code. */
 export async function listCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
@@ -31,16 +32,16 @@ export async function listCommand(flags: FlagValues, terminal: Terminal): Promis
   return 0;
 }
 
-type Available = Pick<Configured, 'catalogue' | 'reports'>;
+type Available = Pick<Definitions, 'catalogue' | 'config'>;
 
 /** If the configuration is invalid, prints the error and returns only the built-in parts. */
 async function loadAvailable(note: Terminal['note']): Promise<Available> {
   try {
-    return await configure({}, own);
+    return await loadDefinitions({}, own);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     note(error.message);
-    return { catalogue: own, reports: [] };
+    return { catalogue: own, config: {} };
   }
 }
 
@@ -65,7 +66,7 @@ function filterByName(name: string, { systems, workloads, programWorkloads, neme
  * size.
  */
 
-function buildListing({ catalogue: { systems, workloads, nemeses }, reports }: Available): Listing {
+function buildListing({ catalogue: { systems, workloads, nemeses }, config: { reports = [] } }: Available): Listing {
   return {
     systems: Object.values(systems).map((system) => ({
       name: system.name,

@@ -1,15 +1,17 @@
 /** `harness logs`: prints the logs of all nodes in time order, up to an incident or for the whole run. */
 import { printable } from 'knossos-ts';
 import { type LogEntry, getIncidentFaults, getIncidents, mergeLog } from '../../../reports/index.ts';
+import { defaultResultsFolder } from '../../campaigns/options.ts';
+import { locateRun, readPlan, readReport } from '../../campaigns/replay/saved-run.ts';
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import { logMessage } from '../../core/log-message.ts';
+import type { FlagValues } from '../../frontend/options/flag.ts';
+import type { Terminal } from '../../frontend/terminal.ts';
 import type { LogLine } from '../../report/incident.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { createLogReader } from '../../run/results/node-logs.ts';
-import { type FlagValues, defaultResultsFolder, readCount, readString } from '../flag-values.ts';
-import type { Terminal } from '../terminal.ts';
-import { locateRun, readPlan, readReport } from './saved-run.ts';
+import { readCount, readString } from '../flag-values.ts';
 
 export async function logsCommand(flags: FlagValues, { print, note }: Terminal): Promise<number> {
   const path = locateRun(readString(flags, 'path'), readString(flags, 'store') ?? defaultResultsFolder);

@@ -1,15 +1,6 @@
 /** The flags of `harness maelstrom`, which are those of Maelstrom and of Jepsen's command line. */
-import {
-  type Flag,
-  type Flags,
-  availability,
-  inGroup,
-  latencyFlags,
-  logFlags,
-  toggle,
-  topology,
-  withValue,
-} from '../flag-definitions.ts';
+import { type Flag, type Flags, inGroup, toggle, withValue } from '../../frontend/options/flag.ts';
+import { availability, latencyFlags, logFlags, topology } from '../../frontend/options/run-flags.ts';
 
 const ignored = (flag: Flag): Flag => ({ ...flag, isHidden: true });
 

@@ -2,12 +2,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { buildRequest } from '../../campaigns/request.ts';
+import { programCatalogue } from '../../catalogue/built-in.ts';
+import { type FlagValues, noChoices, readOptions } from '../../frontend/options/flag.ts';
+import { withFormerFlags } from '../../frontend/options/former-flags.ts';
+import { testFlags } from '../../frontend/options/run-flags.ts';
 import { repeatCommand } from '../../run/plan/command.ts';
 import { expand } from '../../run/plan/expand.ts';
-import { programCatalogue } from '../catalogue.ts';
 import { commands } from '../commands.ts';
-import { readRequest } from '../execution/request.ts';
-import type { FlagValues } from '../flag-values.ts';
 import { parseFlags } from '../parse.ts';
 import { maelstromFlags } from './maelstrom-flags.ts';
 import { toTestFlags } from './maelstrom.ts';
@@ -25,8 +27,15 @@ function translate(line: string): readonly string[] {
   const flags = toTestFlags(parse(`--bin node --seed 1 ${line}`), (text) => notes.push(text));
   const catalogue = programCatalogue('node', { path: 'node', args: [] });
   const local = { name: 'local', reason: '', faults: new Set<never>() } as const;
-  const test = expand(readRequest({ ...flags, system: 'node' }, []), local, catalogue);
-  return [repeatCommand(test, '').replace(' test --system node ', '').replace(' --env local --seed 1', ''), ...notes];
+  const options = withFormerFlags(readOptions(testFlags(noChoices), flags));
+  const source = { flag: 'bin', path: '/node', defaults: [] } as const;
+  const test = expand(buildRequest(options, { system: 'node', catalogue, config: {}, source }), local, catalogue);
+  return [
+    repeatCommand(test, '')
+      .replace(/^ test --bin \S+ /, '')
+      .replace(' --env local --seed 1', ''),
+    ...notes,
+  ];
 }
 
 it.each([

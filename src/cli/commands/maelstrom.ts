@@ -2,12 +2,14 @@
 import { readFileSync } from 'node:fs';
 import { StartupError, UsageError, messageOf } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
-import { impliesTransactionModel } from '../../run/judge/transactions.ts';
-import { durationLimits, rateLimits } from '../../run/plan/plan.ts';
+import { type FlagValues, noChoices, readOptions } from '../../frontend/options/flag.ts';
+import { testFlags } from '../../frontend/options/run-flags.ts';
+import type { Terminal } from '../../frontend/terminal.ts';
 import { anyTransactionModels, findGuarantee } from '../../protocol/system.ts';
 import type { Reporter } from '../../report/reporter.ts';
-import { type FlagValues, readCount, readNumber, readSeconds, readString } from '../flag-values.ts';
-import type { Terminal } from '../terminal.ts';
+import { impliesTransactionModel } from '../../run/judge/transactions.ts';
+import { durationLimits, rateLimits } from '../../run/plan/plan.ts';
+import { readCount, readNumber, readSeconds, readString } from '../flag-values.ts';
 
 /** Maelstrom's exit code if a node dies, or does not complete its setup. */
 const deadNodeCode = 255;
@@ -26,11 +28,11 @@ export async function maelstromCommand(flags: FlagValues, terminal: Terminal): P
       hasDeadNode ||= findings.some(({ kind }) => kind === 'exit');
     },
   };
-  const { testCommand } = await import('./test.ts');
+  const { showTest } = await import('../../frontend/test.ts');
   try {
     // Maelstrom always prints its statistics, and the challenges set targets for them.
-    const { exitCode } = await testCommand(
-      toTestFlags({ ...flags, args }, terminal.note),
+    const { exitCode } = await showTest(
+      readOptions(testFlags(noChoices), toTestFlags({ ...flags, args }, terminal.note)),
       { ...terminal, verbose: true },
       [findDeadNodes],
     );

@@ -4,47 +4,51 @@
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { sep } from 'node:path';
-import { UsageError } from '../../core/errors.ts';
-import { pluralize } from '../../core/format.ts';
-import { machineError, inResultsFolder } from '../../core/machine-error.ts';
 import { judgeExploration } from '../../campaigns/explore/exploration.ts';
 import {
+  type ShardResult,
   readShardResult,
   countRemainingSeeds,
-  type ShardResult,
   mergeShardResults,
 } from '../../campaigns/explore/shard-result.ts';
-import { formatShard } from '../../run/plan/shard.ts';
-import { type Moved, copyResults, withMovedFolders } from '../../run/results/merge.ts';
-import { readRecords, recordsFolder, removeRecords } from '../../run/results/records.ts';
-import { linkRuns } from '../../run/results/run-folders.ts';
+import { judgeWithinBudget } from '../../campaigns/explore/time-budget.ts';
+import { resumeCommand } from '../../campaigns/matrix/matrix.ts';
 import { type MatrixPlan, Progress } from '../../campaigns/matrix/progress.ts';
 import {
-  describeGaps,
   type StoredShard,
+  type ShardGroup,
+  describeGaps,
   groupShards,
   describeMissing,
   describeUnfinished,
-  type ShardGroup,
 } from '../../campaigns/matrix/shards.ts';
-import type { CommandRecord } from '../../report/run-summary.ts';
-import { type RemainingSeeds, campaignRow } from '../execution/campaign-row.ts';
+import { defaultResultsFolder } from '../../campaigns/options.ts';
+import { formatRunCommand } from '../../campaigns/run-test.ts';
+import { type RemainingSeeds, campaignRow } from '../../campaigns/seeds/campaign-row.ts';
+import { requireFolder } from '../../campaigns/writable.ts';
+import { UsageError } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
+import { machineError, inResultsFolder } from '../../core/machine-error.ts';
 import {
   type SavedFailure,
   formatDetails,
   formatJson,
   formatVerdict,
   locateShrunkRun,
-} from '../execution/campaign-text.ts';
-import type { CommandRows } from '../results/command-rows.ts';
-import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
-import { resumeCommand, showMatrix } from './matrix-run.ts';
-import { formatRunCommand } from '../execution/run-test.ts';
-import { createCommandRows } from '../results/row-reporters.ts';
-import type { Terminal } from '../terminal.ts';
-import { judgeWithinBudget } from '../execution/time-budget.ts';
-import { formatCommand, singleSeedCommand } from '../execution/work-flags.ts';
-import { requireFolder } from '../results/writable.ts';
+} from '../../frontend/campaign-text.ts';
+import { type FlagValues, readOptions } from '../../frontend/options/flag.ts';
+import { formatCommand, singleSeedCommand } from '../../frontend/options/work-flags.ts';
+import type { CommandRows } from '../../frontend/records/command-rows.ts';
+import { createCommandRows } from '../../frontend/records/row-reporters.ts';
+import type { Terminal } from '../../frontend/terminal.ts';
+import type { CommandRecord } from '../../report/run-summary.ts';
+import { formatShard } from '../../run/plan/shard.ts';
+import { type Moved, copyResults, withMovedFolders } from '../../run/results/merge.ts';
+import { readRecords, recordsFolder, removeRecords } from '../../run/results/records.ts';
+import { linkRuns } from '../../run/results/run-folders.ts';
+import { mergeFlags } from '../flag-definitions.ts';
+import { readString } from '../flag-values.ts';
+import { showMatrix } from './matrix.ts';
 
 export async function mergeCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   const stores = parseInputs(flags['stores']);
@@ -161,7 +165,7 @@ async function judgeShards(
     store,
     record: { ...record, rows: record.rows.map((row) => withMovedFolders(row, moved.get(store) ?? new Map())) },
   }));
-  const rows = createCommandRows(command, flags, terminal);
+  const rows = createCommandRows(command, readOptions(mergeFlags, flags), terminal);
   const json = flags['json'] === true;
   if (command !== 'matrix')
     return await judgeExplorationShards(relocated, group, rows, timing, {
@@ -170,9 +174,13 @@ async function judgeShards(
       json: json ? terminal.print : null,
     });
   const repeat = resumeCommand(target);
-  const asked = { ...first.record.matrix?.asked, ...(flags['fail-on-skip'] === true ? { 'fail-on-skip': true } : {}) };
+  const asked: FlagValues = {
+    ...first.record.matrix?.asked,
+    ...(flags['fail-on-skip'] === true ? { 'fail-on-skip': true } : {}),
+  };
   const record = await judgeMatrixShards(relocated, rows, timing, {
     asked,
+    failsOnSkip: asked['fail-on-skip'] === true,
     cells: first.record.matrix?.cells ?? [],
     whyLeft: (cell) => ({ sentence: whyLeft(cell, group), repeat }),
   });
@@ -193,7 +201,7 @@ async function judgeMatrixShards(
   shards: RelocatedShards,
   rows: CommandRows,
   timing: Timing,
-  plan: Pick<MatrixPlan, 'asked' | 'cells' | 'whyLeft'>,
+  plan: Pick<MatrixPlan, 'asked' | 'failsOnSkip' | 'cells' | 'whyLeft'>,
 ): Promise<CommandRecord> {
   const progress = new Progress({ ...plan, own: [...plan.cells.keys()], shard: null }, null);
   for (const { record } of shards) {

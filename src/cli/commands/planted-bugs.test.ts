@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { claimsOf } from '../../run/plan/plan.ts';
-import { catalogue } from '../catalogue.ts';
-import { simulated } from '../execution/environments.ts';
+import { catalogue } from '../../catalogue/built-in.ts';
+import { simulated } from '../../campaigns/environments.ts';
 import { type PlantedBugRequest, plantedBugs, drawRequests } from './planted-bugs.ts';
-import { planTest } from '../execution/run-test.ts';
+import { planTest } from '../../campaigns/run-test.ts';
 
 const chosen = simulated();
 const seeds = Array.from({ length: 50 }, (_, index) => index + 1);

@@ -5,12 +5,12 @@ import { defaultSearch } from '../../campaigns/explore/searches.ts';
 import type { BugTarget } from '../../campaigns/measure/scoreboard.ts';
 import { repeatCommand } from '../../run/plan/command.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
-import { catalogue } from '../catalogue.ts';
-import type { ChosenEnvironment } from '../execution/environments.ts';
-import { createSwarm } from '../execution/seed-draws.ts';
-import { programName } from '../program.ts';
-import type { SeedPool } from '../execution/seed-pool.ts';
-import { planTest } from '../execution/run-test.ts';
+import { catalogue } from '../../catalogue/built-in.ts';
+import type { ChosenEnvironment } from '../../campaigns/environments.ts';
+import { createSwarm } from '../../campaigns/explore/seed-draws.ts';
+import { programName } from '../../campaigns/installation.ts';
+import type { SeedPool } from '../../campaigns/seeds/seed-pool.ts';
+import { planTest } from '../../campaigns/run-test.ts';
 import { ownedBy } from '../../core/settings.ts';
 
 export interface PlantedBugRequest {

@@ -1,14 +1,16 @@
 /** `harness runs`: lists saved results by command, newest first. */
 import { existsSync } from 'node:fs';
-import { pluralize } from '../../core/format.ts';
 import { briefLine, describeChanges, formatDate, formatSeeds, formatSentence } from '../../../reports/index.ts';
+import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { UsageError } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
 import { unknownName } from '../../core/suggest.ts';
+import type { FlagValues } from '../../frontend/options/flag.ts';
+import { loadRecords } from '../../frontend/records/load-records.ts';
+import type { Terminal } from '../../frontend/terminal.ts';
 import { type Change, findChanges } from '../../report/changes.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
-import { type FlagValues, readCount, defaultResultsFolder, readString } from '../flag-values.ts';
-import { loadRecords } from '../results/load-records.ts';
-import type { Terminal } from '../terminal.ts';
+import { readCount, readString } from '../flag-values.ts';
 
 const verdicts: { readonly [verdict: string]: RunSummary['exitCode'] } = { passed: 0, failed: 1, undecided: 2 };
 

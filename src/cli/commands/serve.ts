@@ -3,14 +3,16 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { type Running } from '../../../reports/index.ts';
+import type { Running } from '../../../reports/index.ts';
+import { defaultResultsFolder } from '../../campaigns/options.ts';
+import { listRunningTests } from '../../campaigns/running-tests.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
+import type { FlagValues } from '../../frontend/options/flag.ts';
+import { renderIndexPage } from '../../frontend/records/index-page.ts';
+import { type Terminal, interruptible } from '../../frontend/terminal.ts';
 import { recordsChangedAt } from '../../run/results/records.ts';
-import { type FlagValues, defaultResultsFolder, readNumber, readString } from '../flag-values.ts';
-import { listRunningTests } from '../results/running-tests.ts';
-import { renderIndexPage } from '../results/index-page.ts';
+import { readNumber, readString } from '../flag-values.ts';
 import { createResultsServer } from './serve-http.ts';
-import { type Terminal, interruptible } from '../terminal.ts';
 
 export async function serveCommand(flags: FlagValues, { print, note }: Terminal): Promise<number> {
   const store = readString(flags, 'store') ?? defaultResultsFolder;

@@ -4,7 +4,7 @@ import { quote } from '../../run/plan/command.ts';
 import { scriptFile } from '../../run/results/stored-plan.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
-import { formatRunCommand } from '../execution/run-test.ts';
+import { formatRunCommand } from '../../campaigns/run-test.ts';
 
 interface ShrunkRun {
   /** Null if the run could not be saved. */

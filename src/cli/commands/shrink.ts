@@ -1,46 +1,66 @@
-/** `harness shrink`: reduces a failed run to a smaller run with the same kind of failure. */
-import { UsageError } from '../../core/errors.ts';
-import { quote } from '../../run/plan/command.ts';
-import { findFailure, requireShrinkable } from '../../campaigns/shrink/failure.ts';
-import { type FlagValues, readSeconds, readString } from '../flag-values.ts';
-import { programName } from '../program.ts';
-import type { Terminal } from '../terminal.ts';
-import { type FailedRun, type SavedRun, openSavedRun } from './saved-run.ts';
+/** `harness shrink`: runs `shrink`, and prints its events and its result. */
+import { findChangedBinaries, formatBinariesRow } from '../../campaigns/replay/changed-binaries.ts';
+import { openSavedRun } from '../../campaigns/replay/saved-run.ts';
+import { formatRunCommand } from '../../campaigns/run-test.ts';
+import type { ShrunkSchedule } from '../../campaigns/shrink/schedule-search.ts';
+import { shrink } from '../../campaigns/shrink/shrink.ts';
+import { pluralize } from '../../core/format.ts';
+import { type FlagValues, readOptions } from '../../frontend/options/flag.ts';
+import { shrinkFlags } from '../../frontend/options/saved-run-flags.ts';
+import { linkShrunkRun } from '../../frontend/records/update-verdict.ts';
+import { showRun } from '../../frontend/run-reports.ts';
+import { showEvents } from '../../frontend/show-events.ts';
+import { type Terminal, interruptible } from '../../frontend/terminal.ts';
+import type { FinishedRun } from '../../run/run.ts';
+import { readString } from '../flag-values.ts';
+import { describeNextSteps } from './shrink-advice.ts';
 
 export async function shrinkCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
-  const timeLimit = readTimeLimit(flags);
-  const saved = await openSavedRun(flags);
-  if (saved.plan.environment !== 'sim')
-    return await (
-      await import('./shrink-real.ts')
-    ).shrinkOnRealNodes(requireFailure(saved), timeLimit, flags, terminal);
-  // A script file has no results, so its failure is found by running it.
-  const failure = saved.report === null ? null : requireFailure(saved).failure;
-  return await (await import('./shrink-simulated.ts')).shrinkSimulatedRun(saved, failure, timeLimit, flags, terminal);
-}
-
-const maxTimeLimit = 86_400;
-
-/** Returns the time limit in seconds, or undefined for the default of the run's environment. */
-function readTimeLimit(flags: FlagValues): number | undefined {
-  const seconds = readSeconds(flags, 'time-limit');
-  if (seconds === undefined || (seconds > 0 && seconds <= maxTimeLimit)) return seconds;
-  throw new UsageError(
-    `--time-limit must be above 0 and at most ${maxTimeLimit} seconds, for example 5m; got "${readString(flags, 'time-limit')}".`,
+  const options = readOptions(shrinkFlags, flags);
+  const saved = await openSavedRun(readString(flags, 'path'), options);
+  const { json } = options;
+  const { plan, reports, store } = saved;
+  const isSimulated = plan.environment === 'sim';
+  const observer = {
+    // Each real run prints a line too, so its progress is rarely needed.
+    emit: await showEvents(terminal, { progressEvery: isSimulated ? 5_000 : 60_000 }),
+    writeReports: (run: FinishedRun) => showRun({ terminal, reports, json }, run),
+  };
+  const interruption = `Interrupted: ${isSimulated ? '' : 'stopping the nodes, then '}saving the smallest failing run so far.`;
+  const result = await interruptible(terminal, (signal) => shrink(saved, options, observer, signal), interruption);
+  if (result.kind === 'none') {
+    const { outcome } = result;
+    terminal.print(json === true ? JSON.stringify({ outcome, shrunk: null }, null, 2) : outcome.headline);
+    return outcome.exitCode;
+  }
+  const { run, evidence } = result;
+  const print = json === true ? terminal.note : terminal.print;
+  const changed = isSimulated ? findChangedBinaries(saved.versions, run.report.versions) : null;
+  for (const line of formatBinariesRow(changed ?? [])) print(line);
+  linkShrunkRun(store, run, terminal.note);
+  if (run.saveError !== null) terminal.note(`The shrunk run could not be saved: ${run.saveError}`);
+  for (const line of describeNextSteps(run, store)) print(line);
+  if (evidence === undefined) return run.report.outcome.exitCode;
+  const sentences = describeEvidence(evidence);
+  if (sentences.length > 0) print(sentences.join(terminal.verbose === true ? '\n' : ' '));
+  print(
+    `To measure how often the shrunk run fails: ${formatRunCommand('replay', run.folder?.path ?? '', saved)} --repeat 10`,
   );
+  return run.report.outcome.exitCode;
 }
 
-function requireFailure(saved: SavedRun): FailedRun {
-  const { path, report } = saved;
-  if (report === null)
-    throw new UsageError(
-      `${path} has no readable results.json, so its failure is unknown. Check it first: ${programName()} check ${quote(path)}`,
-    );
-  const failure = findFailure(report);
-  if (failure === null)
-    throw new UsageError(
-      `${path} did not fail, so there is nothing to shrink. To list the failed runs: ${programName()} runs --verdict failed`,
-    );
-  requireShrinkable(failure, saved.plan);
-  return { ...saved, report, failure };
+/** Lists the run counts that show why each fault in `neededFaults` is needed. */
+function describeEvidence({ run, recurrence, faults }: ShrunkSchedule<FinishedRun>): readonly string[] {
+  const { failures, runs } = recurrence;
+  const repeats =
+    runs === 0 ? [] : [`When the shrunk run was repeated, it failed in ${failures} of ${pluralize(runs, 'run')}.`];
+  const tested = run.report.faults.slice(0, faults.length).map(({ nemesis, targets }, index) => {
+    const { passesWithout = 0, isNeeded = false } = faults[index] ?? {};
+    if (passesWithout === 0) return `Not tested: ${nemesis} ${targets}.`;
+    const passes = `${pluralize(passesWithout, 'run')} without it passed`;
+    return isNeeded
+      ? `Needed: ${nemesis} ${targets}; ${passes}.`
+      : `Not shown to be needed: ${nemesis} ${targets}; ${passes}, which may be chance.`;
+  });
+  return [...repeats, ...tested];
 }

@@ -1,4 +1,4 @@
-/** Describes a solution of the 6.5840 labs, which `src/cli/lab/` has built as a node program. */
+/** Describes a solution of the 6.5840 labs, which `src/catalogue/lab/` has built as a node program. */
 import type { OptionDefinition, ProgramApi, ProgramSystem } from '../system.ts';
 import { programSystem } from './program-system.ts';
 

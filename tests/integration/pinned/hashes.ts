@@ -6,8 +6,8 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Search } from '../../../src/campaigns/explore/searches.ts';
-import { catalogue, programCatalogue } from '../../../src/cli/catalogue.ts';
-import { createSwarm } from '../../../src/cli/execution/seed-draws.ts';
+import { catalogue, programCatalogue } from '../../../src/catalogue/built-in.ts';
+import { createSwarm } from '../../../src/campaigns/explore/seed-draws.ts';
 import { simulation } from '../../../src/environments/simulation/simulation.ts';
 import { defaultCheckLimits } from '../../../src/run/judge/model-reports.ts';
 import type { Catalogue } from '../../../src/run/plan/catalogue.ts';

@@ -1,0 +1,40 @@
+/** How a campaign tells its caller what it does. Campaigns print nothing themselves. */
+import type { ProgramLine } from '../environments/environment.ts';
+import type { RunSize } from '../report/shrinkage.ts';
+import type { Progress } from '../run/drive/phases.ts';
+import type { Test } from '../run/plan/plan.ts';
+import type { FinishedRun } from '../run/run.ts';
+import type { SeedResult } from './seeds/seed-result.ts';
+
+export interface ShrinkProgress {
+  /** The smallest failing run so far. Null until the failure has been repeated. */
+  readonly size: RunSize | null;
+  /** The fraction of the budget that has been used. */
+  readonly used: number;
+}
+
+/** The events of all campaigns. A command may add its own. */
+export type CampaignEvent =
+  /** Progress or a warning, in full sentences. */
+  | { readonly type: 'note'; readonly text: string }
+  | { readonly type: 'run-progressed'; readonly progress: Progress }
+  | { readonly type: 'shrinking-progressed'; readonly progress: ShrinkProgress }
+  /** The run or the shrinking that reported progress is over. */
+  | { readonly type: 'progress-ended' }
+  | { readonly type: 'program-line'; readonly line: ProgramLine }
+  /** `count` is null if only time limits the seeds. */
+  | { readonly type: 'seeds-started'; readonly count: number | null; readonly isSimulated: boolean }
+  | { readonly type: 'seed-finished'; readonly result: SeedResult }
+  /** A seed has failed, and the verdict may still take minutes. */
+  | { readonly type: 'failure-found'; readonly result: SeedResult; readonly test: Test };
+
+/** What a saved run is to its campaign. It determines which reports the run gets. */
+export type RunRole = 'result' | 'first-failure' | 'shrunk' | 'never-worked' | 'only-seed' | 'seed';
+
+export interface Observer<OwnEvent = never> {
+  readonly emit: (event: CampaignEvent | OwnEvent) => void;
+  /** Writes the reports of a run. Campaigns import no reporter, because reporters are plugins and may print. */
+  readonly writeReports: (run: FinishedRun, role: RunRole) => Promise<void>;
+}
+
+export const note = ({ emit }: Pick<Observer, 'emit'>, text: string): void => emit({ type: 'note', text });

@@ -1,0 +1,243 @@
+/** `explore`: runs many simulated seeds in parallel, each with randomly drawn options, and shrinks the first failure. */
+import { availableParallelism } from 'node:os';
+import { type Definitions, listReadySystems } from '../../catalogue/configuration.ts';
+import { UsageError } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
+import { everything } from '../../core/nemesis-list.ts';
+import { find } from '../../run/plan/catalogue.ts';
+import { describeUnrepeatable } from '../../run/plan/command.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import type { Test } from '../../run/plan/plan.ts';
+import { seedRange } from '../../run/plan/shard.ts';
+import type { FinishedRun } from '../../run/run.ts';
+import { simulated } from '../environments.ts';
+import { type Observer, note } from '../events.ts';
+import { programName } from '../installation.ts';
+import { kindOf } from '../kinds/kind-of.ts';
+import type { Kind, Preparation } from '../kinds/kind.ts';
+import { type ExploreOptions, defaultResultsFolder, maxSeeds } from '../options.ts';
+import { buildRequest, requireSafeSeeds } from '../request.ts';
+import { type Setup, planTest } from '../run-test.ts';
+import { type CampaignResult, type Campaign, runCampaign } from '../seeds/campaign.ts';
+import { selectExamples } from '../seeds/failure-groups.ts';
+import { type Seeds, isOnlyExit, pastExits } from '../seeds/run-seeds.ts';
+import { SeedPool } from '../seeds/seed-pool.ts';
+import { type SeedResult, isFailing } from '../seeds/seed-result.ts';
+import type { SeedTotals } from '../seeds/seed-totals.ts';
+import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
+import { requireFolder } from '../writable.ts';
+import type { DeterminismCheck } from './determinism.ts';
+import { type Exploration, judgeExploration } from './exploration.ts';
+import { describeOmittedFaults } from './omitted-faults.ts';
+import { defaultSearch, searches } from './searches.ts';
+import { createSwarm } from './seed-draws.ts';
+import { judgeWithinBudget, seedsPerMachine, startClock } from './time-budget.ts';
+
+/** The seeds that this machine runs. */
+export interface SeedRange {
+  readonly first: number;
+  readonly count: number;
+  /** The number of seeds over all shards. */
+  readonly wanted: number;
+}
+
+export type ExploreEvent =
+  /** `omitted` names the faults that `--nemesis all` leaves out, as soon as they are known. */
+  | {
+      readonly type: 'planned';
+      readonly range: SeedRange;
+      /** The test as it was requested, and with the options of the first seed. */
+      readonly requested: () => Test;
+      readonly drawn: Test;
+      readonly omitted: string | null;
+    }
+  | { readonly type: 'calibrated'; readonly preparation: Preparation; readonly omitted: string | null }
+  /** The verdict is known. Saving the failures and shrinking the first one come next. */
+  | {
+      readonly type: 'judged';
+      readonly report: Exploration;
+      readonly seconds: number;
+      readonly testFor: (seed: number) => Test;
+    };
+
+export interface ExploreResult extends CampaignResult<Exploration> {
+  readonly range: SeedRange;
+  readonly setup: Setup;
+  /** Returns the test with the options that the seed draws. */
+  readonly testFor: (seed: number) => Test;
+  readonly shrunk: ShrunkFailure | null;
+  /** The run that decided the outcome in place of the seeds. */
+  readonly neverWorked: FinishedRun | undefined;
+  /** Whether the seeds used all the time of `for`. */
+  readonly isOutOfTime: boolean;
+  readonly cpuSeconds: SeedPool['cpuSeconds'];
+}
+
+/** `hashesFailures` gives every failure a trace hash, which may cost a second run. */
+export async function explore(
+  options: ExploreOptions & { readonly hashesFailures?: boolean },
+  definitions: Definitions,
+  observer: Observer<ExploreEvent>,
+  signal: AbortSignal,
+): Promise<ExploreResult> {
+  const planned = planSearch(options, definitions, observer);
+  const search = await calibrate(planned, observer, signal);
+  await using pool = new SeedPool(search.setup.chosen.reason, options.jobs ?? availableParallelism());
+  const result = await runSeeds(search, pool, observer, signal);
+  const shrunk = willShrink(options, result.report) ? await shrinkFirst(search, result.saved, pool, signal) : null;
+  const { range, setup, preparation } = search;
+  return { ...result, range, setup, testFor: planSeed(search), shrunk, neverWorked: preparation?.neverWorked };
+}
+
+interface Search {
+  readonly options: Parameters<typeof explore>[0];
+  readonly setup: Setup;
+  readonly kind: Kind;
+  readonly range: SeedRange;
+  /** Undefined without the option `for`. */
+  readonly isOutOfTime: (() => boolean) | undefined;
+  readonly draw: (seed: number) => PlanRequest;
+  readonly preparation?: Preparation;
+}
+
+const planSeed =
+  ({ setup, draw }: Search) =>
+  (seed: number) =>
+    planTest({ ...setup, request: draw(seed) }, seed);
+
+export const willShrink = ({ shrink }: ExploreOptions, { failing }: Exploration): boolean =>
+  shrink !== false && failing !== null;
+
+/** Validates the options before anything runs, and starts the clock of `for`. */
+function planSearch(options: Search['options'], definitions: Definitions, observer: Observer<ExploreEvent>): Search {
+  const { catalogue } = definitions;
+  const { nemesis = [everything], liveness = true, store = defaultResultsFolder, keepData } = options;
+  const { name, changes, profile } = options.faultPattern ?? {};
+  if ((name ?? changes ?? profile) !== undefined)
+    throw new UsageError(
+      'In harness explore, each seed draws its own pattern, so --fault-pattern takes only timeout=TIME. To change the mix, use --search.',
+    );
+  const request = buildRequest({ ...options, nemesis, liveness }, definitions, listReadySystems(catalogue));
+  const setup = { request, chosen: simulated(), catalogue, store, keepData, observer };
+  requireFolder(store, '--store');
+  const kind = kindOf(find('system', request.system, catalogue.systems));
+  const range = chooseSeeds(options, request.seed, kind);
+  const draw = createSwarm(request, setup.chosen, catalogue, options.search);
+  const search = { options, setup, kind, range, draw, isOutOfTime: options.for && startClock(options.for) };
+  const omitted = kind.measuresNemeses ? null : describeOmittedFaults(setup);
+  const requested = (): Test => planTest(setup, range.first);
+  observer.emit({ type: 'planned', range, requested, drawn: planSeed(search)(range.first), omitted });
+  return search;
+}
+
+function chooseSeeds({ seeds, shard, for: budget }: ExploreOptions, seed: number, kind: Kind): SeedRange {
+  const unlimited = Math.min(maxSeeds, seedsPerMachine * (shard?.count ?? 1));
+  const wanted = seeds ?? (budget === undefined ? kind.seeds.explore : unlimited);
+  requireSafeSeeds(seed, wanted);
+  const { skipped, count } = shard === undefined ? { skipped: 0, count: wanted } : seedRange(shard, wanted);
+  return { first: seed + skipped, count, wanted };
+}
+
+/** Measures a node program or a store, so that the seeds draw times that fit it. */
+async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signal: AbortSignal): Promise<Search> {
+  const { options, setup, kind } = search;
+  if (kind.prepareSearch === null) return search;
+  const preparation = await kind.prepareSearch(setup, searches[options.search ?? defaultSearch], signal);
+  const { request, measured, addedNemeses } = preparation;
+  const omitted = kind.measuresNemeses ? describeOmittedFaults(setup, addedNemeses) : null;
+  emit({ type: 'calibrated', preparation, omitted });
+  return {
+    ...search,
+    preparation,
+    draw: createSwarm(request, setup.chosen, setup.catalogue, options.search, measured),
+  };
+}
+
+async function runSeeds(search: Search, pool: SeedPool, { emit }: Observer<ExploreEvent>, signal: AbortSignal) {
+  const { options, setup, range, preparation, isOutOfTime } = search;
+  const seeds: Seeds = {
+    first: range.first,
+    count: preparation?.neverWorked === undefined ? range.count : 0,
+    keepGoing: options.keepGoing === true,
+    looksPastExits: preparation?.looksPastExits === true,
+    isOutOfTime,
+  };
+  const isCutShort = ({ count }: SeedTotals): boolean => signal.aborted && count < seeds.count;
+  const firstOfKind: { [Outcome in SeedResult['kind']]?: SeedResult } = {};
+  const explainExit = explainFirstExit(seeds, setup.observer);
+  let { cpuSeconds } = pool;
+  const campaign: Campaign<Exploration> = {
+    seeds,
+    requestFor: search.draw,
+    determinism: checkDeterminism(search),
+    onResult: (result) => {
+      firstOfKind[result.kind] ??= result;
+      explainExit(result);
+    },
+    judge: (totals) => judgeSeeds(search, totals, isCutShort(totals)),
+    onVerdict: (report, seconds) => {
+      ({ cpuSeconds } = pool);
+      emit({ type: 'judged', report, seconds, testFor: planSeed(search) });
+    },
+    selectSeedsToSave: ({ failures }) =>
+      failures.length === 0 && search.kind.savesUndecidedSeed && !signal.aborted
+        ? [firstOfKind.unknown ?? firstOfKind.inconclusive ?? []].flat()
+        : selectExamples(failures, maxSavedRuns),
+  };
+  const result = await runCampaign(setup, campaign, pool, signal);
+  return { ...result, cpuSeconds, isOutOfTime: isOutOfTime?.() === true && !isCutShort(result.totals) };
+}
+
+/** One failure per symptom is saved, up to this many. */
+const maxSavedRuns = 3;
+
+function checkDeterminism(search: Search): DeterminismCheck {
+  const { options, setup, kind, range } = search;
+  // These seeds are counted from the first seed of the first shard.
+  const isRequested = (seed: number): boolean => seed < setup.request.seed + (options.checkDeterminism ?? 0);
+  return {
+    runsTwice: (result) =>
+      isRequested(result.seed) || (kind.checksRepeats && (result.seed === range.first || isFailing(result))),
+    needsHash: isRequested,
+    hashesFailures: options.hashesFailures === true,
+    describeLimit: (seed) => describeUnrepeatable(planSeed(search)(seed), programName()),
+  };
+}
+
+/** Returns a callback that explains, once, why the search continues after a seed in which only a node exited. */
+function explainFirstExit(seeds: Seeds, observer: Observer): (result: SeedResult) => void {
+  let explains = seeds.looksPastExits === true && seeds.keepGoing !== true;
+  return (result) => {
+    const left = Math.min(pastExits.seeds, seeds.first + seeds.count - 1 - result.seed);
+    if (!explains || left === 0 || !isOnlyExit(result)) return;
+    explains = false;
+    note(
+      observer,
+      `Seed ${result.seed}: ${result.headline} That ends a run early, so up to ${pluralize(left, 'more seed')} will be checked for a violation (Ctrl-C skips this).`,
+    );
+  };
+}
+
+function judgeSeeds({ options, range, preparation }: Search, totals: SeedTotals, isCutShort: boolean): Exploration {
+  const neverWorked = preparation?.neverWorked;
+  if (neverWorked !== undefined) return { ...judgeExploration(totals, 0), outcome: neverWorked.report.outcome };
+  if (options.for === undefined) return judgeExploration(totals, range.count);
+  const gap = isCutShort ? `The search was interrupted before the end of --for ${options.for.text}.` : null;
+  return judgeWithinBudget(totals, gap);
+}
+
+async function shrinkFirst(
+  search: Search,
+  [first]: ExploreResult['saved'],
+  pool: SeedPool,
+  signal: AbortSignal,
+): Promise<ShrunkFailure | null> {
+  if (first?.run == null) return null;
+  const { result, run } = first;
+  const { plan } = planSeed(search)(result.seed);
+  return await shrinkFailure(
+    search.setup,
+    { name: `seed ${result.seed}`, result, run, plan, pool, budget: 'explore' },
+    signal,
+  );
+}

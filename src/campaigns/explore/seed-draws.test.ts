@@ -1,0 +1,182 @@
+import { describe, expect, it } from 'vitest';
+import type { Measurements } from './calibration.ts';
+import type { Search } from './searches.ts';
+import { stores } from '../../../systems/stores/index.ts';
+import { catalogue as own, programCatalogue } from '../../catalogue/built-in.ts';
+import { simulated } from '../environments.ts';
+import { describeOmittedFaults } from './omitted-faults.ts';
+import { planTest } from '../run-test.ts';
+import { createSwarm } from './seed-draws.ts';
+import { milliseconds, seconds } from '../../core/time.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import type { Test } from '../../run/plan/plan.ts';
+import { defineStore } from '../../store-api/define-store.ts';
+
+const [catalogue, chosen] = [programCatalogue('node', { path: '/node', args: [] }), simulated()];
+
+/** Expands the draws of many seeds, which also validates them. */
+function drawTests(more: Partial<PlanRequest> = {}): readonly Test[] {
+  const draw = createSwarm(
+    { system: 'node', nemesis: ['all'], seed: 0, set: { timeout: 3000 }, ...more },
+    chosen,
+    catalogue,
+  );
+  return Array.from({ length: 60 }, (_, seed) => planTest({ request: draw(seed), chosen, catalogue }, seed));
+}
+
+const variantsOf = (tests: readonly Test[]): readonly string[] =>
+  tests.flatMap(({ selections }) =>
+    selections.flatMap(({ nemesis, variants }) => variants.map(({ name }) => `${nemesis.name}:${name}`)),
+  );
+
+describe('the swarm of a node program', () => {
+  it.each(Object.keys(catalogue.workloads))(
+    'neither loses nor duplicates messages, nor kills nodes, for %s',
+    (workload) => {
+      const tests = drawTests({ workload });
+      const settings = new Set(tests.flatMap(({ plan }) => Object.keys(plan.network)));
+      const delays = ['delay', 'heldShare', 'longestHold', 'staleShare', 'maxStale', 'maxInitDelay'];
+      expect(delays).toEqual(expect.arrayContaining([...settings]));
+      expect(variantsOf(tests).filter((name) => /^kill|^clock|duplicate/.test(name))).toEqual([]);
+    },
+  );
+
+  it('duplicates messages if the user names that fault', () => {
+    expect(new Set(variantsOf(drawTests({ nemesis: ['packets:duplicate'] })))).toEqual(new Set(['packets:duplicate']));
+  });
+
+  it('has only long faults if a variant is added to all, and says so', () => {
+    const request = { system: 'node', nemesis: ['all', 'packets:duplicate'], seed: 0 };
+    expect(drawTests(request).filter(({ plan }) => plan.faultBursts !== undefined)).toEqual([]);
+    expect(describeOmittedFaults({ request, chosen, catalogue })).toContain('no fault bursts or quorum churn');
+  });
+
+  it('delivers no message late without the packets nemesis', () => {
+    const settings = drawTests({ nemesis: ['partition'] }).flatMap(({ plan }) => Object.keys(plan.network));
+    expect(new Set(settings)).toEqual(new Set(['delay']));
+  });
+
+  it('reaches compaction, reelections, held replies and a late init within a few seeds', () => {
+    const plans = drawTests()
+      .slice(20, 37)
+      .map(({ plan }) => plan);
+    expect(plans.flatMap(({ churnProfile, network }) => [churnProfile, ...Object.keys(network)])).toEqual(
+      expect.arrayContaining(['compaction', 'reelection', 'forwarding', 'heldShare', 'staleShare', 'maxInitDelay']),
+    );
+  });
+
+  it("times short faults by the program's timeout, and never changes it", () => {
+    const plans = drawTests().map(({ plan }) => plan);
+    expect(new Set(plans.map(({ faultBursts }) => faultBursts))).toEqual(new Set([seconds(3), undefined]));
+    expect(new Set(plans.map(({ systemOptions }) => systemOptions['timeout']))).toEqual(new Set([3000]));
+  });
+
+  it('nodes that answer on their own get no quorum churn', () => {
+    expect(drawTests({ workload: 'unique-ids' }).filter(({ plan }) => plan.quorumChurn !== undefined)).toEqual([]);
+  });
+
+  it('leaves gossip enough time to converge', () => {
+    const holds = drawTests({ workload: 'broadcast' }).map(({ plan }) => plan.network.longestHold ?? 0);
+    expect(Math.max(...holds)).toBe(milliseconds(300));
+  });
+
+  it.each([
+    { nodeCount: 1, nemesis: ['pause'] },
+    { nodeCount: 2 },
+    { timeLimit: 3 },
+    { nemesis: ['none'] },
+    { faultBursts: 0.1 },
+  ])('draws valid runs with %o', (more) => {
+    expect(() => drawTests(more)).not.toThrow();
+  });
+});
+
+describe('the swarm of a store', () => {
+  const withStores = { ...own, systems: stores };
+
+  /** `timeout` is in milliseconds. */
+  function drawPlans(timeout: number, more: Partial<PlanRequest> = {}): readonly Test['plan'][] {
+    const draw = createSwarm({ system: 'etcd', nemesis: ['all'], seed: 0, ...more }, chosen, withStores, 'mixed', {
+      timeout,
+      failsOver: true,
+      latency: 0,
+    });
+    const command = { chosen, catalogue: withStores };
+    return Array.from({ length: 60 }, (_, seed) => planTest({ ...command, request: draw(seed) }, seed).plan);
+  }
+
+  it("names the workload, so that a worker can plan a seed before it knows the client's functions", () => {
+    const load = (functions?: readonly ('enqueue' | 'dequeue' | 'drain')[]) => {
+      const definition = {
+        name: 'q',
+        claim: 'linearizable',
+        ports: { client: 1, peer: 2 },
+        command: () => ['q'],
+        client: () => ({}),
+      } as const;
+      return { ...own, systems: { q: defineStore({ ...definition, ...(functions && { functions }) }) } };
+    };
+    const draw = createSwarm(
+      { system: 'q', nemesis: ['pause'], seed: 0 },
+      chosen,
+      load(['enqueue', 'dequeue', 'drain']),
+    );
+    for (let seed = 0; seed < 10; seed++)
+      expect(planTest({ request: draw(seed), chosen, catalogue: load() }, seed).plan.workload).toBe('queue');
+  });
+
+  it('adds the named nemeses to all', () => {
+    const used = new Set(drawPlans(1000, { nemesis: ['membership', 'all'] }).flatMap(({ nemeses }) => nemeses));
+    expect([...used]).toEqual(expect.arrayContaining(['membership', 'partition', 'kill']));
+  });
+
+  it('has quorum churn and fault bursts, which are timed by the failovers, and long faults', () => {
+    const kinds = drawPlans(4000).map(
+      ({ faultBursts, quorumChurn }) => `${faultBursts} ${quorumChurn === undefined ? '' : 'churn'}`,
+    );
+    expect(new Set(kinds)).toEqual(new Set([`${seconds(4)} churn`, `${seconds(4)} `, 'undefined ']));
+  });
+
+  it.each<[string, Partial<PlanRequest>, Partial<Measurements>, Search, number, boolean]>([
+    ['a store that fails over', {}, {}, 'deep', 60, true],
+    ['a slow failover', {}, { timeout: 5000 }, 'deep', 200, true],
+    ['a store without failover', {}, { failsOver: false }, 'deep', 120, false],
+    ["the user's bound", { recoveryTime: 7 }, {}, 'deep', 7, true],
+    ["the user's bound without failover", { recoveryTime: 7 }, { failsOver: false }, 'deep', 7, false],
+    ["the user's bound with --no-liveness", { recoveryTime: 7, liveness: false }, {}, 'deep', 7, false],
+    ['--no-liveness', { liveness: false }, {}, 'deep', Infinity, false],
+    ['a slow network', { network: { delay: 500 } }, {}, 'deep', Infinity, false],
+    ['slow operations', {}, { latency: 900 }, 'deep', Infinity, false],
+    ['a short client timeout', { attemptTimeout: 0.05 }, {}, 'deep', Infinity, false],
+    ['a released search', {}, {}, 'focused', Infinity, false],
+  ])('chooses the recovery time, and whether a minority stays down, for %s', (_, more, seen, search, min, isDown) => {
+    const request = { system: 'etcd', nemesis: ['all'], seed: 0, liveness: true, ...more };
+    const draw = createSwarm(request, chosen, withStores, search, {
+      timeout: 1000,
+      failsOver: true,
+      latency: 0,
+      ...seen,
+    });
+    const drawn = Array.from({ length: 30 }, (__, seed) => draw(seed));
+    expect(Math.min(...drawn.map(({ recoveryTime = Infinity }) => recoveryTime))).toBe(min);
+    expect(drawn.some(({ liveness }) => liveness === true)).toBe(isDown);
+  });
+
+  it('has three or five nodes and at most 50 calls a second, however fast the store fails over', () => {
+    const plans = drawPlans(100);
+    expect(new Set(plans.map(({ nodes }) => nodes.length))).toEqual(new Set([3, 5]));
+    expect(Math.max(...plans.map(({ rate }) => rate))).toBe(50);
+  });
+
+  it('only delays and loses segments', () => {
+    const settings = drawPlans(1000).flatMap(({ network }) => Object.keys(network));
+    expect(new Set(settings)).toEqual(new Set(['delay', 'loss']));
+  });
+
+  it('gives a single node fault bursts with power loss, and no network faults', () => {
+    const plans = drawPlans(1000, { nodeCount: 1 });
+    const names = plans.flatMap(({ nemeses }) => nemeses.map((name) => name.replace(/:.*/, '')));
+    expect(new Set(names)).toEqual(new Set(['clock', 'disk', 'kill', 'pause', 'power']));
+    expect(plans.some(({ faultBursts, nemeses }) => faultBursts !== undefined && nemeses.includes('power'))).toBe(true);
+  });
+});

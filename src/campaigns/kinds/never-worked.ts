@@ -1,0 +1,64 @@
+/** Finds out whether a node program works at all, before a search spends seeds on it. */
+import { printable } from 'knossos-ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { type FinishedRun, run } from '../../run/run.ts';
+import { unsavedRun } from '../explore/calibration.ts';
+import { drawLiveness } from '../explore/draw-liveness.ts';
+import type { SearchPolicy } from '../explore/searches.ts';
+import { type Setup, planTest, runTest } from '../run-test.ts';
+import type { Preparation } from './kind.ts';
+
+/** Returns a request without faults that gives a slow program time to start and to reply. */
+function faultFreeRequest({ request, measured }: Preparation): PlanRequest {
+  const timeout = Math.max(1, measured.timeout / 1000);
+  const operationTimeout = request.operationTimeout ?? Math.max(request.attemptTimeout ?? 0, 8 * timeout);
+  return {
+    ...request,
+    seed: 1,
+    nemesis: ['none'],
+    faultBursts: undefined,
+    liveness: false,
+    nodeCount: request.nodeCount ?? 3,
+    rate: 2,
+    timeLimit: Math.max(request.timeLimit ?? 0, 30 * timeout),
+    attemptTimeout: request.attemptTimeout ?? operationTimeout,
+    operationTimeout,
+  };
+}
+
+/**
+ * Returns a saved run in which the program completed no operation, or null if the program works. The
+ * calibration run alone cannot show that, because it isolates nodes.
+ */
+export async function checkNeverWorked(
+  setup: Setup,
+  calibrated: Preparation,
+  policy: SearchPolicy,
+  signal: AbortSignal,
+): Promise<FinishedRun | null> {
+  const { request: base, measured } = calibrated;
+  if (measured.hasServed || measured.findings.length > 0 || signal.aborted) return null;
+  const faultFree = faultFreeRequest(calibrated);
+  const plan = (request: PlanRequest) => planTest({ ...setup, request }, request.seed);
+  const test = plan(drawLiveness(base, faultFree, plan(faultFree), policy, { ...measured, failsOver: false }));
+  const served = new AbortController();
+  const { report } = await run({
+    ...unsavedRun,
+    test,
+    environment: setup.chosen.environment,
+    signal: AbortSignal.any([signal, served.signal]),
+    onProgress: ({ counts }) => (counts.ok > 0 ? served.abort() : undefined),
+  });
+  // The seeds find a crash too, and shrink it.
+  if (signal.aborted || report.counts.ok > 0 || report.findings.some(({ kind }) => kind !== 'liveness')) return null;
+  const saved = await runTest(setup, test, signal);
+  await setup.observer.writeReports(saved, 'never-worked');
+  const [error] = report.operationErrors ?? [];
+  const reasons = [
+    // The reason may be a limit of the simulation.
+    ...(report.outcome.exitCode === 2 ? report.outcome.reasons.slice(0, 1) : []),
+    `No fault was injected, and no seed was run.${error === undefined ? '' : ` Most frequent error: ${printable(error.text)}`}`,
+    ...(saved.folder === null ? [] : [`The logs and the report are in ${saved.folder.path}`]),
+  ];
+  return { ...saved, report: { ...saved.report, outcome: { ...report.outcome, reasons } } };
+}

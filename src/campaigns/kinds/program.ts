@@ -1,0 +1,122 @@
+/** A node program runs under the supervisor. Its messages can be read, and its timeout is one of its options. */
+import { UnsupportedError } from '../../core/errors.ts';
+import { includesAll } from '../../core/nemesis-list.ts';
+import { milliseconds, seconds } from '../../core/time.ts';
+import type { ObservedMessage } from '../../environments/environment.ts';
+import { measureBestLatency } from '../../run/judge/latency.ts';
+import { realTimeCommand } from '../../run/plan/command.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { longestTimeout } from '../../run/plan/options.ts';
+import { type Test, faultNemesisNames } from '../../run/plan/plan.ts';
+import { run } from '../../run/run.ts';
+import {
+  type Calibration,
+  describeTimeout,
+  estimate,
+  findTimerPeriod,
+  maxLatency,
+  observeElections,
+  planCalibration,
+  timeoutLimits,
+  unsavedRun,
+} from '../explore/calibration.ts';
+import { describeRecoveryTime } from '../explore/draw-liveness.ts';
+import { userSettings } from '../explore/draw-options.ts';
+import { defaultTimeout } from '../explore/draw-program.ts';
+import type { SearchPolicy } from '../explore/searches.ts';
+import { GracePeriod } from '../grace-period.ts';
+import { programName } from '../installation.ts';
+import { type Setup, planTest } from '../run-test.ts';
+import type { Kind, Preparation } from './kind.ts';
+import { checkNeverWorked } from './never-worked.ts';
+
+export const program: Kind = {
+  seeds: { explore: 200, matrix: 3 },
+  prepareSearch,
+  measuresNemeses: true,
+  keepsNodeCount: false,
+  savesUndecidedSeed: false,
+  checksRepeats: true,
+  shrinking: {
+    budgets: { shrink: 600, explore: 120, matrix: 45 },
+    graceSeconds: 15,
+    keepsCluster: false,
+    pace: ({ system, plan }) => milliseconds(longestTimeout(system.options, plan.systemOptions) || 1000),
+    needsFinalReads: true,
+  },
+  changeable: 'code',
+  explainOtherSteps: () =>
+    'different from the recorded run, as expected if the program has changed. If it has not, the simulation cannot repeat it exactly.',
+};
+
+async function prepareSearch(setup: Setup, policy: SearchPolicy, signal: AbortSignal): Promise<Preparation> {
+  const test = planCalibration(setup, 3);
+  const calibrated = applyTimeout(setup.request, test, await measure(setup, test, signal));
+  const { request, measured } = calibrated;
+  const neverWorked = await checkNeverWorked(setup, calibrated, policy, signal);
+  if (neverWorked !== null) return { ...calibrated, neverWorked };
+  const remarks = [...calibrated.remarks, ...describeRecoveryTime(request, test, policy, measured)];
+  const prepared = { ...calibrated, remarks, looksPastExits: measured.findings.length === 0 };
+  if (!measured.restoresState || !includesAll(request.nemesis) || policy.isDeep !== true) return prepared;
+  const planned = planTest(setup, request.seed);
+  if (faultNemesisNames(planned).includes('kill')) return prepared;
+  const why = 'The program restores state from its files, so its nodes are also killed.';
+  return {
+    ...prepared,
+    request: { ...request, nemesis: [...planned.plan.nemeses, 'kill'] },
+    remarks: [...remarks, { short: why, long: why }],
+    addedNemeses: ['kill'],
+  };
+}
+
+const faultFreeTime = seconds(15);
+
+async function measure(setup: Setup, test: Test, signal: AbortSignal): Promise<Calibration> {
+  using grace = new GracePeriod(signal, test.system);
+  const environment = grace.cuttingOff;
+  const messages: ObservedMessage[] = [];
+  const method = { maxWait: milliseconds(timeoutLimits.max), messages };
+  try {
+    const observed = await observeElections({ test, environment, signal }, method);
+    const { elections, findings, history } = observed;
+    // The failovers may have delayed every call, so a program that seems slow is also measured without faults.
+    const seemsSlow = findings.length === 0 && measureBestLatency([history]) > milliseconds(maxLatency);
+    const short = { ...test, plan: { ...test.plan, timeLimit: faultFreeTime } };
+    const more = seemsSlow && !signal.aborted ? [await run({ ...unsavedRun, test: short, environment, signal })] : [];
+    const fallback = elections[0] ?? findTimerPeriod(messages, test.plan.nodes);
+    return estimate(
+      observed,
+      fallback,
+      more.map((one) => one.history),
+    );
+  } catch (error) {
+    if (!(error instanceof UnsupportedError)) throw error;
+    const realTime = realTimeCommand(planTest(setup, setup.request.seed), programName());
+    throw new UnsupportedError(`${error.message}\n  ${realTime}`, { cause: error });
+  }
+}
+
+const evidenceTexts: { readonly [Evidence in Calibration['evidence']]: string } = {
+  elections: 'the typical time to elect a leader in a calibration run',
+  timers: 'the period of its retries or gossip in a calibration run',
+  none: 'a default, because a calibration run showed no elections, retries or gossip',
+};
+
+const leaderAdvice =
+  ' No leader was recognized. If the program has one, the search needs --set leader-message=TYPE --set term-field=NAME.';
+
+/** Sets the option `timeout` to the measured value, unless the user has set it. */
+function applyTimeout(request: PlanRequest, test: Test, measured: Calibration): Preparation {
+  const { timeout, evidence } = measured;
+  if (Object.hasOwn(userSettings(request, test).system, 'timeout')) {
+    const given = Number(test.plan.systemOptions['timeout']) || defaultTimeout;
+    return { request, measured: { ...measured, timeout: Math.max(timeout, given) }, remarks: [] };
+  }
+  const text = `Timeout of the program: ${timeout} ms, ${evidenceTexts[evidence]}. To change it, use --set timeout=MS.`;
+  const advice = evidence !== 'elections' && test.workload.name === 'lin-kv' ? leaderAdvice : '';
+  return {
+    request: { ...request, set: { ...request.set, 'system.timeout': timeout } },
+    measured,
+    remarks: [describeTimeout(measured, text, advice)],
+  };
+}

@@ -1,0 +1,174 @@
+/**
+ * The options of the commands that run tests. Each has a flag in `src/frontend/options/`, and the API derives its
+ * types from these. `harness COMMAND --help-all` shows the defaults.
+ */
+import type { NemesisList } from '../core/nemesis-list.ts';
+import type { Bytes, Optional, Path, Seconds } from '../core/option-values.ts';
+import type { Settings } from '../core/settings.ts';
+import type { Shard } from '../report/run-summary.ts';
+
+export const environmentNames = ['docker', 'local', 'attached', 'sim'] as const;
+
+export interface FaultPattern {
+  readonly name: string | undefined;
+  /** The system's longest timeout. */
+  readonly timeout?: Seconds | undefined;
+  /** The maximum number of quorum changes. */
+  readonly changes?: number | undefined;
+  readonly profile?: string | undefined;
+}
+
+export interface TimeBudget {
+  readonly seconds: number;
+  /** The duration as the user wrote it, with a unit. */
+  readonly text: string;
+}
+
+export type StoreOption = Optional<{
+  /** The results folder. Default: `./store`. */
+  store: Path;
+}>;
+
+export type PullOption = Optional<{
+  /** Whether to pull the images that Docker lacks. */
+  pull: 'missing' | 'never';
+}>;
+
+/** The options that `test` and `explore` share. */
+export type RunOptions = StoreOption &
+  Optional<{
+    /** The client workload, such as `register` or `append`. */
+    workload: string;
+    /** The options of the system or the workload, such as `{ keys: 10 }`. */
+    set: Settings;
+    /** The planted bug to enable. */
+    bug: string;
+    /** In simulation, false disables the protocol's own assertions. */
+    assertions: boolean;
+    /** The consistency model to check in place of the system's own claim. */
+    claim: string;
+    /** The fraction of calls that must succeed. */
+    availability: 'total' | number;
+    /** The faults to inject, such as `['partition:ring', 'kill']` or `['all']`. */
+    nemesis: NemesisList;
+    /** The average length of a fault, and of the pause between faults. */
+    nemesisInterval: Seconds;
+    /** The timing of faults, such as `churn,timeout=1s`. `explore` takes only `timeout=TIME`. */
+    faultPattern: FaultPattern;
+    /** Whether runs end with a liveness phase. By default, `test` has none, and some seeds of `explore` have one. */
+    liveness: boolean;
+    /** The time within which a simulated node program or store must serve again. By default, `explore` derives it. */
+    recoveryTime: Seconds;
+    /** The length of the main phase. */
+    timeLimit: Seconds;
+    /** The number of clients, or `2n` for two per node. */
+    concurrency: number | `${number}n`;
+    /** Operations per second, across all clients. */
+    rate: number;
+    /** The time before a client retries on another node. */
+    attemptTimeout: Seconds;
+    /** The time before a client gives up on an operation. */
+    operationTimeout: Seconds;
+    nodeCount: number;
+    /** The simulated network conditions, such as `{ delay: '1-20', loss: 0.01 }`. */
+    network: Settings;
+    /** The neighbors that the broadcast workload suggests to a node program. */
+    topology: string;
+    /** The number of runs, with consecutive seeds. */
+    seeds: number;
+    /** The first random seed. Default: chosen at random. */
+    seed: number;
+    /** When to keep the nodes' data files. */
+    keepData: 'failed' | 'always' | 'never';
+  }>;
+
+/** The options that `test` and `matrix` share, and `explore` lacks. */
+export type EnvironmentOptions = PullOption &
+  Optional<{
+    /** Where the nodes run. Default: `docker` if it is available, otherwise `local`. */
+    env: (typeof environmentNames)[number];
+    /** The client addresses of a running cluster, each as `host:port`. */
+    nodes: readonly string[];
+    /** The script that injects and heals the faults of a running cluster. */
+    faultScript: Path;
+    /** The memory limit per container: bytes, or a size such as `256m`. */
+    nodeMemory: Bytes;
+    /** The CPU limit per container. */
+    nodeCpus: number;
+    /** Stops a run at its first violation. */
+    stopEarly: boolean;
+  }>;
+
+export type TestOptions = RunOptions &
+  EnvironmentOptions &
+  Optional<{
+    /** A file with the exact faults to inject, such as a run's `schedule.json`. */
+    schedule: Path;
+    /** Swaps nodes so that each fault of the schedule hits the same roles. */
+    matchRoles: boolean;
+    /** The names of a node program's nodes. */
+    nodeNames: readonly string[];
+    /** Logs a node program's standard error. */
+    logStderr: boolean;
+    /** Logs each message that a node program sends. */
+    logNetSend: boolean;
+    /** Logs each message that a node program receives. */
+    logNetRecv: boolean;
+  }>;
+
+export type ExploreOptions = RunOptions &
+  Optional<{
+    /** The mix of fault patterns. Default: `deep`. */
+    search: 'deep' | 'focused' | 'mixed' | 'bursts' | 'classic';
+    /** How long to start new seeds. */
+    for: TimeBudget;
+    /** The number of seeds that run at once. Default: one per CPU. */
+    jobs: number;
+    /** The part of the seeds to run, such as `2/5`. */
+    shard: Shard;
+    /** Continues after a failure. */
+    keepGoing: boolean;
+    /** Whether to shrink the first failure. Default: true. */
+    shrink: boolean;
+    /** The number of seeds that run twice, to compare their steps. */
+    checkDeterminism: number;
+  }>;
+
+export type MatrixOptions = Omit<RunOptions, 'workload' | 'set' | 'bug' | 'nemesis' | 'topology'> &
+  Pick<ExploreOptions, 'jobs' | 'shard' | 'shrink'> &
+  EnvironmentOptions &
+  Optional<{
+    /** Default: all systems except third-party stores. */
+    system: readonly string[];
+    /** Default: the usual workload of each system. */
+    workload: readonly string[];
+    /** The option sets. `all` stands for the sets that `harness list --claims` shows. */
+    set: readonly (Settings | 'all')[];
+    /** The nemeses of each cell. Default: one cell for each nemesis. */
+    nemesis: readonly NemesisList[];
+    /** A bug to plant in the cells whose nemeses can expose it, as `SYSTEM:BUG`. */
+    bug: string;
+    /** Makes the matrix undecided if it skips a cell. */
+    failOnSkip: boolean;
+  }>;
+
+export type ReplayOptions = PullOption &
+  Optional<{
+    /** The number of runs on real nodes. */
+    repeat: number;
+    /** Turns the run's planted bug off. */
+    bug: 'none';
+    /** The file in which to save a simulated run as a script. */
+    record: Path;
+  }>;
+
+export type ShrinkOptions = PullOption &
+  Optional<{
+    /** The time to spend on shrinking. Default: a fixed amount of work in simulation. */
+    timeLimit: Seconds;
+  }>;
+
+export const defaultResultsFolder = 'store';
+
+/** The upper limit of `seeds`. A thousand machines could not run this many seeds in a month. */
+export const maxSeeds = 1e12;

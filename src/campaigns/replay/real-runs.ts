@@ -1,0 +1,91 @@
+/** Reruns a saved run on real nodes with the same faults, for `replay` and `shrink`. */
+import { existsSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { UsageError } from '../../core/errors.ts';
+import { instant } from '../../core/time.ts';
+import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
+import type { Progress } from '../../run/drive/phases.ts';
+import { quote } from '../../run/plan/command.ts';
+import { resolve, resolveToRun } from '../../run/plan/expand.ts';
+import type { RunPlan } from '../../run/plan/plan.ts';
+import { injectedFaults } from '../../run/plan/scheduled-faults.ts';
+import { readSavedSchedule } from '../../run/results/schedule-file.ts';
+import { type FinishedRun, run } from '../../run/run.ts';
+import { type ChosenEnvironment, chooseEnvironment, openEnvironment } from '../environments.ts';
+import { type Observer, note } from '../events.ts';
+import { programName } from '../installation.ts';
+import type { PullOption } from '../options.ts';
+import { savingSettings } from '../run-test.ts';
+import type { FaultSchedule } from '../shrink/fault-schedule.ts';
+import type { SavedRun } from './saved-run.ts';
+
+/** The path of a run's folder for messages and commands: relative if it is within the working directory. */
+export function displayPath({ folder }: SavedRun): string {
+  const path = relative('.', folder);
+  return path.startsWith('..') ? folder : path || '.';
+}
+
+export const scheduleFile = (saved: SavedRun): string => join(displayPath(saved), 'schedule.json');
+
+/** Reads the faults that the run injected. Throws a UsageError if they were not saved or do not fit its plan. */
+export function readFaultSchedule(saved: SavedRun): FaultSchedule {
+  const { path, plan } = saved;
+  const file = scheduleFile(saved);
+  if (!existsSync(file))
+    throw new UsageError(
+      `${path} has no schedule.json, so its faults are unknown. To write the file: ${programName()} check ${quote(path)}`,
+    );
+  const schedule = readSavedSchedule(file, plan.liveness);
+  if (schedule.timesFrom === undefined && schedule.faults.length > 0)
+    throw new UsageError(`${file} is from an older version. To update the file: ${programName()} check ${quote(path)}`);
+  const faults = injectedFaults({ schedule, timeLimit: plan.timeLimit }, instant(0));
+  return { faults, timeLimit: plan.timeLimit, liveness: plan.liveness };
+}
+
+/** Returns a sentence on how the faults' target nodes are chosen, or no lines if there are no faults. */
+export function describeTargets({ faults }: FaultSchedule): readonly string[] {
+  if (faults.length === 0) return [];
+  return faults.some(({ primary }) => primary !== undefined)
+    ? ['If another node leads when a fault starts, the two swap places, so that the fault hits the same roles.']
+    : ['No leader was recorded, so the faults hit the same nodes.'];
+}
+
+/** Opens the kind of environment in which the run took place. */
+export async function reopenEnvironment(
+  { plan, catalogue }: SavedRun,
+  options: PullOption,
+  observer: Observer,
+  signal: AbortSignal,
+): Promise<ChosenEnvironment> {
+  const pull = resolvePullPolicy(options.pull);
+  const { nodeLimits, cluster } = plan;
+  const choice = await chooseEnvironment(plan.environment, { nodeLimits, cluster });
+  if (cluster !== undefined) {
+    const script = cluster.faults === null ? '' : `, with the fault script ${cluster.faults}`;
+    note(observer, `Testing the running cluster at ${cluster.nodes}${script}.`);
+  }
+  const chosen = await openEnvironment(choice, [resolve(plan, catalogue)], { pull, observer }, signal);
+  return { ...chosen, reason: plan.environmentReason };
+}
+
+export interface Rerun {
+  readonly saved: SavedRun;
+  readonly chosen: ChosenEnvironment;
+  readonly plan: RunPlan;
+  readonly resultsFolder: string;
+  readonly observer: Observer;
+}
+
+export async function rerun(
+  { saved, chosen, plan, resultsFolder, observer }: Rerun,
+  signal: AbortSignal,
+): Promise<FinishedRun> {
+  const { environment, reason } = chosen;
+  const test = resolveToRun(plan, { ...environment, reason }, saved.catalogue);
+  const onProgress = (progress: Progress): void => observer.emit({ type: 'run-progressed', progress });
+  try {
+    return await run({ ...savingSettings(saved), resultsFolder, test, environment, signal, onProgress });
+  } finally {
+    observer.emit({ type: 'progress-ended' });
+  }
+}

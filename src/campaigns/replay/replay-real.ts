@@ -1,0 +1,105 @@
+/** `replay` on real nodes: injects the faults of a saved run again, and counts how often its failure recurs. */
+import { pluralize } from '../../core/format.ts';
+import type { RunOutcome } from '../../report/run-report.ts';
+import type { FinishedRun } from '../../run/run.ts';
+import { unlessAborted } from '../environments.ts';
+import { type Observer, note } from '../events.ts';
+import type { ReplayOptions } from '../options.ts';
+import { type Failure, findFailure, showsFailure } from '../shrink/failure.ts';
+import { type FaultSchedule, withSchedule } from '../shrink/fault-schedule.ts';
+import { readFaultSchedule, rerun, scheduleFile, reopenEnvironment } from './real-runs.ts';
+import type { SavedRun } from './saved-run.ts';
+
+export interface ReplayedRun {
+  /** Null if the run could not be saved. */
+  readonly folder: string | null;
+  /** Whether the run shows the same kind of failure as the original. */
+  readonly recurred: boolean;
+  readonly outcome: RunOutcome;
+}
+
+/** The output of `--json`. */
+export interface ReplaySummary {
+  /** The failure of the original run. Null if it did not fail. */
+  readonly failure: Failure | null;
+  readonly requested: number;
+  readonly recurred: number;
+  readonly runs: readonly ReplayedRun[];
+  readonly exitCode: RunOutcome['exitCode'];
+  readonly headline: string;
+}
+
+export type RealReplayEvent =
+  | { readonly type: 'planned'; readonly schedule: FaultSchedule; readonly failure: Failure | null }
+  /** `number` counts from 1. */
+  | { readonly type: 'replayed'; readonly number: number; readonly run: ReplayedRun; readonly failure: Failure | null };
+
+export interface RealReplay {
+  readonly kind: 'real';
+  readonly summary: ReplaySummary;
+  /** The first run that has the verdict of the summary. */
+  readonly shown: Pick<FinishedRun, 'report' | 'folder'> | null;
+}
+
+export async function replayOnRealNodes(
+  saved: SavedRun,
+  options: ReplayOptions,
+  observer: Observer<RealReplayEvent>,
+  signal: AbortSignal,
+): Promise<RealReplay> {
+  const { repeat = 1 } = options;
+  const schedule = readFaultSchedule(saved);
+  const plan = withSchedule(saved.plan, schedule, scheduleFile(saved));
+  const failure = saved.report && findFailure(saved.report);
+  observer.emit({ type: 'planned', schedule, failure });
+  const chosen = await reopenEnvironment(saved, options, observer, signal);
+  const runs: ReplayedRun[] = [];
+  const firstByExitCode = new Map<number, RealReplay['shown']>();
+  while (runs.length < repeat && !signal.aborted) {
+    const finished = await unlessAborted(
+      rerun({ saved, chosen, plan, resultsFolder: saved.store, observer }, signal),
+      signal,
+    );
+    if (finished === null) break;
+    const { report, folder, saveError } = finished;
+    await observer.writeReports(finished, 'result');
+    if (saveError !== null) note(observer, `The run could not be saved: ${saveError}`);
+    // An interrupted run did not inject all faults, so it counts only if it failed anyway.
+    if (signal.aborted && report.outcome.exitCode !== 1) break;
+    const run = toReplayedRun(finished, failure);
+    runs.push(run);
+    if (!firstByExitCode.has(report.outcome.exitCode)) firstByExitCode.set(report.outcome.exitCode, { report, folder });
+    observer.emit({ type: 'replayed', number: runs.length, run, failure });
+  }
+  const summary = summarizeReplay(runs, repeat, failure);
+  return { kind: 'real', summary, shown: firstByExitCode.get(summary.exitCode) ?? null };
+}
+
+const toReplayedRun = ({ report, folder }: FinishedRun, failure: Failure | null): ReplayedRun => ({
+  folder: folder?.path ?? null,
+  recurred: failure !== null && showsFailure(report, failure),
+  outcome: report.outcome,
+});
+
+export function summarizeReplay(
+  runs: readonly ReplayedRun[],
+  requested: number,
+  failure: Failure | null,
+): ReplaySummary {
+  const countExits = (code: number): number => runs.filter(({ outcome }) => outcome.exitCode === code).length;
+  const [failed, undecided] = [countExits(1), countExits(2)];
+  const recurred = runs.filter((run) => run.recurred).length;
+  const all = pluralize(runs.length, 'run');
+  const counts = [
+    failure === null ? `${failed} of ${all} failed.` : `The failure recurred in ${recurred} of ${all}.`,
+    ...(failure !== null && failed > recurred ? [`${pluralize(failed - recurred, 'run')} failed in another way.`] : []),
+    ...(undecided > 0 ? [`${pluralize(undecided, 'run was', 'runs were')} undecided.`] : []),
+  ];
+  const isInterrupted = runs.length < requested;
+  const headline = [
+    ...(runs.length > 0 ? counts : []),
+    ...(isInterrupted ? [`Interrupted after ${runs.length} of ${pluralize(requested, 'run')}.`] : []),
+  ].join(' ');
+  const exitCode = failed > 0 ? 1 : undecided > 0 || isInterrupted ? 2 : 0;
+  return { failure, requested, recurred, runs, exitCode, headline };
+}

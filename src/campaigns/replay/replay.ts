@@ -1,0 +1,109 @@
+/** `replay`: runs a saved run or a script again. A simulated run repeats step for step. */
+import { UsageError } from '../../core/errors.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import { failoverItem } from '../../run/judge/script-coverage.ts';
+import type { RunPlan, Test } from '../../run/plan/plan.ts';
+import { type FinishedRun, run } from '../../run/run.ts';
+import { hasFailedBefore } from '../../run/script/recorded-failure.ts';
+import { ScriptRecorder } from '../../run/script/recorder.ts';
+import { type Observer, note } from '../events.ts';
+import { GracePeriod } from '../grace-period.ts';
+import type { ReplayOptions } from '../options.ts';
+import { savingSettings } from '../run-test.ts';
+import { type NearbyResult, type NearbySchedule, searchNearby } from '../shrink/nearby-schedules.ts';
+import { requireFile } from '../writable.ts';
+import { writeScript } from './record-script.ts';
+import type { RealReplay, RealReplayEvent } from './replay-real.ts';
+import { type SavedRun, findOriginal, resolveSimulated } from './saved-run.ts';
+
+export type ReplayEvent =
+  | RealReplayEvent
+  /** A simulated run was replayed to its end. `shown` is the nearby schedule that was reported in place of the script. */
+  | {
+      readonly type: 'simulated';
+      readonly test: Test;
+      readonly report: RunReport;
+      readonly nearby: NearbyResult | null;
+      readonly shown: NearbySchedule | null;
+    }
+  | { readonly type: 'recorded'; readonly file: string };
+
+export type ReplayResult = { readonly kind: 'simulated'; readonly run: FinishedRun } | RealReplay;
+
+export async function replay(
+  original: SavedRun,
+  options: ReplayOptions,
+  observer: Observer<ReplayEvent>,
+  signal: AbortSignal,
+): Promise<ReplayResult> {
+  const { repeat = 1, record, bug } = options;
+  const saved = { ...original, plan: planReplay(original, bug) };
+  if (saved.plan.environment !== 'sim') {
+    if (record !== undefined)
+      throw new UsageError(`Only a simulated run has a script, and ${saved.path} ran on real nodes. Remove --record.`);
+    return await (await import('./replay-real.ts')).replayOnRealNodes(saved, options, observer, signal);
+  }
+  if (repeat > 1) note(observer, `A simulated run repeats exactly, so it is replayed once instead of ${repeat} times.`);
+  if (record !== undefined) requireFile(record, '--record');
+  const finished = await replaySimulation(
+    { saved, hasFailed: hasFailedBefore(original.plan), record },
+    observer,
+    signal,
+  );
+  return { kind: 'simulated', run: finished };
+}
+
+/**
+ * Returns the plan to replay. `bug` is the value of `--bug`. If it removes the planted bug, the plan still keeps the
+ * options that the bug had set.
+ */
+function planReplay(saved: SavedRun, bug: string | undefined): RunPlan {
+  const { plan } = saved;
+  if (bug === 'none' && plan.bug !== null) return { ...plan, bug: null, shrunk: undefined };
+  if (bug !== undefined && bug !== 'none' && bug !== plan.bug)
+    throw new UsageError(`A replay can only turn the planted bug off, with --bug none; got "${bug}".`);
+  return plan.shrunk === undefined ? plan : { ...plan, shrunk: { ...plan.shrunk, from: findOriginal(saved) } };
+}
+
+interface Simulated {
+  readonly saved: SavedRun;
+  /** Whether the script is known to have failed. */
+  readonly hasFailed: boolean;
+  readonly record: string | undefined;
+}
+
+/** If a script that has failed now passes, also tries nearby schedules. */
+async function replaySimulation(
+  { saved, hasFailed, record }: Simulated,
+  observer: Observer<ReplayEvent>,
+  signal: AbortSignal,
+): Promise<FinishedRun> {
+  const test = resolveSimulated(saved);
+  using grace = new GracePeriod(signal, test.system);
+  const runPlan = async (plan: RunPlan) => {
+    const recorder = record === undefined ? undefined : new ScriptRecorder(plan);
+    const settings = { ...savingSettings(saved), environment: grace.cuttingOff, recorder, signal };
+    return { plan, recorder, finished: await run({ ...settings, test: { ...test, plan } }) };
+  };
+  const exact = await runPlan(test.plan);
+  const { script } = test.plan;
+  const { outcome, coverage } = exact.finished.report;
+  const mustSearch = script !== undefined && hasFailed && outcome.exitCode !== 1 && !signal.aborted;
+  if (mustSearch)
+    note(observer, 'The script no longer fails. Trying nearby schedules, in case only the timing has changed.');
+  const nearby = mustSearch ? await searchNearby(test, script, grace.cuttingOff, signal) : null;
+  const missedFailover = coverage.some(({ name, met }) => name === failoverItem && !met);
+  const shown = nearby?.failing ?? (missedFailover ? nearby?.passing : null) ?? null;
+  // A pass does not count if the search of nearby schedules was interrupted. The run is then saved as interrupted.
+  const isCutShort = mustSearch && signal.aborted && outcome.exitCode === 0;
+  const other = isCutShort ? test.plan : signal.aborted ? undefined : shown?.plan;
+  const { plan, recorder, finished } = other === undefined ? exact : await runPlan(other);
+  await observer.writeReports(finished, 'result');
+  if (signal.aborted) return finished;
+  observer.emit({ type: 'simulated', test, report: finished.report, nearby, shown });
+  if (record !== undefined && recorder !== undefined) {
+    writeScript(record, plan, recorder, finished.report);
+    observer.emit({ type: 'recorded', file: record });
+  }
+  return finished;
+}

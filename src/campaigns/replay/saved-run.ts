@@ -1,0 +1,163 @@
+/** Opens a saved run or a script file for the commands that run it again: `replay` and `shrink`. */
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { catalogue as own } from '../../catalogue/built-in.ts';
+import { type Definitions, loadDefinitions, loadSavedDefinitions } from '../../catalogue/configuration.ts';
+import type { FileOptions } from '../../catalogue/selection.ts';
+import { UsageError } from '../../core/errors.ts';
+import { simulation } from '../../environments/simulation/simulation.ts';
+import { labName } from '../../protocol/maelstrom/lab-system.ts';
+import type { Reporter } from '../../report/reporter.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import type { Catalogue } from '../../run/plan/catalogue.ts';
+import { resolveToRun } from '../../run/plan/expand.ts';
+import type { RunPlan, Test } from '../../run/plan/plan.ts';
+import { resolveScript } from '../../run/plan/script-plan.ts';
+import { latestRun } from '../../run/results/run-folders.ts';
+import { type StoredPlan, readScriptFile, readStoredPlan, scriptFile } from '../../run/results/stored-plan.ts';
+import { type StoreOption, defaultResultsFolder } from '../options.ts';
+import type { Failure } from '../shrink/failure.ts';
+import { requireFolder } from '../writable.ts';
+import * as v from 'valibot';
+
+/** A saved run. Its plan is updated to point to the current location of the configuration file. */
+export interface SavedRun extends StoredPlan {
+  /** The path for messages, without resolving links. It may be the `latest` link, which the next run replaces. */
+  readonly path: string;
+  /** The absolute path of the run's folder or of the script file, without links. */
+  readonly folder: string;
+  /** The run's name, such as `raft-register-partition/20261120T134502.123Z`. */
+  readonly name: string;
+  /** Null if results.json is missing or damaged, and for a script file. */
+  readonly report: RunReport | null;
+  readonly catalogue: Catalogue;
+  /** Additional reports from the user's configuration. */
+  readonly reports: readonly Reporter[];
+  /** The results folder for new runs. */
+  readonly store: string;
+}
+
+export interface FailedRun extends SavedRun {
+  readonly report: RunReport;
+  readonly failure: Failure;
+}
+
+/** Opens the run at `given`, or the latest run. Throws a UsageError if it cannot be run again. */
+export async function openSavedRun(given: string | undefined, options: FileOptions & StoreOption): Promise<SavedRun> {
+  const { store = defaultResultsFolder } = options;
+  const path = locateRun(given, store);
+  const { plan, ...stored } = readPlan(path);
+  requireFolder(store, '--store');
+  const folder = realpathSync(path);
+  const { catalogue, config, source, system = '' } = await loadAgain(plan, options, path);
+  return {
+    ...stored,
+    plan: {
+      ...plan,
+      system: source?.flag === 'bin' ? system : plan.system,
+      source: plan.source && (source ?? plan.source),
+    },
+    path,
+    folder,
+    name: `${basename(dirname(folder))}/${basename(folder)}`,
+    report: readReport(folder),
+    catalogue,
+    reports: config.reports ?? [],
+    store,
+  };
+}
+
+/**
+ * Loads the configuration or store file that a saved run used, or finds or builds its node program. `--config`, `--bin`
+ * and `--solution` override the saved path.
+ */
+async function loadAgain(
+  { source, workload }: RunPlan,
+  { bin, binArg, config, solution }: FileOptions,
+  path: string,
+): Promise<Definitions> {
+  if (source?.flag === 'lab') {
+    if (solution === undefined && !existsSync(source.path))
+      throw new UsageError(`${path} tests ${source.path}, which does not exist. Give the folder with --solution.`);
+    return await loadDefinitions(
+      { lab: labName, solution: solution ?? source.path, workload, bin, binArg, config },
+      own,
+    );
+  }
+  if (solution !== undefined) throw new UsageError(`${path} did not test a lab. Remove --solution.`);
+  if (source?.flag !== 'bin') {
+    if (bin !== undefined || binArg !== undefined)
+      throw new UsageError(`${path} did not test a node program. Remove --bin.`);
+    return await loadSavedDefinitions(source, own, config);
+  }
+  if (bin !== undefined) return await loadDefinitions({ bin, binArg, config }, own);
+  if (!existsSync(source.path))
+    throw new UsageError(
+      `${path} tests the program ${source.path}, which does not exist. Build it, or give its path with --bin.`,
+    );
+  return await loadDefinitions({ bin: source.path, binArg: binArg ?? source.args, config }, own);
+}
+
+/**
+ * Returns the path of a run or of a script file. `given` is either a path or a name in the results folder, such as
+ * `latest`. Throws a UsageError if there is no such run.
+ */
+export function locateRun(given: string | undefined, store: string): string {
+  const inStore = given === undefined || given === 'latest' ? latestRun(store) : join(store, given);
+  const path = given !== undefined && (existsSync(given) || !existsSync(inStore)) ? given : inStore;
+  if (isScriptFile(path) || existsSync(join(path, 'test.json'))) return path;
+  const problem = existsSync(path)
+    ? `${path} is not a run folder: it has no test.json.`
+    : `There is no run at ${path}.`;
+  const latest = latestRun(store);
+  const advice = existsSync(latest)
+    ? `Pass a run folder, for example ${latest}.`
+    : `The results folder ${store} has no runs. Pass a run folder, or choose another results folder with --store.`;
+  throw new UsageError(`${problem} ${advice}`);
+}
+
+/** Reads the plan of a run folder or a script file. */
+export const readPlan = (path: string): StoredPlan =>
+  isScriptFile(path) ? readScriptFile(path) : readStoredPlan(path);
+
+const isScriptFile = (path: string): boolean =>
+  existsSync(path) ? !statSync(path).isDirectory() : path.endsWith('.json');
+
+/** Returns the test that repeats a simulated run. Throws a UsageError if its script does not fit the system. */
+export function resolveSimulated({ plan, catalogue, path }: SavedRun): Test {
+  if (plan.script === undefined)
+    return resolveToRun(plan, { ...simulation(), reason: plan.environmentReason }, catalogue);
+  return resolveScript(plan, plan.script, catalogue, isScriptFile(path) ? path : join(path, scriptFile));
+}
+
+/** Returns the name of the run if it is in `store`, the folder where new runs are saved. Otherwise returns null. */
+export function nameInStore({ store, name, folder }: SavedRun): string | null {
+  const path = join(store, name);
+  return existsSync(join(path, 'test.json')) && realpathSync(path) === folder ? name : null;
+}
+
+/**
+ * Returns the name of the run that a shrunk run was derived from. Returns null unless that run's page is in `store`,
+ * the folder where new runs are saved.
+ */
+export function findOriginal({ store, plan }: SavedRun): string | null {
+  const from = plan.shrunk?.from ?? null;
+  return from !== null && existsSync(join(store, from, 'index.html')) ? from : null;
+}
+
+/** The fields of results.json that identify a failure. */
+const verdicts = v.object({
+  outcome: v.object({ headline: v.string() }),
+  models: v.array(v.object({ model: v.string() })),
+  findings: v.array(v.object({ kind: v.string(), at: v.number(), text: v.string() })),
+});
+
+/** Returns null if results.json is missing or damaged. */
+export function readReport(folder: string): RunReport | null {
+  try {
+    const content: unknown = JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8'));
+    return v.is(verdicts, content) ? (content as unknown as RunReport) : null;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,80 @@
+/** Builds the request for a run from the options of a command, and rejects options that exclude each other. */
+import { randomInt } from 'node:crypto';
+import type { Definitions } from '../catalogue/configuration.ts';
+import { UsageError } from '../core/errors.ts';
+import type { PlanRequest } from '../run/plan/expand.ts';
+import { type Source, isProgramSource } from '../run/plan/plan.ts';
+import type { TestOptions } from './options.ts';
+
+/** `suggested` are the systems to list if none was selected. */
+export function buildRequest(
+  options: TestOptions,
+  { system, source, catalogue }: Definitions,
+  suggested: readonly string[] = Object.keys(catalogue.systems),
+): PlanRequest {
+  if (system === undefined)
+    throw new UsageError(
+      `Choose a system to test: --system ${suggested.join(' | ')}. For a node program, use --bin FILE.`,
+    );
+  return { system, ...buildSharedRequest(options, source) };
+}
+
+/** Returns the part of a request that does not depend on the system. */
+export function buildSharedRequest(options: TestOptions, source: Source | undefined): Omit<PlanRequest, 'system'> {
+  const { nodes, nodeCount, nodeNames, topology, faultPattern, availability } = options;
+  const cluster = describeCluster(options);
+  if (nodeNames !== undefined) requireProgram('node-names', source);
+  if (nodeNames !== undefined && nodeCount !== undefined)
+    throw new UsageError('--node-names already determines the number of nodes. Remove --node-count.');
+  if (topology !== undefined) requireProgram('topology', source);
+  if (topology !== undefined && options.set?.['topology'] !== undefined)
+    throw new UsageError('--set topology was given twice. Keep one.');
+  return {
+    source,
+    cluster,
+    nodeNames,
+    bug: options.bug,
+    workload: options.workload,
+    nemesis: options.nemesis,
+    network: options.network,
+    claim: options.claim,
+    rate: options.rate,
+    timeLimit: options.timeLimit,
+    nemesisInterval: options.nemesisInterval,
+    attemptTimeout: options.attemptTimeout,
+    operationTimeout: options.operationTimeout,
+    recoveryTime: options.recoveryTime,
+    nodeCount: (nodes ?? nodeNames)?.length ?? nodeCount,
+    concurrency: options.concurrency?.toString(),
+    faultPattern: faultPattern?.name,
+    faultBursts: faultPattern?.timeout,
+    quorumChurn: faultPattern?.changes,
+    churnProfile: faultPattern?.profile,
+    assertions: options.assertions !== false,
+    seed: options.seed ?? randomInt(2 ** 32),
+    nodeLimits: { memory: options.nodeMemory ?? null, cpus: options.nodeCpus ?? null },
+    liveness: options.liveness === true,
+    stopsEarly: options.stopEarly === true,
+    availability: availability === 'total' ? 1 : availability,
+    set: { ...options.set, ...(topology !== undefined && { topology }) },
+  };
+}
+
+function describeCluster({ nodes, nodeCount, faultScript }: TestOptions): PlanRequest['cluster'] {
+  if (nodes !== undefined && nodeCount !== undefined)
+    throw new UsageError('--nodes already determines the number of nodes. Remove --node-count.');
+  if (nodes !== undefined) return { nodes: nodes.join(','), faults: faultScript ?? null };
+  if (faultScript === undefined) return undefined;
+  throw new UsageError('--fault-script needs a running cluster. Add its addresses: --nodes host:port,host:port.');
+}
+
+export function requireProgram(flag: string, source: Source | undefined): void {
+  if (!isProgramSource(source))
+    throw new UsageError(`--${flag} works only for node programs. Add --bin FILE, or remove --${flag}.`);
+}
+
+/** @throws UsageError unless all seeds from `first` on are safe integers. */
+export function requireSafeSeeds(first: number, count: number): void {
+  if (first > Number.MAX_SAFE_INTEGER - count + 1)
+    throw new UsageError(`--seed ${first} is too large for ${count} seeds. Use a smaller one.`);
+}

@@ -1,0 +1,91 @@
+/** Plans and runs a single test, and saves it. Shared by all campaigns. */
+import { type Identity, identifyRun } from '../../reports/rows/summary.ts';
+import { inSeconds } from '../core/time.ts';
+import { capabilitiesOf } from '../protocol/system-capabilities.ts';
+import type { Progress } from '../run/drive/phases.ts';
+import { defaultCheckLimits } from '../run/judge/model-reports.ts';
+import type { Catalogue } from '../run/plan/catalogue.ts';
+import { type PlanRequest, expand } from '../run/plan/expand.ts';
+import type { Test } from '../run/plan/plan.ts';
+import { identifyPlan, quote, repeatCommand } from '../run/plan/command.ts';
+import { type FinishedRun, type RunSettings, run } from '../run/run.ts';
+import type { ChosenEnvironment } from './environments.ts';
+import type { Observer } from './events.ts';
+import { programName, harnessVersion } from './installation.ts';
+import { defaultResultsFolder } from './options.ts';
+import { StatusFile } from './running-tests.ts';
+
+/** Everything that is needed to run the seeds of one plan. */
+export interface Setup extends Pick<RunSettings, 'onProgramLine' | 'keepData' | 'folder'> {
+  readonly request: PlanRequest;
+  readonly chosen: ChosenEnvironment;
+  readonly catalogue: Catalogue;
+  readonly store: string;
+  readonly observer: Observer;
+}
+
+/** Expands the request into a complete test with the given seed. */
+export const planTest = (
+  { request, chosen: { environment, reason }, catalogue }: Pick<Setup, 'request' | 'chosen' | 'catalogue'>,
+  seed: number,
+): Test => expand({ ...request, seed }, { ...environment, reason }, catalogue);
+
+/** Returns the fields of a row that identify the test. `command` is its repeat command. */
+export const identifyTest = (test: Test, command: string, nemesis: string = test.plan.nemeses.join(',')): Identity =>
+  identifyRun({ ...test.plan, nemesis }, identifyPlan(test), command);
+
+/** Returns the results folder if a printed command has to name it, and undefined for the default folder. */
+export const customResultsFolder = ({ store }: Pick<Setup, 'store'>): string | undefined =>
+  store === defaultResultsFolder ? undefined : store;
+
+/** Returns the `test` command that repeats a test, and saves it in the same results folder. */
+export const formatRepeat = (test: Test, setup: Pick<Setup, 'store'>): string =>
+  repeatCommand(test, programName(), customResultsFolder(setup));
+
+/** Returns a command line that applies `command` to a run folder. */
+export function formatRunCommand(command: string, path: string, results: Pick<Setup, 'store'>): string {
+  const store = customResultsFolder(results);
+  return `${programName()} ${command} ${quote(path)}${store === undefined ? '' : ` --store ${quote(store)}`}`;
+}
+
+/** Runs a test and saves it in the results folder. Publishes its progress for `harness serve`. */
+export async function runTest(
+  setup: Setup,
+  test: Test,
+  signal: AbortSignal,
+  onProgress: (progress: Progress) => void = () => {},
+): Promise<FinishedRun> {
+  const settings = buildRunSettings(setup, test, signal);
+  const { plan } = test;
+  const { title } = identifyTest(test, repeatCommand(test, settings.program));
+  const about = `${plan.environment}, seed ${plan.seed}`;
+  using status = new StatusFile(setup.store, { title, about }, inSeconds(plan.timeLimit));
+  const show = (progress: Progress): void => {
+    status.show(progress);
+    onProgress(progress);
+  };
+  return await run({ ...settings, onProgress: show });
+}
+
+const buildRunSettings = (setup: Setup, test: Test, signal: AbortSignal): RunSettings => ({
+  test,
+  completed: () => (capabilitiesOf(test.system).discoversOperations ? planTest(setup, test.plan.seed) : test),
+  environment: setup.chosen.environment,
+  ...savingSettings(setup),
+  folder: setup.folder,
+  onProgramLine: setup.onProgramLine,
+  signal,
+});
+
+/** The settings of a run that is checked in full and saved in the results folder. */
+export const savingSettings = ({
+  store,
+  keepData,
+}: Pick<Setup, 'store' | 'keepData'>): Omit<RunSettings, 'test' | 'environment' | 'signal'> => ({
+  resultsFolder: store,
+  keepData,
+  version: harnessVersion(),
+  program: programName(),
+  customResultsFolder: customResultsFolder({ store }),
+  limits: defaultCheckLimits,
+});

@@ -1,0 +1,219 @@
+import { describe, expect, it } from 'vitest';
+import type { SeedResult } from './seed-result.ts';
+import { batchReport, checkRerun } from './batch.ts';
+import { noClaimReason } from '../../run/judge/outcome.ts';
+import { refusalReason } from '../../run/judge/refusals.ts';
+import { addUp } from '../testing/add-up.ts';
+
+const result = (seed: number, more: Partial<SeedResult> = {}): SeedResult => ({
+  seed,
+  kind: 'valid',
+  headline: 'Kept.',
+  reasons: [],
+  counts: { ok: 10, fail: 2, info: 1 },
+  figures: { operations: 13, ok: 10, worked: 20, served: { ok: 4, all: 5 }, recovery: 2e9 },
+  leaderChanges: 3,
+  nemeses: ['kill'],
+  proven: { kill: 2 },
+  provenVariants: { 'kill:one': 2 },
+  coverage: [{ name: 'read ok', met: true }],
+  undecidable: [],
+  inputs: { 'append > follower': 5 },
+  findings: [],
+  trace: { events: 100, hash: 'x' },
+  compared: false,
+  ...more,
+});
+
+const seeds = (count: number, more: (seed: number) => Partial<SeedResult> = () => ({})): readonly SeedResult[] =>
+  Array.from({ length: count }, (_, index) => result(index + 1, more(index + 1)));
+
+describe('batchReport', () => {
+  it('passes despite warnings, and mentions the first', () => {
+    const warnings = [{ kind: 'double-vote', at: 0, nodes: [], term: 1, text: 'Two votes.' }] as const;
+    const { outcome } = batchReport(addUp(seeds(4, (seed) => (seed > 1 ? { warnings } : {}))), 4, []);
+    expect(outcome).toMatchObject({
+      exitCode: 0,
+      reasons: ['Warning from seed 2, which does not affect the verdict: Two votes.'],
+    });
+  });
+
+  it('names a seed that was stopped in a message loop', () => {
+    const reasons = ['Look for a message that is rejected and resent without end.'];
+    const totals = addUp(seeds(9, (seed) => (seed === 3 ? { kind: 'inconclusive', reasons } : {})));
+    expect(batchReport(totals, 9, []).outcome.reasons).toEqual([`Seed 3: ${reasons[0]}`]);
+  });
+
+  it('names a node that spins in one of many seeds', () => {
+    const reasons = [
+      'The simulation cannot run the program on n1, because it made 9 system calls without ever waiting.',
+    ];
+    const { outcome } = batchReport(
+      addUp(seeds(9, (seed) => (seed === 3 ? { kind: 'inconclusive', reasons } : {}))),
+      9,
+      [],
+    );
+    expect(outcome).toMatchObject({ exitCode: 2, headline: 'Seed 3: n1 spins, in an endless loop or a busy wait.' });
+  });
+
+  it('sums the results of its seeds', () => {
+    expect(batchReport(addUp(seeds(4)), 4, ['kill'])).toEqual({
+      schema: 1,
+      first: 1,
+      last: 4,
+      kinds: { valid: 4, violated: 0, unknown: 0, inconclusive: 0, finding: 0 },
+      conclusiveShare: 1,
+      counts: { ok: 40, fail: 8, info: 4 },
+      leaderChanges: 12,
+      proven: { kill: 8 },
+      events: 400,
+      outcome: { kind: 'valid', exitCode: 0, headline: 'All 4 seeds passed.', reasons: [] },
+      failing: null,
+    });
+  });
+
+  it('says so if no seed had a claim to check', () => {
+    const unclaimed = seeds(3, () => ({ kind: 'inconclusive', reasons: [noClaimReason] }));
+    expect(batchReport(addUp(unclaimed), 3, ['kill']).outcome).toEqual({
+      kind: 'inconclusive',
+      exitCode: 2,
+      headline: 'No crashes in 3 seeds, but there was no claim to check.',
+      reasons: [noClaimReason],
+    });
+  });
+
+  it('does not pass if a seed failed after a refused call', () => {
+    const reason = refusalReason(['a UDP send']);
+    const mixed = seeds(10, (seed) => (seed === 9 ? { kind: 'inconclusive', reasons: [reason] } : {}));
+    expect(batchReport(addUp(mixed), 10, ['kill']).outcome).toEqual({
+      kind: 'inconclusive',
+      exitCode: 2,
+      headline: '1 of 10 seeds failed after a refused system call.',
+      reasons: [`Seed 9: ${reason}`],
+    });
+  });
+
+  it('reports how many seeds passed if some were inconclusive', () => {
+    const mixed = seeds(10, (seed) => (seed > 8 ? { kind: 'inconclusive' } : {}));
+    expect(batchReport(addUp(mixed), 10, ['kill']).outcome).toMatchObject({
+      exitCode: 0,
+      headline: '8 of 10 seeds passed; the rest were inconclusive.',
+    });
+  });
+
+  it('prefers a violation to an unknown outcome', () => {
+    const mixed = seeds(3, (seed) => (seed === 1 ? { kind: 'unknown' } : seed === 3 ? { kind: 'violated' } : {}));
+    expect(batchReport(addUp(mixed), 3, []).outcome).toMatchObject({
+      kind: 'violated',
+      exitCode: 1,
+      headline: 'Seed 3: Kept.',
+    });
+  });
+
+  it('is unknown when a seed could not be decided', () => {
+    const mixed = seeds(10, (seed) => (seed === 4 ? { kind: 'unknown', reasons: ['out of time.'] } : {}));
+    expect(batchReport(addUp(mixed), 10, []).outcome).toMatchInlineSnapshot(`
+      {
+        "exitCode": 2,
+        "headline": "1 of 10 seeds could not be decided.",
+        "kind": "unknown",
+        "reasons": [
+          "Seed 4: out of time.",
+        ],
+      }
+    `);
+  });
+
+  it('is inconclusive and lists what was checked if no checker can decide the claim', () => {
+    const local = (more: Partial<SeedResult> = {}): readonly SeedResult[] =>
+      seeds(10, () => ({ kind: 'inconclusive', undecidable: ['sequential'], ...more }));
+    expect(batchReport(addUp(local()), 10, [])).toMatchObject({
+      conclusiveShare: 1,
+      outcome: {
+        kind: 'inconclusive',
+        exitCode: 2,
+        headline: 'No failures in 10 seeds, but sequential could not be checked.',
+        reasons: [
+          'No checker can decide sequential on this workload. Only crashes, liveness and determinism were checked.',
+        ],
+      },
+    });
+    // Seeds that also miss a coverage goal do not count as conclusive.
+    expect(batchReport(addUp(local({ coverage: [{ name: 'read ok', met: false }] })), 10, []).conclusiveShare).toBe(0);
+    const failing = [...local().slice(0, 9), result(10, { kind: 'finding' })];
+    expect(batchReport(addUp(failing), 10, []).outcome).toMatchObject({ kind: 'finding', exitCode: 1 });
+  });
+
+  it('requires 80% of the seeds to be conclusive', () => {
+    const some = (bad: number): readonly SeedResult[] =>
+      seeds(10, (seed) => (seed <= bad ? { kind: 'inconclusive', reasons: ['No cas ever swapped.'] } : {}));
+    expect(batchReport(addUp(some(2)), 10, []).outcome.kind).toBe('valid');
+    expect(batchReport(addUp(some(3)), 10, []).outcome).toMatchInlineSnapshot(`
+      {
+        "exitCode": 2,
+        "headline": "The batch was inconclusive.",
+        "kind": "inconclusive",
+        "reasons": [
+          "Only 70.0% of the seeds were conclusive; the minimum is 80.0%.",
+          "Seed 1: No cas ever swapped.",
+        ],
+      }
+    `);
+  });
+
+  it('requires each nemesis to be confirmed and each coverage goal to be met by some seed', () => {
+    const idle = seeds(10, (seed) => ({
+      coverage: [
+        { name: 'cas swapped', met: false },
+        { name: 'read ok', met: seed === 7 },
+      ],
+    }));
+    expect(batchReport(addUp(idle), 10, ['kill', 'pause']).outcome.reasons).toMatchInlineSnapshot(`
+      [
+        "No pause fault was confirmed in any seed.",
+        "No seed met the coverage goal "cas swapped".",
+      ]
+    `);
+  });
+
+  it('is inconclusive if it was interrupted or ran no seeds', () => {
+    expect(batchReport(addUp(seeds(3)), 5, []).outcome).toMatchObject({
+      exitCode: 2,
+      reasons: ['Only 3 of 5 seeds were run.'],
+    });
+    expect(batchReport(addUp([]), 5, []).outcome.exitCode).toBe(2);
+  });
+});
+
+describe('checkRerun', () => {
+  const other = result(1, { trace: { events: 100, hash: 'y' } });
+
+  it('reports a finding if the traces differ', () => {
+    const report = batchReport(addUp(seeds(2)), 2, []);
+    expect(checkRerun(report, result(1), result(1))).toBe(report);
+    expect(checkRerun(report, result(1), other).outcome).toMatchInlineSnapshot(`
+      {
+        "exitCode": 1,
+        "headline": "Seed 1 is not deterministic: two runs produced the traces x and y.",
+        "kind": "finding",
+        "reasons": [
+          "The system or the harness depends on something besides the seed, such as the real clock.",
+          "All 2 seeds passed.",
+        ],
+      }
+    `);
+  });
+
+  it('does not blame a node program for different traces, but keeps a failure of either run', () => {
+    const outcome = (one: SeedResult, again: SeedResult) =>
+      checkRerun(batchReport(addUp([one]), 1, []), one, again, 'It is a limit.').outcome;
+    expect(outcome(result(1), other)).toMatchObject({ kind: 'unknown', exitCode: 2, reasons: ['It is a limit.'] });
+    expect(outcome(result(1, { kind: 'violated' }), other)).toMatchObject({ kind: 'violated', exitCode: 1 });
+    expect(outcome(result(1), { ...other, kind: 'violated' })).toMatchObject({ kind: 'violated', exitCode: 1 });
+  });
+
+  it('does not hide a violation', () => {
+    const report = batchReport(addUp([result(1, { kind: 'violated' })]), 1, []);
+    expect(checkRerun(report, result(1), other)).toBe(report);
+  });
+});

@@ -1,0 +1,176 @@
+/**
+ * Judges many seeds together. Coverage is required of the whole batch, not of each seed. Each nemesis must have a
+ * confirmed fault in some seed, each other coverage goal must be met by some seed, and at least 80% of the seeds must
+ * be conclusive. A violation takes precedence over an unknown outcome.
+ */
+import { formatPercentFloor, pluralize } from '../../core/format.ts';
+import { coverageLabel } from '../../report/labels.ts';
+import type { RunOutcome } from '../../report/run-report.ts';
+import { messageLoopHint } from '../../run/drive/phases.ts';
+import { noClaimReason } from '../../run/judge/outcome.ts';
+import { isRefusalReason } from '../../run/judge/refusals.ts';
+import { type SeedResult, areRunaways, isFailing } from './seed-result.ts';
+import type { SeedTotals } from './seed-totals.ts';
+
+export interface BatchReport {
+  readonly schema: 1;
+  readonly first: number;
+  readonly last: number;
+  /** The number of seeds by kind of outcome. */
+  readonly kinds: { readonly [kind in RunOutcome['kind']]: number };
+  readonly conclusiveShare: number;
+  readonly counts: { readonly ok: number; readonly fail: number; readonly info: number };
+  readonly leaderChanges: number;
+  readonly proven: { readonly [nemesis: string]: number };
+  /** The number of simulated steps, summed over all seeds. */
+  readonly events: number;
+  readonly outcome: RunOutcome;
+  /** The first seed with a violation or a finding. The batch stops there. */
+  readonly failing: SeedResult | null;
+}
+
+/**
+ * Returns the seed that best explains the outcome: a failed seed, else an undecided or inconclusive one, else the
+ * first.
+ */
+export const representativeSeed = (
+  { failing, outcome }: BatchReport,
+  { undecided, doubts, first }: SeedTotals,
+): number => failing?.seed ?? (outcome.exitCode === 0 ? undefined : (undecided[0]?.seed ?? doubts[0]?.first)) ?? first;
+
+const minConclusiveFraction = 0.8;
+
+/**
+ * Matches the supervisor's report of a node that never waits. That is no finding, because on Linux another thread might
+ * end the loop, but it must not pass as one of a few inconclusive seeds.
+ */
+const spinReason = /the program on (\S+), because (?:it never waits|.* without (?:ever )?waiting)/;
+
+/**
+ * Judges a batch. `requested` is the requested number of seeds; an interrupted batch has fewer. `nemeses` lists the
+ * nemeses that must be confirmed.
+ */
+export function batchReport(totals: SeedTotals, requested: number, nemeses: readonly string[]): BatchReport {
+  const { count, first, last, kinds, conclusive, counts, leaderChanges, events, failures } = totals;
+  const proven = { ...Object.fromEntries(nemeses.map((nemesis) => [nemesis, 0])), ...totals.proven };
+  const conclusiveShare = count === 0 ? 0 : conclusive / count;
+  return {
+    schema: 1,
+    first,
+    last,
+    kinds,
+    conclusiveShare,
+    counts,
+    leaderChanges,
+    proven,
+    events,
+    outcome: decideOutcome(totals, { requested, proven, conclusiveShare }),
+    failing: failures[0] ?? null,
+  };
+}
+
+interface CoverageGate {
+  readonly requested: number;
+  readonly proven: BatchReport['proven'];
+  readonly conclusiveShare: number;
+}
+
+function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
+  const { count, kinds, undecided, undecidable, failures, doubts, warning } = totals;
+  const [failing] = failures;
+  if (failing !== undefined) {
+    const { kind, headline, reasons, seed } = failing;
+    return { kind, exitCode: 1, headline: `Seed ${seed}: ${headline}`, reasons };
+  }
+  if (kinds.unknown > 0) {
+    const headline = `${kinds.unknown} of ${pluralize(count, 'seed')} could not be decided.`;
+    const reasons = undecided.map(({ seed, reason }) => `Seed ${seed}: ${reason}`);
+    return { kind: 'unknown', exitCode: 2, headline, reasons };
+  }
+  const refused = doubts.find(({ reason }) => isRefusalReason(reason));
+  if (refused !== undefined) {
+    const headline = `${refused.seeds} of ${pluralize(count, 'seed')} failed after a refused system call.`;
+    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [`Seed ${refused.first}: ${refused.reason}`] };
+  }
+  const spin = doubts.find(({ reason }) => spinReason.test(reason));
+  if (spin !== undefined) {
+    const headline = `Seed ${spin.first}: ${spinReason.exec(spin.reason)?.[1]} spins, in an endless loop or a busy wait.`;
+    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [spin.reason] };
+  }
+  if (doubts.some(({ reason, seeds }) => reason === noClaimReason && seeds === count)) {
+    const headline = `No crashes in ${pluralize(count, 'seed')}, but there was no claim to check.`;
+    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [noClaimReason] };
+  }
+  const gaps = findCoverageGaps(totals, gate);
+  if (undecidable.length > 0) {
+    const models = undecidable.join(', ');
+    const text = `No checker can decide ${models} on this workload. Only crashes, liveness and determinism were checked.`;
+    const headline = `No failures in ${pluralize(count, 'seed')}, but ${models} could not be checked.`;
+    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [text, ...gaps] };
+  }
+  if (gaps.length > 0)
+    return { kind: 'inconclusive', exitCode: 2, headline: 'The batch was inconclusive.', reasons: gaps };
+  const headline =
+    kinds.valid === count
+      ? count === 1
+        ? 'The seed passed.'
+        : `All ${count} seeds passed.`
+      : `${kinds.valid} of ${count} seeds passed; the rest were inconclusive.`;
+  const loop = doubts.find(({ reason }) => reason.includes(messageLoopHint));
+  const reasons = [
+    ...(loop === undefined ? [] : [`Seed ${loop.first}: ${loop.reason}`]),
+    ...(warning === undefined
+      ? []
+      : [`Warning from seed ${warning.seed}, which does not affect the verdict: ${warning.text}`]),
+  ];
+  return { kind: 'valid', exitCode: 0, headline, reasons };
+}
+
+function findCoverageGaps(
+  { count, coverage, doubts }: SeedTotals,
+  { requested: wanted, proven, conclusiveShare }: CoverageGate,
+): string[] {
+  const gaps: string[] = [];
+  if (count < wanted) gaps.push(`Only ${count} of ${wanted} seeds were run.`);
+  for (const [nemesis, faults] of Object.entries(proven))
+    if (faults === 0) gaps.push(`No ${nemesis} fault was confirmed in any seed.`);
+  for (const [name, met] of Object.entries(coverage))
+    if (!met && !name.startsWith('faults ')) gaps.push(`No seed met the coverage goal "${coverageLabel(name)}".`);
+  if (conclusiveShare < minConclusiveFraction) {
+    gaps.push(
+      `Only ${formatPercentFloor(conclusiveShare)} of the seeds were conclusive; the minimum is ${formatPercentFloor(minConclusiveFraction)}.`,
+    );
+    const [doubt] = doubts;
+    if (doubt !== undefined) gaps.push(`Seed ${doubt.first}: ${doubt.reason}`);
+  }
+  return gaps;
+}
+
+/**
+ * Compares the traces of two runs of a seed. If they differ, the batch's outcome becomes a finding, unless it is a
+ * violation. `limit`, if set, describes a limitation of the harness that explains the difference. In that case, a
+ * failure remains a failure, and any other outcome becomes unknown.
+ */
+export function checkRerun(
+  report: BatchReport,
+  one: SeedResult,
+  again: SeedResult,
+  limit: string | null = null,
+): BatchReport {
+  const { outcome } = report;
+  if (one.trace?.hash === again.trace?.hash || areRunaways(one, again)) return report;
+  const headline = `Seed ${one.seed} is not deterministic: two runs produced the traces ${one.trace?.hash} and ${again.trace?.hash}.`;
+  if (limit !== null && outcome.exitCode === 1)
+    return { ...report, outcome: { ...outcome, reasons: [`${headline} ${limit}`, ...outcome.reasons] } };
+  if (limit !== null) {
+    const failed = { kind: again.kind, exitCode: 1, headline: `Seed ${one.seed}: ${again.headline}` } as const;
+    const undecided = { kind: 'unknown', exitCode: 2, headline } as const;
+    return { ...report, outcome: { ...(isFailing(again) ? failed : undecided), reasons: [limit] } };
+  }
+  if (outcome.kind === 'violated') return report;
+  const reasons = [
+    'The system or the harness depends on something besides the seed, such as the real clock.',
+    outcome.headline,
+  ];
+  return { ...report, outcome: { kind: 'finding', exitCode: 1, headline, reasons } };
+}

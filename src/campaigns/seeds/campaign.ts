@@ -1,0 +1,213 @@
+/**
+ * Runs a campaign: many consecutive seeds that are judged together. `test --seeds`, `explore` and each cell of `matrix`
+ * are campaigns. They differ only in how each seed's request is built, how the verdict is reached, and which runs are
+ * saved.
+ */
+import { HarnessError, Interruption, UsageError, messageOf } from '../../core/errors.ts';
+import { MachineError } from '../../core/machine-error.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { type Test, faultNemesisNames } from '../../run/plan/plan.ts';
+import { discardRun } from '../../run/results/old-runs.ts';
+import type { RunFolder } from '../../run/results/run-folders.ts';
+import type { FinishedRun } from '../../run/run.ts';
+import { note } from '../events.ts';
+import type { DeterminismCheck } from '../explore/determinism.ts';
+import { GracePeriod } from '../grace-period.ts';
+import { type Setup, runTest, planTest } from '../run-test.ts';
+import type { BatchReport } from './batch.ts';
+import { FoundFailures } from './found-failures.ts';
+import { type Seeds, runSeeds } from './run-seeds.ts';
+import type { SeedPool } from './seed-pool.ts';
+import { type SeedResult, isFailing, isRunaway, seedResult } from './seed-result.ts';
+import type { SeedTotals } from './seed-totals.ts';
+
+export interface Campaign<Report extends BatchReport> {
+  readonly seeds: Seeds;
+  readonly requestFor: (seed: number) => PlanRequest;
+  readonly judge: (totals: SeedTotals) => Report;
+  /** Simulation only: selects the seeds that are run twice. */
+  readonly determinism?: DeterminismCheck;
+  /** Simulation only: selects the seeds to save. `first` is the result of the lowest seed that finished. */
+  readonly selectSeedsToSave: (totals: SeedTotals, first: SeedResult) => readonly SeedResult[];
+  readonly onResult?: (result: SeedResult) => void;
+  /**
+   * Receives the verdict before simulated runs are saved, so that an error in saving cannot hide it. Without this
+   * callback, the first failing seed is emitted at that time.
+   */
+  readonly onVerdict?: (report: Report, seconds: number) => void;
+}
+
+export interface CampaignResult<Report extends BatchReport> {
+  readonly report: Report;
+  readonly totals: SeedTotals;
+  readonly startedAt: string;
+  /** The wall-clock time spent running the seeds, excluding the time to save simulated runs. */
+  readonly seconds: number;
+  /** The selected runs. On real nodes, this is the failed run or else the first one. */
+  readonly saved: readonly SavedRun[];
+  /** The names of all run folders that were written. */
+  readonly folders: readonly string[];
+}
+
+export interface SavedRun<Run = FinishedRun> {
+  /** The result of the seed's first run, on which the verdict is based. */
+  readonly result: SeedResult;
+  /** Null if the seed could not be rerun. */
+  readonly run: Run | null;
+  /** Why the run folder is missing or incomplete; null if it is complete. */
+  readonly error: string | null;
+  /** Set if the rerun was interrupted or failed. The folder has the plan of the run, but no report. */
+  readonly unfinished?: RunFolder;
+}
+
+/** Runs simulated seeds in parallel on `pool`. If `pool` is null, runs the seeds one at a time on real nodes. */
+export async function runCampaign<Report extends BatchReport>(
+  setup: Setup,
+  campaign: Campaign<Report>,
+  pool: Pick<SeedPool, 'runners'> | null,
+  signal: AbortSignal,
+): Promise<CampaignResult<Report>> {
+  const startedAt = new Date().toISOString();
+  const start = performance.now();
+  const { emit } = setup.observer;
+  const { count, isOutOfTime } = campaign.seeds;
+  emit({ type: 'seeds-started', count: isOutOfTime === undefined ? count : null, isSimulated: pool !== null });
+  const onResult = (result: SeedResult): void => {
+    emit({ type: 'seed-finished', result });
+    campaign.onResult?.(result);
+  };
+  const { totals, save } =
+    pool === null
+      ? await runOnRealNodes(setup, { ...campaign, onResult }, signal)
+      : await runSimulated(setup, { ...campaign, onResult }, pool, signal);
+  const seconds = (performance.now() - start) / 1000;
+  const report = campaign.judge(totals);
+  campaign.onVerdict?.(report, seconds);
+  return { report, totals, startedAt, seconds, ...(await save()) };
+}
+
+type SeedOptions = Omit<Campaign<BatchReport>, 'judge' | 'onVerdict'> & {
+  readonly onResult: (result: SeedResult) => void;
+  readonly onVerdict?: unknown;
+};
+
+interface FinishedSeeds {
+  readonly totals: SeedTotals;
+  readonly save: () => Promise<Pick<CampaignResult<BatchReport>, 'saved' | 'folders'>>;
+}
+
+/** Simulated runs write nothing to disk. Because they are deterministic, a run is saved by running its seed again. */
+async function runSimulated(
+  setup: Setup,
+  campaign: SeedOptions,
+  pool: Pick<SeedPool, 'runners'>,
+  signal: AbortSignal,
+): Promise<FinishedSeeds> {
+  let first: SeedResult | null = null;
+  const onResult = (result: SeedResult): void => {
+    first ??= result;
+    campaign.onResult(result);
+  };
+  const testFor = (seed: number): Test => planTest({ ...setup, request: campaign.requestFor(seed) }, seed);
+  const found = new FoundFailures(setup, testFor);
+  const onFailure = (result: SeedResult): void => found.add(result);
+  const runners = pool.runners(campaign.requestFor, campaign.determinism, { signal, onFailure });
+  const totals = await runSeeds(campaign.seeds, runners, onResult, signal, (error) =>
+    note(setup.observer, `The remaining seeds could not be run. ${messageOf(error)}`),
+  );
+  const [failing] = totals.failures;
+  if (failing !== undefined && campaign.onVerdict === undefined) found.emit(failing);
+  const selected = first === null ? [] : campaign.selectSeedsToSave(totals, first);
+  const folders = found.keep(selected.map(({ seed }) => seed));
+  return {
+    totals,
+    async save() {
+      if (selected[0] === undefined) return { saved: [], folders: [] };
+      using grace = new GracePeriod(signal, testFor(selected[0].seed).system);
+      const chosen = { ...setup.chosen, environment: grace.abandoning };
+      const reruns = await saveRuns(selected, async (seed) => {
+        if (grace.isOver) throw new Interruption('The run was interrupted.');
+        const drawn = { ...setup, chosen, folder: folders.get(seed), request: campaign.requestFor(seed) };
+        // The rerun gets no signal, because a partial run would have a different verdict.
+        const run = await runTest(drawn, planTest(drawn, seed), new AbortController().signal);
+        await setup.observer.writeReports(run, seed === failing?.seed ? 'first-failure' : 'seed');
+        return run;
+      });
+      const saved = reruns.map((one) => {
+        const unfinished = one.run === null ? folders.get(one.result.seed) : undefined;
+        if (unfinished !== undefined && isFailing(one.result)) return { ...one, unfinished };
+        if (unfinished !== undefined) discardRun(setup.store, unfinished);
+        return one;
+      });
+      for (const { result, run } of saved) requireSameFailure(result, run?.report.outcome.exitCode);
+      return { saved, folders: saved.flatMap(({ run }) => run?.folder?.name ?? []) };
+    },
+  };
+}
+
+/**
+ * Throws if a failed seed does not fail when it is rerun. There are two possible causes: the shortcuts in
+ * shortcuts.ts caused the failure, or only the first run exceeded a resource limit.
+ */
+export function requireSameFailure(result: SeedResult, rerunExitCode: number | undefined): void {
+  if (isRunaway(result) && (rerunExitCode ?? 1) !== 1)
+    throw new HarnessError(
+      `Seed ${result.seed} exceeded a limit on CPU time or memory, but not when it was rerun, so the failure is not confirmed. ${result.reasons[0]}`,
+    );
+  if (result.trace?.hash !== '' || !isFailing(result) || rerunExitCode !== 0) return;
+  throw new HarnessError(
+    `Seed ${result.seed} failed, but passed when it was rerun with serialized messages, so the failure is not confirmed. Run it with --check-determinism 1. If that passes, this is a bug in harness.`,
+  );
+}
+
+/** Reruns each seed in turn. An error is recorded with its seed and does not stop the others. */
+export async function saveRuns<Run extends Pick<FinishedRun, 'saveError'>>(
+  results: readonly SeedResult[],
+  runSeed: (seed: number) => Promise<Run>,
+): Promise<readonly SavedRun<Run>[]> {
+  const saved: SavedRun<Run>[] = [];
+  for (const result of results) {
+    try {
+      const run = await runSeed(result.seed);
+      saved.push({ result, run, error: run.saveError });
+    } catch (error) {
+      saved.push({ result, run: null, error: error instanceof Interruption ? null : messageOf(error) });
+    }
+  }
+  return saved;
+}
+
+/** Runs on real nodes cannot be reproduced, so every one of them is saved as it runs. */
+async function runOnRealNodes(
+  setup: Setup,
+  { seeds, requestFor, onResult }: SeedOptions,
+  signal: AbortSignal,
+): Promise<FinishedSeeds> {
+  const folders: string[] = [];
+  let selected: Omit<SavedRun, 'error'> | null = null;
+  let firstError: string | null = null;
+  const stop = new AbortController();
+  const runSeed = async (seed: number): Promise<SeedResult> => {
+    const test = planTest({ ...setup, request: requestFor(seed) }, seed);
+    const run = await runTest(setup, test, signal).catch((error: unknown) => {
+      // Stop instead of throwing, so that the results of earlier seeds are kept if, for example, the disk fills up
+      // overnight.
+      if (selected !== null && (error instanceof UsageError || error instanceof MachineError)) {
+        note(setup.observer, `Seed ${seed} and later seeds could not be run. ${error.message}`);
+        stop.abort();
+      }
+      throw error;
+    });
+    if (run.folder !== null) folders.push(run.folder.name);
+    firstError ??= run.saveError;
+    const result = seedResult(run, faultNemesisNames(test));
+    if (selected === null || isFailing(result)) selected = { result, run };
+    await setup.observer.writeReports(run, seeds.count === 1 ? 'only-seed' : 'seed');
+    return result;
+  };
+  const totals = await runSeeds(seeds, [runSeed], onResult, AbortSignal.any([signal, stop.signal]));
+  return {
+    totals,
+    save: async () => ({ saved: selected === null ? [] : [{ ...selected, error: firstError }], folders }),
+  };
+}

@@ -1,0 +1,46 @@
+/** Groups failing seeds by symptom, so that a frequent bug does not hide a rare one. */
+import { type NodeWarning, warningKinds } from '../../core/node-warnings.ts';
+import type { SeedResult } from './seed-result.ts';
+
+export type FailureGroup = readonly [first: SeedResult, ...similar: SeedResult[]];
+
+/** Returns the warning that most likely caused the seed's other warnings. */
+export const findMainWarning = ({ warnings = [] }: SeedResult): NodeWarning | undefined =>
+  warningKinds.flatMap((kind) => warnings.find((one) => one.kind === kind) ?? [])[0];
+
+/** Keeps the order of the failures, both among the groups and within each. */
+export function groupFailures(failures: readonly SeedResult[]): readonly FailureGroup[] {
+  const groups = new Map<string, [SeedResult, ...SeedResult[]]>();
+  for (const failure of failures) {
+    const symptom = identifySymptom(failure);
+    const group = groups.get(symptom);
+    if (group === undefined) groups.set(symptom, [failure]);
+    else group.push(failure);
+  }
+  return [...groups.values()];
+}
+
+/** Selects up to `count` failures with different symptoms, including the first. Prefers different headlines. */
+export function selectExamples(failures: readonly SeedResult[], count: number): readonly SeedResult[] {
+  const firsts = groupFailures(failures).map(([first]) => first);
+  const headlines = firsts.map(maskHeadline);
+  const distinct = firsts.filter((one, index) => headlines.indexOf(maskHeadline(one)) === index);
+  return [...new Set([...distinct, ...firsts])].slice(0, count);
+}
+
+/** Returns a key that is equal for failures with the same anomaly or error, and the same broken rule. */
+export function identifySymptom(failure: SeedResult): string {
+  const { kind, findings, reasons } = failure;
+  // The description of a stall lists nodes and faults, which differ in every seed.
+  const [reason = ''] = kind === 'finding' && findings[0] !== 'liveness' ? reasons : [];
+  // A reason has the form `crash on n1, n2 (3 times): error`.
+  const error = /: (.*)/.exec(reason)?.[1] ?? '';
+  return [maskHeadline(failure), maskNumbers(error), findMainWarning(failure)?.kind].join('\n');
+}
+
+const maskHeadline = ({ kind, headline, findings }: SeedResult): string =>
+  kind === 'finding' && findings.length > 0 ? [...new Set(findings)].join() : maskNumbers(headline);
+
+/** Removes numbers and their time units, but keeps line numbers as in `raft.go:241`. */
+const maskNumbers = (text: string): string =>
+  text.replaceAll(/(\.[a-z]+:\d+)|0x[\da-f]+|-?\d+(?:[.,]\d+)*(?: [µm]?s\b)?/g, '$1');

@@ -1,0 +1,86 @@
+/**
+ * Emits and saves the failing seeds of a simulated campaign as soon as they are found. Confirming a seed, waiting for
+ * lower seeds and building a report can take minutes, and the process may be killed in that time.
+ */
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import type { Test } from '../../run/plan/plan.ts';
+import { discardRun } from '../../run/results/old-runs.ts';
+import type { RunFolder } from '../../run/results/run-folders.ts';
+import { savePlan } from '../../run/run.ts';
+import { type Setup, savingSettings } from '../run-test.ts';
+import { identifySymptom } from './failure-groups.ts';
+import { isOnlyExit } from './run-seeds.ts';
+import type { SeedResult } from './seed-result.ts';
+
+const maxEmitted = 20;
+const maxSaved = 3;
+
+/**
+ * The delay before a failing seed of a protocol is emitted. It avoids printing the failure twice: the campaign usually
+ * ends within milliseconds, and prints the failure as its verdict.
+ */
+const protocolDelayMs = 2_000;
+
+export class FoundFailures {
+  readonly #setup: Setup;
+  readonly #testFor: (seed: number) => Test;
+  /** The first failure with each symptom. */
+  readonly #found = new Map<string, SeedResult>();
+  readonly #emitted = new Set<number>();
+  readonly #folders = new Map<number, RunFolder>();
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(setup: Setup, testFor: (seed: number) => Test) {
+    this.#setup = setup;
+    this.#testFor = testFor;
+  }
+
+  add(result: SeedResult): void {
+    const symptom = identifySymptom(result);
+    if (this.#found.has(symptom)) return;
+    // Keep at most one seed that failed only because a node exited. Such seeds may be common, and must not crowd out a
+    // later violation.
+    if (isOnlyExit(result) ? [...this.#found.values()].some(isOnlyExit) : this.#found.size >= maxEmitted) return;
+    this.#found.set(symptom, result);
+    if (!capabilitiesOf(this.#testFor(result.seed).system).isSupervised)
+      this.#timer ??= setTimeout(() => this.#flush(), protocolDelayMs);
+    else this.#flush();
+  }
+
+  /** Emits a failure, unless it has been emitted. */
+  emit(result: SeedResult): void {
+    const { seed } = result;
+    if (this.#emitted.has(seed)) return;
+    this.#emitted.add(seed);
+    this.#setup.observer.emit({ type: 'failure-found', result, test: this.#testFor(seed) });
+  }
+
+  /**
+   * Called when the campaign ends. Saves the plan of each of `seeds` if possible, and returns their folders. Removes
+   * the folders of all other seeds.
+   */
+  keep(seeds: readonly number[]): ReadonlyMap<number, RunFolder> {
+    clearTimeout(this.#timer);
+    for (const seed of seeds) this.#save(seed);
+    for (const [seed, folder] of this.#folders) if (!seeds.includes(seed)) discardRun(this.#setup.store, folder);
+    return this.#folders;
+  }
+
+  #flush(): void {
+    this.#timer = undefined;
+    for (const result of this.#found.values()) {
+      this.emit(result);
+      if (this.#folders.size < maxSaved) this.#save(result.seed);
+    }
+  }
+
+  #save(seed: number): void {
+    if (this.#folders.has(seed)) return;
+    const { store } = this.#setup;
+    try {
+      this.#folders.set(seed, savePlan(store, { ...savingSettings(this.#setup), test: this.#testFor(seed) }));
+    } catch {
+      // Ignore the error. Saving the whole run will hit the same error later, and report it.
+    }
+  }
+}

@@ -1,0 +1,185 @@
+/** A pool of worker threads that run simulated seeds or shrinking trials, at most one per processor at a time. */
+import { setMaxListeners } from 'node:events';
+import { availableParallelism } from 'node:os';
+import { Worker } from 'node:worker_threads';
+import { HarnessError, Interruption, UsageError } from '../../core/errors.ts';
+import { serveImages } from '../../environments/unpacked-images/image-provider.ts';
+import { ownCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
+import { MachineError } from '../../core/machine-error.ts';
+import { type DeterminismCheck, type SeedThread, runTwice, type Step } from '../explore/determinism.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import type { RunSeed } from './run-seeds.ts';
+import { type SeedResult, isFailing } from './seed-result.ts';
+import type { RunTrial, TrialRequest, TrialResult } from '../shrink/trial.ts';
+import type { SeedJob, SeedRun, TrialJob, WorkerReply, WorkerTask } from './seed-program.ts';
+
+export type SeedRunner = Pick<SeedWorker, 'run' | 'record' | 'trial' | 'close'> & {
+  readonly supervisedSeconds?: number;
+};
+
+export interface RunnerOptions {
+  /** Aborting it rejects the unfinished seeds, and terminates their threads. */
+  readonly signal?: AbortSignal;
+  /** Called as soon as a seed has failed, before the seed is rerun to compare traces. */
+  readonly onFailure?: (result: SeedResult) => void;
+}
+
+export class SeedPool implements AsyncDisposable {
+  /** Each worker is started when it is first needed. */
+  readonly #workers = new Map<number, SeedRunner>();
+  /** Includes the workers that have been discarded. */
+  readonly #started = new Set<SeedRunner>();
+  readonly #cpuBefore = ownCpuSeconds();
+  readonly #size: number;
+  readonly #start: () => SeedRunner;
+
+  /** `maxThreads` limits how many threads run at the same time. */
+  constructor(reason: string, maxThreads: number, start: () => SeedRunner = () => new SeedWorker({ reason })) {
+    this.#start = start;
+    this.#size = Math.max(1, Math.min(maxThreads, availableParallelism()));
+  }
+
+  /** The CPU time since the pool was created: that of this process, and that of the seeds' supervised processes. */
+  get cpuSeconds(): { readonly own: number; readonly supervised: number } {
+    const supervised = [...this.#started].reduce((sum, { supervisedSeconds = 0 }) => sum + supervisedSeconds, 0);
+    return { own: ownCpuSeconds() - this.#cpuBefore, supervised };
+  }
+
+  /**
+   * Returns one `RunSeed` function per slot of the pool. The seeds that `check` selects are run in two threads, one after
+   * the other, and their traces are compared.
+   */
+  runners(
+    requestFor: (seed: number) => PlanRequest,
+    check: DeterminismCheck = { runsTwice: () => false },
+    { signal = new AbortController().signal, onFailure }: RunnerOptions = {},
+  ): readonly RunSeed[] {
+    const thread = (index: number): SeedThread => ({
+      run: async (seed) => {
+        const request = requestFor(seed);
+        const result = await this.#use(index, signal, (worker) => worker.run(request, check.needsHash?.(seed)));
+        if (!isFailing(result)) return result;
+        onFailure?.(result);
+        if (check.hashesFailures !== true || result.trace?.hash !== '') return result;
+        const hashed = await this.#use(index, signal, (worker) => worker.run(request)).catch(() => result);
+        return isFailing(hashed) ? hashed : result;
+      },
+      record: (seed) => this.#use(index, signal, (worker) => worker.record(requestFor(seed))),
+    });
+    // Remove the listener limit, because each running seed adds a listener to the signal.
+    setMaxListeners(0, signal);
+    return Array.from({ length: this.#size }, (_, index) => runTwice(thread(2 * index), thread(2 * index + 1), check));
+  }
+
+  /**
+   * Returns one `RunTrial` function per slot of the pool. Once `signal` is aborted, every trial resolves at once as if
+   * it had not failed, and the thread of an unfinished trial is terminated.
+   */
+  trialRunners(signal: AbortSignal): readonly RunTrial[] {
+    // Remove the listener limit, because each running trial adds a listener to the signal.
+    setMaxListeners(0, signal);
+    return Array.from({ length: this.#size }, (_, index) => (request) => this.#runTrial(2 * index, request, signal));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([...this.#workers.values()].map((worker) => worker.close()));
+  }
+
+  async #runTrial(index: number, request: TrialRequest, signal: AbortSignal): Promise<TrialResult> {
+    try {
+      return await this.#use(index, signal, (worker) => worker.trial(request));
+    } catch (error) {
+      if (signal.aborted) return { steps: 0, work: 0, failed: null };
+      throw error;
+    }
+  }
+
+  /** Runs a job on a worker. Rejects with an Interruption as soon as `signal` is aborted. */
+  async #use<Value>(index: number, signal: AbortSignal, job: (worker: SeedRunner) => Promise<Value>): Promise<Value> {
+    if (signal.aborted) throw interruption();
+    const worker = this.#workers.get(index) ?? this.#start();
+    this.#workers.set(index, worker);
+    this.#started.add(worker);
+    let abort: (() => void) | undefined;
+    try {
+      return await new Promise((resolve, reject) => {
+        abort = () => reject(interruption());
+        signal.addEventListener('abort', abort);
+        job(worker).then(resolve, reject);
+      });
+    } catch (error) {
+      // Discard the worker, because its thread is still busy or has crashed, and later jobs must not wait for it.
+      this.#workers.delete(index);
+      await worker.close();
+      throw error;
+    } finally {
+      if (abort !== undefined) signal.removeEventListener('abort', abort);
+    }
+  }
+}
+
+const interruption = (): Error => new Interruption('Interrupted before there was a result.');
+
+/** Nearly all objects in a simulation are short-lived, so a large young generation avoids copying them. */
+export const maxYoungGenerationSizeMb = 96;
+
+/** The bundle of `seed-program.ts`, which loads faster than its modules. */
+const seedProgram = new URL('../../../program/seed-program.js', import.meta.url);
+
+/** A worker thread that runs one seed or trial at a time. */
+export class SeedWorker {
+  /** See `SeedRun`. */
+  supervisedSeconds = 0;
+  readonly #worker: Worker;
+
+  constructor(task: WorkerTask) {
+    const workerData = { ...task, imagePort: serveImages() };
+    const resourceLimits = { maxYoungGenerationSizeMb };
+    this.#worker = new Worker(seedProgram, { workerData, resourceLimits, transferList: [workerData.imagePort] });
+  }
+
+  async run(request: PlanRequest, needsHash = true): Promise<SeedResult> {
+    const run = await this.#send<SeedRun>({ request, record: false, needsHash }, `Seed ${request.seed}`);
+    this.supervisedSeconds = run.supervisedSeconds;
+    return run.result;
+  }
+
+  /** Runs the request and resolves to all simulation steps, in order. */
+  async record(request: PlanRequest): Promise<readonly Step[]> {
+    return (await this.#send<SeedRun>({ request, record: true }, `Seed ${request.seed}`)).steps;
+  }
+
+  async trial(trial: TrialRequest): Promise<TrialResult> {
+    return await this.#send({ trial }, 'A shrinking trial');
+  }
+
+  async close(): Promise<void> {
+    await this.#worker.terminate();
+  }
+
+  /** `name` identifies the job in an error message. */
+  #send<Value>(job: SeedJob | TrialJob, name: string): Promise<Value> {
+    return new Promise((resolve, reject) => {
+      const fail = (error: Error): void => reject(explainCrash(error, name));
+      const exited = (code: number): void => fail(new HarnessError(`${name}: its thread exited with code ${code}.`));
+      this.#worker.once('error', fail).once('exit', exited);
+      this.#worker.once('message', (reply: WorkerReply<Value>) => {
+        this.#worker.off('error', fail).off('exit', exited);
+        if (reply.ok) resolve(reply.value);
+        else if (reply.kind === 'usage') reject(new UsageError(reply.error));
+        else if (reply.kind === 'machine') reject(new MachineError(reply.error));
+        else reject(new HarnessError(`${name}: ${reply.error}`));
+      });
+      // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a worker thread has no origin
+      this.#worker.postMessage(job);
+    });
+  }
+}
+
+function explainCrash(error: NodeJS.ErrnoException, name: string): Error {
+  if (error.code !== 'ERR_WORKER_OUT_OF_MEMORY') return error;
+  return new HarnessError(
+    `${name} ran out of memory. Check whether the system's state or messages grow without bound, or raise the limit with NODE_OPTIONS=--max-old-space-size=MEGABYTES.`,
+    { cause: error },
+  );
+}

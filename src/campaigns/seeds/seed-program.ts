@@ -1,0 +1,120 @@
+/**
+ * The entry point of a worker thread. It runs the simulated seeds and shrinking trials that it receives, one at a time,
+ * and writes nothing to disk.
+ */
+import { tmpdir } from 'node:os';
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import { stores } from '../../../systems/stores/index.ts';
+import { UsageError, messageOf } from '../../core/errors.ts';
+import { MachineError, inTemporary, isExhausted, machineError } from '../../core/machine-error.ts';
+import { simulation } from '../../environments/simulation/simulation.ts';
+import { supervisedCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
+import { requestImagesFrom } from '../../environments/unpacked-images/image-provider.ts';
+import type { Step } from '../explore/determinism.ts';
+import { type SeedResult, seedResult } from './seed-result.ts';
+import type { Catalogue } from '../../run/plan/catalogue.ts';
+import { type PlanRequest, expand } from '../../run/plan/expand.ts';
+import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
+import { type Source, type Test, faultNemesisNames } from '../../run/plan/plan.ts';
+import { run } from '../../run/run.ts';
+import { type TrialRequest, type TrialResult, runTrial } from '../shrink/trial.ts';
+import { catalogue as own } from '../../catalogue/built-in.ts';
+import { loadSavedDefinitions } from '../../catalogue/configuration.ts';
+import { seedEnvironment, tuneCompiler } from './shortcuts.ts';
+
+export interface WorkerTask {
+  readonly reason: string;
+}
+
+export interface SeedJob {
+  readonly request: PlanRequest;
+  /** Whether to also return every simulation step. */
+  readonly record: boolean;
+  /** Whether the result needs a trace hash. Defaults to true. */
+  readonly needsHash?: boolean;
+}
+
+export interface SeedRun {
+  readonly result: SeedResult;
+  /** Empty unless `record` was set. */
+  readonly steps: readonly Step[];
+  /** The CPU time of the supervised processes of all runs of this thread so far. */
+  readonly supervisedSeconds: number;
+}
+
+export interface TrialJob {
+  readonly trial: TrialRequest;
+}
+
+export type WorkerReply<Value> =
+  | { readonly ok: true; readonly value: Value }
+  | { readonly ok: false; readonly error: string; readonly kind: 'usage' | 'machine' | 'internal' };
+
+tuneCompiler();
+const { reason, imagePort } = workerData as WorkerTask & { readonly imagePort: MessagePort };
+requestImagesFrom(imagePort);
+const { signal } = new AbortController();
+const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
+
+const builtIn: Catalogue = { ...own, systems: { ...own.systems, ...stores } };
+const catalogues = new Map<string, Promise<Catalogue>>();
+
+/** Returns the catalogue, extended by the user's configuration file if there is one. Each file is loaded only once. */
+function loadCatalogue(source: Source | undefined): Catalogue | Promise<Catalogue> {
+  if (source === undefined) return builtIn;
+  const known = catalogues.get(source.path) ?? loadSavedDefinitions(source, own).then(({ catalogue }) => catalogue);
+  catalogues.set(source.path, known);
+  return known;
+}
+
+async function runSeed({ request, record, needsHash = true }: SeedJob): Promise<SeedRun> {
+  const steps: Step[] = [];
+  const environment = record
+    ? simulation({ observe: (at, who, kind, input, detail) => void steps.push({ at, who, kind, input, detail }) })
+    : simulation();
+  const catalogue = await loadCatalogue(request.source);
+  const plan = (): Test => expand(request, { ...environment, reason }, catalogue);
+  const test = plan();
+  const completed = (): Test => (capabilitiesOf(test.system).discoversOperations ? plan() : test);
+  const settings = { test, completed, environment, resultsFolder: null, version: '', program: '', limits, signal };
+  const finished = await run(needsHash ? settings : { ...settings, environment: seedEnvironment(test) });
+  return {
+    result: seedResult(finished, faultNemesisNames(test)),
+    steps,
+    supervisedSeconds: await supervisedCpuSeconds(),
+  };
+}
+
+/**
+ * A short time limit per step, for trials that shrink an endless loop. Many such trials hit the loop and would each
+ * wait for the full limit. The final run confirms the failure with the full limit.
+ */
+const trialStepLimitMs = 100;
+
+async function runTrialJob({ trial }: TrialJob): Promise<TrialResult> {
+  const { plan, failure, stormLimit } = trial;
+  const loops = failure.kind === 'crash' && failure.finding === 'runaway' && plan.script !== undefined;
+  const environment = simulation({
+    ...(stormLimit === undefined ? {} : { stormLimit }),
+    ...(loops ? { stepLimitMs: trialStepLimitMs } : {}),
+  });
+  return await runTrial(trial, environment, await loadCatalogue(plan.source ?? undefined));
+}
+
+async function runJob(job: SeedJob | TrialJob): Promise<WorkerReply<SeedRun | TrialResult>> {
+  try {
+    return { ok: true, value: await ('trial' in job ? runTrialJob(job) : runSeed(job)) };
+  } catch (thrown) {
+    // Attribute the error to the temporary folder, because this thread writes only the temporary files of programs and
+    // servers.
+    const error = isExhausted(thrown) ? machineError(thrown, inTemporary(tmpdir())) : thrown;
+    const kind = error instanceof UsageError ? 'usage' : error instanceof MachineError ? 'machine' : 'internal';
+    return { ok: false, error: messageOf(error), kind };
+  }
+}
+
+parentPort?.on('message', (job: SeedJob | TrialJob) => {
+  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a worker thread has no origin
+  void runJob(job).then((answer) => parentPort?.postMessage(answer));
+});

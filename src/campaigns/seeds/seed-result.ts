@@ -1,0 +1,106 @@
+/** The part of a run's report that a campaign keeps. It is plain data because it is sent between threads. */
+import type { NodeWarning } from '../../core/node-warnings.ts';
+import { computeFigures } from '../../report/figures.ts';
+import type { RunOutcome, RunReport } from '../../report/run-report.ts';
+import type { Figures } from '../../report/run-summary.ts';
+import { memoryItem } from '../../run/judge/outcome.ts';
+import type { FinishedRun } from '../../run/run.ts';
+
+export interface SeedResult {
+  readonly seed: number;
+  readonly kind: RunOutcome['kind'];
+  readonly headline: string;
+  readonly reasons: readonly string[];
+  readonly counts: { readonly ok: number; readonly fail: number; readonly info: number };
+  readonly figures: Figures;
+  readonly leaderChanges: number;
+  /** The nemeses of the run that inject faults. */
+  readonly nemeses: readonly string[];
+  /** The number of confirmed faults, by nemesis. */
+  readonly proven: { readonly [nemesis: string]: number };
+  /** The number of confirmed faults, by variant such as `partition:ring`. */
+  readonly provenVariants: { readonly [variant: string]: number };
+  readonly coverage: readonly { readonly name: string; readonly met: boolean }[];
+  /** The claimed models that no checker can decide. The run was still checked for everything else. */
+  readonly undecidable: readonly string[];
+  /** How often each kind of input reached a node in each role, as in `append > follower`. */
+  readonly inputs: { readonly [pair: string]: number };
+  /** The kinds of the findings, such as `crash` or `liveness`. */
+  readonly findings: readonly string[];
+  /** Sorted by time. Absent if there are none. */
+  readonly warnings?: readonly NodeWarning[];
+  readonly trace: RunReport['trace'];
+  /** Whether the seed was run twice, in different threads, to compare trace hashes. */
+  readonly compared: boolean;
+}
+
+export const isFailing = ({ kind }: Pick<SeedResult, 'kind'>): boolean => kind === 'violated' || kind === 'finding';
+
+/** Whether a limit on CPU time or memory ended the run. Its last step then varies, so traces cannot be compared. */
+export const isRunaway = ({ findings }: Pick<SeedResult, 'findings'>): boolean => findings.includes('runaway');
+
+const ranOutOfMemory = ({ coverage }: Pick<SeedResult, 'coverage'>): boolean =>
+  coverage.some(({ name }) => name === memoryItem);
+
+/** Whether a limit on CPU time or memory may explain why two runs of a seed differ. */
+export const areRunaways = (one: SeedResult, other: SeedResult): boolean =>
+  [one, other].some(ranOutOfMemory) || ([one, other].every(isFailing) && [one, other].some(isRunaway));
+
+/**
+ * Whether a rerun reproduced the seed's first run. If the first run has no trace hash, the step counts and outcomes are
+ * compared instead.
+ */
+export const isRepeatedBy = (
+  { trace, kind, findings, coverage }: SeedResult,
+  rerun: Pick<RunReport, 'trace' | 'coverage'> & { readonly outcome: Pick<RunOutcome, 'kind'> },
+): boolean =>
+  [{ coverage }, rerun].some(ranOutOfMemory) ||
+  (isRunaway({ findings })
+    ? isFailing(rerun.outcome)
+    : trace?.hash === ''
+      ? trace.events === rerun.trace?.events && kind === rerun.outcome.kind
+      : trace?.hash === rerun.trace?.hash);
+
+/** Whether the seed produced a verdict on everything that a checker can decide. */
+export const isConclusive = ({ kind, undecidable, coverage }: SeedResult): boolean =>
+  kind === 'inconclusive' ? undecidable.length > 0 && coverage.every(({ met }) => met) : kind !== 'unknown';
+
+/** Condenses a finished run. `nemeses` lists the run's nemeses that inject faults. */
+export function seedResult(
+  { report, inputs }: Pick<FinishedRun, 'report' | 'inputs'>,
+  nemeses: readonly string[],
+): SeedResult {
+  const { plan, outcome, counts, leaderChanges, faults, models, coverage, findings, trace } = report;
+  const proven: Record<string, number> = {};
+  const provenVariants: Record<string, number> = {};
+  for (const { nemesis, variant, proof } of faults) {
+    if (!proof.held) continue;
+    const name = `${nemesis}:${variant}`;
+    proven[nemesis] = (proven[nemesis] ?? 0) + 1;
+    provenVariants[name] = (provenVariants[name] ?? 0) + 1;
+  }
+  const { ok, fail, info } = counts;
+  const undecided =
+    outcome.kind === 'inconclusive' ? models.filter(({ judged, valid }) => judged && valid === 'unknown') : [];
+  return {
+    seed: plan.seed,
+    kind: outcome.kind,
+    headline: outcome.headline,
+    // For a failed run, keep only the leading reasons, which describe its findings. The remaining reasons are coverage
+    // notes, which did not cause the failure.
+    reasons: outcome.exitCode === 1 ? outcome.reasons.slice(0, findings.length) : outcome.reasons,
+    counts: { ok, fail, info },
+    figures: computeFigures(report),
+    leaderChanges: leaderChanges ?? 0,
+    nemeses,
+    proven,
+    provenVariants,
+    coverage: coverage.map(({ name, met }) => ({ name, met })),
+    undecidable: undecided.map(({ model }) => model),
+    inputs: inputs ?? {},
+    findings: findings.map(({ kind }) => kind),
+    ...(report.warnings === undefined ? {} : { warnings: report.warnings }),
+    trace,
+    compared: false,
+  };
+}

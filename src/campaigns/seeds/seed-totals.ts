@@ -1,0 +1,177 @@
+/**
+ * Totals over a range of seeds. They are plain data of bounded size, and the totals of consecutive ranges can be
+ * merged, so several machines can share a campaign.
+ */
+import { combineFigures } from '../../report/figures.ts';
+import type { RunOutcome } from '../../report/run-report.ts';
+import type { Figures } from '../../report/run-summary.ts';
+import { type SeedResult, isConclusive, isFailing } from './seed-result.ts';
+
+export interface Counts {
+  readonly [name: string]: number;
+}
+
+/** A reason why seeds were inconclusive. */
+export interface InconclusiveReason {
+  /** The reason as worded for the first affected seed. The numbers in it may differ for other seeds. */
+  readonly reason: string;
+  readonly seeds: number;
+  readonly first: number;
+}
+
+export interface SeedTotals {
+  readonly count: number;
+  /** The first seed, or 0 if there are none. */
+  readonly first: number;
+  readonly last: number;
+  /** The number of seeds by kind of outcome. */
+  readonly kinds: { readonly [kind in RunOutcome['kind']]: number };
+  readonly conclusive: number;
+  readonly counts: SeedResult['counts'];
+  readonly figures: Figures;
+  readonly leaderChanges: number;
+  /** The number of simulated steps, summed over all seeds. */
+  readonly events: number;
+  /** The number of seeds that were run twice. */
+  readonly compared: number;
+  readonly nemeses: readonly string[];
+  readonly proven: Counts;
+  readonly provenVariants: Counts;
+  readonly inputs: Counts;
+  /** For each coverage goal, whether any seed met it. */
+  readonly coverage: { readonly [name: string]: boolean };
+  readonly undecidable: readonly string[];
+  /** The first few seeds with an unknown outcome. */
+  readonly undecided: readonly { readonly seed: number; readonly reason: string }[];
+  /** The reasons why seeds were inconclusive, in order of first occurrence. */
+  readonly doubts: readonly InconclusiveReason[];
+  /** The first warning of any seed. */
+  readonly warning?: { readonly seed: number; readonly text: string } | undefined;
+  /** The first failures, up to `maxFailures`. */
+  readonly failures: readonly SeedResult[];
+}
+
+/** The maximum length of the list of failures. `kinds` still counts all of them. */
+const maxFailures = 10_000;
+const maxInconclusiveReasons = 1_000;
+const maxUndecided = 3;
+
+export const emptyTotals: SeedTotals = {
+  count: 0,
+  first: 0,
+  last: 0,
+  kinds: { valid: 0, violated: 0, unknown: 0, inconclusive: 0, finding: 0 },
+  conclusive: 0,
+  counts: { ok: 0, fail: 0, info: 0 },
+  figures: combineFigures([]),
+  leaderChanges: 0,
+  events: 0,
+  compared: 0,
+  nemeses: [],
+  proven: {},
+  provenVariants: {},
+  inputs: {},
+  coverage: {},
+  undecidable: [],
+  undecided: [],
+  doubts: [],
+  failures: [],
+};
+
+export function toTotals(result: SeedResult): SeedTotals {
+  const { seed, kind, reasons, trace, coverage, counts, figures, leaderChanges } = result;
+  const { nemeses, proven, provenVariants, inputs, undecidable } = result;
+  const [reason] = reasons;
+  const [warning] = result.warnings ?? [];
+  const conclusive = isConclusive(result);
+  return {
+    count: 1,
+    first: seed,
+    last: seed,
+    kinds: { ...emptyTotals.kinds, [kind]: 1 },
+    conclusive: Number(conclusive),
+    counts,
+    figures: roundDuration(figures),
+    leaderChanges,
+    events: trace?.events ?? 0,
+    compared: Number(result.compared),
+    nemeses,
+    proven,
+    provenVariants,
+    inputs,
+    coverage: Object.fromEntries(coverage.map(({ name, met }) => [name, met])),
+    undecidable,
+    undecided: kind === 'unknown' ? [{ seed, reason: reason ?? '' }] : [],
+    doubts: conclusive || reason === undefined ? [] : [{ reason, seeds: 1, first: seed }],
+    warning: warning && { seed, text: warning.text },
+    failures: isFailing(result) ? [result] : [],
+  };
+}
+
+/** Merges two totals. `later` must cover higher seeds than `earlier`. */
+export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals {
+  if (earlier.count === 0) return later;
+  if (later.count === 0) return earlier;
+  const sum = (name: 'count' | 'conclusive' | 'leaderChanges' | 'events' | 'compared'): number =>
+    earlier[name] + later[name];
+  return {
+    count: sum('count'),
+    first: earlier.first,
+    last: later.last,
+    kinds: addCounts(earlier.kinds, later.kinds),
+    conclusive: sum('conclusive'),
+    counts: addCounts(earlier.counts, later.counts),
+    figures: roundDuration(combineFigures([earlier.figures, later.figures])),
+    leaderChanges: sum('leaderChanges'),
+    events: sum('events'),
+    compared: sum('compared'),
+    nemeses: union(earlier.nemeses, later.nemeses),
+    proven: addCounts(earlier.proven, later.proven),
+    provenVariants: addCounts(earlier.provenVariants, later.provenVariants),
+    inputs: addCounts(earlier.inputs, later.inputs),
+    coverage: mergeCoverage(earlier.coverage, later.coverage),
+    undecidable: union(earlier.undecidable, later.undecidable),
+    undecided: concatUpTo(earlier.undecided, later.undecided, maxUndecided),
+    doubts: mergeReasons(earlier.doubts, later.doubts),
+    warning: earlier.warning ?? later.warning,
+    failures: concatUpTo(earlier.failures, later.failures, maxFailures),
+  };
+}
+
+/** Adds counts by name. Key order is preserved, so the same seeds always produce the same output. */
+function addCounts<T extends Counts>(one: T, later: T): T {
+  const total: Record<string, number> = { ...one };
+  for (const name in later) total[name] = (total[name] ?? 0) + (later[name] ?? 0);
+  return total as T;
+}
+
+/** Rounds the duration to microseconds, so that sums do not depend on the order of addition. */
+const roundDuration = (figures: Figures): Figures => ({ ...figures, worked: Math.round(figures.worked * 1e6) / 1e6 });
+
+const union = (one: readonly string[], later: readonly string[]): readonly string[] =>
+  later.every((name) => one.includes(name)) ? one : [...new Set([...one, ...later])];
+
+const concatUpTo = <T>(one: readonly T[], later: readonly T[], limit: number): readonly T[] =>
+  later.length === 0 || one.length >= limit ? one : [...one, ...later].slice(0, limit);
+
+function mergeCoverage(one: SeedTotals['coverage'], later: SeedTotals['coverage']): SeedTotals['coverage'] {
+  const all: Record<string, boolean> = { ...one };
+  for (const [name, met] of Object.entries(later)) all[name] = met || all[name] === true;
+  return all;
+}
+
+/** Reasons that differ only in their numbers are counted together. */
+function mergeReasons(
+  one: readonly InconclusiveReason[],
+  later: readonly InconclusiveReason[],
+): readonly InconclusiveReason[] {
+  if (later.length === 0) return one;
+  const pattern = ({ reason }: InconclusiveReason): string => reason.replaceAll(/\d+/g, '#');
+  const all = new Map(one.map((doubt) => [pattern(doubt), doubt]));
+  for (const doubt of later) {
+    const known = all.get(pattern(doubt));
+    if (known !== undefined) all.set(pattern(doubt), { ...known, seeds: known.seeds + doubt.seeds });
+    else if (all.size < maxInconclusiveReasons) all.set(pattern(doubt), doubt);
+  }
+  return [...all.values()];
+}

@@ -1,0 +1,63 @@
+/** Shrinks the first failure of an exploration or of a matrix cell, after its verdict is known. */
+import { summarizeShrunkRun } from '../../../reports/rows/summary.ts';
+import { messageOf } from '../../core/errors.ts';
+import type { ShrunkSummary } from '../../report/run-summary.ts';
+import type { FinishedRun } from '../../run/run.ts';
+import { note } from '../events.ts';
+import { isNondeterministic } from '../explore/determinism.ts';
+import { type Setup, formatRunCommand } from '../run-test.ts';
+import { type SeedResult, isRepeatedBy } from '../seeds/seed-result.ts';
+import { findFailure } from './failure.ts';
+import { type ShrinkSettings, describeScript, shrinkRun } from './shrink-run.ts';
+
+export interface FoundFailure extends Pick<ShrinkSettings, 'plan' | 'pool' | 'budget'> {
+  /** The name of the failure in messages, such as `seed 7`. */
+  readonly name: string;
+  /** The result of the seed's first run, on which the verdict is based. */
+  readonly result: SeedResult;
+  /** The saved run of that seed. */
+  readonly run: FinishedRun;
+}
+
+export interface ShrunkFailure {
+  readonly run: FinishedRun;
+  readonly summary: ShrunkSummary;
+}
+
+/** Returns null if there is no shrunk run. It never rejects, so that an error cannot affect the verdict. */
+export async function shrinkFailure(
+  setup: Setup,
+  { name, result, run: { report, folder }, ...settings }: FoundFailure,
+  signal: AbortSignal,
+): Promise<ShrunkFailure | null> {
+  const { catalogue, store, observer, keepData } = setup;
+  const failure = findFailure(report);
+  const isRepeatable = isRepeatedBy(result, report) && !isNondeterministic(result);
+  if (signal.aborted || failure === null || folder === null || !isRepeatable) return null;
+  const giveUp = (reason: string): null => {
+    note(observer, `Could not shrink ${name}. ${reason}`);
+    return null;
+  };
+  note(observer, `Shrinking ${name} (Ctrl-C keeps the smallest run so far; --no-shrink skips this).`);
+  try {
+    const shrunk = await shrinkRun(
+      { ...settings, failure, from: folder.name, catalogue, store, keepData, observer },
+      signal,
+    );
+    if (shrunk.kind === 'gone') return giveUp('Its failure did not recur when it was replayed as a script.');
+    if (shrunk.kind === 'unrepeatable') return giveUp(shrunk.reason);
+    if (shrunk.kind === 'unfinished')
+      return giveUp(`There was not enough time. To try again: ${formatRunCommand('shrink', folder.path, setup)}`);
+    if (shrunk.kind === 'script') {
+      note(observer, describeScript(shrunk, store));
+      return null;
+    }
+    const { run } = shrunk;
+    const summary = run.folder === null ? undefined : summarizeShrunkRun(run.report, run.folder.name);
+    if (summary === undefined) return giveUp(run.saveError ?? 'The shrunk run could not be saved.');
+    await observer.writeReports(run, 'shrunk');
+    return { run, summary };
+  } catch (error) {
+    return giveUp(messageOf(error));
+  }
+}

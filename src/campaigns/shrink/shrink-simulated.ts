@@ -1,0 +1,60 @@
+/** `shrink` for a simulated run or a script file. */
+import { availableParallelism } from 'node:os';
+import { formatDuration } from '../../core/time-format.ts';
+import { seconds } from '../../core/time.ts';
+import { run } from '../../run/run.ts';
+import { type Observer, note } from '../events.ts';
+import { GracePeriod } from '../grace-period.ts';
+import { kindOf } from '../kinds/kind-of.ts';
+import type { ShrinkOptions } from '../options.ts';
+import { displayPath } from '../replay/real-runs.ts';
+import { type SavedRun, findOriginal, nameInStore, resolveSimulated } from '../replay/saved-run.ts';
+import { formatRunCommand, savingSettings } from '../run-test.ts';
+import { SeedPool } from '../seeds/seed-pool.ts';
+import { type Failure, describeFailure, findFailure } from './failure.ts';
+import { type ShrinkResult, giveUp } from './shrink-result.ts';
+import { describeScript, shrinkRun } from './shrink-run.ts';
+
+/** `known` is the failure in the run's results, or null if it has no results. */
+export async function shrinkSimulatedRun(
+  saved: SavedRun,
+  known: Failure | null,
+  { timeLimit }: ShrinkOptions,
+  observer: Observer,
+  signal: AbortSignal,
+): Promise<ShrinkResult> {
+  const { catalogue, store } = saved;
+  const path = displayPath(saved);
+  const test = resolveSimulated(saved);
+  const { plan } = test;
+  const budget = timeLimit ?? 'shrink';
+  const replay = `To see its current result: ${formatRunCommand('replay', path, saved)}`;
+  const interrupted = 'Interrupted before the run had been repeated, so nothing was saved.';
+  using grace = new GracePeriod(signal, test.system);
+  const unsaved = { ...savingSettings(saved), resultsFolder: null, test, environment: grace.cuttingOff, signal };
+  const failure = known ?? findFailure((await run(unsaved)).report);
+  if (signal.aborted) return giveUp(interrupted);
+  if (failure === null) return giveUp(`${path} does not fail, so there is nothing to shrink. ${replay}`);
+  const limit = timeLimit === undefined ? '' : ` for up to ${formatDuration(seconds(timeLimit))}`;
+  note(observer, `Shrinking ${path}${limit}: ${describeFailure(failure)}.`);
+  await using pool = new SeedPool(plan.environmentReason, availableParallelism());
+  // If this run is itself a shrunk run, keep its link to the original run, and the original's size.
+  const from = plan.shrunk === undefined ? nameInStore(saved) : findOriginal(saved);
+  const result = await shrinkRun({ plan, failure, from, catalogue, store, pool, budget, observer }, signal);
+  if (result.kind === 'gone')
+    return giveUp(
+      `${path} no longer shows ${describeFailure(failure)}, so there is nothing to shrink. The ${kindOf(test.system).changeable} may have changed since that run. ${replay}`,
+    );
+  if (result.kind === 'unrepeatable') return giveUp(result.reason);
+  if (result.kind === 'unfinished')
+    return giveUp(
+      signal.aborted ? interrupted : 'Repeating the run takes too long, so nothing was saved. Raise --time-limit.',
+    );
+  if (result.kind === 'script')
+    return giveUp(describeScript(result, store), {
+      kind: failure.kind === 'violation' ? 'violated' : 'finding',
+      exitCode: 1,
+    });
+  await observer.writeReports(result.run, 'result');
+  return result;
+}

@@ -1,0 +1,147 @@
+/** Runs the trials of `shrink` on real nodes within a time limit, in a temporary folder. */
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { messageOf } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
+import { MachineError } from '../../core/machine-error.ts';
+import { formatDuration } from '../../core/time-format.ts';
+import { inSeconds } from '../../core/time.ts';
+import { identify } from '../../environments/real/process-table.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import type { FinishedRun } from '../../run/run.ts';
+import type { ChosenEnvironment } from '../environments.ts';
+import { type Observer, note } from '../events.ts';
+import { rerun, scheduleFile } from '../replay/real-runs.ts';
+import type { FailedRun } from '../replay/saved-run.ts';
+import { type FaultSchedule, withSchedule } from './fault-schedule.ts';
+import { judgeTrial } from './real-trial.ts';
+import type { Purpose, Trial } from './schedule-search.ts';
+
+export interface TrialSettings {
+  readonly original: FailedRun;
+  readonly chosen: ChosenEnvironment;
+  /** In seconds. */
+  readonly timeLimit: number;
+  readonly observer: Observer;
+  readonly signal: AbortSignal;
+}
+
+export class Trials implements Disposable {
+  readonly #settings: TrialSettings;
+  /**
+   * The temporary folder of the trials. It is inside the results folder, so that nodes write to the usual disk, and a
+   * trial can be saved by moving its folder.
+   */
+  readonly #folder: string;
+  readonly #deadline: number;
+  /** Aborted by an interruption or at the deadline. */
+  readonly #signal: AbortSignal;
+  /** The overhead of the last run in seconds: its total time minus its main phase. */
+  #overhead: number;
+  /** The folder of the smallest failing run so far. */
+  #kept: string | null = null;
+  #hasFailed = false;
+  #count = 0;
+
+  constructor(settings: TrialSettings) {
+    const { original, timeLimit, signal } = settings;
+    this.#settings = settings;
+    this.#folder = join(original.store, `.shrink-${process.pid}`);
+    removeStaleTrials(original.store);
+    this.#deadline = performance.now() + timeLimit * 1000;
+    this.#signal = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(timeLimit * 1000))]);
+    this.#overhead = estimateOverhead(original.report);
+    // Also clean up on exit, because a second Ctrl-C exits without unwinding the stack.
+    process.once('exit', this.#removeAll);
+  }
+
+  /** The number of runs that were completed. */
+  get count(): number {
+    return this.#count;
+  }
+
+  /** Runs one trial. The folder of a failing run is kept only until a smaller run fails. */
+  async run(schedule: FaultSchedule, purpose: Purpose): Promise<Trial<FinishedRun>> {
+    const { original, observer } = this.#settings;
+    const [start, mainPhase] = [performance.now(), inSeconds(schedule.timeLimit)];
+    const isTooLong = start + (mainPhase + this.#overhead) * 1000 > this.#deadline;
+    const finished = isTooLong || this.#hasFailed || this.#signal.aborted ? null : await this.#execute(schedule);
+    if (finished === null || this.#signal.aborted) return { kind: 'skipped' };
+    this.#count++;
+    this.#overhead = Math.max(0, (performance.now() - start) / 1000 - mainPhase);
+    const trial = judgeTrial(finished, original.failure);
+    const left = formatDuration(Math.max(0, Math.round(this.#deadline - performance.now())) * 1e6);
+    note(
+      observer,
+      `Run ${this.#count}, ${describePurpose(schedule, purpose)}: ${describeTrial(trial, finished)} (${left} left)`,
+    );
+    const path = finished.folder?.path ?? null;
+    const isSmallest = trial.kind === 'recurred' && purpose.kind !== 'repeat';
+    remove(isSmallest ? this.#kept : path);
+    if (isSmallest) this.#kept = path;
+    return trial;
+  }
+
+  [Symbol.dispose](): void {
+    process.off('exit', this.#removeAll);
+    this.#removeAll();
+  }
+
+  readonly #removeAll = (): void => remove(this.#folder);
+
+  /**
+   * Runs a schedule, and returns null if the run was aborted. After an error, also returns null if an earlier trial has
+   * a result to save, and otherwise throws.
+   */
+  async #execute(schedule: FaultSchedule): Promise<FinishedRun | null> {
+    const { original: saved, chosen, observer } = this.#settings;
+    // Turn off --stop-early, so that every trial injects all of its faults.
+    const plan = { ...withSchedule(saved.plan, schedule, scheduleFile(saved)), stopsEarly: undefined };
+    try {
+      const finished = await rerun({ saved, chosen, plan, resultsFolder: this.#folder, observer }, this.#signal);
+      if (finished.saveError !== null) throw new MachineError(finished.saveError);
+      for (const warning of finished.warnings) note(observer, `Warning: ${warning}`);
+      return finished;
+    } catch (error) {
+      if (this.#signal.aborted) return null;
+      if (this.#kept === null) throw error;
+      note(observer, `Shrinking stops, because a run could not be completed: ${messageOf(error)}`);
+      this.#hasFailed = true;
+      return null;
+    }
+  }
+}
+
+/** Returns the seconds that a run took in addition to its time limit: setup, recovery, final reads and checking. */
+export const estimateOverhead = ({ durations, plan }: RunReport): number =>
+  durations.setup + Math.max(0, durations.run - plan.timeLimit) + durations.check;
+
+/** Removes the folders of searches that were killed. */
+function removeStaleTrials(store: string): void {
+  for (const name of existsSync(store) ? readdirSync(store) : []) {
+    const pid = /^\.shrink-(\d+)$/.exec(name)?.[1];
+    if (pid !== undefined && identify(Number(pid)) === null) remove(join(store, name));
+  }
+}
+
+function remove(path: string | null): void {
+  try {
+    if (path !== null) rmSync(path, { recursive: true, force: true });
+  } catch {
+    // Ignore the error: failing to remove a folder must not lose the result.
+  }
+}
+
+function describePurpose({ faults, timeLimit }: FaultSchedule, purpose: Purpose): string {
+  const size = `${pluralize(faults.length, 'fault')} in ${formatDuration(timeLimit)}`;
+  if (purpose.kind !== 'remove') return purpose.kind === 'repeat' ? `${size} again` : size;
+  const [only, ...others] = purpose.faults;
+  const isSingle = only !== undefined && others.length === 0;
+  return `without ${isSingle ? `${only.nemesis} ${only.targets}` : pluralize(purpose.faults.length, 'fault')}`;
+}
+
+function describeTrial({ kind }: Trial<FinishedRun>, { report: { outcome } }: FinishedRun): string {
+  if (kind === 'recurred') return 'the failure recurred';
+  if (kind === 'passed') return 'no failure';
+  return `not counted. ${outcome.exitCode === 1 ? outcome.headline : (outcome.reasons[0] ?? outcome.headline)}`;
+}

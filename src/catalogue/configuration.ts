@@ -1,0 +1,261 @@
+/** Finds and loads the user's configuration, and merges it with the built-in systems, workloads and nemeses. */
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { stores } from '../../systems/stores/index.ts';
+import { currentFlagName, renameKeys } from '../core/aliases.ts';
+import { UsageError, messageOf } from '../core/errors.ts';
+import { upgradeNemesis } from '../nemesis/nemesis.ts';
+import { labName } from '../protocol/maelstrom/lab-system.ts';
+import type { ProgramSystem, System } from '../protocol/system.ts';
+import type { Catalogue } from '../run/plan/catalogue.ts';
+import { type Source, defaultConfigFiles } from '../run/plan/plan.ts';
+import { whileLoading } from '../store-api/address-translation.ts';
+import { type Configuration, defineConfig } from '../store-api/define-config.ts';
+import { isolated } from '../store-api/isolation.ts';
+import { labCatalogue, programCatalogue } from './built-in.ts';
+import { type ComposeSource, defineComposeStore, withProject, selectCompose } from './compose-store.ts';
+import { locateProgram } from './node-program-file.ts';
+import type { LoadOptions, Selection } from './selection.ts';
+
+/** Everything that a command has loaded. */
+export interface Definitions {
+  readonly catalogue: Catalogue;
+  /** The name of the selected system, if any. */
+  readonly system: string | undefined;
+  /** The workload that the selected part of a lab needs. */
+  readonly workload?: string;
+  /** The file that was loaded, if any. */
+  readonly source?: Source;
+  /** The user's configuration, or an empty one. */
+  readonly config: Configuration;
+  /** Lines to print before the first run. */
+  readonly notes?: readonly string[];
+}
+
+/**
+ * Loads the file `config`, or else the configuration in the current folder. A `system` that is a file adds a single
+ * store, as does `compose`. `bin` and `lab` select a node program instead.
+ */
+export async function loadDefinitions(given: LoadOptions, own: Catalogue): Promise<Definitions> {
+  if (given.lab !== undefined) {
+    const { source, workload, notes } = await (await import('./lab/prepare.ts')).prepareLab(given);
+    return { ...defineLab(source), workload, notes };
+  }
+  if (given.solution !== undefined) throw new UsageError(`--solution needs a course. Add --lab ${labName}.`);
+  const loaded = await loadFiles(given, own);
+  const nodes = given.nodes ?? (given.compose === undefined ? loaded.config.defaults?.['nodes'] : undefined);
+  return nodes === undefined ? await withProjects(loaded) : loaded;
+}
+
+async function withProjects({ catalogue, ...loaded }: Definitions): Promise<Definitions> {
+  const systems = await Promise.all(Object.values(catalogue.systems).map(withProject));
+  return { ...loaded, catalogue: { ...catalogue, systems: byName(systems) } };
+}
+
+async function loadFiles(given: LoadOptions, own: Catalogue, compose = selectCompose(given)): Promise<Definitions> {
+  const { bin, binArg: args = [] } = given;
+  if (bin === undefined && args.length > 0) throw new UsageError('--bin-arg needs a program. Add --bin FILE.');
+  const conflict = (['system', 'config', 'bug', 'compose'] as const).find((name) => given[name] !== undefined);
+  if (bin !== undefined && conflict !== undefined)
+    throw new UsageError(`--bin selects the program to test. Remove --${conflict}.`);
+  if (bin !== undefined) return defineProgram(locateProgram(bin, args));
+  const found = given.config ?? defaultConfigFiles.find((name) => existsSync(name));
+  const config = found === undefined ? {} : await loadConfiguration(found);
+  const system = given.system ?? renameKeys(config.defaults ?? {}, currentFlagName)['system']?.toString();
+  const { store, file } = (await loadSelectedStore(system, compose)) ?? {};
+  const source = describeSource(file, found, config);
+  return {
+    ...(source === undefined ? {} : { source }),
+    catalogue: {
+      systems: {
+        ...own.systems,
+        ...stores,
+        ...byName([...(config.systems ?? []), ...(store === undefined ? [] : [store])]),
+      },
+      workloads: { ...own.workloads, ...byName(config.workloads) },
+      nemeses: { ...own.nemeses, ...byName(config.nemeses?.map(upgradeNemesis)) },
+    },
+    system: store?.name ?? system,
+    config,
+  };
+}
+
+type StoreFile = Omit<Source, 'config' | 'defaults'>;
+
+async function loadSelectedStore(
+  system: string | undefined,
+  compose: ComposeSource | undefined,
+): Promise<{ readonly store: System; readonly file: StoreFile } | null> {
+  if (compose !== undefined) {
+    const { client, files, name } = compose;
+    const store = defineComposeStore(compose, await loadDefaultExport(client));
+    return { store, file: { flag: 'client', path: resolve(client), compose: files, name } };
+  }
+  if (system === undefined || !isFile(system)) return null;
+  return { store: await loadStore(system), file: { flag: 'system', path: resolve(system) } };
+}
+
+/** For an interpreted program, the system is named after the script rather than the interpreter. */
+function defineProgram(command: ProgramSystem['command']): Definitions {
+  const name = basename(
+    command.args.find((arg) => /^\/.*\.(?:py|rb|[cm]?[jt]s|jar|sh|clj|exs)$/.test(arg)) ?? command.path,
+  );
+  const source: Source = { flag: 'bin', ...command, defaults: [] };
+  return { source, catalogue: programCatalogue(name, command), system: name, config: {} };
+}
+
+/** The source of a saved run has no executable. Its history can be analyzed without one. */
+const defineLab = (source: Source): Definitions => ({
+  source,
+  catalogue: labCatalogue(source.executable ?? ''),
+  system: labName,
+  config: {},
+});
+
+/** Returns the names of the systems that need no installation, which leaves out the third-party stores. */
+export const listReadySystems = ({ systems }: Catalogue): readonly string[] =>
+  Object.keys(systems).filter((name) => systems[name] !== stores[name]);
+
+/** Whether the value of `--system` is a path rather than a name. */
+export const isFile = (system: string): boolean => /^\.{0,2}\/|\.[cm]?[jt]s$/.test(system);
+
+/**
+ * Loads the user's definitions that a plan refers to. Used for saved runs and worker threads.
+ * `config` is the value of `--config`, which overrides a saved path.
+ */
+export async function loadSavedDefinitions(
+  source: Source | null,
+  own: Catalogue,
+  config?: string,
+): Promise<Definitions> {
+  return await withProjects(await loadSavedFiles(source, own, config));
+}
+
+/** Like `loadSavedDefinitions`, but does not run Compose, which the clients of a simulated store cannot do. */
+export async function loadSavedFiles(source: Source | null, own: Catalogue, config?: string): Promise<Definitions> {
+  if (source?.flag === 'client') {
+    const { path, compose: files = [], name = '' } = source;
+    if (config === undefined) requireSavedFile(path);
+    return await loadFiles({ config: findSavedConfig(source) }, own, { files, client: config ?? path, name });
+  }
+  if (config !== undefined) return await loadFiles(await replaceFile(source, config), own);
+  if (source === null) return await loadFiles({}, own);
+  // Do not require the node program to exist, because its history can be analyzed without it.
+  if (source.flag === 'bin') return defineProgram({ path: source.path, args: source.args ?? [] });
+  if (source.flag === 'lab') return defineLab(source);
+  requireSavedFile(source.path);
+  // Clear the configuration's default system. The run did not use that default, and it may name a file.
+  if (source.flag === 'config') return await loadFiles({ config: source.path, system: '' }, own);
+  return await loadFiles({ system: source.path, config: findSavedConfig(source) }, own);
+}
+
+/**
+ * Returns the selection that loads `file` in place of a saved run's configuration or store file. If the run used both files,
+ * it keeps the one that is not replaced.
+ */
+export async function replaceFile(source: Source | null, file: string): Promise<Selection> {
+  if (source?.flag !== 'system') return { config: file };
+  const { systems = [], ...others } = await loadConfiguration(file);
+  const isOnlyStore = systems.length === 1 && Object.keys(others).length === 0;
+  if (isOnlyStore && source.config !== undefined) return { system: resolve(file), config: findSavedConfig(source) };
+  const keepsStore = existsSync(source.path) && (systems.length === 0 || source.config !== undefined);
+  return keepsStore ? { system: source.path, config: file } : { config: file };
+}
+
+/**
+ * Returns the saved path of the configuration. An auto-detected configuration may be missing now, which is not an error
+ * because the run may not have needed it.
+ */
+function findSavedConfig({ config }: Source): string | undefined {
+  if (config === undefined || (defaultConfigFiles.includes(basename(config)) && !existsSync(config))) return undefined;
+  requireSavedFile(config);
+  return config;
+}
+
+function requireSavedFile(path: string): void {
+  if (!existsSync(path))
+    throw new UsageError(
+      `This run needs ${basename(path)}, which was not found at ${path}. Run the command in your project folder, or give the file with --config.`,
+    );
+}
+
+function describeSource(
+  file: StoreFile | undefined,
+  config: string | undefined,
+  parts: Configuration,
+): Source | undefined {
+  const defaults = Object.keys(parts.defaults ?? {}).map(currentFlagName);
+  const beside = config === undefined ? {} : { config: resolve(config) };
+  if (file !== undefined) return { ...file, ...beside, defaults };
+  return config === undefined ? undefined : { flag: 'config', path: resolve(config), defaults };
+}
+
+const byName = <T extends { readonly name: string }>(parts: readonly T[] = []): { readonly [name: string]: T } =>
+  Object.fromEntries(parts.map((part) => [part.name, part]));
+
+async function loadConfiguration(path: string): Promise<Configuration> {
+  const found = await loadDefaultExport(path);
+  if (isSystem(found)) return { systems: [found] };
+  if (typeof found === 'object' && found !== null) return defineConfig(found);
+  throw new UsageError(
+    `${path} does not export a configuration. Write "export default defineConfig({ systems: [...] })".`,
+  );
+}
+
+async function loadStore(path: string): Promise<System> {
+  const found = await loadDefaultExport(path);
+  const [only] = isSystem(found) ? [found] : ((found as Configuration | undefined)?.systems ?? []);
+  if (only !== undefined && isSystem(only)) return only;
+  throw new UsageError(`${path} does not export a store. Write "export default defineStore({ ... })".`);
+}
+
+const isSystem = (value: unknown): value is System =>
+  typeof value === 'object' && value !== null && 'kind' in value && 'client' in value;
+
+/**
+ * Loads the harness modules that a configuration imports, from this running program. A globally installed harness
+ * cannot be resolved from the user's folder, and a second copy would break `instanceof` checks on errors.
+ */
+const loadPublicModules = async (): Promise<{ readonly [name: string]: unknown }> => ({
+  'harness-ts': await import('../index.ts'),
+  'harness-ts/knossos': await import('../knossos.ts'),
+});
+
+/**
+ * Runs `load`, and catches the asynchronous errors that the file causes after loading, for example through connections
+ * that it opened. Such errors cause a warning instead of ending the run.
+ */
+async function loadIsolated(path: string, load: () => Promise<unknown>): Promise<unknown> {
+  let isLoaded = false;
+  return await new Promise((settle, reject) => {
+    const onError = (error: unknown): void => {
+      if (isLoaded) process.emitWarning(`Unhandled error in ${path}: ${messageOf(error)}`);
+      else reject(error);
+    };
+    isolated(onError, () => whileLoading(load))
+      .then(settle, reject)
+      .finally(() => (isLoaded = true));
+  });
+}
+
+export async function loadDefaultExport(path: string): Promise<unknown> {
+  const file = resolve(path);
+  if (!existsSync(file))
+    throw new UsageError(`The file ${path} does not exist. Run harness init to create a configuration.`);
+  try {
+    // Loaded here, because most commands need no configuration and should start fast.
+    const { createJiti } = await import('jiti');
+    const jiti = createJiti(join(process.cwd(), 'harness'), {
+      virtualModules: await loadPublicModules(),
+      fsCache: false,
+    });
+    // Avoid `jiti.import`, which would leave .mjs files to Node. Node cannot resolve a globally installed harness.
+    const loaded = await loadIsolated(path, async () =>
+      jiti.evalModule(readFileSync(file, 'utf8'), { filename: file, ext: '.ts', async: true }),
+    );
+    return (loaded as { readonly default?: unknown }).default;
+  } catch (error) {
+    if (error instanceof Error && error.name === 'UsageError') throw error;
+    throw new UsageError(`${path} could not be loaded: ${messageOf(error)}`, { cause: error });
+  }
+}

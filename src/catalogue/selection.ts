@@ -1,0 +1,30 @@
+/** The options that say where the system under test is defined. */
+import type { Optional, Path } from '../core/option-values.ts';
+
+/** The options that can also replace the files of a saved run. */
+export type FileOptions = Optional<{
+  /** The configuration file. Default: `harness.config.ts`, `.mts`, `.js` or `.mjs`, or the file of a saved run. */
+  config: Path;
+  /** A node program that speaks Maelstrom's protocol. */
+  bin: Path;
+  /** The arguments of the node program. */
+  binArg: readonly string[];
+  /** The `src` folder of a lab's solution. Default: the working directory, or the folder of a saved run. */
+  solution: Path;
+}>;
+
+export type Selection = FileOptions &
+  Optional<{
+    /** The system to test: a name, or a file such as `./mykv.ts`. */
+    system: Path;
+    /** The Compose file of the store to test, or several files to merge. */
+    compose: readonly Path[];
+    /** With `compose`, the module that exports the store's client and claim. */
+    client: Path;
+    /** The course whose Raft labs `solution` implements. */
+    lab: '6.5840';
+  }>;
+
+/** A selection, with the options of a run that may conflict with it. */
+export type LoadOptions = Selection &
+  Optional<{ workload: string; bug: string; nemesis: readonly string[]; nodes: readonly string[] }>;

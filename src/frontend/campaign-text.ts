@@ -1,0 +1,346 @@
+/** Formats the results of batches and explorations. */
+import { join } from 'node:path';
+import { printable } from 'knossos-ts';
+import { type Row, statusMark, formatVersion, shrinkageRow, explanationRows } from '../../reports/index.ts';
+import { isNondeterministic } from '../campaigns/explore/determinism.ts';
+import type { Exploration } from '../campaigns/explore/exploration.ts';
+import type { BatchReport } from '../campaigns/seeds/batch.ts';
+import type { SavedRun } from '../campaigns/seeds/campaign.ts';
+import { findMainWarning, groupFailures } from '../campaigns/seeds/failure-groups.ts';
+import { type SeedResult, isRepeatedBy, isFailing } from '../campaigns/seeds/seed-result.ts';
+import { formatCount, formatPercentFloor, pluralize } from '../core/format.ts';
+import { formatDuration } from '../core/time-format.ts';
+import type { RunReport } from '../report/run-report.ts';
+import type { ShrunkSummary } from '../report/run-summary.ts';
+import type { FinishedRun } from '../run/run.ts';
+
+const maxReasons = 5;
+const maxSymptoms = 20;
+const maxSimilarSeeds = 10;
+const maxInconclusiveReasons = 3;
+const maxRareInputs = 5;
+const maxUnseenInputs = 12;
+
+export function formatBatch(report: BatchReport, seconds: number, nemesis: string, saved: FinishedRun | null): string {
+  const { proven, outcome } = report;
+  const faults = formatCounts(Object.entries(proven));
+  const tested = saved === null ? '' : formatVersion({ ...saved.report.plan, version: saved.report.versions.store });
+  return [
+    '',
+    `${statusMark(outcome)} ${outcome.headline}`,
+    ...outcome.reasons.slice(0, maxReasons).map(indent),
+    '',
+    ...(tested === '' ? [] : [field('tested', tested)]),
+    ...formatStatistics(report, seconds, {
+      seeds: [],
+      faults: [
+        field('faults', faults.length === 0 ? `none (--nemesis ${nemesis})` : `confirmed: ${faults.join(', ')}`),
+      ],
+    }),
+    ...(saved?.folder == null ? [] : [field('saved', `seed ${saved.report.plan.seed}: ${saved.folder.path}`)]),
+  ].join('\n');
+}
+
+/** The first lines of an exploration's result. They do not depend on saved runs, so they can be printed at once. */
+export function formatVerdict({ outcome, failures }: Exploration): string {
+  const reasons = failures.length === 0 ? outcome.reasons.slice(0, maxReasons) : [];
+  return [`${statusMark(outcome)} ${outcome.headline}`, ...reasons.map(indent)].join('\n');
+}
+
+/** A failed run in the results folder. */
+export interface SavedFailure {
+  readonly path: string;
+  /** The description of its first incident, or null. */
+  readonly cause: string | null;
+  /** The warnings about a stall, or the reasons why it has no verdict. */
+  readonly details?: readonly string[];
+  /** What happened and why, from the report of the shrunk run if there is one. Missing for merged shards. */
+  readonly explanation?: readonly Row[] | undefined;
+  readonly shrunk?: SavedShrunkRun | undefined;
+  /** Set if the folder has the plan of the run, but no report. */
+  readonly isUnfinished?: true;
+}
+
+/** A shrunk run in the results folder. */
+export interface SavedShrunkRun extends ShrunkSummary {
+  /** Absolute or relative to the working directory. */
+  readonly path: string;
+}
+
+export const locateShrunkRun = (store: string, shrunk: ShrunkSummary | undefined): SavedShrunkRun | undefined =>
+  shrunk && { ...shrunk, path: join(store, shrunk.folder) };
+
+type RunCommandFormat = (command: string, path: string) => string;
+
+export interface ExplorationDetails {
+  readonly exploration: Exploration;
+  /** The number of seeds that were requested. */
+  readonly requested: number;
+  readonly seconds: number;
+  readonly checksDeterminism: boolean;
+  /** The CPU time of harness and of supervised processes. Unknown for merged shards. */
+  readonly cpuSeconds?: { readonly own: number; readonly supervised: number };
+  /** Whether to add statistics and full commands. */
+  readonly verbose: boolean;
+  /**
+   * The console summary of the first failed run, or of its shrunk run if there is one. The summary of a failed run
+   * includes its full command. Empty if there is no summary.
+   */
+  readonly summary: string;
+  /** Formats the command line that runs a subcommand, such as `replay`, on a run folder. */
+  readonly runCommand: RunCommandFormat;
+  /** The saved runs, by seed. */
+  readonly saved: ReadonlyMap<number, SavedFailure>;
+  /** Returns the `explore` command that runs only this seed. */
+  readonly shortCommand: (seed: number) => string;
+  /** Returns the `test` command that spells out every option drawn for this seed. */
+  readonly fullCommand: (seed: number) => string;
+}
+
+/** The lines after `formatVerdict`: the first failure with each symptom, then the totals. */
+export function formatDetails(details: ExplorationDetails): string {
+  const { exploration, requested, seconds, verbose, summary } = details;
+  const { failures } = exploration;
+  const groups = groupFailures(failures);
+  const hidden = groups.slice(maxSymptoms).flat().length;
+  const ran = countSeeds(exploration);
+  const seeds = `${ran === requested ? '' : `${formatCount(ran)} of `}${pluralize(requested, 'seed')}`;
+  const outcomes = ran === 0 ? '' : `: ${formatOutcomes(exploration)}; ${formatSuccessRate(exploration)}`;
+  // The totals say little if the search ended at its only failure, and the shrunk run needs their line.
+  const isShrunkOnly =
+    failures.length === 1 && ran < requested && [...details.saved.values()].some(({ shrunk }) => shrunk);
+  return [
+    ...groups.slice(0, maxSymptoms).flatMap(([failure, ...similar], index) => [
+      // The headline of the first failure was already printed as the verdict.
+      ...(index === 0 ? [] : ['', `${statusMark({ exitCode: 1 })} Seed ${failure.seed}: ${failure.headline}`]),
+      ...formatFailure(failure, details, index === 0 && summary !== ''),
+      ...(similar.length === 0 ? [] : [field('similar', formatSimilarSeeds(similar))]),
+    ]),
+    ...(failures.length > 0 ? [] : [...details.saved]).flatMap(([seed, { path, details: lines }]) =>
+      lines === undefined ? [] : field(`seed ${seed}`, [...lines, `The logs and files are in ${path}`].join('\n')),
+    ),
+    ...(hidden > 0 ? ['', `${pluralize(hidden, 'more seed')} failed. Add --json to list all failures.`] : []),
+    ...(verbose || failures.length > 1 ? [''] : []),
+    ...(verbose
+      ? formatExplorationStatistics(details)
+      : isShrunkOnly
+        ? []
+        : [`Ran ${seeds} in ${formatDuration(seconds * 1e9)}${outcomes}. Add --verbose for statistics.`]),
+    ...(summary === '' ? [] : [summary]),
+  ].join('\n');
+}
+
+function formatSimilarSeeds(similar: readonly SeedResult[]): string {
+  const seeds = similar.slice(0, maxSimilarSeeds).map(({ seed }) => seed);
+  const rest = similar.length > seeds.length ? ', ... (--json lists every failure)' : '';
+  return `${pluralize(similar.length, 'more seed')}: ${seeds.join(', ')}${rest}`;
+}
+
+function formatFailure(failure: SeedResult, details: ExplorationDetails, hasSummary: boolean): readonly string[] {
+  const { seed, kind, reasons } = failure;
+  const { verbose, runCommand, shortCommand, fullCommand } = details;
+  const saved = details.saved.get(seed);
+  const output = hasSummary || !saved?.details?.length ? [] : [field('output', saved.details.join('\n'))];
+  const explanation = saved?.explanation?.map(([label, lines]) => field(label, lines.join('\n')));
+  if (saved?.shrunk !== undefined)
+    return [
+      ...formatShrunkRun(saved.shrunk, explanation, runCommand),
+      ...output,
+      ...(verbose ? [field('original', `${saved.path}/index.html`), field('repeat', fullCommand(seed))] : []),
+    ];
+  // `reasons` lists only findings, so take the explanation of a violation from the saved run.
+  const violation = kind === 'violated' && saved?.cause != null ? [printable(saved.cause)] : [];
+  const causes = [...new Set([...violation, ...reasons])].slice(0, verbose ? maxReasons : 2);
+  // The warning may be all that distinguishes this failure from the first.
+  const isExplainedFirst = explanation !== undefined && seed === details.exploration.failing?.seed;
+  const warning = printable(findMainWarning(failure)?.text ?? '');
+  const showsWarning = warning !== '' && !isExplainedFirst && !explanation?.some((line) => line.includes(warning));
+  return [
+    ...(explanation ?? (causes.length === 0 ? [] : [field('incident', causes.join('\n'))])),
+    ...(showsWarning ? [field('warning', warning)] : []),
+    ...output,
+    ...(saved === undefined ? [] : formatLinks(saved.path, runCommand, saved.isUnfinished)),
+    ...(verbose && !hasSummary ? [field('repeat', fullCommand(seed))] : []),
+    ...(!verbose && saved === undefined ? [field('repeat', shortCommand(seed))] : []),
+  ];
+}
+
+const formatShrunkRun = (
+  shrunk: SavedShrunkRun,
+  explanation: readonly string[] | undefined,
+  runCommand: RunCommandFormat,
+): readonly string[] => [
+  ...(explanation ?? [
+    ...(shrunk.sentence === null ? [] : [field('incident', printable(shrunk.sentence))]),
+    ...(shrunk.cause === undefined ? [] : [field('cause', printable(shrunk.cause))]),
+  ]),
+  field(...shrinkageRow(shrunk)),
+  ...(shrunk.isComplete ? [] : [field('continue', runCommand('shrink', shrunk.path))]),
+  ...formatLinks(shrunk.path, runCommand),
+];
+
+const formatLinks = (path: string, runCommand: RunCommandFormat, isUnfinished = false): readonly string[] => [
+  field('replay', runCommand('replay', path)),
+  field('report', isUnfinished ? 'not written; the replay writes one' : `${path}/index.html`),
+];
+
+function formatExplorationStatistics({
+  exploration,
+  seconds,
+  cpuSeconds,
+  checksDeterminism,
+}: ExplorationDetails): readonly string[] {
+  const { provenVariants, inputs, doubts, neverMet, compared } = exploration;
+  const faults = formatCounts(Object.entries(provenVariants));
+  const pairs = Object.entries(inputs).toSorted(([, one], [, other]) => one - other);
+  const rarest = formatCounts(pairs.slice(0, maxRareInputs));
+  const hidden = neverMet.length - maxUnseenInputs;
+  const unseen = [...neverMet.slice(0, maxUnseenInputs), ...(hidden > 0 ? [`and ${hidden} more (see --json)`] : [])];
+  const lines = formatStatistics(exploration, seconds, {
+    seeds: [
+      ...doubts
+        .slice(0, maxInconclusiveReasons)
+        .map(({ reason, seeds, first }) =>
+          field('', `${formatCount(seeds)} inconclusive, such as seed ${first}: ${reason}`),
+        ),
+      ...(checksDeterminism ? [field('run twice', `${pluralize(compared, 'seed')}, to check determinism`)] : []),
+    ],
+    faults: [
+      field('', formatSuccessRate(exploration)),
+      field('faults', faults.length === 0 ? 'none confirmed' : `confirmed: ${wrapList(faults)}`),
+      field('inputs', `${pluralize(pairs.length, '(input > role) pair')} seen; rarest: ${wrapList(rarest)}`),
+      ...(unseen.length === 0 ? [] : [field('not seen', `${pluralize(neverMet.length, 'pair')}: ${wrapList(unseen)}`)]),
+    ],
+  });
+  return cpuSeconds === undefined
+    ? lines
+    : [...lines, field('CPU', formatCpuTime(cpuSeconds, countSeeds(exploration) + compared))];
+}
+
+function formatCpuTime({ own, supervised }: NonNullable<ExplorationDetails['cpuSeconds']>, runs: number): string {
+  const perRun = (total: number): string => `${(total / Math.max(1, runs)).toPrecision(3)} s`;
+  return `${perRun(own + supervised)} per seed${supervised === 0 ? '' : `, of which ${perRun(supervised)} in supervised processes`}`;
+}
+
+/** Formats the statistics of a campaign. `extra` holds additional lines about seeds and about faults. */
+function formatStatistics(
+  report: BatchReport,
+  seconds: number,
+  extra: { readonly seeds: readonly string[]; readonly faults: readonly string[] },
+): readonly string[] {
+  const { first, last, counts, conclusiveShare, leaderChanges, events } = report;
+  const seeds = countSeeds(report);
+  const eventRate = events === 0 ? '' : `, ${formatCount(Math.round(events / seconds))} events/s`;
+  return [
+    field('seeds', `${formatCount(seeds)} (${first} to ${last}): ${formatOutcomes(report)}`),
+    field('conclusive', `${formatPercentFloor(conclusiveShare)} of the seeds`),
+    ...extra.seeds,
+    field(
+      'operations',
+      `${formatCount(counts.ok)} ok, ${formatCount(counts.fail)} fail, ${formatCount(counts.info)} info`,
+    ),
+    ...extra.faults,
+    field('leaders', pluralize(leaderChanges, 'change')),
+    field('speed', `${formatSeedRate(seeds / seconds)}${eventRate}, ${formatDuration(seconds * 1e9)} in total`),
+  ];
+}
+
+/** Formats an exploration for `--json`. Each failure gets the full command that repeats it. `shrunk` is the shrunk run of the first failure. */
+export function formatJson(
+  exploration: Exploration,
+  seconds: number,
+  fullCommand: (seed: number) => string,
+  shrunk: SavedShrunkRun | null = null,
+): string {
+  const failures = exploration.failures.map((failure) => ({ ...failure, command: fullCommand(failure.seed) }));
+  return JSON.stringify({ ...exploration, failures, failing: failures[0] ?? null, shrunk, seconds }, null, 2);
+}
+
+/** Returns warnings if a run could not be saved, or if the saved run differs from the one that was judged. */
+export function formatSaveWarnings({
+  result,
+  run,
+  error,
+}: {
+  readonly result: SeedResult;
+  readonly run: { readonly report: Parameters<typeof isRepeatedBy>[1] } | null;
+  readonly error: string | null;
+}): readonly string[] {
+  const { seed } = result;
+  return [
+    ...(error === null ? [] : [`The run of seed ${seed} could not be saved: ${error}`]),
+    ...(run === null || isRepeatedBy(result, run.report)
+      ? []
+      : [
+          `Seed ${seed} produced a different trace when it was rerun. Use --check-determinism to find the first difference.`,
+        ]),
+  ];
+}
+
+/** Formats seeds per second. A low rate gets an extra digit, because a seed of a node program takes seconds. */
+export const formatSeedRate = (perSecond: number): string => `${perSecond.toFixed(perSecond < 1 ? 2 : 1)} seeds/s`;
+
+const countSeeds = ({ kinds }: BatchReport): number => Object.values(kinds).reduce((sum, seeds) => sum + seeds, 0);
+
+/** For example `97.1% of 5,852 operations succeeded`. */
+function formatSuccessRate({ counts: { ok, fail, info } }: BatchReport): string {
+  const total = ok + fail + info;
+  return total === 0
+    ? 'no operations'
+    : `${formatPercentFloor(ok / total)} of ${pluralize(total, 'operation')} succeeded`;
+}
+
+/** For example `11 valid, 1 violated`. */
+const formatOutcomes = ({ kinds }: BatchReport): string =>
+  Object.entries(kinds)
+    .flatMap(([kind, seeds]) => (seeds === 0 ? [] : [`${formatCount(seeds)} ${kind}`]))
+    .join(', ');
+
+const formatCounts = (counts: readonly (readonly [string, number])[]): readonly string[] =>
+  counts.map(([name, times]) => `${name} ${formatCount(times)}`);
+
+const labelWidth = 12;
+
+/** A labeled value. Further lines of the value are aligned with its first line. */
+const field = (label: string, value: string): string =>
+  indent(label.padEnd(labelWidth) + value.replaceAll('\n', `\n${' '.repeat(labelWidth)}`));
+
+const indent = (text: string): string => `  ${text.replaceAll('\n', '\n  ')}`;
+
+const itemsPerLine = 6;
+
+const wrapList = (items: readonly string[]): string =>
+  items.map((item, index) => (index === 0 ? '' : index % itemsPerLine === 0 ? ',\n' : ', ') + item).join('');
+
+/** `shown` is the shrunk run, or else `original`. Shrinking may remove the step that caused a warning. */
+function explainFailure(original: RunReport, shown: RunReport): readonly Row[] {
+  if (shown === original) return explanationRows(shown, 4);
+  const warning = shown.warnings === undefined ? original.warnings?.[0] : undefined;
+  if (warning === undefined) return explanationRows(shown, 3);
+  return [...explanationRows(shown, 2), ['hint', [`In the original run: ${printable(warning.text)}`]]];
+}
+
+/** `shrunk` is the shrunk run of the first failure. */
+export const savedFailures = (
+  saved: readonly SavedRun[],
+  shrunk?: SavedShrunkRun,
+  shrunkReport?: RunReport,
+): ReadonlyMap<number, SavedFailure> =>
+  new Map(
+    saved.flatMap(({ result, run, unfinished }, index): (readonly [number, SavedFailure])[] => {
+      if (unfinished !== undefined) return [[result.seed, { path: unfinished.path, cause: null, isUnfinished: true }]];
+      if (run?.folder == null) return [];
+      const { report, warnings, folder } = run;
+      const isStall = report.findings[0]?.kind === 'liveness';
+      const details = isFailing(result)
+        ? isStall
+          ? warnings
+          : []
+        : [...report.outcome.reasons.slice(0, 2), ...warnings];
+      const shown = (index === 0 ? shrunkReport : undefined) ?? report;
+      // A seed also fails if it does not repeat, and its saved run then does not show why.
+      const showsFailure = shown.outcome.exitCode === 1 && !isNondeterministic(result);
+      const explanation = showsFailure ? explainFailure(report, shown) : undefined;
+      return [[result.seed, { path: folder.path, cause: null, explanation, ...(index === 0 && { details, shrunk }) }]];
+    }),
+  );

@@ -1,0 +1,42 @@
+/** `harness check PATH --workload NAME`: checks a history that Maelstrom recorded, and prints the summary of a run. */
+import { readEdnFile } from 'knossos-ts';
+import { resultsText, summaryText } from '../../../reports/index.ts';
+import type { Result } from '../result.ts';
+import { programName } from '../../campaigns/installation.ts';
+import { defaultResultsFolder } from '../../campaigns/options.ts';
+import { catalogue, maelstromWorkloads } from '../../catalogue/built-in.ts';
+import { checkImported, importedTest } from '../../run/imported/check-imported.ts';
+import { find } from '../../run/plan/catalogue.ts';
+import { quote } from '../../run/plan/command.ts';
+import { toUsageError } from '../../run/results/history-errors.ts';
+import type { CheckArguments } from '../options/check-flags.ts';
+import { runResult } from '../run-result.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** Prints and returns the result. A `path` of `-` means standard input. */
+export async function checkMaelstrom(
+  path: string,
+  name: string,
+  options: CheckArguments,
+  terminal: Terminal,
+): Promise<Result> {
+  const workload = find('workload', name, maelstromWorkloads);
+  const claim = options.claim;
+  const timeLimit = options.timeLimit;
+  const test = importedTest({ workload, claim, nemeses: catalogue.nemeses });
+  try {
+    const file = await readEdnFile(path === '-' ? process.stdin : path);
+    const found = await checkImported(test, workload, file, timeLimit && timeLimit * 1000);
+    const command = `${programName()} check ${quote(path)} --workload ${name}${claim === undefined ? '' : ` --claim ${claim}`}`;
+    // Omit the fields that describe how the run was set up, because a history file does not record them.
+    const { plan: _plan, name: _name, startedAt: _startedAt, versions: _versions, ...known } = found;
+    terminal.print(
+      options.json === true
+        ? resultsText({ ...known, command }).trimEnd()
+        : summaryText({ ...found, command }, { folder: null, colour: terminal.colour, verbose: true }),
+    );
+    return runResult(found.outcome, { report: found, folder: null }, defaultResultsFolder);
+  } catch (error) {
+    throw toUsageError(path === '-' ? 'standard input' : path, error);
+  }
+}

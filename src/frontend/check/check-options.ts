@@ -1,0 +1,33 @@
+/** The options of `check` for a history file. */
+import type { JsonText, Optional, Path, Seconds } from '../../core/option-values.ts';
+
+export type HistoryOptions = Optional<{
+  /** The data type or invariant of a history file. Default: detected. */
+  model: string;
+  /** The consistency models or isolation levels to check instead of `model`. */
+  models: readonly string[];
+  /** The file format. Default: detected. */
+  format: string;
+  /** The initial value. Default: null. */
+  init: JsonText;
+  /** The time after which the check is undecided. */
+  timeLimit: Seconds;
+  /** How to treat events with equal timestamps. */
+  ties: 'concurrent' | 'ordered';
+  /** The file in which to write the report of a history file. */
+  html: Path;
+  /** Logs a valid order of the operations. */
+  witness: boolean;
+  /** Whether values are `[key value]` pairs. Default: detected. */
+  independent: boolean;
+  /** Lets a read of nil match any value. */
+  nilReadsMatchAnything: boolean;
+  /** Allows the accounts of the bank model to be overdrawn. */
+  allowNegativeBalances: boolean;
+  /** Treats the reads after the last update of a set, counter or queue as final. */
+  finalReads: boolean;
+  /** The Maelstrom workload that recorded the history. */
+  workload: string;
+  /** The consistency model to check in place of that workload's own. */
+  claim: string;
+}>;

@@ -1,0 +1,190 @@
+/** Runs `explore`, prints its events and its result, and records the result. */
+import type { Observer } from '../campaigns/events.ts';
+import { type ExploreEvent, type ExploreResult, explore, willShrink } from '../campaigns/explore/explore.ts';
+import { kindOf } from '../campaigns/kinds/kind-of.ts';
+import { formatRunCommand, planTest } from '../campaigns/run-test.ts';
+import type { SeedTotals } from '../campaigns/seeds/seed-totals.ts';
+import { catalogue as builtIn } from '../catalogue/built-in.ts';
+import { describeServices } from '../catalogue/compose-store.ts';
+import { type Definitions, loadDefinitions } from '../catalogue/configuration.ts';
+import { pluralize } from '../core/format.ts';
+import { formatSettings } from '../core/settings.ts';
+import { type Test, faultNemesisNames, primaryTargets, randomPrimaryRemarks } from '../run/plan/plan.ts';
+import { formatShard } from '../run/plan/shard.ts';
+import { callsAdmin } from '../run/schedule/selection.ts';
+import {
+  formatDetails,
+  formatJson,
+  formatSaveWarnings,
+  formatVerdict,
+  locateShrunkRun,
+  savedFailures,
+} from './campaign-text.ts';
+import { withDefaults } from './options/defaults.ts';
+import type { FlagValues } from './options/flag.ts';
+import type { ExploreArguments } from './options/run-flags.ts';
+import { type Invocation, requireSharedSeed, selectWorkFlags, singleSeedCommand } from './options/work-flags.ts';
+import { type ExploreRecording, fullCommandOf, recordExploration } from './records/record-exploration.ts';
+import { createCommandRows } from './records/row-reporters.ts';
+import { Summaries, showSeed } from './run-reports.ts';
+import { campaignRemarks, showEvents } from './show-events.ts';
+import { type Terminal, interruptible } from './terminal.ts';
+import type { Result } from './result.ts';
+
+export async function showExplore(given: ExploreArguments, terminal: Terminal, { flags }: Invocation): Promise<Result> {
+  const definitions = await loadDefinitions(given, builtIn);
+  const options = withDefaults(given, definitions, (flag) => isConfigurable(flag, definitions));
+  requireSharedSeed(options);
+  const rows = createCommandRows('explore', options, terminal);
+  // In CI, the run folders may not be preserved, so the log gets the statistics and the full commands.
+  const verbose = terminal.verbose === true || rows.isQuiet;
+  const workFlags = selectWorkFlags({ ...flags, ...withoutFormerFlags(flags, options), env: undefined });
+  const view = {
+    options,
+    definitions,
+    terminal: { ...terminal, verbose },
+    rows,
+    workFlags,
+    summaries: new Summaries(),
+  };
+  // JSON includes the trace hash of each failure, and a shard's result may be merged into JSON.
+  const hashesFailures = options.json === true || options.shard !== undefined;
+  const work = async (signal: AbortSignal): Promise<Result> => {
+    const result = await explore({ ...options, hashesFailures }, definitions, await observe(view, signal), signal);
+    printResult(view, result);
+    return await recordExploration(view, result);
+  };
+  return await interruptible(terminal, work, 'Interrupted: reporting the results so far.');
+}
+
+interface View extends ExploreRecording {
+  readonly options: ExploreArguments;
+  readonly definitions: Definitions;
+  readonly terminal: Terminal & { readonly verbose: boolean };
+  readonly summaries: Summaries;
+}
+
+/** The other configured defaults are meant for `test`. They would pin options that each seed should draw at random. */
+function isConfigurable(flag: string, { catalogue, system = '' }: Definitions): boolean {
+  const tested = catalogue.systems[system];
+  if (flag === 'node-count') return tested !== undefined && kindOf(tested).keepsNodeCount;
+  return ['workload', 'reporter', 'keep-data'].includes(flag);
+}
+
+/** Returns the overrides that make printed commands use `--network` and `--fault-pattern`. */
+const withoutFormerFlags = (flags: FlagValues, { network = {}, latency }: ExploreArguments): FlagValues => ({
+  network: latency === undefined ? flags['network'] : formatSettings(network).join(','),
+  latency: undefined,
+  'latency-dist': undefined,
+  ...(typeof flags['fault-bursts'] === 'string' && {
+    'fault-pattern': `timeout=${flags['fault-bursts']}`,
+    'fault-bursts': undefined,
+  }),
+});
+
+async function observe(view: View, signal: AbortSignal): Promise<Observer<ExploreEvent>> {
+  const {
+    options: { json },
+    definitions,
+    terminal,
+    rows,
+    workFlags,
+    summaries,
+  } = view;
+  const announce = json === true ? terminal.note : (text: string) => rows.print(text);
+  const repeat = ({ plan }: Test): string => singleSeedCommand(workFlags, plan.seed);
+  const show = await showEvents(terminal, { progressEvery: rows.progressEvery, repeat });
+  return {
+    emit(event) {
+      if (event.type === 'planned') for (const line of describePlan(view, event)) announce(line);
+      else if (event.type === 'calibrated')
+        for (const line of describeCalibration(event, terminal.verbose, signal.aborted)) announce(line);
+      else if (event.type === 'judged') printVerdict(view, event);
+      else show(event);
+    },
+    writeReports(run, role) {
+      const isQuiet = role === 'first-failure' && (!terminal.verbose || json === true);
+      const print = role === 'never-worked' ? (text: string) => rows.print(text) : summaries.collect(run);
+      return showSeed({ terminal, json, reports: definitions.config.reports }, isQuiet ? null : print, run, role);
+    },
+  };
+}
+
+function describePlan(
+  { options: { seeds, shard, for: budget }, definitions: { notes = [] } }: View,
+  { range, requested, drawn, omitted }: ExploreEvent & { type: 'planned' },
+): readonly string[] {
+  const { system, plan } = drawn;
+  const count = pluralize(range.count, 'seed');
+  const amount =
+    budget === undefined ? count : `${seeds === undefined ? 'new seeds' : `up to ${count}`} for ${budget.text}`;
+  const part = shard === undefined ? '' : ` (shard ${formatShard(shard)})`;
+  return [
+    `Exploring ${plan.system} in simulation: ${amount}, starting at ${range.first}${part}.`,
+    ...notes,
+    ...describeServices(system),
+    ...(omitted === null ? [] : [omitted]),
+    ...randomPrimaryRemarks(plan.system, system.leadership === 'leaderless' ? primaryTargets(requested()) : []),
+    ...campaignRemarks(drawn),
+  ];
+}
+
+function describeCalibration(
+  { preparation: { measured, remarks, neverWorked }, omitted }: ExploreEvent & { type: 'calibrated' },
+  verbose: boolean,
+  isInterrupted: boolean,
+): readonly string[] {
+  if (neverWorked !== undefined) return [];
+  const failures = measured.findings.map((text) => `The calibration run failed: ${text}`);
+  const results = remarks.map((remark) => remark[verbose ? 'long' : 'short']).join(verbose ? '\n' : ' ');
+  return [...failures, failures.length > 0 || isInterrupted ? '' : results, omitted ?? ''].filter(
+    (line) => line !== '',
+  );
+}
+
+function printVerdict({ options, terminal, rows }: View, event: ExploreEvent & { type: 'judged' }): void {
+  const { report, seconds } = event;
+  const json = options.json === true;
+  // JSON output and CI logs are held back until the failure has been shrunk, so print the headline now.
+  if (json ? willShrink(options, report) : rows.isQuiet && report.failing !== null)
+    terminal.note(report.outcome.headline);
+  if (!json) rows.print(formatVerdict(report));
+  else if (!willShrink(options, report)) terminal.print(formatJson(report, seconds, fullCommandOf(event)));
+}
+
+function printResult({ options, terminal, rows, workFlags, summaries }: View, result: ExploreResult): void {
+  const { report, totals, seconds, setup, shrunk } = result;
+  const fullCommand = fullCommandOf(result);
+  const shrunkRun = locateShrunkRun(setup.store, shrunk?.summary);
+  const saved = savedFailures(result.saved, shrunkRun, shrunk?.run.report);
+  if (options.json === true) {
+    if (willShrink(options, report)) terminal.print(formatJson(report, seconds, fullCommand, shrunkRun));
+    for (const [seed, { path }] of saved) terminal.note(`Saved seed ${seed} in ${path}`);
+  } else if (result.neverWorked === undefined)
+    rows.print(
+      formatDetails({
+        exploration: report,
+        requested: options.for === undefined ? result.range.count : totals.count,
+        seconds,
+        cpuSeconds: result.cpuSeconds,
+        checksDeterminism: (options.checkDeterminism ?? 0) > 0,
+        verbose: terminal.verbose,
+        saved,
+        summary: terminal.verbose ? summaries.of(shrunk?.run ?? result.saved[0]?.run) : '',
+        runCommand: (name, path) => formatRunCommand(name, path, setup),
+        fullCommand,
+        shortCommand: (seed) => singleSeedCommand(workFlags, seed),
+      }),
+    );
+  for (const warning of result.saved.flatMap(formatSaveWarnings)) terminal.note(warning);
+  if (report.outcome.exitCode === 0) noteUnusedNemeses(terminal, planTest(setup, setup.request.seed), totals);
+}
+
+function noteUnusedNemeses({ note }: Terminal, test: Test, { nemeses: used, provenVariants }: SeedTotals): void {
+  const unused = faultNemesisNames(test).filter((name) => !used.includes(name));
+  if (unused.length > 0)
+    note(`No seed used ${unused.join(', ')}. Run more seeds, or select fewer nemeses with --nemesis.`);
+  const functions = test.selections.find(callsAdmin)?.variants.map(({ name }) => `admin:${name}`) ?? [];
+  for (const name of functions.filter((one) => provenVariants[one] === undefined))
+    note(`${name} succeeded in no seed. To see why, run harness test with --nemesis ${name}.`);
+}

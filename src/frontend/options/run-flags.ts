@@ -1,0 +1,358 @@
+/** The flags of `test`, `explore` and `matrix`. */
+import { type Search, searches } from '../../campaigns/explore/searches.ts';
+import {
+  type ExploreOptions,
+  type MatrixOptions,
+  type TestOptions,
+  maxSeeds,
+  environmentNames,
+} from '../../campaigns/options.ts';
+import type { Selection } from '../../catalogue/selection.ts';
+import { topologyNames } from '../../protocol/maelstrom/topologies.ts';
+import { splitNetwork } from '../../run/plan/network.ts';
+import { parseShard } from '../../run/plan/shard.ts';
+import {
+  type Choices,
+  type Flag,
+  type FlagsFor,
+  hidden,
+  inGroup,
+  toggle,
+  withPath,
+  withReader,
+  withValue,
+} from './flag.ts';
+import type { FormerOptions } from './former-flags.ts';
+import type { JsonOptions, OutputOptions } from './output-options.ts';
+import {
+  asAvailability,
+  asAxis,
+  asCpus,
+  asFaultPattern,
+  asKeepData,
+  asMemory,
+  asNemeses,
+  asOptionSets,
+  asPlanTime,
+  asTimeBudget,
+  patternSettings,
+} from './run-values.ts';
+import {
+  compose,
+  config,
+  failOnSkip,
+  jsonFile,
+  jsonOrFile,
+  pastResults,
+  program,
+  pull,
+  reporter,
+  set,
+  simulationOnly,
+  store,
+} from './shared-flags.ts';
+import { asCount, asName, asNames, asNumber, asOneOf, asSettings, asText } from './values.ts';
+
+type RunArguments = OutputOptions & JsonOptions & FormerOptions;
+
+export type TestArguments = Selection & TestOptions & RunArguments;
+export type ExploreArguments = Selection &
+  ExploreOptions &
+  Omit<RunArguments, 'quorumChurn' | 'churnProfile'> & { readonly env?: 'sim' };
+export type MatrixArguments = Omit<Selection, 'system' | 'lab' | 'solution'> &
+  Omit<MatrixOptions, 'assertions'> &
+  RunArguments & { readonly resume?: boolean; readonly schedule?: string };
+
+const withNumber = (description: string) => withReader(asNumber, 'N', description);
+const withCount = (description: string) => withReader(asCount(1), 'N', description);
+const withTime = (description: string) => withReader(asPlanTime, 'TIME', description);
+const onByDefault = (description: string): Flag<boolean> => ({ ...toggle(description), isOnByDefault: true });
+const seeds = (description: string) => withReader(asCount(1, maxSeeds), 'N', description);
+const clients = (description: string) => withReader(asName<`${number}n`>, 'N', description);
+const nemesisList = (description: string) => withReader(asNemeses, 'NAMES', description);
+
+const lab = {
+  lab: withReader(
+    asName<'6.5840'>,
+    'COURSE',
+    "build and test a solution of MIT's Raft labs: --lab 6.5840 path/to/src (docs/labs.md)",
+  ),
+  solution: withPath('DIR', 'with --lab: the src folder, which may also be given without this flag (default .)'),
+};
+const claim = withValue(
+  'MODEL',
+  "consistency model to check under every fault, in place of the system's own claim; harness list WORKLOAD shows the models",
+);
+const bug = withValue('NAME', 'enable a planted bug; harness list SYSTEM shows them');
+const network = withReader(
+  asSettings((given, flag) => splitNetwork(asText(given, flag))),
+  'PROFILE',
+  'network conditions of the simulation or of node programs, as in delay=100 or delay=1-20,loss=0.01. Probabilities: loss, repair-loss, duplicate, slow, hold, stale, late-duplicate, late-request, replay. ' +
+    'Milliseconds: delay, client, exponential, late-init, slow-max, hold-max, stale-max, late-duplicate-max, late-request-max, replay-max-age (docs/simulation.md)',
+);
+export const latencyFlags: FlagsFor<Pick<FormerOptions, 'latency' | 'latencyDist'>> = {
+  latency: withReader(asNumber, 'MS', 'mean delay of the messages between nodes, in milliseconds'),
+  'latency-dist': withValue(
+    'NAME',
+    'distribution of that delay: constant, uniform (up to twice the mean) or exponential (default constant)',
+  ),
+};
+const networkFlags = { network, latency: hidden(asNumber, 'MS'), 'latency-dist': hidden(asText, 'NAME') };
+export const availability: Flag<'total' | number> = withReader(
+  asAvailability,
+  'total|FRACTION',
+  'fail unless all calls, or this fraction of them, succeed (default: no requirement)',
+);
+export const topology: Flag<string> = withReader(
+  asOneOf('topology', topologyNames),
+  'NAME',
+  'neighbors that the broadcast workload suggests: grid, line, total, tree, tree2, tree3 or tree4 (default grid)',
+);
+export const logFlags: FlagsFor<Pick<TestOptions, 'logStderr' | 'logNetSend' | 'logNetRecv'>> = {
+  'log-stderr': toggle("print the nodes' standard error during the run"),
+  'log-net-send': toggle('print each message that a node sends'),
+  'log-net-recv': toggle('print each message that a node receives'),
+};
+const firstSeed = withNumber('first random seed (default: chosen at random and printed)');
+const shard = withReader(
+  (given, flag) => parseShard(asText(given, flag)),
+  'I/N',
+  'run only part I of N, as in 2/5 on the second of five machines; needs --seed (docs/ci.md)',
+);
+const assertions = onByDefault(
+  "in simulation: disable the protocol's own assertions, to find what clients can observe",
+);
+
+const timeouts = {
+  'attempt-timeout': withTime('time before a client retries on another node (default 1s)'),
+  'operation-timeout': withTime('time before a client gives up on an operation (default 5s)'),
+};
+
+const recoverySummary = 'fail if a simulated node program or store still serves nothing this long after healing';
+
+const faultBursts = hidden(patternSettings.timeout, 'TIME');
+
+const faultTiming = {
+  'nemesis-interval': withTime(
+    'average length of a fault, and of the pause between faults (default 5s; in simulation 2s)',
+  ),
+  'fault-pattern': withReader(
+    asFaultPattern,
+    'PATTERN',
+    'timing of faults: long; bursts of short faults, mostly at the leader; churn, which keeps only a bare majority working; or, on real nodes, mixed (default long; on real nodes with --nemesis all, churn if the time limit allows). ' +
+      "Settings follow, as in churn,timeout=1s,changes=40: timeout is the system's longest timeout; in simulation, changes limits the quorum changes, and profile aims them (docs/simulation.md)",
+  ),
+  'fault-bursts': faultBursts,
+  'quorum-churn': hidden(patternSettings.changes, 'N'),
+  'churn-profile': hidden(patternSettings.profile, 'NAME'),
+  liveness: toggle('at the end, keep some nodes healthy, fail the others permanently, and require progress'),
+  'recovery-time': withTime(`${recoverySummary} (default: no limit)`),
+};
+
+const load = inGroup('Load', {
+  'time-limit': withTime('length of the main phase (default 60s; in simulation 20s of virtual time)'),
+  concurrency: clients('number of clients, such as 10, or 2n for two per node (default 2n)'),
+  rate: withNumber('operations per second, across all clients (default 100)'),
+  ...timeouts,
+});
+
+const environment = inGroup('Environment', {
+  env: withReader(
+    asOneOf('environment', environmentNames),
+    'NAME',
+    'docker: containers; local: processes on this machine; sim: deterministic simulation; attached: a running cluster, see --nodes (default docker if available, otherwise local)',
+  ),
+  'node-count': withNumber('number of nodes (default 5 for most systems)'),
+  ...networkFlags,
+  nodes: withReader(asNames, 'HOST:PORT,...', 'test a running cluster at these client addresses'),
+  'fault-script': withPath('FILE', 'with --nodes: script that injects and heals the faults (docs/running-clusters.md)'),
+  'node-memory': withReader(
+    asMemory,
+    'SIZE',
+    'memory limit per node, such as 256m or 2g (docker only; default no limit)',
+  ),
+  'node-cpus': withReader(asCpus, 'N', 'CPU limit per node, such as 0.5 (docker only; default no limit)'),
+  pull,
+});
+
+const keepData = withReader(
+  asKeepData,
+  'WHEN',
+  "when to keep the nodes' data files: failed (unless the run passes without a warning), always or never; logs are always kept (default failed)",
+);
+
+const output = inGroup('Output', {
+  store,
+  'keep-data': keepData,
+  'past-results': pastResults,
+  reporter,
+  json: jsonOrFile,
+  'json-file': jsonFile,
+});
+
+const schedule = withPath(
+  'FILE',
+  "inject exactly the faults in this file, such as a run's schedule.json; the default time limit grows to cover them",
+);
+const stopEarly = toggle('stop a run at its first violation; does not affect the exit code');
+
+export const testFlags = ({ systems, stores, workloads, nemeses }: Choices): FlagsFor<TestArguments> => ({
+  ...inGroup('What to test', {
+    system: withValue('NAME', `system to test: ${[...systems, ...stores].join(', ')}`),
+    workload: withValue('NAME', `client workload: ${workloads.join(', ')} (default: usually register)`),
+    set,
+    bug,
+    assertions,
+    claim,
+    availability,
+    ...compose,
+    config,
+  }),
+  ...inGroup('Faults', {
+    nemesis: nemesisList(`faults to inject, as in partition:ring,kill: ${nemeses.join(', ')}, or all (default none)`),
+    ...faultTiming,
+    schedule,
+    'match-roles': toggle(
+      'with --schedule: if another node leads, swap the nodes so that each fault hits the same roles',
+    ),
+  }),
+  ...load,
+  ...environment,
+  ...inGroup('Node programs', {
+    ...program,
+    ...lab,
+    'node-names': withReader(asNames, 'NAMES', 'names of the nodes, separated by commas (default n0, n1 and so on)'),
+    topology,
+    ...logFlags,
+  }),
+  ...inGroup('Runs', {
+    seeds: withCount('number of runs, with consecutive seeds (default 1); Jepsen calls it --test-count N'),
+    seed: firstSeed,
+    'stop-early': stopEarly,
+  }),
+  ...output,
+});
+
+const perSeed = '(default: varies by seed)';
+
+const exploreRuns = inGroup('Runs', {
+  seeds: seeds('number of runs, with consecutive seeds (default 1000; with --bin, 200; for a store, 100)'),
+  for: withReader(
+    asTimeBudget,
+    'TIME',
+    'start new seeds for this long, such as 8h; with --seeds, stop at whichever ends first',
+  ),
+  seed: firstSeed,
+  jobs: withCount('seeds to run at once, at most one per CPU (default: one per CPU)'),
+  shard,
+  'keep-going': toggle('continue after a failure, and list failures by symptom'),
+  shrink: onByDefault('do not shrink the first failure'),
+  'check-determinism': withReader(
+    asCount(0),
+    'N',
+    'run the first N seeds twice, in different threads, and compare their steps (default 0)',
+  ),
+});
+
+export const exploreFlags = ({ systems, workloads, nemeses }: Choices): FlagsFor<ExploreArguments> => ({
+  ...inGroup('What to test', {
+    system: withValue('NAME', `system to test: ${systems.join(', ')}`),
+    workload: withValue('NAME', `client workload: ${workloads.join(', ')} (default: usually register)`),
+    set,
+    bug,
+    assertions,
+    claim,
+    availability,
+    ...compose,
+    config: withPath(
+      'FILE',
+      'configuration with your own protocols, workloads and nemeses; of its defaults, only system, workload, reporter and keep-data apply',
+    ),
+  }),
+  ...inGroup('Faults', {
+    nemesis: nemesisList(`faults to choose from, as in partition,kill: ${nemeses.join(', ')}, or all (default all)`),
+    search: withReader(
+      asOneOf('search', Object.keys(searches) as Search[]),
+      'NAME',
+      'deep: like focused, with longer runs of programs and stores, lost repair messages and more option values; focused: mostly quorum churn; mixed: long faults, fault bursts and quorum churn; bursts: long faults and fault bursts; classic: long faults only (default deep)',
+    ),
+    'nemesis-interval': withTime(`average length of a fault, and of the pause between faults ${perSeed}`),
+    'fault-pattern': withReader(
+      asFaultPattern,
+      'timeout=TIME',
+      "give every seed fault bursts or quorum churn, timed by the system's longest timeout, or by the time that a store takes to fail over",
+    ),
+    'fault-bursts': faultBursts,
+    liveness: onByDefault(
+      'never add --liveness or --recovery-time to a run; by default, some runs end with a liveness phase',
+    ),
+    'recovery-time': withTime(`${recoverySummary} (default: at least 40 of its timeouts)`),
+  }),
+  ...inGroup('Load', {
+    'time-limit': withTime(`length of the main phase, in virtual time ${perSeed}`),
+    concurrency: clients(`number of clients, such as 10, or 2n for two per node ${perSeed}`),
+    rate: withNumber(`operations per second, across all clients ${perSeed}`),
+    'attempt-timeout': withTime('time before a client retries on another node'),
+    'operation-timeout': withTime('time before a client gives up on an operation'),
+  }),
+  ...inGroup('Environment', {
+    env: simulationOnly,
+    'node-count': withNumber(`number of nodes ${perSeed}`),
+    ...networkFlags,
+  }),
+  ...inGroup('Node programs', { ...program, ...lab, topology }),
+  ...exploreRuns,
+  ...output,
+});
+
+export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): FlagsFor<MatrixArguments> => ({
+  ...inGroup('What to test', {
+    system: withReader(
+      asAxis,
+      'NAMES',
+      `systems to test, separated by commas: ${[...systems, ...stores].join(', ')} (default: all except third-party stores)`,
+    ),
+    workload: withReader(
+      asAxis,
+      'NAMES',
+      `client workloads: ${workloads.join(', ')} (default: each system's usual one)`,
+    ),
+    set: {
+      ...set,
+      read: asOptionSets,
+      description:
+        'an option set, as in read=1,write=5; repeat the flag for more sets. Use defaults for no options, or all for every set in harness list --claims',
+    },
+    bug: withValue('SYSTEM:BUG', 'enable a planted bug in the cells whose faults reveal it, to see a matrix fail'),
+    claim,
+    availability,
+    ...compose,
+    config,
+  }),
+  ...inGroup('Faults', {
+    nemesis: withReader(
+      (given, flag) => asAxis(given, flag)?.map((cell) => asNemeses(cell, flag)),
+      'NAMES',
+      `faults to inject, one cell each; join faults with + to combine them, as in kill,partition+kill: ${nemeses.join(', ')} (default: each except none; with --bin, partition, pause and packets)`,
+    ),
+    ...faultTiming,
+    // Earlier releases accepted this flag. It is still parsed, so that the command can reject it with an explanation.
+    schedule: { ...schedule, isHidden: true },
+  }),
+  ...load,
+  ...environment,
+  ...inGroup('Node programs', program),
+  ...inGroup('Runs', {
+    seeds: seeds(
+      'number of runs per cell, with consecutive seeds (default 1; in simulation 20, or 3 with --bin or a store)',
+    ),
+    seed: firstSeed,
+    'stop-early': stopEarly,
+    jobs: withCount('cells to run at once (default 1); in simulation, threads to use (default: one per CPU)'),
+    shard,
+    shrink: onByDefault('in simulation: do not shrink the first failure of each cell'),
+    resume: toggle('continue the latest interrupted matrix in the results folder, with its flags'),
+    'fail-on-skip': failOnSkip,
+  }),
+  ...output,
+});

@@ -1,0 +1,75 @@
+/** The flags that several commands have. */
+import { programName } from '../../campaigns/installation.ts';
+import { environmentNames } from '../../campaigns/options.ts';
+import type { Selection } from '../../catalogue/selection.ts';
+import { UsageError } from '../../core/errors.ts';
+import { type Settings, splitSettings } from '../../core/settings.ts';
+import { unknownName } from '../../core/suggest.ts';
+import { type PullPolicy, resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
+import { type Flag, type FlagsFor, hidden, toggle, withPath, withReader } from './flag.ts';
+import { asNames, asPath, asSettings, asText, asWords } from './values.ts';
+
+export const store: Flag<string> = withPath('DIR', 'results folder (default ./store)');
+export const json: Flag<boolean> = toggle('print the result as JSON');
+export const jsonOrFile: Flag<boolean> = {
+  ...toggle('--json prints the result as JSON; --json=FILE saves the record of the command in a file (docs/ci.md)'),
+  takesFile: true,
+};
+/** The command line turns `--json=FILE` into this flag. */
+export const jsonFile: Flag<string> = hidden(asPath, 'FILE');
+export const pastResults: Flag<string> = withPath(
+  'DIR',
+  'folder that carries results from one CI job to the next, so that a job can report what changed (docs/ci.md)',
+);
+export const reporter: Flag<readonly string[]> = withReader(
+  asNames,
+  'NAMES',
+  'log format: console, brief or github; add junit to also write a JUnit file, as in brief,junit=out.xml (default console; in CI, github or brief)',
+);
+export const pull: Flag<PullPolicy> = withReader(
+  (given, flag) => resolvePullPolicy(asText(given, flag)),
+  'POLICY',
+  'missing: pull the images that Docker lacks; never: do not contact a registry (default $HARNESS_PULL, or missing)',
+);
+export const config: Flag<string> = withPath(
+  'FILE',
+  'configuration with your own stores and defaults (default harness.config.ts, .mts, .js or .mjs)',
+);
+export const compose: FlagsFor<Pick<Selection, 'compose' | 'client'>> = {
+  compose: withReader(
+    asNames,
+    'FILE',
+    'test the store in this Compose file; separate several files with commas (docs/compose.md)',
+  ),
+  client: withPath('FILE', "with --compose: module that exports the store's client and claim"),
+};
+/** The flags that select a node program. */
+export const program: FlagsFor<Pick<Selection, 'bin' | 'binArg'>> = {
+  bin: withPath(
+    'FILE',
+    "test this executable, which speaks Maelstrom's protocol, instead of a system (docs/node-programs.md)",
+  ),
+  'bin-arg': {
+    ...withReader(asWords, 'ARG', 'an argument for the program; write --bin-arg=-x for a flag'),
+    isRepeatable: true,
+  },
+};
+export const set: Flag<Settings> = {
+  ...withReader(
+    asSettings((given, flag) => splitSettings(asWords(given, flag))),
+    'NAME=VALUE',
+    "options of the system or workload, as in keys=10,lease=400; if both have an option NAME, use workload.NAME for the workload's option",
+  ),
+  isRepeatable: true,
+};
+export const failOnSkip: Flag<boolean> = toggle('exit with code 2 if a matrix cell is skipped as unsupported');
+
+/** `--env` for the commands that run only in simulation. */
+export const simulationOnly: Flag<'sim'> = hidden((given, flag) => {
+  const name = asText(given, flag);
+  if (name === 'sim') return name;
+  if (!environmentNames.some((known) => known === name)) throw unknownName('environment', name, ['sim']);
+  throw new UsageError(
+    `This command runs only in simulation. Remove --env, or test real nodes with: ${programName()} test --env ${name}`,
+  );
+}, 'sim');

@@ -1,0 +1,105 @@
+/**
+ * Shows the progress of a run or of shrinking: as a block that updates in place on a terminal, otherwise as a line every few seconds.
+ */
+import { formatRunSize } from '../../reports/index.ts';
+import type { ShrinkProgress } from '../campaigns/events.ts';
+import { phaseText } from '../campaigns/running-tests.ts';
+import { type SeedResult, isFailing } from '../campaigns/seeds/seed-result.ts';
+import { pluralize } from '../core/format.ts';
+import type { Progress } from '../run/drive/phases.ts';
+import { formatSeedRate } from './campaign-text.ts';
+
+export interface ProgressView<State = Progress> {
+  show(progress: State): void;
+  /** Clears the block. The view can then show another run. */
+  end(): void;
+}
+
+/** Milliseconds between redraws on a terminal. */
+const redrawInterval = 200;
+
+/**
+ * Creates the progress display. `milliseconds` reads a monotonic clock. `lineInterval` is the time between lines, in
+ * milliseconds, if the stream is not a terminal.
+ */
+export const progressView = (
+  stream: NodeJS.WriteStream,
+  milliseconds: () => number,
+  lineInterval: number,
+): Promise<ProgressView> => createView(stream, milliseconds, lineInterval, progressLine, progressBlock);
+
+/** Like `progressView`, for shrinking a simulated run. */
+export const shrinkProgressView = (
+  stream: NodeJS.WriteStream,
+  milliseconds: () => number,
+  lineInterval: number,
+): Promise<ProgressView<ShrinkProgress>> => createView(stream, milliseconds, lineInterval, shrinkLine, shrinkLine);
+
+const shrinkLine = ({ size, used }: ShrinkProgress): string =>
+  `${size === null ? 'Recording the run' : `Smallest so far: ${formatRunSize(size)}`} (${Math.floor(100 * used)}% of the budget used)`;
+
+async function createView<State>(
+  stream: NodeJS.WriteStream,
+  milliseconds: () => number,
+  lineInterval: number,
+  formatLine: (progress: State) => string,
+  formatBlock: (progress: State) => string,
+): Promise<ProgressView<State>> {
+  const block = stream.isTTY ? (await import('log-update')).createLogUpdate(stream) : null;
+  const interval = block === null ? lineInterval : redrawInterval;
+  let next: number | undefined;
+  return {
+    show(progress) {
+      const now = milliseconds();
+      next ??= block === null ? now + lineInterval : now;
+      if (now < next) return;
+      next = now + interval;
+      if (block === null) stream.write(`${formatLine(progress)}\n`);
+      else block(formatBlock(progress));
+    },
+    end() {
+      if (next === undefined) return;
+      next = undefined;
+      block?.clear();
+      block?.done();
+    },
+  };
+}
+
+export const progressLine = ({ phase, counts, active, left }: Progress): string =>
+  [
+    `${counts.ok + counts.fail + counts.info} operations (${counts.ok} ok, ${counts.fail} fail, ${counts.info} info)`,
+    active.length === 0 ? 'no fault' : active.join('; '),
+    phaseText({ phase, left }),
+  ].join(' · ');
+
+const progressBlock = (progress: Progress): string => {
+  const { phase, counts, active, left } = progress;
+  return [
+    `  ${phaseText({ phase, left })}`,
+    `  operations  ${counts.ok} ok, ${counts.fail} fail, ${counts.info} info`,
+    `  fault       ${active.length === 0 ? 'none' : active.join('; ')}`,
+  ].join('\n');
+};
+
+/** Returns a function that logs the progress of `total` seeds at most every `interval` milliseconds. `total` is null if it is unknown. */
+export function logProgress(
+  note: (text: string) => void,
+  interval: number,
+  total: number | null,
+): (result: SeedResult) => void {
+  const start = performance.now();
+  let next = start + interval;
+  let done = 0;
+  let failed = 0;
+  return (result) => {
+    done++;
+    if (isFailing(result)) failed++;
+    const now = performance.now();
+    if (now < next) return;
+    next = now + interval;
+    note(
+      `${total === null ? pluralize(done, 'seed') : `${done} of ${total} seeds`}, ${formatSeedRate((1000 * done) / (now - start))}, ${failed} failed`,
+    );
+  };
+}

@@ -1,0 +1,126 @@
+/** Runs `replay`, and prints its events and its result. */
+import type { Observer } from '../campaigns/events.ts';
+import { harnessVersion } from '../campaigns/installation.ts';
+import { kindOf } from '../campaigns/kinds/kind-of.ts';
+import { findChangedBinaries, formatBinariesRow } from '../campaigns/replay/changed-binaries.ts';
+import { describeTargets, displayPath } from '../campaigns/replay/real-runs.ts';
+import type { ReplayedRun } from '../campaigns/replay/replay-real.ts';
+import { type ReplayEvent, replay } from '../campaigns/replay/replay.ts';
+import { type SavedRun, openSavedRun } from '../campaigns/replay/saved-run.ts';
+import { formatRunCommand } from '../campaigns/run-test.ts';
+import { type Failure, describeFailure } from '../campaigns/shrink/failure.ts';
+import type { NearbyResult, NearbySchedule } from '../campaigns/shrink/nearby-schedules.ts';
+import { formatCount, pluralize } from '../core/format.ts';
+import type { RunReport } from '../report/run-report.ts';
+import type { Test } from '../run/plan/plan.ts';
+import { scriptFile } from '../run/results/stored-plan.ts';
+import type { FinishedRun } from '../run/run.ts';
+import type { ReplayArguments } from './options/saved-run-flags.ts';
+import type { Invocation } from './options/work-flags.ts';
+import { showRun } from './run-reports.ts';
+import { runResult } from './run-result.ts';
+import { showEvents } from './show-events.ts';
+import { type Terminal, interruptible } from './terminal.ts';
+import type { Result } from './result.ts';
+
+export async function showReplay(options: ReplayArguments, terminal: Terminal, { path }: Invocation): Promise<Result> {
+  const saved = await openSavedRun(path, options);
+  const { json = false, repeat = 1 } = options;
+  const { plan, reports, store } = saved;
+  const print = json ? terminal.note : terminal.print;
+  // Each real run prints a line too, so its progress is rarely needed.
+  const show = await showEvents(terminal, { progressEvery: 60_000 });
+  const emit: Observer<ReplayEvent>['emit'] = (event) => {
+    if (event.type === 'planned') for (const line of describePlan(saved, event)) print(line);
+    else if (event.type === 'simulated') for (const line of describeReplay(saved, event, terminal)) print(line);
+    else if (event.type === 'recorded') print(`  script      ${event.file}`);
+    else if (event.type !== 'replayed') show(event);
+    else if (repeat > 1) print(`Run ${event.number} of ${repeat}: ${describeRun(event.run, event.failure)}`);
+  };
+  // Of several real runs, the reports are only saved.
+  const output = plan.environment === 'sim' ? { json } : { print: repeat === 1 && !json ? print : () => {} };
+  const observer = { emit, writeReports: (run: FinishedRun) => showRun({ terminal, reports, ...output }, run) };
+  const result = await interruptible(terminal, (signal) => replay(saved, options, observer, signal));
+  if (result.kind === 'simulated') return runResult(result.run.report.outcome, result.run, store);
+  const { summary, shown } = result;
+  terminal.print(json ? JSON.stringify(summary, null, 2) : summary.headline);
+  if (summary.recurred > 0 && plan.shrunk === undefined && !json)
+    print(`To find the faults that it needs: ${formatRunCommand('shrink', displayPath(saved), saved)}`);
+  return runResult({ ...summary, reasons: shown?.report.outcome.reasons ?? [] }, shown, store);
+}
+
+const describePlan = (saved: SavedRun, { schedule, failure }: ReplayEvent & { type: 'planned' }): readonly string[] => [
+  `Replaying ${displayPath(saved)} on real nodes (${saved.plan.environment}): ${pluralize(schedule.faults.length, 'fault')}, seed ${saved.plan.seed}.`,
+  ...describeTargets(schedule),
+  ...(failure === null ? [] : [`Looking for ${describeFailure(failure)}.`]),
+];
+
+function describeReplay(
+  saved: SavedRun,
+  { test, report, nearby, shown }: ReplayEvent & { type: 'simulated' },
+  { verbose }: Terminal,
+): readonly string[] {
+  const changed = findChangedBinaries(saved.versions, report.versions);
+  return [
+    ...formatBinariesRow(changed?.length === 0 && verbose === true ? ['the same as before'] : (changed ?? [])),
+    `  steps       ${compareSteps(saved, report, test, changed)}`,
+    ...(nearby === null ? [] : [`  nearby      ${describeSearch(nearby, shown, report)}`]),
+  ];
+}
+
+function describeRun({ folder, recurred, outcome }: ReplayedRun, failure: Failure | null): string {
+  const where = folder === null ? '' : ` (${folder})`;
+  if (recurred) return `the failure recurred${where}`;
+  if (outcome.exitCode === 0) return `passed${where}`;
+  if (outcome.exitCode === 2) return `undecided${where}. ${outcome.reasons[0] ?? outcome.headline}`;
+  return `${failure === null ? 'failed' : 'another failure'}${where}. ${outcome.headline}`;
+}
+
+/**
+ * Describes the search of nearby schedules. `shown` is the nearby schedule that is reported in place of the script, if
+ * any.
+ */
+function describeSearch(
+  { tried, failing, passing }: NearbyResult,
+  shown: NearbySchedule | null,
+  { plan }: RunReport,
+): string {
+  const none = `None of ${pluralize(tried, 'nearby schedule')} failed`;
+  if (shown === null)
+    return passing === null && plan.bug === null ? `${none}, but none was conclusive.` : `${none} either.`;
+  const changes = `about ${Number(shown.scale.toPrecision(2))} times the length${shown.swapsNodes ? ', on other nodes' : ''}`;
+  return failing === null
+    ? `${none}. The script itself had no failover, so this run follows one that has (${changes}).`
+    : `The script itself did not fail, but this nearby schedule did (${changes}). To update the script, copy this run's ${scriptFile}.`;
+}
+
+/**
+ * Describes whether the replay took the same steps as the original run. `changedBinaries` is null if the binaries were
+ * not compared.
+ */
+function compareSteps(
+  { plan, report, versions }: SavedRun,
+  { plan: { bug }, trace: now }: RunReport,
+  { system }: Test,
+  changedBinaries: readonly string[] | null,
+): string {
+  const before = report?.trace ?? null;
+  const hash = before?.hash ?? plan.shrunk?.trace;
+  if (now === null || hash === undefined)
+    return `not compared: ${plan.script === undefined ? 'the original run has no readable results.json' : 'the script does not store the steps of an earlier run'}`;
+  if (hash === now.hash) return `the same ${formatCount(now.events)} events as before`;
+  if (bug !== plan.bug) return `different from the original run, which had the planted bug ${plan.bug}`;
+  const isSameVersion = versions.harness === harnessVersion();
+  if (changedBinaries !== null && changedBinaries.length > 0)
+    return 'DIFFERENT from the recorded run, which used other binaries.';
+  const explanation = isSameVersion ? kindOf(system).explainOtherSteps(plan) : null;
+  if (explanation !== null) return explanation;
+  const other = isSameVersion ? 'The code has changed since that run' : `That run used harness ${versions.harness}`;
+  if (plan.script !== undefined || before === null)
+    return `different from the recorded run. ${isSameVersion ? 'The code or the script has changed since then' : other}.`;
+  // The hashes can differ with equal event counts. For example, the hash covers the text of error replies, so rewording
+  // an error changes it.
+  if (before.events === now.events)
+    return `the same number of events (${formatCount(now.events)}), but DIFFERENT contents or times. ${other}.`;
+  return `DIFFERENT from the original run (${formatCount(before.events)} events, hash ${before.hash}). ${other}.`;
+}

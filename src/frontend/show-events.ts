@@ -1,0 +1,67 @@
+/** Prints the events that all campaigns have. */
+import { describeBugDefaults } from '../../reports/index.ts';
+import type { CampaignEvent } from '../campaigns/events.ts';
+import type { SeedResult } from '../campaigns/seeds/seed-result.ts';
+import { formatLogLine } from '../core/log-lines.ts';
+import { noClaimReason } from '../run/judge/outcome.ts';
+import { bugDefaults } from '../run/plan/command.ts';
+import { type Test, claimsNothing } from '../run/plan/plan.ts';
+import { logProgress, progressView, shrinkProgressView } from './progress.ts';
+import type { Terminal } from './terminal.ts';
+
+export interface EventSettings {
+  /** The time between progress lines in milliseconds, if the output is not a terminal. */
+  readonly progressEvery: number;
+  /** Returns the command that repeats a failed seed. Only campaigns of several seeds need it. */
+  readonly repeat?: (test: Test) => string;
+}
+
+const now = (): number => performance.now();
+
+const streamLabels = { stderr: 'stderr', stdout: 'send', stdin: 'recv' } as const;
+
+export async function showEvents(
+  { note }: Terminal,
+  { progressEvery, repeat }: EventSettings,
+): Promise<(event: CampaignEvent) => void> {
+  const runView = await progressView(process.stderr, now, progressEvery);
+  const shrinkView = await shrinkProgressView(process.stderr, now, progressEvery);
+  const logSeed = ({ seed, headline, reasons }: SeedResult): void =>
+    note([`Seed ${seed}: ${headline}`, ...reasons.slice(0, 1)].join(' '));
+  let onSeed = logSeed;
+  return (event) => {
+    switch (event.type) {
+      case 'note':
+        return note(event.text);
+      case 'run-progressed':
+        return runView.show(event.progress);
+      case 'shrinking-progressed':
+        return shrinkView.show(event.progress);
+      case 'progress-ended':
+        runView.end();
+        return shrinkView.end();
+      case 'program-line':
+        return note(
+          formatLogLine(event.line.at, event.line.node, `${streamLabels[event.line.stream]} ${event.line.text}`),
+        );
+      case 'seeds-started':
+        onSeed = event.isSimulated ? logProgress(note, progressEvery, event.count) : logSeed;
+        return;
+      case 'seed-finished':
+        return onSeed(event.result);
+      case 'failure-found':
+        return note(
+          `Seed ${event.result.seed} failed: ${event.result.headline}\n  To repeat it: ${repeat?.(event.test)}`,
+        );
+    }
+  };
+}
+
+/**
+ * Returns the notes to print before a campaign of several seeds: which defaults the planted bug changed, and a warning
+ * if the system makes no claim.
+ */
+export const campaignRemarks = (test: Test): readonly string[] => [
+  ...describeBugDefaults({ bug: test.plan.bug, bugDefaults: bugDefaults(test) }),
+  ...(claimsNothing(test) ? [noClaimReason] : []),
+];
