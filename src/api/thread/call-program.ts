@@ -7,7 +7,13 @@ import type { Selection } from '../../catalogue/selection.ts';
 import { Interruption, messageOf } from '../../core/errors.ts';
 import { mapStackToSources } from '../../environments/source-positions.ts';
 import { configureImages } from '../../environments/unpacked-images/image-provider.ts';
-import { type SharedCommand, checkCommand, exploreCommand, replayCommand, testCommand } from '../../frontend/commands.ts';
+import {
+  type SharedCommand,
+  checkCommand,
+  exploreCommand,
+  replayCommand,
+  testCommand,
+} from '../../frontend/commands.ts';
 import { noChoices, readOptions } from '../../frontend/options/flag.ts';
 import type { OutputOptions } from '../../frontend/options/output-options.ts';
 import { formatCommand } from '../../frontend/options/work-flags.ts';
