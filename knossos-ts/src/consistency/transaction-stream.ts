@@ -3,10 +3,9 @@
  * that remains undecided must be read again and passed to `checkModels`.
  */
 import { defaultBudget } from '../check/options.ts';
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, unlessMalformed } from '../history/history-error.ts';
 import { marksOverlap } from '../history/markers.ts';
 import type { HistoryEvent } from '../history/operation.ts';
-import type { TransactionAnalysis, TransactionOptions } from '../transactions/analysis.ts';
 import { IsolationCheck } from '../transactions/check-transactions.ts';
 import type { Peeked } from '../transactions/history-kind.ts';
 import { levelsSummary } from './level-verdicts.ts';
@@ -58,7 +57,7 @@ export class TransactionStream {
     const wanted = requestedModels(options);
     const { milliseconds } = { ...defaultBudget, ...options.budget };
     const transactions = this.#isJudgeable
-      ? this.#check(transactionOptions(options, milliseconds), startedAt)
+      ? unlessMalformed(() => this.#isolation.judge(transactionOptions(options, milliseconds), startedAt))
       : undefined;
     if (transactions === undefined) return undefined;
     const verdicts = new Verdicts();
@@ -75,14 +74,5 @@ export class TransactionStream {
     };
     const analysis = { ...summary, linearizability: undefined, milliseconds: performance.now() - startedAt, ...levels };
     return { analysis, isFinal };
-  }
-
-  #check(options: TransactionOptions, startedAt: number): TransactionAnalysis | undefined {
-    try {
-      return this.#isolation.judge(options, startedAt);
-    } catch (error) {
-      if (error instanceof HistoryError) return undefined;
-      throw error;
-    }
   }
 }

@@ -3,7 +3,7 @@
  * sequential consistency means serializability that respects the order within each process. The weaker models are
  * defined only for single operations.
  */
-import { HistoryError } from '../history/history-error.ts';
+import { unlessMalformed } from '../history/history-error.ts';
 import { needsRealTime } from '../history/markers.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import type { TransactionAnalysis, TransactionOptions, TransactionVerdict } from '../transactions/analysis.ts';
@@ -30,14 +30,9 @@ export function judgeTransactional(
   events: readonly HistoryEvent[],
   options: TransactionOptions,
 ): TransactionAnalysis | undefined {
-  try {
-    return events.some(hasCompare)
-      ? checkTransactions(events, options)
-      : checkIsolation(peek(events).kind, events, options);
-  } catch (error) {
-    if (error instanceof HistoryError) return undefined;
-    throw error;
-  }
+  return unlessMalformed(() =>
+    events.some(hasCompare) ? checkTransactions(events, options) : checkIsolation(peek(events).kind, events, options),
+  );
 }
 
 /** Copies the verdicts of the transaction check to the corresponding consistency models. */
