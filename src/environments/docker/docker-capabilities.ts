@@ -2,9 +2,9 @@
  * Detects the capabilities of the Docker environment for `harness doctor`. Each fault is injected into a trial node,
  * confirmed and healed, and the recovery is confirmed as well.
  */
-import { connect } from 'node:net';
 import { MachineError } from '../../core/machine-error.ts';
 import { type Capabilities, type FaultSupport, supported, unsupported, unusable } from '../capabilities.ts';
+import { dial } from '../real/tcp-probes.ts';
 import { engineMessage } from './engine-failure.ts';
 import { type Engine, type EngineFacts, probeEngine, abortable } from './engine.ts';
 import { type Images, ensureImages } from './images/images.ts';
@@ -122,24 +122,13 @@ function engineCaveats(facts: EngineFacts): readonly string[] {
  */
 async function describeReach(trial: Trial, facts: EngineFacts): Promise<string> {
   const address = await trial.address();
-  const reached =
-    address !== null && address !== '' && (await abortable(canConnect(address), AbortSignal.timeout(5_000)));
+  const reached = address !== null && address !== '' && (await dial(address, trialPort, 1_000)) === 'connected';
   if (reached) return 'Clients connect directly to the IP addresses of the containers.';
   // docker-cluster.ts uses the same rule to choose between published ports and tunnels.
   const isPublished = facts.desktop && !facts.remote;
   const route = isPublished ? 'use ports published on loopback' : 'tunnel through the engine';
   return `Container IP addresses are not reachable from this machine, so clients ${route}.`;
 }
-
-const canConnect = (host: string): Promise<boolean> =>
-  new Promise((resolve) => {
-    const socket = connect({ host, port: trialPort, timeout: 1_000 });
-    const finish = (reached: boolean) => (): void => {
-      socket.destroy();
-      resolve(reached);
-    };
-    socket.on('connect', finish(true)).on('timeout', finish(false)).on('error', finish(false));
-  });
 
 const isResponse = (heard: unknown): boolean => typeof heard === 'object';
 

@@ -66,29 +66,29 @@ const probe = (nonce: number): string => encodeFrame('n1', 'n2', { type: 'harnes
 describe('a link proxy', () => {
   test('forwards complete frames, and the responses in the opposite direction', async () => {
     const n2 = await receiver('n2');
-    const link = await proxy('n1>n2', 'n2');
+    await proxy('n1>n2', 'n2');
     const n1 = sender('n1>n2');
     n1.socket.write('ping\n{"a":1}\n{"b"');
     await expect.poll(() => n2.received()).toBe('ping\n{"a":1}\n');
     await expect.poll(() => n1.received()).toBe('pong\n');
     n1.socket.write(':2}\n');
     await expect.poll(() => n2.received()).toBe('ping\n{"a":1}\n{"b":2}\n');
-    expect(link.counts).toEqual({ forwarded: 2, dropped: 0 });
   });
 
   test('drops frames and pings only in its own direction while it is cut', async () => {
     const [n1, n2] = [await receiver('n1'), await receiver('n2')];
-    const [there, back] = [await proxy('n1>n2', 'n2'), await proxy('n2>n1', 'n1')];
+    const fates: [number, ProbeFate][] = [];
+    const there = await proxy('n1>n2', 'n2', fates);
+    await proxy('n2>n1', 'n1');
     const [from1, from2] = [sender('n1>n2'), sender('n2>n1')];
     from1.socket.write('{"a":1}\n');
     await expect.poll(() => n2.received()).toBe('{"a":1}\n');
 
     there.cut = true;
-    from1.socket.write('ping\n{"a":2}\n{"a":3}\n');
-    await expect.poll(() => there.counts).toEqual({ forwarded: 1, dropped: 2 });
+    from1.socket.write(`ping\n{"a":2}\n{"a":3}\n${probe(1)}\n`);
+    await expect.poll(() => fates).toEqual([[1, 'cut']]);
     from2.socket.write('ping\n{"b":1}\n');
     await expect.poll(() => [n1.received(), from2.received()]).toEqual(['ping\n{"b":1}\n', 'pong\n']);
-    expect(back.counts).toEqual({ forwarded: 1, dropped: 0 });
 
     there.cut = false;
     from1.socket.write('{"a":4}\n');
@@ -132,13 +132,12 @@ describe('a link proxy', () => {
       for (const socket of readers) socket.destroy();
     });
     await new Promise<void>((resolve) => server.listen(path('n2'), resolve));
-    const link = await proxy('n1>n2', 'n2');
+    await proxy('n1>n2', 'n2');
     const n1 = sender('n1>n2');
     // This is more than the kernel's socket buffers hold.
     const frames = Array.from({ length: 4_000 }, (_, n) => `{"n":${n},"fill":"${'x'.repeat(500)}"}\n`);
     n1.socket.end(frames.join(''));
     await expect.poll(() => n1.socket.closed).toBe(true);
-    expect(link.counts).toEqual({ forwarded: 4_000, dropped: 0 });
     for (const socket of readers) socket.on('data', (chunk: Buffer) => (received += chunk.length)).resume();
     await expect.poll(() => received).toBe(frames.join('').length);
   });

@@ -1,8 +1,8 @@
 /**
  * A proxy on the link from one node to another. It forwards complete frames, or drops them while the link is cut. Each
  * ordered pair of nodes has its own proxy, so cutting n1 -> n2 does not affect n2 -> n1. Pings are forwarded and
- * dropped like frames, but are left out of the frame counts. Because pings are dropped too, a cut link goes silent and
- * its sender keeps reconnecting, as in a real network failure. A slow link delays its frames and keeps their order.
+ * dropped like frames, so a cut link goes silent and its sender keeps reconnecting, as in a real network failure. A
+ * slow link delays its frames and keeps their order.
  */
 import { once } from 'node:events';
 import { type Server, type Socket, connect, createServer } from 'node:net';
@@ -19,14 +19,8 @@ export interface LinkAddress {
   readonly target: string;
 }
 
-export interface FrameCounts {
-  readonly forwarded: number;
-  readonly dropped: number;
-}
-
 /** The maximum number of bytes buffered for a node that is not reading. Further frames are dropped. */
 const maxBufferedBytes = 8 * 1024 * 1024;
-const openingBrace = 0x7b;
 
 export class LinkProxy {
   readonly #address: LinkAddress;
@@ -36,8 +30,6 @@ export class LinkProxy {
   #newest: Socket | null = null;
   readonly #delayed = new DelayLine();
   #delay: ShapingRule['delay'] = null;
-  #forwarded = 0;
-  #dropped = 0;
   cut = false;
 
   /** `onProbe` is called for every probe that reaches this proxy. */
@@ -45,10 +37,6 @@ export class LinkProxy {
     this.#address = address;
     this.#onProbe = onProbe;
     this.#server = createServer((inbound) => this.#accept(inbound));
-  }
-
-  get counts(): FrameCounts {
-    return { forwarded: this.#forwarded, dropped: this.#dropped };
   }
 
   async open(): Promise<void> {
@@ -108,20 +96,10 @@ export class LinkProxy {
       outbound.writableLength + this.#delayed.bytes <= maxBufferedBytes;
     const delayMs = this.#delay === null ? 0 : this.#delay.mean + this.#delay.jitter * (2 * Math.random() - 1);
     if (passes) this.#delayed.add(delayMs, whole.length, () => outbound.write(whole));
-    if (passes) this.#forwarded += countFrames(whole);
-    else this.#dropped += countFrames(whole);
     if (!whole.includes('"harness/probe"')) return;
     for (const line of decodeLines(whole)) {
       const probe = /"type":"harness\/probe","nonce":(\d+)/.exec(line);
       if (probe !== null) this.#onProbe(Number(probe[1]), this.cut ? 'cut' : passes ? 'forwarded' : 'lost');
     }
   }
-}
-
-/** Counts the lines that start like a JSON object. */
-function countFrames(whole: Buffer): number {
-  let frames = 0;
-  for (let from = 0; from < whole.length; from = whole.indexOf(10, from) + 1)
-    if (whole[from] === openingBrace) frames++;
-  return frames;
 }
