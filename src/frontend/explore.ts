@@ -96,6 +96,7 @@ async function observe(view: View, signal: AbortSignal): Promise<Observer<Explor
   const show = await showEvents(terminal, { progressEvery: rows.progressEvery, repeat });
   return {
     emit(event) {
+      if (event.type === 'planned') rows.removeOldFiles();
       if (event.type === 'planned') for (const line of describePlan(view, event)) announce(line);
       else if (event.type === 'calibrated')
         for (const line of describeCalibration(event, terminal.verbose, signal.aborted)) announce(line);

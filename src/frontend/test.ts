@@ -50,6 +50,7 @@ export async function showTest(
   // Redrawing the progress would erase the lines of a node program.
   const hidesProgress = [options.logStderr, options.logNetSend, options.logNetRecv].includes(true);
   const emit: Observer<TestEvent>['emit'] = (event) => {
+    if (event.type === 'planned') rows.removeOldFiles();
     if (event.type === 'planned') for (const line of describePlan(event, definitions, seeds)) print(line);
     else if (event.type === 'nemeses-selected') print(describeSelection(event.test, definitions.catalogue));
     else if (event.type !== 'run-progressed' || !hidesProgress) show(event);

@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import type { Definitions } from '../../catalogue/configuration.ts';
 import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import { quote } from '../../run/plan/command.ts';
-import { unlessAborted, chooseEnvironment, openEnvironment } from '../environments.ts';
+import { type EnvironmentChoice, unlessAborted, chooseEnvironment, openEnvironment } from '../environments.ts';
 import { type Observer, note } from '../events.ts';
 import { programName } from '../installation.ts';
 import { type MatrixOptions, defaultResultsFolder } from '../options.ts';
@@ -18,12 +18,15 @@ import { type MatrixPlan, type MatrixRecord, Progress, requireSameCells } from '
 import { type CellRow, runCell } from './run-cell.ts';
 import pLimit from 'p-limit';
 
-export interface MatrixEvent {
-  readonly type: 'cell-finished';
-  readonly progress: Progress;
-  /** Undefined if the cell was skipped or interrupted. */
-  readonly result: (CellRow & { readonly title: string }) | undefined;
-}
+export type MatrixEvent =
+  /** The options are valid. Opening the environment comes next, and may take long. */
+  | { readonly type: 'planned'; readonly choice: EnvironmentChoice; readonly seed: number }
+  /** `result` is undefined if the cell was skipped or interrupted. */
+  | {
+      readonly type: 'cell-finished';
+      readonly progress: Progress;
+      readonly result: (CellRow & { readonly title: string }) | undefined;
+    };
 
 export interface Resumption {
   /** Returns what the record needs to resume this matrix, given the defaults that were chosen. */
@@ -55,7 +58,7 @@ export async function matrix(
     { asked, cells: titles, own, shard, whyLeft, failsOnSkip: options.failOnSkip },
     earlier,
   );
-  note(observer, `Environment: ${choice.name}, because ${choice.reason}. Seed: ${shared.seed}.`);
+  observer.emit({ type: 'planned', choice, seed: shared.seed });
 
   for (const index of progress.left) {
     const cell = cells[index];

@@ -24,6 +24,10 @@ export async function matrixCommand(flags: FlagValues, terminal: Terminal): Prom
   });
   const observer: Observer<MatrixEvent> = {
     emit(event) {
+      if (event.type === 'planned') {
+        rows.removeOldFiles();
+        return terminal.note(`Environment: ${event.choice.name}, because ${event.choice.reason}. Seed: ${event.seed}.`);
+      }
       // The row of a cell stands for its seeds.
       if (event.type !== 'cell-finished') return event.type === 'seed-finished' ? undefined : show(event);
       const { result, progress } = event;

@@ -166,6 +166,7 @@ async function judgeShards(
     record: { ...record, rows: record.rows.map((row) => withMovedFolders(row, moved.get(store) ?? new Map())) },
   }));
   const rows = createCommandRows(command, readOptions(mergeFlags, flags), terminal);
+  rows.removeOldFiles();
   const json = flags['json'] === true;
   if (command !== 'matrix')
     return await judgeExplorationShards(relocated, group, rows, timing, {

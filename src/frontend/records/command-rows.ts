@@ -1,6 +1,7 @@
 /**
  * Collects the result rows of a command. Passes each row to the reporters, and saves all of them in the results folder.
  */
+import { rmSync } from 'node:fs';
 import { messageOf } from '../../core/errors.ts';
 import { inResultsFolder, machineError } from '../../core/machine-error.ts';
 import { addPastResult, newRecordId, writeRecord } from '../../run/results/records.ts';
@@ -16,7 +17,7 @@ export interface CommandRowsSettings {
   readonly history: string | undefined;
   readonly reporters: readonly RowReporter[];
   /** The files requested with `--reporter`. */
-  readonly files: readonly ResultFile[];
+  readonly files: readonly (ResultFile & { readonly path: string })[];
   /** Whether the log shows only one line per row, without the detailed output. */
   readonly isQuiet: boolean;
   readonly note: (text: string) => void;
@@ -54,6 +55,11 @@ export class CommandRows {
   /** The interval between progress lines in milliseconds, if the output is not a terminal. */
   get progressEvery(): number {
     return this.#settings.isQuiet ? 60_000 : 5_000;
+  }
+
+  /** Call this once the options are valid. If the command ends early, an old file could be mistaken for its result. */
+  removeOldFiles(): void {
+    for (const { path } of this.#settings.files) rmSync(path, { force: true });
   }
 
   /** Prints part of the detailed output of the next row. */

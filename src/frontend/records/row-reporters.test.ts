@@ -102,7 +102,12 @@ test('a command that cannot write a file does not pass, and its other outputs li
 test('the result file of an earlier command is removed at the start', () => {
   const file = join(store, 'record.json');
   writeFileSync(file, '{}');
-  createCommandRows('test', { store, reporter: ['json'] }, { print: () => {}, note: () => {} }, laptop);
+  createCommandRows(
+    'test',
+    { store, reporter: ['json'] },
+    { print: () => {}, note: () => {} },
+    laptop,
+  ).removeOldFiles();
   expect(existsSync(file)).toBe(false);
 });
 

@@ -1,5 +1,4 @@
 /** Chooses the reporters for a command's rows, based on the flags, the configuration and the CI environment. */
-import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { rowReporters } from '../../../reports/index.ts';
 import { type StoreOption, defaultResultsFolder } from '../../campaigns/options.ts';
@@ -115,13 +114,13 @@ function prepareResultFile(
   { name, file }: Choice,
   { file: defaultFile, content }: Extract<RowReporterKind, { kind: 'file' }>,
   store: string,
-): ResultFile {
+): ResultFile & { readonly path: string } {
+  if (file === undefined) requireFolder(store, '--store');
   const path = file ?? join(store, defaultFile);
-  // Remove the previous file, so that it is not mistaken for the result if this command ends early.
-  rmSync(path, { force: true });
   const destination = { path, alternative: `choose another file with ${fileFlag(name)}` };
   return {
     name: `${name} file`,
+    path,
     write(record) {
       try {
         writeAtomically(path, content(record, store));
