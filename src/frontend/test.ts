@@ -23,7 +23,7 @@ import type { FinishedRun } from '../run/run.ts';
 import { formatBatch } from './campaign-text.ts';
 import { checkDefaults, withDefaults } from './options/defaults.ts';
 import type { TestArguments } from './options/run-flags.ts';
-import { CommandRows } from './records/command-rows.ts';
+import type { CommandRows } from './records/command-rows.ts';
 import { createCommandRows } from './records/row-reporters.ts';
 import { type RunOutput, showRun, showSeed } from './run-reports.ts';
 import { recordedOutcome, runResult } from './run-result.ts';

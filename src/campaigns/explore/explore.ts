@@ -83,7 +83,7 @@ export async function explore(
   const planned = planSearch(options, definitions, observer);
   const search = await calibrate(planned, observer, signal);
   await using pool = new SeedPool(search.setup.chosen.reason, options.jobs ?? availableParallelism());
-  const result = await runSeeds(search, pool, observer, signal);
+  const result = await runSearch(search, pool, observer, signal);
   const shrunk = willShrink(options, result.report) ? await shrinkFirst(search, result.saved, pool, signal) : null;
   const { range, setup, preparation } = search;
   return { ...result, range, setup, testFor: planSeed(search), shrunk, neverWorked: preparation?.neverWorked };
@@ -153,7 +153,7 @@ async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signa
   };
 }
 
-async function runSeeds(search: Search, pool: SeedPool, { emit }: Observer<ExploreEvent>, signal: AbortSignal) {
+async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<ExploreEvent>, signal: AbortSignal) {
   const { options, setup, range, preparation, isOutOfTime } = search;
   const seeds: Seeds = {
     first: range.first,

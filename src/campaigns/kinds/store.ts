@@ -37,10 +37,10 @@ async function prepareSearch(setup: Setup, policy: SearchPolicy, signal: AbortSi
   const request = { ...setup.request, nodeCount };
   const completed = (): Test => planCalibration(setup, nodeCount ?? 3);
   const test = completed();
-  const obstacle = explainNoFailover(test);
+  const whyNoFailover = explainNoFailover(test);
   using grace = new GracePeriod(signal, test.system);
   const settings = { test, completed, environment: grace.cuttingOff, signal };
-  const method = { maxWait: obstacle === null ? maxFailoverTime : seconds(0), skipsStartup: true };
+  const method = { maxWait: whyNoFailover === null ? maxFailoverTime : seconds(0), skipsStartup: true };
   const observed = await observeElections(settings, method).catch((error: unknown) => {
     if (!(error instanceof StartupError || error instanceof UnsupportedError)) throw error;
     // Repeat the failed run to save its logs.
@@ -50,7 +50,7 @@ async function prepareSearch(setup: Setup, policy: SearchPolicy, signal: AbortSi
   const source =
     measured.evidence === 'elections'
       ? 'the time of a failover in a calibration run'
-      : `a default, because ${obstacle ?? 'a calibration run showed no failover'}`;
+      : `a default, because ${whyNoFailover ?? 'a calibration run showed no failover'}`;
   const text = `Timeout of the store: ${measured.timeout} ms, ${source}. To change it, use --fault-pattern timeout=TIME.`;
   const timeout = request.faultBursts === undefined ? [describeTimeout(measured, text)] : [];
   return { request, measured, remarks: [...timeout, ...describeRecoveryTime(request, test, policy, measured)] };

@@ -10,7 +10,7 @@ import { type Setup, identifyTest, planTest } from '../run-test.ts';
 import { representativeSeed } from '../seeds/batch.ts';
 import { campaignRow, errorRow, savedRunRow } from '../seeds/campaign-row.ts';
 import { runBatch } from '../seeds/run-batch.ts';
-import { SeedPool } from '../seeds/seed-pool.ts';
+import type { SeedPool } from '../seeds/seed-pool.ts';
 import { shrinkFailure } from '../shrink/shrink-failure.ts';
 
 export interface CellRow {

@@ -13,7 +13,8 @@ import { isOnlyExit } from './run-seeds.ts';
 import type { SeedResult } from './seed-result.ts';
 
 const maxEmitted = 20;
-const maxSaved = 3;
+/** The number of plans that are saved before the campaign ends. `keep` then selects the final ones. */
+const maxEarlyPlans = 3;
 
 /**
  * The delay before a failing seed of a protocol is emitted. It avoids printing the failure twice: the campaign usually
@@ -70,7 +71,7 @@ export class FoundFailures {
     this.#timer = undefined;
     for (const result of this.#found.values()) {
       this.emit(result);
-      if (this.#folders.size < maxSaved) this.#save(result.seed);
+      if (this.#folders.size < maxEarlyPlans) this.#save(result.seed);
     }
   }
 

@@ -7,7 +7,7 @@ import { type Setup, planTest, formatRepeat } from '../run-test.ts';
 import { type BatchReport, batchReport, checkRerun } from './batch.ts';
 import type { RemainingSeeds } from './campaign-row.ts';
 import { type Campaign, type CampaignResult, runCampaign } from './campaign.ts';
-import { SeedPool } from './seed-pool.ts';
+import type { SeedPool } from './seed-pool.ts';
 import { seedResult } from './seed-result.ts';
 import type { SeedTotals } from './seed-totals.ts';
 

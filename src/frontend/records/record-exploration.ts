@@ -13,7 +13,7 @@ import { formatShard } from '../../run/plan/shard.ts';
 import type { FlagValues } from '../options/flag.ts';
 import { formatCommand, singleSeedCommand } from '../options/work-flags.ts';
 import { recordedOutcome, runResult } from '../run-result.ts';
-import { CommandRows } from './command-rows.ts';
+import type { CommandRows } from './command-rows.ts';
 import type { Result } from '../result.ts';
 
 export interface ExploreRecording {
