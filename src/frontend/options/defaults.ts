@@ -3,10 +3,10 @@ import type { Definitions } from '../../catalogue/configuration.ts';
 import { currentFlagName, faultPatternSettings, renameKeys } from '../../core/aliases.ts';
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
-import { type FlagValues, noChoices, readOptions } from './flag.ts';
+import { type FlagValues, type Flags, noChoices, readOptions } from './flag.ts';
 import { withFormerFlags } from './former-flags.ts';
 import { type TestArguments, testFlags } from './run-flags.ts';
-import { optionName } from './values.ts';
+import { asBoolean, optionName } from './values.ts';
 
 /** Returns the configured defaults by their current flag names, without those that another given option overrides. */
 export function listDefaults({ config }: Definitions, { faultPattern, compose, nodes }: TestArguments): FlagValues {
@@ -15,10 +15,14 @@ export function listDefaults({ config }: Definitions, { faultPattern, compose, n
     if (compose !== undefined) return ['node-count', 'nodes'].includes(flag);
     return nodes !== undefined && ['node-count', 'env'].includes(flag);
   };
+  const flags: Flags = testFlags(noChoices);
+  // Released versions ignore the default of a switch unless it is true or false.
+  const isIgnored = (flag: string, value: unknown): boolean =>
+    flags[flag]?.read === asBoolean && typeof value !== 'boolean';
   const defaults = Object.entries(renameKeys(config.defaults ?? {}, currentFlagName));
   return Object.fromEntries(
     defaults
-      .filter(([flag]) => !isReplaced(flag))
+      .filter(([flag, value]) => !isReplaced(flag) && !isIgnored(flag, value))
       .map(([flag, value]) => [flag, typeof value === 'number' ? String(value) : value]),
   );
 }
