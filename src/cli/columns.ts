@@ -1,20 +1,10 @@
-/** Lays out text for the terminal: word wrapping, and tables of a term and its description. */
+/** Lays out text for the terminal: tables of a term and its description. */
+import { wrap } from '../core/format.ts';
 
 /**
  * Returns the width at which to wrap text. It is capped even in a wide terminal, because longer lines are hard to read.
  */
 export const terminalWidth = (): number => Math.min(110, process.stdout.columns || 100);
-
-/** Wraps the text at spaces and indents every line. A word that is too long for a line stays whole. */
-export function wrap(text: string, indent: number, width: number): readonly string[] {
-  const lines = [''];
-  for (const word of text.split(' ')) {
-    const line = lines.at(-1) ?? '';
-    if (line !== '' && indent + line.length + 1 + word.length > width) lines.push(word);
-    else lines[lines.length - 1] = line === '' ? word : `${line} ${word}`;
-  }
-  return lines.map((line) => `${' '.repeat(indent)}${line}`);
-}
 
 export interface Section {
   readonly title: string;

@@ -1,9 +1,9 @@
 /** The output of `--help`. */
 import { resolveDocLinks } from '../campaigns/installation.ts';
 import { invariant } from '../core/errors.ts';
-import { capitalize } from '../core/format.ts';
+import { capitalize, wrap } from '../core/format.ts';
 import type { Choices, Flag, Flags } from '../frontend/options/flag.ts';
-import { type Section, formatSections, wrap } from './columns.ts';
+import { type Section, formatSections } from './columns.ts';
 import { type Command, commandGroups } from './commands.ts';
 import { formatUsage, visibleFlags } from './flag-definitions.ts';
 

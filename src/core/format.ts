@@ -16,3 +16,14 @@ export const formatPercent = (part: number, whole: number): string =>
 /** Formats a fraction as `97.1%`. Rounds down, so that a value just below a threshold does not appear to reach it. */
 export const formatPercentFloor = (fraction: number, decimals: number = 1): string =>
   `${(Math.floor(fraction * 10 ** (decimals + 2) + 1e-9) / 10 ** decimals).toFixed(decimals)}%`;
+
+/** Wraps the text at spaces and indents every line. A word that is too long for a line stays whole. */
+export function wrap(text: string, indent: number, width: number): readonly string[] {
+  const lines = [''];
+  for (const word of text.split(' ')) {
+    const line = lines.at(-1) ?? '';
+    if (line !== '' && indent + line.length + 1 + word.length > width) lines.push(word);
+    else lines[lines.length - 1] = line === '' ? word : `${line} ${word}`;
+  }
+  return lines.map((line) => `${' '.repeat(indent)}${line}`);
+}

@@ -44,13 +44,16 @@ export async function showSeed(
   role: RunRole,
 ): Promise<void> {
   const { plan, outcome } = run.report;
+  // A run that explains the verdict gets every report.
   if (role !== 'seed' && role !== 'only-seed' && print !== null)
     return await showRun({ terminal, reports: own, print }, run, role === 'never-worked' ? ['console'] : []);
+  // A real run is saved before the verdict is known, so it gets a summary if it failed itself.
   if (plan.environment !== 'sim') {
     const chosen = role === 'only-seed' ? [...Object.values(reporters), ...own] : reportersOfBatches;
     const screen = { print: print ?? terminal.note, colour: terminal.colour && !json, verbose: terminal.verbose };
     return void (await writeReports(run, without(chosen, outcome.exitCode === 1 ? [] : ['console']), screen));
   }
+  // The rest get only files. Plots are slow, so they are drawn only for a failure that a person will open.
   const isFeatured = role === 'first-failure' && !json;
   if (isFeatured) noteWarnings(terminal, run);
   const files = without(isFeatured ? Object.values(reporters) : reportersOfBatches, ['console']);

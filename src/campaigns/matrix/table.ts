@@ -4,7 +4,7 @@
  */
 import { printable } from 'knossos-ts';
 import { formatDuration } from '../../core/time-format.ts';
-import { formatCount, formatPercent, pluralize } from '../../core/format.ts';
+import { formatCount, formatPercent, pluralize, wrap } from '../../core/format.ts';
 import { briefLine, statusMark, formatSentence } from '../../../reports/rows/brief.ts';
 import { listGaps, groupGaps, listNotRun } from '../../../reports/rows/gaps.ts';
 import { testedLines } from '../../../reports/wording.ts';
@@ -29,11 +29,13 @@ export function formatMatrix(
   const failures = rows.filter(({ exitCode }) => exitCode !== 0);
   return [
     ...(rows.length === 0 ? [] : ['', header, ...rows.flatMap(formatRow)]),
-    ...testedLines(rows).flatMap((line) => ['', ...wrap(line, '')]),
+    ...testedLines(rows).flatMap((line) => ['', ...wrapText(line, 0)]),
     ...failures.flatMap((row) => ['', ...formatFailure(row, replayCommand)]),
     ...formatReasons('Skipped', skipped),
     ...formatNotRun(left),
-    ...listGaps(record).flatMap(({ brief, sentence }) => (brief === 'not allowed' ? ['', ...wrap(sentence, '')] : [])),
+    ...listGaps(record).flatMap(({ brief, sentence }) =>
+      brief === 'not allowed' ? ['', ...wrapText(sentence, 0)] : [],
+    ),
     ...(rows.length + left.length === 0 ? ['', 'Every cell was skipped, so nothing was tested.'] : []),
     '',
     formatTotals(rows, skipped.length, left.length),
@@ -77,7 +79,7 @@ function formatHeld(holds: readonly string[]): string {
 
 const formatFailure = (row: RunSummary, replayCommand: ReplayCommand): readonly string[] => [
   briefLine(row),
-  ...(row.sentence === null ? [] : wrap(formatSentence(row), '  ')),
+  ...(row.sentence === null ? [] : wrapText(formatSentence(row), 2)),
   ...(row.shrunk === undefined
     ? [`  ${printable(row.repeat)}`]
     : [`  shrunk:   ${printable(replayCommand(row.shrunk.folder))}`, `  original: ${printable(row.repeat)}`]),
@@ -87,15 +89,15 @@ const formatFailure = (row: RunSummary, replayCommand: ReplayCommand): readonly 
 function formatReasons(heading: string, all: CommandRecord['skipped']): readonly string[] {
   const texts = [...new Set(all.map(({ reason }) => reason))].flatMap((reason) => {
     const titles = all.filter((one) => one.reason === reason).map(({ title }) => title);
-    return [...wrap(`${titles.join('; ')}:`, '  '), ...wrap(reason, '    ')];
+    return [...wrapText(`${titles.join('; ')}:`, 2), ...wrapText(reason, 4)];
   });
   return texts.length === 0 ? [] : ['', heading, ...texts];
 }
 
 function formatNotRun(left: readonly Gap[]): readonly string[] {
   const texts = groupGaps(left).flatMap(({ titles, sentence, repeat }) => [
-    ...wrap(`${titles.join('; ')}:`, '  '),
-    ...wrap(sentence, '    '),
+    ...wrapText(`${titles.join('; ')}:`, 2),
+    ...wrapText(sentence, 4),
     ...(repeat === null ? [] : [`    ${printable(repeat)}`]),
   ]);
   return texts.length === 0 ? [] : ['', 'Not run', ...texts];
@@ -113,15 +115,4 @@ function formatTotals(rows: readonly RunSummary[], skipped: number, left: number
   return `${pluralize(rows.length + skipped + left, 'cell')}: ${parts.join(', ')}.`;
 }
 
-function wrap(text: string, indent: string): readonly string[] {
-  const lines: string[] = [];
-  let line = indent;
-  for (const word of printable(text).split(' ')) {
-    if (line !== indent && line.length + 1 + word.length > width) {
-      lines.push(line);
-      line = indent;
-    }
-    line += line === indent ? word : ` ${word}`;
-  }
-  return [...lines, line];
-}
+const wrapText = (text: string, indent: number): readonly string[] => wrap(printable(text), indent, width);

@@ -1,4 +1,5 @@
 /** Groups failing seeds by symptom, so that a frequent bug does not hide a rare one. */
+import { groupBy } from '../../core/group-by.ts';
 import { type NodeWarning, warningKinds } from '../../core/node-warnings.ts';
 import type { SeedResult } from './seed-result.ts';
 
@@ -9,16 +10,9 @@ export const findMainWarning = ({ warnings = [] }: SeedResult): NodeWarning | un
   warningKinds.flatMap((kind) => warnings.find((one) => one.kind === kind) ?? [])[0];
 
 /** Keeps the order of the failures, both among the groups and within each. */
-export function groupFailures(failures: readonly SeedResult[]): readonly FailureGroup[] {
-  const groups = new Map<string, [SeedResult, ...SeedResult[]]>();
-  for (const failure of failures) {
-    const symptom = identifySymptom(failure);
-    const group = groups.get(symptom);
-    if (group === undefined) groups.set(symptom, [failure]);
-    else group.push(failure);
-  }
-  return [...groups.values()];
-}
+export const groupFailures = (failures: readonly SeedResult[]): readonly FailureGroup[] => [
+  ...groupBy(failures, identifySymptom).values(),
+];
 
 /** Selects up to `count` failures with different symptoms, including the first. Prefers different headlines. */
 export function selectExamples(failures: readonly SeedResult[], count: number): readonly SeedResult[] {

@@ -42,7 +42,7 @@ import { requireFile, requireFolder } from '../../campaigns/writable.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import { inResultsFolder, machineError } from '../../core/machine-error.ts';
-import { type FlagValues, readOptions } from '../../frontend/options/flag.ts';
+import type { FlagValues } from '../../frontend/options/flag.ts';
 import { simulationOnly } from '../../frontend/options/shared-flags.ts';
 import { asSeconds } from '../../frontend/options/values.ts';
 import { type Terminal, interruptible } from '../../frontend/terminal.ts';
@@ -68,7 +68,7 @@ function parseFilter(flags: FlagValues): BugFilter {
 }
 
 export async function bugsCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
-  readOptions<{ env?: 'sim' }>({ env: simulationOnly }, flags);
+  simulationOnly.read(flags['env'] ?? 'sim', 'env');
   const wanted = parseFilter(flags);
   const planted = plantedBugs(wanted);
   const campaigns = readCount(flags, 'campaigns', defaultEffort.campaigns);

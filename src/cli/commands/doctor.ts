@@ -1,6 +1,7 @@
 /** `harness doctor`: probes every environment and fault, and explains how to fix the ones that do not work here. */
 import { isWindows, noNodesOnWindows } from '../../campaigns/installation.ts';
 import { UsageError } from '../../core/errors.ts';
+import { wrap } from '../../core/format.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type FaultSupport, type Capabilities, unusable } from '../../environments/capabilities.ts';
 import { dockerCapabilities } from '../../environments/docker/docker-capabilities.ts';
@@ -11,7 +12,6 @@ import { findServerLimitation } from '../../environments/supervisor/server-suppo
 import { describeSupervisor } from '../../environments/supervisor/supervised-process.ts';
 import type { FlagValues } from '../../frontend/options/flag.ts';
 import { type Terminal, interruptible } from '../../frontend/terminal.ts';
-import { wrap } from '../columns.ts';
 import { readString } from '../flag-values.ts';
 
 type Probe = (progress: (line: string) => void, signal: AbortSignal, pull: PullPolicy) => Promise<Capabilities>;

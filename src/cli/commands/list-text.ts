@@ -1,10 +1,11 @@
 /** The text of `harness list`: an overview with one line per name, and the details of a single name. */
+import { catalogue } from '../../catalogue/built-in.ts';
+import { wrap } from '../../core/format.ts';
 import type { Workload } from '../../generators/workload.ts';
 import type { Nemesis, NemesisVariant } from '../../nemesis/nemesis.ts';
 import type { Bug, OptionDefinition, System } from '../../protocol/system.ts';
 import type { Reporter } from '../../report/reporter.ts';
-import { catalogue } from '../../catalogue/built-in.ts';
-import { type Section, formatSections, wrap } from '../columns.ts';
+import { type Section, formatSections } from '../columns.ts';
 
 /** The output of `harness list --json`. */
 export interface Listing {
