@@ -11,7 +11,7 @@ async function runSeed(seed: number, edits: readonly Edit[]): Promise<unknown> {
   using project = new TempProject();
   const output = project.path('campaign.mjs');
   await bundleMutated({ root: join(import.meta.dirname, '../..'), source: 'bench/search/campaign.ts', output }, edits);
-  const request = { system: 'pbft', nemesis: 'all', liveness: true, assertions: false, seed };
+  const request = { system: 'pbft', nemesis: ['all'], liveness: true, assertions: false, seed };
   const input = JSON.stringify({ request, search: 'deep', cpuSeconds: 0 });
   return JSON.parse(execFileSync(process.execPath, [output], { input, encoding: 'utf8' }));
 }
