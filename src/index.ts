@@ -2,8 +2,10 @@
 
 // Testing your own store.
 export { defineConfig, type Configuration } from './store-api/define-config.ts';
+export { clients } from '../systems/clients/index.ts';
 export { defineStore } from './store-api/define-store.ts';
 export type {
+  ClientDefinition,
   Options,
   StartedNode,
   StoreAddress,

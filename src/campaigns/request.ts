@@ -16,7 +16,19 @@ export function buildRequest(
     throw new UsageError(
       `Choose a system to test: --system ${suggested.join(' | ')}. For a node program, use --bin FILE.`,
     );
-  return { system, ...buildSharedRequest(options, source) };
+  const store = catalogue.systems[system];
+  const port = store?.kind === 'service' ? store.usualPorts?.[0] : undefined;
+  const nodes = options.nodes?.map((node) => (port === undefined || /:\d*$/.test(node) ? node : `${node}:${port}`));
+  return { system, ...buildSharedRequest({ ...options, nodes }, source) };
+}
+
+/** @throws UsageError if a built-in client is used without `--claim`. A protocol does not determine the guarantees. */
+export function requireClaim({ claim }: TestOptions, { system = '', source, catalogue }: Definitions): void {
+  const store = catalogue.systems[system];
+  if (claim === undefined && source?.client !== undefined && store?.kind === 'service')
+    throw new UsageError(
+      `--client ${source.client} needs the model that your store claims. Add --claim MODEL. The usual ones are ${store.usualClaims?.join(', ')}.`,
+    );
 }
 
 /** Returns the part of a request that does not depend on the system. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { messageOf } from '../core/errors.ts';
 import { nodeNames } from '../core/ids.ts';
-import { defineComposeStore, describeServices, withProject } from './compose-store.ts';
+import { defineClientStore, describeServices, withProject } from './compose-store.ts';
 
 /** Returns the line that names the nodes, or the error. */
 async function describe(text: string, fields: object = {}): Promise<string> {
@@ -15,7 +15,7 @@ async function describe(text: string, fields: object = {}): Promise<string> {
   writeFileSync(file, text);
   try {
     const store = { claim: 'linearizable', client: () => ({}), ...fields };
-    const system = await withProject(defineComposeStore({ files: [file], client: 'client.mjs', name: 'kv' }, store));
+    const system = await withProject(defineClientStore({ files: [file], client: 'client.mjs', name: 'kv' }, store));
     system.claims({ bug: null, values: {} }, nodeNames(system.nodeCount ?? 1));
     return describeServices(system).join();
   } catch (error) {

@@ -1,33 +1,52 @@
-/** Defines the store of `--compose` and `--client`, and reads the Compose files of stores. */
+/** Defines the store of `--client`, and reads the Compose files of stores. */
+import { statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
+import { clients } from '../../systems/clients/index.ts';
 import { UsageError, isUsageError } from '../core/errors.ts';
+import { unknownName } from '../core/suggest.ts';
 import { type ServiceSystem, type System, portsOf } from '../protocol/system.ts';
-import { defineStore } from '../store-api/define-store.ts';
-import type { StoreDefinition } from '../store-api/definition.ts';
+import { adaptStore, defineStore } from '../store-api/define-store.ts';
+import type { ClientDefinition, StoreDefinition } from '../store-api/definition.ts';
 import type { LoadOptions } from './selection.ts';
 
 const example = "export default { claim: 'linearizable', client: ({ url }) => ({ read, write }) }";
 
-export interface ComposeSource {
-  /** The absolute paths of the Compose files. */
-  readonly files: readonly string[];
+export interface ClientSource {
+  /** The absolute paths of the Compose files. Undefined for a running cluster. */
+  readonly files: readonly string[] | undefined;
+  /** The name of a built-in client, or the path of a file. */
   readonly client: string;
   /** The name of the store, unless the client's file gives one. */
   readonly name: string;
 }
 
-/** Returns undefined without these options. Like a Compose project, the store is named after its folder. */
-export function selectCompose(given: LoadOptions): ComposeSource | undefined {
-  const { compose: files, client } = given;
-  if (files === undefined && client === undefined) return undefined;
-  if (files === undefined) throw new UsageError('--client needs a Compose file. Add --compose compose.yaml.');
-  const conflict = (['system', 'nodes'] as const).find((name) => given[name] !== undefined);
-  if (conflict !== undefined) throw new UsageError(`--compose selects the store to test. Remove --${conflict}.`);
+/** Returns undefined without `compose` and `client`. Like a Compose project, the store is named after its folder. */
+export function selectClient(given: LoadOptions): ClientSource | undefined {
+  const { compose, client } = given;
+  if (compose === undefined && client === undefined) return undefined;
+  if (compose === undefined && given.nodes === undefined)
+    throw new UsageError(
+      '--client needs a store. Add --compose compose.yaml, or --nodes HOST:PORT,... for a running cluster.',
+    );
+  const flag = compose === undefined ? 'client' : 'compose';
+  if (given.system !== undefined) throw new UsageError(`--${flag} selects the store to test. Remove --system.`);
+  if (compose !== undefined && given.nodes !== undefined)
+    throw new UsageError('--compose selects the store to test. Remove --nodes.');
+  const names = Object.keys(clients);
   if (client === undefined)
-    throw new UsageError(`--compose needs a client. Add --client FILE, and write in that file: ${example}`);
-  const paths = files.map((file) => resolve(file));
-  return { files: paths, client, name: nameAfterFolder(dirname(paths[0] ?? '')) };
+    throw new UsageError(
+      `--compose needs a client. Add --client ${names.join(' | ')}. For another protocol, add --client FILE, and write in that file: ${example}`,
+    );
+  const isBuiltIn = findClient(client) !== undefined;
+  if (!isBuiltIn && !/[./\\]/.test(client) && statSync(client, { throwIfNoEntry: false })?.isFile() !== true)
+    throw unknownName('client', client, names);
+  const files = compose?.map((file) => resolve(file));
+  if (files === undefined) return { files, client, name: isBuiltIn ? client : nameAfterFolder(resolve('.')) };
+  return { files, client, name: nameAfterFolder(dirname(files[0] ?? '')) };
 }
+
+export const findClient = (name: string): ClientDefinition | undefined =>
+  Object.entries<ClientDefinition>(clients).find(([known]) => known === name)?.[1];
 
 /** Returns a valid name for the store in this folder. */
 export const nameAfterFolder = (folder: string): string =>
@@ -35,11 +54,18 @@ export const nameAfterFolder = (folder: string): string =>
     .replace(/^[^a-z]+/i, '')
     .replaceAll(/[^\w-]+/g, '-') || 'store';
 
+/** Returns the store of a built-in client. It claims nothing, so a run needs `--claim`. */
+export const defineBuiltInStore = ({ files, name }: ClientSource, client: ClientDefinition): ServiceSystem =>
+  adaptStore({ ...client, name, ...(files === undefined ? {} : { compose: files }) });
+
 /** `fields` is the default export of the client's file. */
-export function defineComposeStore({ files, client, name }: ComposeSource, fields: unknown): ServiceSystem {
+export function defineClientStore({ files, client, name }: ClientSource, fields: unknown): ServiceSystem {
   if (typeof fields !== 'object' || fields === null || 'kind' in fields || !('client' in fields))
     throw new UsageError(`${client} must export a plain object with a claim and a client. Write: ${example}`);
-  return defineStore({ name, ...(fields as Omit<StoreDefinition, 'name'>), compose: files });
+  const store = { name, ...(fields as Omit<StoreDefinition, 'name'>) };
+  // The same file may serve a Compose project and a running cluster, which has no services.
+  const { services: _services, skipServices: _skipped, ...running } = store;
+  return defineStore(files === undefined ? running : { ...store, compose: files });
 }
 
 /** Has Compose read the system's files, if it has any. If that fails, only planning a run of this system throws. */

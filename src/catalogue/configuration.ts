@@ -13,7 +13,14 @@ import { whileLoading } from '../store-api/address-translation.ts';
 import { type Configuration, defineConfig } from '../store-api/define-config.ts';
 import { isolated } from '../store-api/isolation.ts';
 import { labCatalogue, programCatalogue } from './built-in.ts';
-import { type ComposeSource, defineComposeStore, withProject, selectCompose } from './compose-store.ts';
+import {
+  type ClientSource,
+  defineBuiltInStore,
+  defineClientStore,
+  findClient,
+  selectClient,
+  withProject,
+} from './compose-store.ts';
 import { locateProgram } from './node-program-file.ts';
 import type { LoadOptions, Selection } from './selection.ts';
 
@@ -43,6 +50,8 @@ export async function loadDefinitions(given: LoadOptions, own: Catalogue): Promi
   }
   if (given.solution !== undefined) throw new UsageError(`--solution needs a course. Add --lab ${labName}.`);
   const loaded = await loadFiles(given, own);
+  const selected = loaded.catalogue.systems[loaded.system ?? ''];
+  if (selected?.kind === 'service') await selected.load?.();
   const nodes = given.nodes ?? (given.compose === undefined ? loaded.config.defaults?.['nodes'] : undefined);
   return nodes === undefined ? await withProjects(loaded) : loaded;
 }
@@ -52,17 +61,19 @@ async function withProjects({ catalogue, ...loaded }: Definitions): Promise<Defi
   return { ...loaded, catalogue: { ...catalogue, systems: byName(systems) } };
 }
 
-async function loadFiles(given: LoadOptions, own: Catalogue, compose = selectCompose(given)): Promise<Definitions> {
+async function loadFiles(given: LoadOptions, own: Catalogue, client = selectClient(given)): Promise<Definitions> {
   const { bin, binArg: args = [] } = given;
   if (bin === undefined && args.length > 0) throw new UsageError('--bin-arg needs a program. Add --bin FILE.');
-  const conflict = (['system', 'config', 'bug', 'compose'] as const).find((name) => given[name] !== undefined);
+  const conflict = (['system', 'config', 'bug', 'compose', 'client'] as const).find(
+    (name) => given[name] !== undefined,
+  );
   if (bin !== undefined && conflict !== undefined)
     throw new UsageError(`--bin selects the program to test. Remove --${conflict}.`);
   if (bin !== undefined) return defineProgram(locateProgram(bin, args));
   const found = given.config ?? defaultConfigFiles.find((name) => existsSync(name));
   const config = found === undefined ? {} : await loadConfiguration(found);
   const system = given.system ?? renameKeys(config.defaults ?? {}, currentFlagName)['system']?.toString();
-  const { store, file } = (await loadSelectedStore(system, compose)) ?? {};
+  const { store, file } = (await loadSelectedStore(system, client)) ?? {};
   const source = describeSource(file, found, config);
   return {
     ...(source === undefined ? {} : { source }),
@@ -84,12 +95,18 @@ type StoreFile = Omit<Source, 'config' | 'defaults'>;
 
 async function loadSelectedStore(
   system: string | undefined,
-  compose: ComposeSource | undefined,
+  selected: ClientSource | undefined,
 ): Promise<{ readonly store: System; readonly file: StoreFile } | null> {
-  if (compose !== undefined) {
-    const { client, files, name } = compose;
-    const store = defineComposeStore(compose, await loadDefaultExport(client));
-    return { store, file: { flag: 'client', path: resolve(client), compose: files, name } };
+  if (selected !== undefined) {
+    const { client, files, name } = selected;
+    const file = { flag: 'client', compose: files, name } as const;
+    const builtIn = findClient(client);
+    if (builtIn !== undefined)
+      return { store: defineBuiltInStore(selected, builtIn), file: { ...file, path: resolve('.'), client } };
+    return {
+      store: defineClientStore(selected, await loadDefaultExport(client)),
+      file: { ...file, path: resolve(client) },
+    };
   }
   if (system === undefined || !isFile(system)) return null;
   return { store: await loadStore(system), file: { flag: 'system', path: resolve(system) } };
@@ -134,9 +151,9 @@ export async function loadSavedDefinitions(
 /** Like `loadSavedDefinitions`, but does not run Compose, which the clients of a simulated store cannot do. */
 export async function loadSavedFiles(source: Source | null, own: Catalogue, config?: string): Promise<Definitions> {
   if (source?.flag === 'client') {
-    const { path, compose: files = [], name = '' } = source;
-    if (config === undefined) requireSavedFile(path);
-    return await loadFiles({ config: findSavedConfig(source) }, own, { files, client: config ?? path, name });
+    const { path, client = path, compose: files, name = '' } = source;
+    if (config === undefined && findClient(client) === undefined) requireSavedFile(path);
+    return await loadFiles({ config: findSavedConfig(source) }, own, { files, client: config ?? client, name });
   }
   if (config !== undefined) return await loadFiles(await replaceFile(source, config), own);
   if (source === null) return await loadFiles({}, own);

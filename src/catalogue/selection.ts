@@ -19,7 +19,7 @@ export type Selection = FileOptions &
     system: Path;
     /** The Compose file of the store to test, or several files to merge. */
     compose: readonly Path[];
-    /** With `compose`, the module that exports the store's client and claim. */
+    /** With `compose` or `nodes`: the name of a built-in client, or a module that exports a client and a claim. */
     client: Path;
     /** The course whose Raft labs `solution` implements. */
     lab: '6.5840';

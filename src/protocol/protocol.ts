@@ -54,6 +54,8 @@ export interface SystemOptions {
    * check whether it is listed itself. Claims must not depend on the list. Default: none.
    */
   readonly byzantine?: readonly NodeId[];
+  /** The value of `--claim`, from which the client of a store may choose its isolation level. */
+  readonly claim?: string;
 }
 
 export interface Protocol<D extends ProtocolTypes> {

@@ -352,6 +352,10 @@ export type AnyProtocolSystem = ProtocolSystem<any>;
 export interface ServiceSystem extends SystemBase {
   readonly kind: 'service';
   readonly ports: ServicePorts;
+  /** The protocol's usual client ports, the most likely first. */
+  readonly usualPorts?: readonly number[];
+  /** The models to suggest if the store has no claim of its own. */
+  readonly usualClaims?: readonly string[];
   /** Returns the ports of one node, if they differ between nodes. Default: `ports`. */
   portsOf?(node: NodeId): ServicePorts;
   /** The Debian packages that contain the service. An image is built from them if no other is available. */
@@ -368,6 +372,8 @@ export interface ServiceSystem extends SystemBase {
   /** How long a node may take to start. Default 30 s. */
   readonly startWithin?: Duration;
   launch(context: LaunchContext): ServiceLaunch;
+  /** Loads the client's library. Rejects with a UsageError if it is not installed. */
+  load?(): Promise<unknown>;
   /** Replaces `operations` with the operations that `connect` discovered in another process. */
   setOperations?(operations: readonly string[]): void;
   /**
@@ -381,6 +387,8 @@ export interface ServiceSystem extends SystemBase {
   readonly startFirst?: readonly string[];
   /** Called once all nodes are serving, with a connection to the first node. */
   setUp?(connection: ServiceConnection): Promise<void>;
+  /** Removes the run's data from a cluster that outlives the run. */
+  tearDown?(connection: ServiceConnection): Promise<void>;
   /** Called after each restart of a node, and again until it succeeds. */
   afterRestart?(connection: ServiceConnection): Promise<void>;
   /** Whether the node becomes ready only after `setUp`. If so, `setUp` does not wait for it. Default: false. */

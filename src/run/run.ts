@@ -383,7 +383,10 @@ async function record(
     const executables = folder === null || journal.failure !== null ? undefined : cluster.executables?.();
     if (executables !== undefined)
       onVersion({
-        binaries: await hashBinaries([...executables, ...(plan.source === null ? [] : [plan.source.path])]),
+        binaries: await hashBinaries([
+          ...executables,
+          ...(plan.source === null || plan.source.client !== undefined ? [] : [plan.source.path]),
+        ]),
       });
     return {
       test,

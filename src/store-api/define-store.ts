@@ -8,6 +8,7 @@ import { type Claim, type ServiceSystem, type Violation, plainClaim } from '../p
 import { clientScope } from './address-translation.ts';
 import { type ComposeFields, assignNodes } from './compose-nodes.ts';
 import type {
+  ServiceSettings,
   StartedNode,
   StoreAddress,
   StoreClient,
@@ -37,7 +38,8 @@ export function defineStore<C extends StoreClient>(store: StoreDefinition<C>): S
   return recordDefinition(adaptStore(store), defineStore);
 }
 
-function adaptStore<C extends StoreClient>(store: StoreDefinition<C> & ComposeFields): ServiceSystem {
+/** Like `defineStore`, but without validation, so that a built-in client needs no claim of its own. */
+export function adaptStore<C extends StoreClient>(store: StoreDefinition<C> & ComposeFields): ServiceSystem {
   // If the definition does not list the client's functions, assume all of them until a client has connected to a
   // running node and they can be detected.
   let operations: readonly string[] = store.functions ?? functionNames;
@@ -57,13 +59,12 @@ function adaptStore<C extends StoreClient>(store: StoreDefinition<C> & ComposeFi
     ...(store.status === undefined ? { leadership: 'unreported' } : {}),
     launch: (place) => buildLaunch(store, place),
     setOperations: (found) => void (operations = found),
+    load: () => explainMissingPackage(store.name, Promise.resolve(store.load?.())),
     async connect(host, port, place) {
       const address = toStoreAddress(store, { host, port }, place);
       const scope = store.project && clientScope(place);
       const opened = StoreConnection.open((given) => store.client(given), address, `${place.run}-`, numbers, scope);
-      const connection = await opened.catch((error: unknown) => {
-        throw missingPackage(store.name, error) ?? error;
-      });
+      const connection = await explainMissingPackage(store.name, opened);
       operations = requireFunctions(store.name, store.functions, connection.client);
       return connection;
     },
@@ -85,6 +86,7 @@ function adaptStore<C extends StoreClient>(store: StoreDefinition<C> & ComposeFi
     },
     answeredBy: (opened, type) => store.answeredBy?.(asConnection(opened).client, type),
     isReady: (opened) => isReady(store, asConnection(opened)),
+    ...adaptTeardown(store),
     ...adaptRestart(store),
     ...adaptAdmin(store),
     ...adaptPeek(store),
@@ -120,12 +122,14 @@ function adaptCompose<C extends StoreClient>(
 
 function describeStore<C extends StoreClient>(
   store: StoreDefinition<C>,
-): Pick<ServiceSystem, 'name' | 'title' | 'vocabulary' | 'summary' | 'likelyCause'> {
-  const { name, title, vocabulary, summary = `The store ${name}.` } = store;
+): Pick<ServiceSystem, 'name' | 'title' | 'vocabulary' | 'summary' | 'usualPorts' | 'usualClaims' | 'likelyCause'> {
+  const { name, title, vocabulary, usualPorts, usualClaims, summary = `The store ${name}.` } = store;
   return {
     name,
     ...(title === undefined ? {} : { title }),
     ...(vocabulary === undefined ? {} : { vocabulary }),
+    ...(usualPorts === undefined ? {} : { usualPorts }),
+    ...(usualClaims === undefined ? {} : { usualClaims }),
     summary,
     likelyCause: (violation, { values }) => findLikelyCause(store, violation, values),
   };
@@ -134,6 +138,16 @@ function describeStore<C extends StoreClient>(
 function checkSuccess(result: unknown): void {
   if (result === false) throw new Error('it returned false');
   checkHttpStatus(result);
+}
+
+function adaptTeardown<C extends StoreClient>(store: StoreDefinition<C>): Pick<ServiceSystem, 'tearDown'> {
+  if (store.teardown === undefined) return {};
+  return {
+    async tearDown(opened) {
+      const connection = opened as StoreConnection<C>;
+      await connection.run(async () => await store.teardown?.(connection.client, connection.address));
+    },
+  };
 }
 
 function adaptRestart<C extends StoreClient>(store: StoreDefinition<C>): Pick<ServiceSystem, 'afterRestart'> {
@@ -337,26 +351,38 @@ function requireFunctions(
 const withRoles = <N extends StoreNode>(
   store: Pick<StoreDefinition, 'name' | 'roles'>,
   nodes: readonly N[],
-): readonly N[] => nodes.map((node) => ({ ...node, ...locateNode(store, node.name) }));
+): readonly (N & StoreNode)[] => nodes.map((node) => ({ ...node, ...locateNode(store, node.name) }));
 
 const withUrl = <E extends Endpoint>(endpoint: E): E & { readonly url: string } => ({
   ...endpoint,
   url: `http://${endpoint.host}:${endpoint.port}`,
 });
 
+function serviceSettings({ project }: ComposeFields, service: string | undefined): ServiceSettings {
+  const { environment = {}, entrypoint, command } = project?.services.find(({ name }) => name === service) ?? {};
+  return { environment, command: [...(entrypoint ?? []), ...(command ?? [])] };
+}
+
 function toStoreAddress(
-  store: Pick<StoreDefinition, 'name' | 'roles'>,
+  store: Pick<StoreDefinition, 'name' | 'roles' | 'claim' | 'promise' | 'isolation'> & ComposeFields,
   endpoint: Endpoint,
-  { node, nodes, options, log, addresses }: ConnectionContext,
+  { node, nodes, options, run, log, addresses }: ConnectionContext,
 ): StoreAddress {
   const { role, service } = locateNode(store, node);
+  const { values, claim } = options;
+  const located =
+    nodes && withRoles(store, nodes).map((one) => ({ ...withUrl(one), ...serviceSettings(store, one.service) }));
   return {
     ...withUrl(endpoint),
     node,
-    options: options.values,
+    options: values,
+    run,
+    claims:
+      claim === undefined ? [...claimedModels(store, values), claimedIsolation(store, values) ?? []].flat() : [claim],
+    ...serviceSettings(store, service),
     ...(role === undefined ? {} : { role }),
     ...(service === undefined ? {} : { service }),
-    ...(nodes === undefined ? {} : { nodes: withRoles(store, nodes).map(withUrl) }),
+    ...(located === undefined ? {} : { nodes: located }),
     ...(log === undefined ? {} : { log }),
     ...(addresses === undefined ? {} : { addresses }),
   };
@@ -403,6 +429,9 @@ export function findLikelyCause(
     return `Unknown: likelyCause of the store ${store.name} failed: ${messageOf(error)}`;
   }
 }
+
+const explainMissingPackage = <T>(store: string, work: Promise<T>): Promise<T> =>
+  work.catch((error: unknown) => Promise.reject(missingPackage(store, error) ?? error));
 
 /** Turns the failed import of a client package into installation advice. Returns null for other errors. */
 function missingPackage(store: string, error: unknown): UsageError | null {

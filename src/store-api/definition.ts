@@ -17,6 +17,8 @@ export interface DescribedOption {
   readonly choices?: readonly string[];
   /** The allowed range of a numeric option, inclusive. */
   readonly range?: readonly [min: number, max: number];
+  /** Whether the value is a credential. */
+  readonly secret?: boolean;
 }
 
 /** A node's name and addresses, for use in commands and configuration files. */
@@ -35,11 +37,18 @@ export interface StoreNode {
   readonly index?: number;
 }
 
+/** The settings of a node's Compose service. Both are empty for a store without `compose`. The harness always sets them. */
+export interface ServiceSettings {
+  readonly environment?: { readonly [name: string]: string };
+  /** The service's `entrypoint`, followed by its `command`. */
+  readonly command?: readonly string[];
+}
+
 /**
  * A node, plus the address at which clients can reach it. With some container engines, this address differs from the
  * node's `client` address.
  */
-export interface ReachableNode extends StoreNode {
+export interface ReachableNode extends StoreNode, ServiceSettings {
   readonly host: string;
   readonly port: number;
   /** `http://host:port` */
@@ -94,7 +103,7 @@ export type NodeCommand = readonly string[] | { readonly [name: string]: readonl
 export type ClaimedModels = AnyConsistencyModel | ModelAlias | readonly (AnyConsistencyModel | ModelAlias)[];
 
 /** The node that a client connects to. */
-export interface StoreAddress {
+export interface StoreAddress extends ServiceSettings {
   readonly host: string;
   readonly port: number;
   /** `http://host:port` */
@@ -108,6 +117,10 @@ export interface StoreAddress {
   /** All nodes of the cluster, including this one. The harness always sets it. */
   readonly nodes?: readonly ReachableNode[];
   readonly options: Options;
+  /** An id of lowercase letters and digits, for the names of the run's tables and queues. The harness always sets it. */
+  readonly run?: string;
+  /** The models that the run is checked against, from `--claim` or else from the definition. The harness always sets it. */
+  readonly claims?: readonly string[];
   /** The path of a log file for the client. It is saved with the run. */
   readonly log?: string;
   /**
@@ -184,6 +197,8 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
    * `compose`, the default is the first port of each service.
    */
   readonly ports?: { readonly client: number; readonly peer?: number };
+  /** The protocol's usual client ports, the most likely first. The first one is the default port of `--nodes`. */
+  readonly usualPorts?: readonly number[];
   /**
    * Returns the program and arguments that start a node. Requires `ports`. Default: the entry point of `image` or
    * `build`.
@@ -226,6 +241,8 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
    * that time.
    */
   readonly failoverWithin?: number;
+  /** Loads the client's library before any node starts, so that a missing package is reported at once. */
+  load?(): Promise<unknown>;
   /** Connects to one node. Each client of a run has one connection per node at a time. */
   client(address: StoreAddress): C | Promise<C>;
   /**
@@ -242,6 +259,11 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   readonly order?: readonly string[];
   /** Prepares the store, for example by creating a table. Called once, on the first node, when all nodes are ready. */
   setup?(client: C, address: StoreAddress): Promise<unknown>;
+  /**
+   * Removes the run's data from a cluster that outlives the run (`--nodes`). Called on one node after another until it
+   * succeeds, also after an interrupt or a failed `setup`.
+   */
+  teardown?(client: C, address: StoreAddress): Promise<unknown>;
   /**
    * Prepares a node after each restart, for example by unsealing it. Called once the node accepts connections, and again
    * whenever it throws or takes more than 10 s, so it must be idempotent. Clients do not wait for it.
@@ -299,6 +321,8 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   readonly transactions?: readonly ('list-append' | 'key-value')[];
   /** The consistency model that the store claims. Required. Use a function if it depends on the options. */
   readonly claim?: ClaimedModels | ((options: Options) => ClaimedModels);
+  /** The models to suggest if a built-in client is used without a claim. */
+  readonly usualClaims?: readonly string[];
   /** @deprecated Use `claim`. */
   readonly promise?: ClaimedModels | ((options: Options) => ClaimedModels);
   /** The isolation level claimed for transactions, if `claim` covers only single operations. Default: none. */
@@ -312,3 +336,9 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
    */
   likelyCause?(violation: Violation, options: Options): string | undefined;
 }
+
+/** The client side of a store definition. Add a `claim` to use it as the file of `--client`. */
+export type ClientDefinition<C extends StoreClient = StoreClient> = Omit<StoreDefinition<C>, 'name' | 'admin'> & {
+  readonly usualPorts: readonly number[];
+  readonly usualClaims: readonly string[];
+};

@@ -12,6 +12,8 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   title: 'string',
   summary: 'string',
   ports: 'object',
+  usualPorts: 'list',
+  usualClaims: 'list',
   command: 'function',
   roles: 'object',
   nodeCount: 'number',
@@ -28,7 +30,9 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   files: 'function',
   startWithin: 'number',
   order: 'list',
+  load: 'function',
   setup: 'function',
+  teardown: 'function',
   afterRestart: 'function',
   client: 'function',
   functions: 'list',
@@ -95,7 +99,10 @@ export function validateDefinition(given: object): void {
   if (unknown >= 0) throw unknownName(`function of ${title}`, String(store.functions?.[unknown]), functionNames);
   if (store.claim !== undefined && store.promise !== undefined)
     throw new UsageError(`The field promise of ${title} is the former name of claim. Remove one of them.`);
-  if ((store.claim ?? store.promise) === undefined) throw new UsageError(`The field claim of ${title} is missing.`);
+  if ((store.claim ?? store.promise) === undefined)
+    throw new UsageError(
+      `The field claim of ${title} is missing.${store.usualClaims === undefined ? '' : ` The usual claims are ${store.usualClaims.join(', ')}.`}`,
+    );
   const claimed = claimedModels(store, options, title);
   claimedIsolation(store, options, title);
   if (fields['command'] !== undefined && ports === undefined && store.roles === undefined)

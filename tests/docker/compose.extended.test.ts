@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { execa } from 'execa';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { defineComposeStore, withProject } from '../../src/catalogue/compose-store.ts';
+import { defineClientStore, withProject } from '../../src/catalogue/compose-store.ts';
 import { nodeNames } from '../../src/core/ids.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
 import { ledgerNode } from '../local/programs.ts';
@@ -166,7 +166,7 @@ test.each(['published', 'tunnels'] as const)('a client reaches a service by name
   const answers = new Set<string>();
   const client = () => ({ read: async () => void answers.add(await (await fetch('http://kv:8080/key')).text()) });
   const source = { files: [project.path('compose.yaml')], client: '', name: 'kv' };
-  const system = await withProject(defineComposeStore(source, { claim: 'linearizable', client }));
+  const system = await withProject(defineClientStore(source, { claim: 'linearizable', client }));
   const environment = await openDocker(engine, ledgerNode, { reach });
   const deployment = {
     system,

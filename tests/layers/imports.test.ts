@@ -177,6 +177,11 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
   ['systems/x/a.ts', "import { a } from '../index.ts';", 'only the catalogue may import systems/index.ts'],
   ['systems/x/a.ts', "import type { a } from 'node:net';", 'systems may not import modules of Node: node:net'],
   ['systems/x/a.ts', "import { a } from '../raft/protocol.ts';", null],
+  [
+    'systems/clients/x/x.ts',
+    "import { a } from '../../stores/a.ts';",
+    'systems/clients may not import systems/stores/a.ts',
+  ],
   ['systems/stores/x/x.ts', "import { a } from '../../../src/run/a.ts';", 'systems/stores may not import src/run/a.ts'],
   [
     'workloads/x.ts',

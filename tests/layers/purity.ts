@@ -34,7 +34,7 @@ const forbidden: ReadonlySet<string> = new Set([
 ]);
 
 export const isPure = (path: string): boolean =>
-  pureLayers.some((layer) => path.startsWith(layer)) && !path.startsWith('systems/stores/') && !isTest(path);
+  pureLayers.some((layer) => path.startsWith(layer)) && !/^systems\/(?:stores|clients)\//.test(path) && !isTest(path);
 
 /** Returns `file:line name` for each forbidden name in a pure layer. */
 export function findImpurities({ sources, checker }: Pick<Program, 'sources' | 'checker'>): string[] {

@@ -42,9 +42,11 @@ const runnable = ['systems', 'workloads', 'nemeses'].map((name) => `${name}/inde
 const reported = 'reports/index.ts';
 /** The registry of existing stores, whose clients are loaded on demand. */
 const existingStores = 'systems/stores/index.ts';
+/** The registry of built-in clients, whose libraries are loaded on demand. */
+const builtInClients = 'systems/clients/index.ts';
 /** The one-line run summaries, which commands render in several formats. */
 const rows = 'reports/rows';
-const registries = [...runnable, reported, existingStores];
+const registries = [...runnable, reported, existingStores, builtInClients];
 
 const belowCampaigns = [
   ...engine,
@@ -112,6 +114,7 @@ export const layers: readonly Layer[] = [
       ...implementations,
       'src/store-api',
       existingStores,
+      builtInClients,
       builtIn,
       'src/index.ts',
       'src/knossos.ts',
@@ -137,7 +140,8 @@ export const layers: readonly Layer[] = [
   { path: 'src/campaigns/measure', allowed: ['src/core', 'src/run', 'src/campaigns'], external: true },
   { path: 'src/frontend', allowed: [...belowCampaigns, 'src/campaigns', reported], external: true },
   { path: 'systems', allowed: ['src/core', 'src/protocol', 'knossos-ts'], external: false },
-  { path: 'systems/stores', allowed: ['src/core', 'src/protocol', 'src/store-api'], external: true },
+  { path: 'systems/clients', allowed: ['src/core', 'src/protocol', 'src/store-api'], external: true },
+  { path: 'systems/stores', allowed: ['src/core', 'src/protocol', 'src/store-api', 'systems/clients'], external: true },
   {
     path: 'workloads',
     allowed: ['src/core', 'src/generators', 'knossos-ts'],
@@ -190,6 +194,7 @@ export const layers: readonly Layer[] = [
       'src/api',
       'src/frontend/result.ts',
       'systems/shared',
+      builtInClients,
     ],
     external: false,
   },

@@ -1,7 +1,7 @@
 /** A cluster that is already running. The harness connects to its nodes and heals all faults before it disconnects. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { HarnessError, type UsageError, messageOf } from '../../core/errors.ts';
+import { HarnessError, type UsageError, clauseOf, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds } from '../../core/time.ts';
 import { type ServiceSystem, portsOf } from '../../protocol/system.ts';
@@ -30,12 +30,15 @@ export class AttachedCluster implements Cluster {
   readonly faults: AttachedFaults;
   readonly #system: ServiceSystem;
   readonly #addresses: ReadonlyMap<NodeId, NodeAddress>;
+  readonly #run: string;
   readonly #control: Control;
   readonly #restartHook: RestartHook;
   readonly #script: ScriptedFaults | null;
   readonly #restoreProxy: () => void;
   /** A mistake in the store's definition that the user must fix before any request can succeed. */
   #usageError: UsageError | null = null;
+  /** The nodes that have been ready. The setup does not start without them. */
+  readonly #ready = new Set<NodeId>();
 
   constructor(
     { nodes, options, directory }: Deployment,
@@ -54,7 +57,8 @@ export class AttachedCluster implements Cluster {
       const client = `${host}:${port}`;
       return { name, host, port, client, peer: `${host}:${portsOf(system, name).peers[0] ?? port}` };
     });
-    const place = { options, nodes: located, run: epoch.toString(36), ...log };
+    this.#run = epoch.toString(36);
+    const place = { options, nodes: located, run: this.#run, ...log };
     this.world = new RealWorld(
       realClock(epoch),
       serviceChannels(
@@ -106,6 +110,7 @@ export class AttachedCluster implements Cluster {
     });
     if (ready === null)
       throw new HarnessError(`${node} (${this.#addressOf(node).text}) is not ready after ${within / 1000} s: ${why}`);
+    this.#ready.add(node);
   }
 
   async storeVersion(signal: AbortSignal): Promise<StoreVersion> {
@@ -131,13 +136,8 @@ export class AttachedCluster implements Cluster {
 
   async [Symbol.asyncDispose](): Promise<void> {
     try {
-      await this.faults.close();
-      // The cluster outlives the run, so prepare the nodes that an interrupted run has just restarted.
-      await poll(lastRestartMs, () => this.pendingRestarts().length === 0 || null);
-    } catch (error) {
-      throw new HarnessError(`Some faults could not be healed. Undo them manually: ${messageOf(error)}`, {
-        cause: error,
-      });
+      await this.#heal();
+      await this.#tearDown();
     } finally {
       this.#restartHook.close();
       this.#control.close();
@@ -145,6 +145,32 @@ export class AttachedCluster implements Cluster {
       this.#restoreProxy();
       await this.#script?.close();
     }
+  }
+
+  async #heal(): Promise<void> {
+    try {
+      await this.faults.close();
+      // The cluster outlives the run, so prepare the nodes that an interrupted run has just restarted.
+      await poll(lastRestartMs, () => this.pendingRestarts().length === 0 || null);
+    } catch (error) {
+      throw new HarnessError(`Some faults could not be healed. Undo them manually: ${messageOf(error)}`, {
+        cause: error,
+      });
+    }
+  }
+
+  async #tearDown(): Promise<void> {
+    const system = this.#system;
+    if (system.tearDown === undefined) return;
+    if (this.nodes.some((node) => !this.#ready.has(node) && system.needsSetUp?.(node) !== true)) return;
+    let why: string | null = null;
+    for (const node of this.nodes) {
+      why = await this.#control.tearDown(node, inMilliseconds(startTimeoutOf(system))).then(() => null, clauseOf);
+      if (why === null) return;
+    }
+    throw new HarnessError(
+      `The store's teardown function failed: ${why}. Remove the data named for ${this.#run} manually.`,
+    );
   }
 
   #addressOf(node: NodeId): NodeAddress {

@@ -1,5 +1,5 @@
 /** The environment for clusters that are already running (see docs/running-clusters.md). */
-import { invariant } from '../../core/errors.ts';
+import { invariant, messageOf } from '../../core/errors.ts';
 import type { Environment } from '../environment.ts';
 import { AttachedCluster } from './attached-cluster.ts';
 import { FaultScript, type ScriptedKind, scriptedKinds } from './fault-script.ts';
@@ -31,7 +31,7 @@ export async function attached({ nodes, faults }: RunningCluster): Promise<Envir
         await cluster.start(signal);
         return cluster;
       } catch (error) {
-        await cluster[Symbol.asyncDispose]();
+        await cluster[Symbol.asyncDispose]().catch((failure: unknown) => process.emitWarning(messageOf(failure)));
         throw error;
       }
     },

@@ -83,6 +83,11 @@ export class Control {
     await this.#request(node, { type: 'harness/set-up' }, withinMs);
   }
 
+  /** Runs the function that removes the run's data from a service. */
+  async tearDown(node: NodeId, withinMs: number): Promise<void> {
+    await this.#request(node, { type: 'harness/tear-down' }, withinMs);
+  }
+
   /** Runs the function that prepares a service node after a restart. */
   async afterRestart(node: NodeId): Promise<void> {
     await this.#request(node, { type: 'harness/after-restart' }, hookTimeoutMs);

@@ -173,6 +173,10 @@ class ServiceChannel implements Channel {
       await this.#system.setUp?.(connection);
       return { type: 'harness/set-up_ok' };
     }
+    if (body.type === 'harness/tear-down') {
+      await this.#system.tearDown?.(connection);
+      return { type: 'harness/tear-down_ok' };
+    }
     if (body.type === 'harness/after-restart') {
       await this.#system.afterRestart?.(connection);
       return { type: 'harness/after-restart_ok' };

@@ -41,7 +41,11 @@ export const compose: FlagsFor<Pick<Selection, 'compose' | 'client'>> = {
     'FILE',
     'test the store in this Compose file; separate several files with commas (docs/compose.md)',
   ),
-  client: withPath('FILE', "with --compose: module that exports the store's client and claim"),
+  client: withReader(
+    asPath,
+    'NAME',
+    'with --compose or --nodes: a built-in client (docs/clients.md), or a file that exports a client and claim',
+  ),
 };
 /** The flags that select a node program. */
 export const program: FlagsFor<Pick<Selection, 'bin' | 'binArg'>> = {

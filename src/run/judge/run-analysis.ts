@@ -436,7 +436,7 @@ function collectNotes(
       : []),
     ...(claimsOf(test).some(({ model }) => model === 'repeatable-read') ? [repeatableReadNote] : []),
     ...(torn ? ['The last line of the history is incomplete and was ignored.'] : []),
-    ...(plan.claim === undefined
+    ...(plan.claim === undefined || plan.source?.client !== undefined
       ? []
       : [`Checked against --claim ${plan.claim} instead of the claims of ${systemTitle(system)}.`]),
     ...(system.remarks?.(

@@ -190,8 +190,9 @@ function systemArgs({ system, source }: Test['plan']): readonly string[] {
   const file = quote(path.startsWith('..') ? path : `./${path}`);
   if (source.flag === 'system') return [...configArgs(source.config), '--system', file];
   if (source.flag === 'client') {
-    const files = (source.compose ?? []).map((compose) => relative('.', compose));
-    return [...configArgs(source.config), '--compose', quote(files.join()), '--client', file];
+    const files = source.compose?.map((compose) => relative('.', compose));
+    const compose = files === undefined ? [] : ['--compose', quote(files.join())];
+    return [...configArgs(source.config), ...compose, '--client', source.client ?? file];
   }
   if (source.flag === 'lab') return ['--lab', system, file];
   if (source.flag === 'bin')

@@ -25,8 +25,10 @@ export const defaultConfigFiles: readonly string[] = ['ts', 'mts', 'js', 'mjs'].
 export interface Source {
   /** The flag that selects the file. */
   readonly flag: 'system' | 'config' | 'bin' | 'client' | 'lab';
-  /** The absolute path of the file, or of the folder of `--lab`. */
+  /** The absolute path of the file, or of the folder of `--lab`. For a built-in client, the working directory. */
   readonly path: string;
+  /** The built-in client of `--client NAME`. */
+  readonly client?: string | undefined;
   /** The absolute path of the configuration that was loaded beside `--system FILE` or `--client FILE`. */
   readonly config?: string | undefined;
   /** The absolute paths of the Compose files that belong to `--client FILE`. */
@@ -191,7 +193,11 @@ export const defaultNodeCount = ({ nodeCount = 5 }: Pick<System, 'nodeCount'>): 
 /** The seed of the run's random streams. A shrunk script may have a different seed than the original run. */
 export const simulationSeed = ({ script, seed }: RunPlan): number => script?.seed ?? seed;
 
-export const systemOptionsOf = (plan: RunPlan): SystemOptions => ({ bug: plan.bug, values: plan.systemOptions });
+export const systemOptionsOf = (plan: RunPlan): SystemOptions => ({
+  bug: plan.bug,
+  values: plan.systemOptions,
+  ...(plan.claim === undefined ? {} : { claim: plan.claim }),
+});
 
 /**
  * The claims that the run is checked against: the system's claims under the plan's options, or the model given by

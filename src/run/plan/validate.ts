@@ -65,7 +65,8 @@ function validateOperations({ plan, system, workload }: Test): void {
   if (missing.length === 0) return;
   const weighted = workload.options.find(({ shareOf = '' }) => missing.includes(shareOf))?.shareOf;
   const advice = weighted === undefined ? '' : `, or set the weight of ${weighted} to 0`;
-  const hasOwnClient = capabilitiesOf(system).discoversOperations && plan.source !== null;
+  const hasOwnClient =
+    capabilitiesOf(system).discoversOperations && plan.source !== null && plan.source.client === undefined;
   const hint =
     hasOwnClient && weighted !== undefined ? ` To test ${weighted}, add that function to the store's client.` : '';
   throw new UnsupportedError(

@@ -95,6 +95,7 @@ const network = v.pipe(
 const sourceSchema = v.object({
   flag: v.picklist(['system', 'config', 'bin', 'client', 'lab']),
   path: v.string(),
+  client: v.optional(v.string()),
   config: v.optional(v.string()),
   compose: v.optional(v.array(v.string())),
   name: v.optional(v.string()),

@@ -1,0 +1,92 @@
+/** Finds the credentials for a node: in the options, in the variables of the Compose services, or in the defaults. */
+import { UsageError, messageOf } from '../../src/core/errors.ts';
+import type { DescribedOption, ServiceSettings, StoreAddress } from '../../src/store-api/definition.ts';
+
+export interface Login {
+  readonly user?: string | undefined;
+  readonly password?: string | undefined;
+  readonly database?: string | undefined;
+}
+
+export const loginOptions: { readonly user: DescribedOption; readonly password: DescribedOption } = {
+  user: { value: '', summary: 'User name. Default: from the variables of the Compose service.' },
+  password: { value: '', secret: true, summary: 'Password. Default: from the variables of the Compose service.' },
+};
+
+export const databaseOption: DescribedOption = {
+  value: '',
+  summary: 'An existing database. Default: from the variables of the Compose service.',
+};
+
+/** The time after which a client stops connecting, so that a port that never answers does not keep a socket open. */
+export const connectTimeoutMs = 10_000;
+
+export interface Authentication<T> {
+  /** Returns the logins that a service's settings describe, the most likely first. */
+  find(settings: Required<ServiceSettings>): readonly Login[];
+  /** The protocol's default login, which is tried last. */
+  readonly fallback: Login;
+  open(login: Login, address: StoreAddress): Promise<T>;
+  /** Whether the server has rejected the credentials. */
+  isDenied(error: unknown): boolean;
+}
+
+/**
+ * Returns a function that connects with the first login that the node accepts. The other nodes' settings count too,
+ * because a replica or a proxy often has no credentials of its own.
+ */
+export function authenticate<T>(method: Authentication<T>): (address: StoreAddress) => Promise<T> {
+  /** The login that each node last accepted. It is tried first, because servers may delay or log failed attempts. */
+  const accepted = new Map<string, string>();
+  return async (address) => {
+    const logins = listLogins(method, address);
+    const known = accepted.get(address.url);
+    let denial: unknown;
+    for (const login of logins.toSorted((one, other) => Number(other === known) - Number(one === known)))
+      try {
+        const connection = await method.open(JSON.parse(login) as Login, address);
+        accepted.set(address.url, login);
+        return connection;
+      } catch (error) {
+        if (!method.isDenied(error)) throw error;
+        denial ??= error;
+      }
+    const names = ['user', 'password', 'database'].filter((name) => name in address.options);
+    const advice =
+      names.length === 0 ? '' : ` Set the right one with ${names.map((name) => `--set ${name}=...`).join(' ')}`;
+    const message = `${address.service ?? address.node} rejected the login (${messageOf(denial)}).${advice}`;
+    // A node that is still starting may not have its accounts yet, so only a running cluster fails at once.
+    throw address.addresses === undefined ? new UsageError(message) : new Error(message);
+  };
+}
+
+/** Returns the distinct logins as JSON. Each option that is set replaces its field in all of them. */
+function listLogins(method: Authentication<unknown>, address: StoreAddress): readonly string[] {
+  const found = [address, ...(address.nodes ?? [])].flatMap(({ environment = {}, command = [] }) =>
+    method.find({ environment, command }),
+  );
+  const logins = [...found, method.fallback].map((login) => {
+    const field = (name: keyof Login): string | undefined =>
+      String(address.options[name] ?? '') || login[name] || undefined;
+    return JSON.stringify({ user: field('user'), password: field('password'), database: field('database') });
+  });
+  return [...new Set(logins)];
+}
+
+/** The names of the variables that hold a user, a password and a database, separated by `|` if there are several. */
+type LoginVariables = readonly [user: string, password: string, database?: string];
+
+/** Returns a `find` function. A row of variables counts if its user or its password is set. */
+export const fromVariables =
+  (rows: readonly LoginVariables[], defaults: Login = {}): Authentication<unknown>['find'] =>
+  ({ environment }) =>
+    rows.flatMap((row) => {
+      const [user, password, database] = row.map((names = '') =>
+        names
+          .split('|')
+          .map((name) => environment[name])
+          .find(Boolean),
+      );
+      if (user === undefined && password === undefined) return [];
+      return { user: user ?? defaults.user, password, database: database ?? defaults.database };
+    });

@@ -1,0 +1,95 @@
+/** Opens connections to PostgreSQL, and classifies its errors. */
+import type { Client, ClientConfig, DatabaseError, QueryResult } from 'pg';
+import type { StoreAddress } from '../../../src/store-api/definition.ts';
+import { Redirect, Refused } from '../../../src/store-api/failures.ts';
+import { library } from '../library.ts';
+import { authenticate, connectTimeoutMs, fromVariables } from '../login.ts';
+
+export const loadPg: () => Promise<Pick<typeof import('pg'), 'Client'>> = library('pg', () => import('pg'));
+
+export const codeOf = (error: unknown): string => String((error as Partial<DatabaseError>).code);
+
+async function open(config: ClientConfig): Promise<Client> {
+  const connection = new (await loadPg()).Client({ ...config, connectionTimeoutMillis: connectTimeoutMs });
+  // Ignore error events, since each failed call also rejects.
+  connection.on('error', () => {});
+  try {
+    await connection.connect();
+    return connection;
+  } catch (error) {
+    connection.connection.stream.destroy();
+    throw error;
+  }
+}
+
+const superuser = { user: 'postgres', database: 'postgres' };
+
+export const connect: (address: StoreAddress) => Promise<Client> = authenticate({
+  find(settings) {
+    const { POSTGRES_USER: owner = 'postgres' } = settings.environment;
+    return [
+      // The official image names the database after its user. Bitnami's images accept both prefixes.
+      ...fromVariables([['POSTGRES_USER', 'POSTGRES_PASSWORD', 'POSTGRES_DB']], { ...superuser, database: owner })(
+        settings,
+      ),
+      ...fromVariables(
+        [
+          ['PATRONI_SUPERUSER_USERNAME', 'PATRONI_SUPERUSER_PASSWORD'],
+          ['PGUSER_SUPERUSER', 'PGPASSWORD_SUPERUSER'],
+          ['', 'POSTGRESQL_POSTGRES_PASSWORD|POSTGRES_POSTGRES_PASSWORD|POSTGRESQL_ADMIN_PASSWORD'],
+          [
+            'POSTGRESQL_USERNAME|POSTGRESQL_USER|POSTGRES_USERNAME',
+            'POSTGRESQL_PASSWORD|POSTGRES_PASSWORD',
+            'POSTGRESQL_DATABASE|POSTGRES_DATABASE',
+          ],
+          ['PGPOOL_POSTGRES_USERNAME', 'PGPOOL_POSTGRES_PASSWORD'],
+          ['PGUSER', 'PGPASSWORD', 'PGDATABASE'],
+        ],
+        superuser,
+      )(settings),
+      // Spilo has a default password, and always needs a SCOPE or a configuration store.
+      ...(Object.keys(settings.environment).some((name) => /^(?:SCOPE|SPILO_\w+|ETCD3?_HOSTS?)$/.test(name))
+        ? [{ ...superuser, password: 'zalando' }]
+        : []),
+    ];
+  },
+  fallback: superuser,
+  open: (login, { host, port }) =>
+    open({ host, port, ...login }).catch((error: unknown) => {
+      // Like sslmode=allow in libpq: use TLS if the server rejects a connection without it.
+      if (codeOf(error) !== '28000' || !/no encryption|SSL off/.test(String(error))) throw error;
+      return open({ host, port, ...login, ssl: { rejectUnauthorized: false } }).catch((second: unknown) => {
+        throw codeOf(second).startsWith('28') ? second : error;
+      });
+    }),
+  // Class 28 is invalid authorization, and 3D000 an unknown database. The library itself reports a missing password.
+  isDenied: (error) => /^(?:28|3D000)/.test(codeOf(error)) || String(error).includes('client password must be'),
+});
+
+/** A serialization failure, a deadlock, a lock timeout and a missing table. Each of them aborts the transaction. */
+const aborted = ['40001', '40P01', '55P03', '42P01'];
+const readOnly = '25006';
+
+/** Runs a statement, and throws `Refused` if it definitely had no effect. */
+export async function execute(connection: Client, text: string, values: readonly unknown[] = []): Promise<QueryResult> {
+  // If the wait for a synchronous standby is canceled, the server reports success, and only warns that the commit may
+  // not be replicated. A failover can still undo it.
+  let warning: string | undefined;
+  const listen = ({ routine, message }: Pick<DatabaseError, 'routine'> & { message: string | undefined }): void => {
+    if (routine === 'SyncRepWaitForLSN') warning = message;
+  };
+  connection.on('notice', listen);
+  try {
+    const result = await connection.query(text, [...values]);
+    if (warning !== undefined) throw new Error(warning);
+    return result;
+  } catch (error) {
+    const { message } = error as Error;
+    if (codeOf(error) === readOnly) throw new Redirect(message);
+    throw warning === undefined && aborted.includes(codeOf(error))
+      ? Object.assign(new Refused(message), { code: codeOf(error) })
+      : error;
+  } finally {
+    connection.off('notice', listen);
+  }
+}

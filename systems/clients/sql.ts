@@ -1,0 +1,51 @@
+/** The parts that the SQL clients share. */
+import { messageOf } from '../../src/core/errors.ts';
+import type { Json } from '../../src/core/json.ts';
+import type { TransactionPart } from '../../src/protocol/transactions.ts';
+import type { DescribedOption, StoreAddress } from '../../src/store-api/definition.ts';
+import { Refused, isRefused } from '../../src/store-api/failures.ts';
+
+export const tableOf = ({ run }: StoreAddress): string => `harness_${run}`;
+
+export const levelOption: DescribedOption = {
+  value: 'auto',
+  choices: ['auto', 'serializable', 'repeatable read', 'read committed'],
+  summary: 'Isolation level of transactions. auto is the weakest level that provides the claim.',
+};
+
+/** Returns the isolation level for transactions. Only serializable provides `repeatable-read`, which forbids write skew. */
+export function isolationLevel({ options: { level = 'auto' }, claims = [] }: StoreAddress): string {
+  if (level !== 'auto') return String(level);
+  const isClaimed = (models: RegExp): boolean => claims.some((claim) => models.test(claim));
+  if (isClaimed(/serializable|repeatable-read/)) return 'serializable';
+  if (isClaimed(/snapshot|read-atomic/)) return 'repeatable read';
+  return isClaimed(/^read-(?:un)?committed$/) ? 'read committed' : 'serializable';
+}
+
+interface Session {
+  begin(): Promise<unknown>;
+  query(statement: 'commit' | 'rollback'): Promise<unknown>;
+  read(key: string): Promise<Json>;
+  write(key: string, value: Json): Promise<unknown>;
+  append(key: string, element: Json): Promise<unknown>;
+}
+
+/** Runs a transaction. A failure before the commit is definite once the rollback has succeeded. */
+export async function transact(
+  session: Session,
+  parts: readonly TransactionPart[],
+): Promise<readonly (readonly Json[])[]> {
+  const done: Json[][] = [];
+  try {
+    await session.begin();
+    for (const [f, key, value] of parts) {
+      if (f !== 'read') await session[f](key, value);
+      done.push([f, key, f === 'read' ? await session.read(key) : value]);
+    }
+  } catch (error) {
+    await session.query('rollback');
+    throw isRefused(error) ? error : new Refused(messageOf(error));
+  }
+  await session.query('commit');
+  return done;
+}
