@@ -5,7 +5,7 @@ import { formatDuration, formatTime } from '../src/core/time-format.ts';
 import { capitalize, formatCount, pluralize } from '../src/core/format.ts';
 import type { ReportFiles, Reporter } from '../src/report/reporter.ts';
 import type { Incident } from '../src/report/incident.ts';
-import { coverageLabel, modelNoun } from '../src/report/labels.ts';
+import { coverageLabel, modelNoun, describeTiming } from '../src/report/labels.ts';
 import type { ModelReport, RunReport } from '../src/report/run-report.ts';
 import { describeClockError, formatOffsets } from './clock-error.ts';
 import { describeContext, describeFailure, findCause } from './failure-summary.ts';
@@ -304,7 +304,7 @@ function replicaLines(run: RunReport): readonly string[] {
   ];
 }
 
-function operationLines({ plan, counts, functions, durations, leaderChanges }: RunReport): readonly string[] {
+function operationLines({ plan, counts, functions, durations, timing, leaderChanges }: RunReport): readonly string[] {
   const split = `${formatCount(counts.ok)} ok, ${formatCount(counts.fail)} fail, ${formatCount(counts.info)} info`;
   const each = functions
     .map(({ f, operations, ok }) => `${sanitize(f)} ${formatCount(ok)} of ${formatCount(operations)} ok`)
@@ -315,6 +315,7 @@ function operationLines({ plan, counts, functions, durations, leaderChanges }: R
     `${formatCount(counts.operations)} total: ${split}; ${formatCount(counts.okDuringFaults)} ok during faults`,
     ...(each === '' ? [] : [each]),
     took,
+    ...(timing === undefined ? [] : [`store timing: ${describeTiming(timing)}`]),
   ];
 }
 

@@ -5,6 +5,7 @@ import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts'
 import type { RunReport } from '../../src/report/run-report.ts';
 import { formatAvailability, formatRequirement } from '../wording.ts';
 import { type Content, type Markup, html } from './markup.ts';
+import { describeTiming } from '../../src/report/labels.ts';
 
 export function facts(run: RunReport): Markup {
   const { plan, counts, durations, faults, coverage, versions, leaderChanges, trace } = run;
@@ -25,6 +26,13 @@ export function facts(run: RunReport): Markup {
     ${fact('Coverage', `${met} of ${coverage.length} met`, 'requirements for a conclusive run')}
     ${fact('Leader changes', leaderChanges === null ? '–' : formatCount(leaderChanges), trace === null ? '' : `trace ${trace.hash.slice(0, 12)} of ${pluralize(trace.events, 'event')}`)}
     ${messageFacts(run)} ${availabilityFact(run)} ${binariesFact(run)}
+    ${
+      run.timing !== undefined &&
+      html`<div class="wide">
+        <dt>Timing of the store</dt>
+        <dd>${describeTiming(run.timing)}</dd>
+      </div>`
+    }
     ${
       plan.bugDefaults !== undefined &&
       html`<div class="wide">

@@ -26,6 +26,7 @@ type Input<Value> =
   : Value extends TimeBudget ? number | string
   : Value extends Shard ? `${number}/${number}`
   : Value extends FaultPattern ? string
+  : 'failover' extends keyof Value ? string
   : string extends keyof Value ? string | Partial<Settings>
   : 'unit' extends keyof Value ? number | string
   : 'isPath' extends keyof Value ? Path

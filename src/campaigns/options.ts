@@ -6,6 +6,7 @@ import type { NemesisList } from '../core/nemesis-list.ts';
 import type { Bytes, Optional, Path, Seconds } from '../core/option-values.ts';
 import type { Settings } from '../core/settings.ts';
 import type { Shard } from '../report/run-summary.ts';
+import type { Timing } from '../protocol/store-timing.ts';
 
 export const environmentNames = ['docker', 'local', 'attached', 'sim'] as const;
 
@@ -69,6 +70,8 @@ export type RunOptions = StoreOption &
     attemptTimeout: Seconds;
     /** The time before a client gives up on an operation. */
     operationTimeout: Seconds;
+    /** How slow a store is, such as `failover=30s,restart=20s`. Default: the run measures it. */
+    timing: Timing;
     nodeCount: number;
     /** The simulated network conditions, such as `{ delay: '1-20', loss: 0.01 }`. */
     network: Settings;

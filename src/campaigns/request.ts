@@ -55,6 +55,7 @@ export function buildSharedRequest(options: TestOptions, source: Source | undefi
     nemesisInterval: options.nemesisInterval,
     attemptTimeout: options.attemptTimeout,
     operationTimeout: options.operationTimeout,
+    timing: options.timing,
     recoveryTime: options.recoveryTime,
     nodeCount: (nodes ?? nodeNames)?.length ?? nodeCount,
     concurrency: options.concurrency?.toString(),

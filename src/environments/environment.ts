@@ -12,6 +12,7 @@ import type { SystemOptions } from '../protocol/protocol.ts';
 import type { Bug, System } from '../protocol/system.ts';
 import type { ClientId, MessageCounters, RequestBody, ResponseBody } from '../protocol/wire.ts';
 import type { FaultKind, Faults, FaultVariant } from './faults.ts';
+import type { StoreTiming } from '../protocol/store-timing.ts';
 
 export type EnvironmentName = 'sim' | 'local' | 'docker' | 'attached';
 
@@ -76,6 +77,8 @@ export interface Deployment {
   readonly bug: Bug | null;
   readonly nodes: readonly NodeId[];
   readonly seed: number;
+  /** The timing of a store. The cluster provides it as `world.timing`. */
+  readonly timing?: StoreTiming | undefined;
   /** Number of concurrent clients. The environment checks that it can open enough connections for them. */
   readonly clients?: number;
   /**
@@ -295,6 +298,8 @@ export interface Suspicion {
 
 /** The control node's clock and connections. Operations are timed only by this monotonic clock. */
 export interface World {
+  /** The timing of a store, which sets the timeouts of the requests to its nodes. */
+  readonly timing?: StoreTiming | undefined;
   now(): Instant;
   /**
    * Calls `fire` after `delay`. Set `isCounted` for a client's timer, so that it counts as a cluster event in

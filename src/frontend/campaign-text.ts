@@ -13,6 +13,8 @@ import { formatDuration } from '../core/time-format.ts';
 import type { RunReport } from '../report/run-report.ts';
 import type { ShrunkSummary } from '../report/run-summary.ts';
 import type { FinishedRun } from '../run/run.ts';
+import { withoutDrawnAdvice } from '../campaigns/explore/drawn-advice.ts';
+import { moreTimeAdvice } from '../run/judge/timing-report.ts';
 
 const maxReasons = 5;
 const maxSymptoms = 20;
@@ -336,7 +338,7 @@ export const savedFailures = (
         ? isStall
           ? warnings
           : []
-        : [...report.outcome.reasons.slice(0, 2), ...warnings];
+        : [...listProblems(report).slice(0, 2).map(withoutDrawnAdvice), ...warnings];
       const shown = (index === 0 ? shrunkReport : undefined) ?? report;
       // A seed also fails if it does not repeat, and its saved run then does not show why.
       const showsFailure = shown.outcome.exitCode === 1 && !isNondeterministic(result);
@@ -344,3 +346,6 @@ export const savedFailures = (
       return [[result.seed, { path: folder.path, cause: null, explanation, ...(index === 0 && { details, shrunk }) }]];
     }),
   );
+
+const listProblems = ({ outcome }: RunReport): readonly string[] =>
+  outcome.reasons.filter((reason) => !reason.startsWith(moreTimeAdvice));

@@ -48,6 +48,21 @@ export function largestConnectedGroup(active: readonly Fault[], nodes: readonly 
 }
 
 /**
+ * Whether the faults leave a connected majority of the cluster, and of each role that can lose a node. A failover may need
+ * any of them, as Patroni needs a majority of its etcd nodes.
+ */
+export function keepsMajorities(
+  active: readonly Fault[],
+  nodes: readonly NodeId[],
+  roles: readonly (readonly NodeId[])[],
+): boolean {
+  const connected = largestConnectedGroup(active, nodes);
+  return [nodes, ...roles.filter(({ length }) => length >= 3)].every(
+    (members) => 2 * members.filter((node) => connected.includes(node)).length > members.length,
+  );
+}
+
+/**
  * Whether the corrupted nodes are a minority of each set of replicas that has one of them. With `changesMembers`, that
  * must also hold while an intact node is removed.
  */

@@ -125,6 +125,8 @@ export interface RunReport {
   readonly findings: readonly FindingReport[];
   /** The duration of each stage in seconds. */
   readonly durations: { readonly setup: number; readonly run: number; readonly check: number };
+  /** A store's times in seconds, given or measured. `failover` is null if no node took over. */
+  readonly timing?: { readonly [name in 'start' | 'latency' | 'failover' | 'restart']?: number | null };
   readonly leaderChanges: number | null;
   readonly trace: { readonly events: number; readonly hash: string } | null;
   /** Other files of the run, with paths relative to its folder. */

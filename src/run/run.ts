@@ -40,6 +40,9 @@ import {
   messagesFile,
   readMessages,
 } from './explain/trace/message-trace.ts';
+import { StoreTiming } from '../protocol/store-timing.ts';
+import { givenTiming } from './plan/timing.ts';
+import { asMeasured } from './judge/timing-report.ts';
 
 export interface RunSettings {
   readonly test: Test;
@@ -106,9 +109,9 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
   let versions: RunReport['versions'] = { harness: version, node: process.versions.node };
   const startedAt = started.toISOString();
   const planned = runName(settings.test.plan);
-  const formatPlan = ({ plan }: Test): string =>
+  const formatPlan = (test: Test): string =>
     formatStoredPlan(
-      { schema: 1, startedAt, versions, command, plan },
+      { schema: 1, startedAt, versions, command: commandOf({ ...settings, test }), plan: test.plan },
       join(resultsFolder ?? '', planned, formatFolderTime(started)),
     );
   let folder = resultsFolder === null ? null : (settings.folder ?? savePlan(resultsFolder, settings));
@@ -311,6 +314,7 @@ function toDeployment(planned: Test, folder: RunFolder | null, choices: Choices 
     bug,
     nodes: plan.nodes,
     seed: simulationSeed(plan),
+    timing: system.kind === 'service' ? new StoreTiming(givenTiming(planned)) : undefined,
     clients: plan.concurrency,
     hasPartitions: planned.selections.some(({ nemesis }) =>
       nemesis.needs.some((kind) => kind === 'partition' || kind === 'packets'),
@@ -389,7 +393,7 @@ async function record(
         ]),
       });
     return {
-      test,
+      test: asMeasured(test, marksOf(journal.events)),
       events: journal.events,
       setup,
       messages: cluster.messages?.(),

@@ -55,10 +55,10 @@ export const unsavedRun: Pick<RunSettings, 'resultsFolder' | 'version' | 'progra
 };
 
 /** Plans the calibration run. Its seed is fixed, so that all shards of a campaign get the same result. */
-export function planCalibration(setup: Setup, nodeCount: number): Test {
-  const { system, source, workload, set } = setup.request;
+export function planCalibration(setup: Setup, nodeCount: number, timeLimit = 60): Test {
+  const { system, source, workload, set, claim } = setup.request;
   return planTest(
-    { ...setup, request: { system, source, workload, set, seed: 1, nodeCount, rate: 2, timeLimit: 60 } },
+    { ...setup, request: { system, source, workload, set, claim, seed: 1, nodeCount, rate: 2, timeLimit } },
     1,
   );
 }
@@ -193,7 +193,9 @@ class ElectionTimer {
     this.#highestTerm = term ?? this.#highestTerm;
     // If the system reports no terms, stop after one failover. A deposed leader that still considers itself the leader
     // would otherwise count as newly elected.
-    if (this.durations.length > (term === undefined ? 1 : isolations)) return this.#end();
+    // A slow failover is not repeated either, because that would cost too much CPU time.
+    const isLast = term === undefined || now - this.#since > milliseconds(timeoutLimits.max);
+    if (this.durations.length > (isLast ? 1 : isolations)) return this.#end();
     this.#isolate(node);
   }
 

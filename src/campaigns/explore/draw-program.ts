@@ -20,6 +20,7 @@ import { type Search, type SearchPolicy, searches } from './searches.ts';
 import { drawLongFaultNemeses } from './swarm.ts';
 import type { Settings } from '../../core/settings.ts';
 import { type NemesisList, namesVariant, withoutVariant } from '../../core/nemesis-list.ts';
+import { defaultsForSystem } from '../../run/plan/timing.ts';
 
 /** The choices that depend on the kind of system and on the workload's claim. */
 interface Style {
@@ -127,7 +128,8 @@ export function drawProgramRun(
   const rate = rounded((load * logUniform(6, 15, random.fork('rate'))) / Math.min(pace, 2));
   // Some wrong results come only after a failover, so the clients of a program wait for several.
   const isPatient = Boolean(turn) && style !== store;
-  const wait = rounded(Math.max(1, (isPatient ? 8 : 1) * pace));
+  const { attemptTimeout } = defaultsForSystem(widest.system, widest.plan);
+  const wait = Math.max(attemptTimeout, rounded((isPatient ? 8 : 1) * pace));
   const operationTimeout = base.operationTimeout ?? Math.max(base.attemptTimeout ?? 0, wait);
   const drawKeys = style === store && faults.quorumChurn === undefined ? drawStoreKeys : drawChurnKeys;
   const keys = new Map(drawKeys(widest, random.fork('keys')));
@@ -140,7 +142,7 @@ export function drawProgramRun(
     nodeCount,
     rate: base.rate ?? (style === store ? Math.min(maxStoreRate, rate) : rate),
     concurrency: base.concurrency ?? (isPatient ? '24n' : turn ? '8n' : '3n'),
-    attemptTimeout: base.attemptTimeout ?? Math.min(1, operationTimeout),
+    attemptTimeout: base.attemptTimeout ?? Math.min(attemptTimeout, operationTimeout),
     operationTimeout,
     // Neither a program nor a store claims a recovery time, so a liveness phase needs `drawLiveness`.
     liveness: false,

@@ -2,6 +2,7 @@
 import { type BatchReport, batchReport } from '../seeds/batch.ts';
 import type { SeedResult } from '../seeds/seed-result.ts';
 import type { Counts, InconclusiveReason, SeedTotals } from '../seeds/seed-totals.ts';
+import { withoutDrawnAdvice } from './drawn-advice.ts';
 
 export interface Exploration extends BatchReport {
   /** The first failures, in seed order. Without --keep-going there is at most one. */
@@ -26,10 +27,11 @@ export interface Exploration extends BatchReport {
  * small exploration may not draw every nemesis.
  */
 export function judgeExploration(totals: SeedTotals, requested: number): Exploration {
-  const { nemeses, failures, provenVariants, compared, doubts } = totals;
+  const { nemeses, failures, provenVariants, compared } = totals;
+  const doubts = totals.doubts.map((doubt) => ({ ...doubt, reason: withoutDrawnAdvice(doubt.reason) }));
   const inputs = sorted(totals.inputs);
   return {
-    ...batchReport(totals, requested, nemeses.toSorted()),
+    ...batchReport({ ...totals, doubts }, requested, nemeses.toSorted()),
     failures,
     provenVariants: sorted(provenVariants),
     inputs,

@@ -20,7 +20,7 @@ import { buildRequest, requireClaim, requireSafeSeeds } from '../request.ts';
 import { type Setup, planTest } from '../run-test.ts';
 import { type CampaignResult, type Campaign, runCampaign } from '../seeds/campaign.ts';
 import { selectExamples } from '../seeds/failure-groups.ts';
-import { type Seeds, isOnlyExit, pastExits } from '../seeds/run-seeds.ts';
+import { type Seeds, isFutile, isOnlyExit, pastExits } from '../seeds/run-seeds.ts';
 import { SeedPool } from '../seeds/seed-pool.ts';
 import { type SeedResult, isFailing } from '../seeds/seed-result.ts';
 import type { SeedTotals } from '../seeds/seed-totals.ts';
@@ -161,6 +161,7 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
     count: preparation?.neverWorked === undefined ? range.count : 0,
     keepGoing: options.keepGoing === true,
     looksPastExits: preparation?.looksPastExits === true,
+    stopsIfFutile: search.kind.stopsIfFutile && options.keepGoing !== true,
     isOutOfTime,
   };
   const isCutShort = ({ count }: SeedTotals): boolean => signal.aborted && count < seeds.count;
@@ -175,7 +176,10 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
       firstOfKind[result.kind] ??= result;
       explainExit(result);
     },
-    judge: (totals) => judgeSeeds(search, totals, isCutShort(totals)),
+    judge: (totals) =>
+      seeds.stopsIfFutile === true && isFutile(totals) && totals.count < seeds.count
+        ? judgeFutile(totals, preparation)
+        : judgeSeeds(search, totals, isCutShort(totals)),
     onVerdict: (report, seconds) => {
       ({ cpuSeconds } = pool);
       emit({ type: 'judged', report, seconds, testFor: planSeed(search) });
@@ -217,6 +221,16 @@ function explainFirstExit(seeds: Seeds, observer: Observer): (result: SeedResult
       `Seed ${result.seed}: ${result.headline} That ends a run early, so up to ${pluralize(left, 'more seed')} will be checked for a violation (Ctrl-C skips this).`,
     );
   };
+}
+
+function judgeFutile(totals: SeedTotals, preparation: Preparation | undefined): Exploration {
+  const exploration = judgeExploration(totals, totals.count);
+  const headline = `The search stopped, because its first ${totals.count} seeds were all inconclusive for the same reason.`;
+  const reasons = [
+    ...exploration.doubts.map(({ first, reason }) => `Seed ${first}: ${reason}`),
+    [preparation?.moreTime ?? [], 'To run all seeds anyway, add --keep-going.'].flat().join(' '),
+  ];
+  return { ...exploration, outcome: { kind: 'inconclusive', exitCode: 2, headline, reasons } };
 }
 
 function judgeSeeds({ options, range, preparation }: Search, totals: SeedTotals, isCutShort: boolean): Exploration {

@@ -16,6 +16,8 @@ export interface Kind {
   readonly measuresNemeses: boolean;
   /** Whether a search keeps the configured node count, because the system may not work with any other. */
   readonly keepsNodeCount: boolean;
+  /** Whether a search stops if its first seeds are all inconclusive for one reason. Worthwhile if seeds are slow. */
+  readonly stopsIfFutile: boolean;
   /** Whether a search without failures saves an undecided seed, for its logs. */
   readonly savesUndecidedSeed: boolean;
   /** Whether a search runs its first seed and every failure twice, because the simulation may not repeat them. */
@@ -48,6 +50,8 @@ export interface Preparation {
   readonly measured: Calibration;
   /** What was derived from the measurement. */
   readonly remarks: readonly Remark[];
+  /** How to give the system more time, if its seeds are inconclusive. */
+  readonly moreTime?: string;
   readonly addedNemeses?: readonly string[];
   /** Whether a seed in which a node exits leaves open if there is a violation too. */
   readonly looksPastExits?: boolean;

@@ -35,6 +35,7 @@ export const program: Kind = {
   prepareSearch,
   measuresNemeses: true,
   keepsNodeCount: false,
+  stopsIfFutile: false,
   savesUndecidedSeed: false,
   checksRepeats: true,
   shrinking: {

@@ -7,6 +7,7 @@ export const protocol: Kind = {
   prepareSearch: null,
   measuresNemeses: false,
   keepsNodeCount: false,
+  stopsIfFutile: false,
   savesUndecidedSeed: false,
   checksRepeats: false,
   shrinking: {

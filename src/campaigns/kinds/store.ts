@@ -1,19 +1,29 @@
 /** A store runs under the supervisor. Its messages are opaque, and it may take long to start and to fail over. */
 import { StartupError, UnsupportedError } from '../../core/errors.ts';
-import { seconds } from '../../core/time.ts';
+import { inMilliseconds, inSeconds, milliseconds, seconds } from '../../core/time.ts';
 import type { Test } from '../../run/plan/plan.ts';
-import { describeTimeout, estimate, observeElections, planCalibration } from '../explore/calibration.ts';
+import {
+  type Calibration,
+  describeTimeout,
+  estimate,
+  observeElections,
+  planCalibration,
+  timeoutLimits,
+} from '../explore/calibration.ts';
 import { describeRecoveryTime } from '../explore/draw-liveness.ts';
 import type { SearchPolicy } from '../explore/searches.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { type Setup, savingSettings } from '../run-test.ts';
 import type { Kind, Preparation } from './kind.ts';
+import { deadlinesOf, maxFailoverWait, minCallTimeout, roundTime } from '../../protocol/store-timing.ts';
+import { formatTiming, givenTiming } from '../../run/plan/timing.ts';
 
 export const store: Kind = {
   seeds: { explore: 100, matrix: 3 },
   prepareSearch,
   measuresNemeses: false,
   keepsNodeCount: true,
+  stopsIfFutile: true,
   savesUndecidedSeed: true,
   checksRepeats: true,
   shrinking: {
@@ -28,32 +38,53 @@ export const store: Kind = {
     `DIFFERENT from the recorded run. Either ${script === undefined ? '' : 'the script, '}a library or another file that the store uses has changed, or the simulation cannot repeat this store exactly.`,
 };
 
-/** Stores are tuned for real networks, and some take several timeouts to fail over. */
-const maxFailoverTime = seconds(20);
-
 async function prepareSearch(setup: Setup, policy: SearchPolicy, signal: AbortSignal): Promise<Preparation> {
   // Keep the node count that a store defines, for example through its roles, because it may not work with any other.
   const nodeCount = setup.request.nodeCount ?? setup.catalogue.systems[setup.request.system]?.nodeCount;
-  const request = { ...setup.request, nodeCount };
-  const completed = (): Test => planCalibration(setup, nodeCount ?? 3);
+  const completed = (): Test => planCalibration(setup, nodeCount ?? 3, 60 + inSeconds(maxFailoverWait));
   const test = completed();
-  const whyNoFailover = explainNoFailover(test);
+  const { failover: given } = givenTiming({ ...test, plan: { ...test.plan, timing: setup.request.timing } });
+  const whyNoFailover = given === null ? 'the store has no failover' : explainNoFailover(test);
   using grace = new GracePeriod(signal, test.system);
   const settings = { test, completed, environment: grace.cuttingOff, signal };
-  const method = { maxWait: whyNoFailover === null ? maxFailoverTime : seconds(0), skipsStartup: true };
+  const method = { maxWait: whyNoFailover === null ? maxFailoverWait : seconds(0), skipsStartup: true };
   const observed = await observeElections(settings, method).catch((error: unknown) => {
     if (!(error instanceof StartupError || error instanceof UnsupportedError)) throw error;
     // Repeat the failed run to save its logs.
     return observeElections({ ...savingSettings(setup), ...settings }, method);
   });
-  const measured = estimate(observed);
-  const source =
-    measured.evidence === 'elections'
+  const estimated = estimate(observed);
+  // The estimate is limited to what suits a node program.
+  const slow = observed.elections.slice(1).find((time) => time > milliseconds(timeoutLimits.max));
+  const failover = given ?? (slow === undefined ? undefined : roundTime(slow));
+  const measured: Calibration =
+    failover === undefined ? estimated : { ...estimated, timeout: inMilliseconds(failover), evidence: 'elections' };
+  const timing = {
+    ...(measured.latency > 0 && { latency: roundTime(milliseconds(measured.latency)) }),
+    ...(measured.evidence === 'elections' && !given && { failover: milliseconds(measured.timeout) }),
+  };
+  const isNeeded = deadlinesOf(timing).outage > deadlinesOf({}).outage || deadlinesOf(timing).call > minCallTimeout;
+  const request = {
+    ...setup.request,
+    nodeCount,
+    timing: isNeeded ? { ...timing, ...setup.request.timing } : setup.request.timing,
+  };
+  const source = given
+    ? 'the failover time that you gave'
+    : measured.evidence === 'elections'
       ? 'the time of a failover in a calibration run'
       : `a default, because ${whyNoFailover ?? 'a calibration run showed no failover'}`;
   const text = `Timeout of the store: ${measured.timeout} ms, ${source}. To change it, use --fault-pattern timeout=TIME.`;
-  const timeout = request.faultBursts === undefined ? [describeTimeout(measured, text)] : [];
-  return { request, measured, remarks: [...timeout, ...describeRecoveryTime(request, test, policy, measured)] };
+  const timeout =
+    request.faultBursts === undefined ? [given ? { short: text, long: text } : describeTimeout(measured, text)] : [];
+  const more = formatTiming({ ...request.timing, failover: roundTime(milliseconds(4 * measured.timeout)) });
+  const moreTime = `If the store needs more time, add --timing ${more}.`;
+  return {
+    request,
+    measured,
+    moreTime,
+    remarks: [...timeout, ...describeRecoveryTime(request, test, policy, measured)],
+  };
 }
 
 /** Returns null if a failover of the store can be observed. */

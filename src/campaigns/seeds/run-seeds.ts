@@ -1,6 +1,7 @@
 /** Runs many seeds in parallel and sums their results. */
 import { type SeedResult, isFailing } from './seed-result.ts';
 import { type SeedTotals, mergeTotals, emptyTotals, toTotals } from './seed-totals.ts';
+import { noClaimReason } from '../../run/judge/outcome.ts';
 
 export type RunSeed = (seed: number) => Promise<SeedResult>;
 
@@ -14,6 +15,8 @@ export interface Seeds {
    * program, and may therefore hide a violation. The totals then list other failures first, followed by the first exit.
    */
   readonly looksPastExits?: boolean;
+  /** Whether to stop if the first seeds are all inconclusive for the same reason. */
+  readonly stopsIfFutile?: boolean;
   /** Once it returns true, no further seed starts. The first seed always runs. */
   readonly isOutOfTime?: (() => boolean) | undefined;
 }
@@ -30,6 +33,16 @@ export const isOnlyExit = ({ kind, findings }: SeedResult): boolean =>
 
 const hasLookedPastExits = ({ failures, count, last }: SeedTotals): boolean =>
   failures.length >= Math.max(pastExits.exits, count / 2) || last - (failures[0]?.seed ?? last) >= pastExits.seeds;
+
+/** After this many seeds with the same reason, a search would hardly reach the required share of conclusive seeds. */
+const futileSeeds = 5;
+
+/** Whether the totals are those of the first few seeds, which were all inconclusive for one reason. */
+export const isFutile = ({ count, kinds, doubts }: SeedTotals): boolean =>
+  count === futileSeeds &&
+  kinds.inconclusive === count &&
+  doubts[0]?.seeds === count &&
+  doubts[0].reason !== noClaimReason;
 
 const withFirstExitLast = ({ failures, ...totals }: SeedTotals): SeedTotals => ({
   ...totals,
@@ -80,7 +93,8 @@ export async function runSeeds(
       if (result === null || (hasGap && !isFailing(result))) continue;
       totals = mergeTotals(totals, toTotals(result));
       onResult(result);
-      if (looksPastExits && hasLookedPastExits(totals)) end = due;
+      if ((looksPastExits && hasLookedPastExits(totals)) || (seeds.stopsIfFutile === true && isFutile(totals)))
+        end = due;
     }
     if (due === before) return;
     wake?.();

@@ -41,7 +41,7 @@ export class AttachedCluster implements Cluster {
   readonly #ready = new Set<NodeId>();
 
   constructor(
-    { nodes, options, directory }: Deployment,
+    { nodes, options, directory, timing }: Deployment,
     system: ServiceSystem,
     addresses: readonly NodeAddress[],
     script: FaultScript | null,
@@ -68,6 +68,7 @@ export class AttachedCluster implements Cluster {
         (error) => (this.#usageError ??= error),
         this.nodes,
       ),
+      timing,
     );
     this.#control = new Control(this.world);
     this.#restartHook = new RestartHook(this.world, (node) => this.faults.isAlive(node));

@@ -150,7 +150,7 @@ export class RealCluster implements Cluster {
             deployment.nodes,
           )
         : frameChannels(addressOf);
-    this.world = new RealWorld(realClock(platform.epoch), open);
+    this.world = new RealWorld(realClock(platform.epoch), open, deployment.timing);
     this.#control = new Control(this.world, { inspected: (node, seen) => this.#nodes.get(node)?.logRole(seen) });
     this.#admin = new AdminCalls(this.world);
     this.#restartHook = new RestartHook(this.world, (node) => this.#nodes.get(node)?.isAlive === true);

@@ -2,16 +2,16 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
-import { type Cancel, type Instant, milliseconds } from '../../core/time.ts';
+import { type Cancel, type Instant, inMilliseconds, milliseconds } from '../../core/time.ts';
 import type { Attempt } from '../../protocol/client.ts';
 import type { ServiceNode } from '../../protocol/service.ts';
 import type { ClientId, ErrorBody, MessageCounters, RequestBody, ResponseBody } from '../../protocol/wire.ts';
 import type { ClientConnection, World } from '../environment.ts';
+import { deadlinesOf, retryTimeout } from '../../protocol/store-timing.ts';
 
-/** The default timeout for a response. */
-const timeoutMs = 1_000;
-const changeTimeoutMs = 3_000;
-const hookTimeoutMs = 10_000;
+const unmeasured = deadlinesOf({});
+/** A request that changes something may take this many times as long as a status request. */
+const changeFactor = 3;
 
 /** Called with the result of each inspection, or with null if the node did not respond. */
 type Inspected = (node: NodeId, inspection: Inspection | null) => void;
@@ -35,6 +35,7 @@ export class Control {
   /** The latest message counters of each incarnation of each node. */
   readonly #messages = new Map<string, MessageCounters>();
   #attempts = 0;
+  #firstReadyAt: number | undefined;
 
   constructor(world: World, { purpose, inspected = () => {} }: ControlOptions = {}) {
     this.#world = world;
@@ -75,7 +76,8 @@ export class Control {
 
   /** Resolves if a service node is ready to serve after its first start, and rejects otherwise. */
   async ready(node: NodeId): Promise<void> {
-    await this.#request(node, { type: 'harness/ready' });
+    const waited = this.#world.now() - (this.#firstReadyAt ??= this.#world.now());
+    await this.#request(node, { type: 'harness/ready' }, Math.ceil(inMilliseconds(retryTimeout(waited))));
   }
 
   /** Runs the setup function of a service, which prepares the store for its clients. */
@@ -90,17 +92,19 @@ export class Control {
 
   /** Runs the function that prepares a service node after a restart. */
   async afterRestart(node: NodeId): Promise<void> {
-    await this.#request(node, { type: 'harness/after-restart' }, hookTimeoutMs);
+    await this.#request(node, { type: 'harness/after-restart' }, this.#timeoutMs('hook'));
   }
 
   /** Calls one of a service's admin functions. */
   async admin(node: NodeId, name: string): Promise<void> {
-    await this.#request(node, { type: 'harness/admin', name }, hookTimeoutMs);
+    await this.#request(node, { type: 'harness/admin', name }, this.#timeoutMs('hook'));
   }
 
   /** Returns the version of a service node's program. */
   async version(node: NodeId): Promise<string> {
-    return (await this.#request(node, { type: 'harness/version' }, changeTimeoutMs))['version'] as string;
+    return (await this.#request(node, { type: 'harness/version' }, changeFactor * this.#timeoutMs('poll')))[
+      'version'
+    ] as string;
   }
 
   /** Returns the cluster's members as this service node sees them. */
@@ -116,7 +120,9 @@ export class Control {
   async setMembers(node: NodeId, members: readonly ServiceNode[], all: readonly ServiceNode[]): Promise<void> {
     const lists = { nodes: members as unknown as Json, all: all as unknown as Json };
     const own = new Control(this.#world, { purpose: `members-${++this.#attempts}` });
-    await own.#request(node, { type: 'harness/set-members', ...lists }, changeTimeoutMs).finally(() => own.close());
+    await own
+      .#request(node, { type: 'harness/set-members', ...lists }, changeFactor * this.#timeoutMs('poll'))
+      .finally(() => own.close());
   }
 
   /** Reads the node's local value of the key. Resolves to undefined if the node declines to report a value. */
@@ -147,7 +153,11 @@ export class Control {
     for (const { reject } of this.#pending.values()) reject(new Error('the cluster was shut down'));
   }
 
-  async #request(node: NodeId, body: RequestBody, within: number = timeoutMs): Promise<ResponseBody> {
+  #timeoutMs(name: 'poll' | 'hook'): number {
+    return Math.ceil(inMilliseconds((this.#world.timing?.deadlines ?? unmeasured)[name]));
+  }
+
+  async #request(node: NodeId, body: RequestBody, within: number = this.#timeoutMs('poll')): Promise<ResponseBody> {
     const attempt = ++this.#attempts;
     let cancelTimer: Cancel | undefined;
     try {
@@ -155,7 +165,7 @@ export class Control {
         this.#pending.set(attempt, { resolve, reject });
         const giveUp = (): void => reject(new Error(`${node} did not respond within ${within} ms`));
         cancelTimer = this.#world.after(milliseconds(within), giveUp, true);
-        this.#connection.request(attempt, node, body);
+        this.#connection.request(attempt, node, this.#world.timing === undefined ? body : { ...body, within });
       });
     } finally {
       cancelTimer?.();

@@ -30,11 +30,13 @@ type OpenChannel = (ends: ChannelEnds) => Channel;
  * lazily.
  */
 export class RealWorld implements World {
+  readonly timing: World['timing'];
   readonly #clock: Clock;
   readonly #open: OpenChannel;
   readonly #connections = new Set<ClientConnection>();
 
-  constructor(clock: Clock, open: OpenChannel) {
+  constructor(clock: Clock, open: OpenChannel, timing?: World['timing']) {
+    this.timing = timing;
     this.#clock = clock;
     this.#open = open;
   }

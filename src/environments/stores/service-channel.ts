@@ -22,13 +22,7 @@ import { type RequestBody, type ResponseBody, errorBody } from '../../protocol/w
 import type { Address } from '../os/address.ts';
 import type { Channel, ChannelEnds } from './real-world.ts';
 import { withTimeout } from '../os/timeouts.ts';
-
-/**
- * The minimum timeout for connecting, in milliseconds. A store whose `failoverWithin` is longer gets that time instead.
- */
-const minConnectTimeout = 1_000;
-/** A control request opens a new connection if an earlier request has been pending for this many milliseconds. */
-const responseTimeout = 1_000;
+import { maxCallTimeout, minCallTimeout } from '../../protocol/store-timing.ts';
 
 export const serviceChannels =
   (
@@ -90,7 +84,8 @@ class ServiceChannel implements Channel {
     // Yield to the event loop. Otherwise a client that responds from memory would starve timers and signals.
     await setImmediate();
     if (this.#closed) return;
-    const allowed = body.type.startsWith('harness/') ? responseTimeout : 0;
+    // Control requests overlap, so each states in milliseconds how long a response may take.
+    const allowed = body.type.startsWith('harness/') ? Number(body['within'] ?? inMilliseconds(minCallTimeout)) : 0;
     let opened = this.#usable(allowed);
     const request = { since: performance.now() };
     const pending = this.#pending.add(request);
@@ -136,11 +131,7 @@ class ServiceChannel implements Channel {
 
   async #connect(): Promise<ServiceConnection> {
     const { host, port } = requireTcp(this.#address(this.#ends.node));
-    const { failoverWithin } = this.#system;
-    const connectTimeout = Math.max(
-      minConnectTimeout,
-      failoverWithin === undefined ? 0 : inMilliseconds(failoverWithin),
-    );
+    const connectTimeout = Math.max(maxCallTimeout, this.#system.failoverWithin ?? 0) / 1e6;
     const dialled = this.#system.connect(host, port, this.#place());
     const connection = await withTimeout(connectTimeout, dialled);
     if (connection !== null) return connection;

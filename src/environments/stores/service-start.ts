@@ -54,7 +54,7 @@ export interface ServiceStart {
   /** The nodes that start first, one at a time, before all other nodes. */
   readonly first: readonly string[];
   readonly control: Pick<Control, 'setUp' | 'inspect'>;
-  readonly world: Pick<World, 'now' | 'after'>;
+  readonly world: Pick<World, 'now' | 'after' | 'timing'>;
   /** Starts a node, and resolves when it is ready. */
   readonly startNode: (node: NodeId) => Promise<void>;
   /**
@@ -66,7 +66,8 @@ export interface ServiceStart {
 
 /** Starts the nodes, runs the setup once they are ready, and then waits until each of them reports its status. */
 export async function startService(start: ServiceStart, signal: AbortSignal): Promise<void> {
-  const { system, nodes, first, startNode } = start;
+  const { system, nodes, first, startNode, world } = start;
+  const startedAt = world.now();
   for (const node of first as readonly NodeId[]) {
     if (!nodes.includes(node)) throw unknownName('node in startFirst', node, nodes);
     await startNode(node);
@@ -75,6 +76,7 @@ export async function startService(start: ServiceStart, signal: AbortSignal): Pr
   const early = nodes.filter((node) => system.needsSetUp?.(node) !== true);
   const prepared = Promise.all(early.flatMap((node) => starts.get(node) ?? [])).then(() => setUp(start, early[0]));
   await Promise.all([prepared, ...starts.values()]);
+  world.timing?.record('start', world.now() - startedAt);
   if (system.inspectsAfterSetUp === true) for (const node of nodes) await awaitStatus(start, node, signal);
 }
 

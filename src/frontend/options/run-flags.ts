@@ -35,6 +35,7 @@ import {
   asOptionSets,
   asPlanTime,
   asTimeBudget,
+  asTiming,
   patternSettings,
 } from './run-values.ts';
 import {
@@ -128,6 +129,12 @@ const timeouts = {
   'operation-timeout': withTime('time before a client gives up on an operation (default 5s)'),
 };
 
+const timing = withReader(
+  asTiming,
+  'TIMES',
+  'how slow a store is, as in start=40s,latency=50ms,failover=30s,restart=20s; timeouts, faults and the time limit follow (default: measured, see docs/timing.md)',
+);
+
 const recoverySummary = 'fail if a simulated node program or store still serves nothing this long after healing';
 
 const faultBursts = hidden(patternSettings.timeout, 'TIME');
@@ -154,6 +161,7 @@ const load = inGroup('Load', {
   concurrency: clients('number of clients, such as 10, or 2n for two per node (default 2n)'),
   rate: withNumber('operations per second, across all clients (default 100)'),
   ...timeouts,
+  timing,
 });
 
 const environment = inGroup('Environment', {
@@ -294,6 +302,7 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): FlagsFor
     rate: withNumber(`operations per second, across all clients ${perSeed}`),
     'attempt-timeout': withTime('time before a client retries on another node'),
     'operation-timeout': withTime('time before a client gives up on an operation'),
+    timing,
   }),
   ...inGroup('Environment', {
     env: simulationOnly,

@@ -7,6 +7,8 @@ import { unknownName } from '../../core/suggest.ts';
 import { durationLimits } from '../../run/plan/plan.ts';
 import { type KeepData, keepDataPolicies } from '../../run/results/node-data.ts';
 import { type Reader, asNames, asNumber, asSeconds, asText, asWords } from './values.ts';
+import { seconds as toDuration } from '../../core/time.ts';
+import { type Timing, timingNames } from '../../protocol/store-timing.ts';
 
 /** `harness matrix` joins nemeses with a plus sign, so every command accepts it. */
 export const asNemeses = (given: unknown, flag: string): NemesisList =>
@@ -53,6 +55,24 @@ export function asFaultPattern(given: unknown, flag: string): FaultPattern {
 
 export const patternSettingTwice = (key: string): Error =>
   new UsageError(`The ${key} of --fault-pattern was given twice. Keep one.`);
+
+/** Reads times such as `failover=30s,restart=20s`. */
+export function asTiming(given: unknown, flag: string): Timing {
+  const times = asNames(given, flag).map((setting) => {
+    const [key = '', value] = setting.split(/\s*=\s*(.*)/s);
+    if (value === undefined) throw new UsageError(`--timing takes times such as failover=30s; got "${setting}".`);
+    if (!timingNames.some((name) => name === key)) throw unknownName('time of --timing', key, timingNames);
+    if (key === 'failover' && value === 'none') return [key, null] as const;
+    const time = asSeconds(value, `timing ${key}`);
+    if (time > 0 && time <= 3_600) return [key, toDuration(time)] as const;
+    throw new UsageError(`--timing ${key} must be more than 0 and at most 1h; got "${value}".`);
+  });
+  requireDistinct(
+    flag,
+    times.map(([key]) => key),
+  );
+  return Object.fromEntries(times);
+}
 
 export function asAvailability(given: unknown, flag: string): 'total' | number {
   const text = asText(given, flag);

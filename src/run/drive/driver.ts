@@ -37,8 +37,7 @@ import {
   shouldInspect,
   finalLimit,
   healLimit,
-  quiesceLimit,
-  setupLimit,
+  readyLimit,
   tick,
   tickInterval,
   checkStepBudget,
@@ -49,6 +48,7 @@ import {
 import { agreementLimit, serviceRequirement, recoversWithin, settlesWithin } from './recovery.ts';
 import { type PlayerTargets, ScriptPlayer } from './script-player.ts';
 import { TermWatch } from './term-watch.ts';
+import { TimingWatch } from './timing-watch.ts';
 
 export interface DriveOptions {
   readonly test: Test;
@@ -96,6 +96,8 @@ class Driver {
   readonly #events: EventRecorder;
   readonly #groups = new GroupWatch((mark) => this.#mark(mark));
   readonly #terms: TermWatch;
+  /** Undefined unless the system is a store. */
+  readonly #timing: TimingWatch | undefined;
   /** The member ids that the nodes of a store have reported, by node and id. */
   readonly #members = new Map<string, Mark>();
   readonly #watch: LeaderWatch;
@@ -109,6 +111,7 @@ class Driver {
   #liveness: Liveness | null = null;
   readonly #finish: () => void;
   #phase: Phase = 'setup';
+  #enteredAt: Instant;
   #deadline: Instant;
   readonly #stalls: StallDetector;
   readonly #violations: ViolationWatch;
@@ -145,13 +148,15 @@ class Driver {
     this.#finish = finish;
     this.#stalls = new StallDetector(world.now(), tick);
     this.#violations = new ViolationWatch(test, () => journal.events);
-    this.#deadline = plus(world.now(), setupLimit);
+    this.#timing = cluster.world.timing && new TimingWatch(test, cluster.world.timing);
+    this.#enteredAt = world.now();
+    this.#deadline = plus(world.now(), this.#recoveryLimit);
     this.#events = new EventRecorder(cluster, (mark) => this.#mark(mark));
     this.#terms = new TermWatch(test.system.kind, honestNodes(test), test.system.vocabulary?.term);
     this.#watch = this.#makeWatch();
     this.#player = this.#makePlayer(safe);
     this.#operations = this.#makeOperations(choices);
-    const [schedule, clients] = [createSchedule(test, cluster.nodes), this.#operations];
+    const [schedule, clients] = [createSchedule(test, cluster.nodes, this.#timing), this.#operations];
     const finished = (): void => this.#endMainAfter(seconds(0));
     this.#injector = new FaultInjector({
       schedule,
@@ -183,6 +188,7 @@ class Driver {
     for (const warning of warnings.toSorted((one, other) => one.at - other.at))
       this.#mark({ mark: 'warning', warning });
     for (const member of this.#members.values()) this.#mark(member);
+    if (this.#timing !== undefined) this.#mark(this.#timing.toMark(this.#world.now()));
     const counters = this.#cluster.counters?.() ?? this.#watch.counters;
     if (counters !== null) this.#mark({ mark: 'counters', counters });
     const lag = this.#cluster.fellBehind?.() === true ? { fellBehind: true } : {};
@@ -195,6 +201,11 @@ class Driver {
     this.#journal.flush();
     if (this.#journal.failure !== null)
       this.#mark({ mark: 'note', text: `The saved history is incomplete. ${this.#journal.failure}` });
+  }
+
+  /** How long the cluster may take to become ready, unless it claims a time. */
+  get #recoveryLimit(): Duration {
+    return this.#timing?.deadlines.recovery ?? readyLimit;
   }
 
   #makeWatch(): LeaderWatch {
@@ -215,6 +226,7 @@ class Driver {
       (leader) => this.#mark({ mark: 'leader', ...leader }),
       (node, inspection) => {
         this.#groups.inspected(node, inspection);
+        this.#timing?.inspected(node, inspection);
         const id = inspection?.memberId;
         if (id !== undefined) this.#members.set(`${node} ${id}`, { mark: 'member', node, id });
         this.#terms.inspected(this.#world.now(), node, inspection);
@@ -241,7 +253,9 @@ class Driver {
       choices,
       append: (entry) => this.#violations.note(this.#append(entry), this.#world.now()),
       finding: (text) => this.#addFinding('client', '', this.#world.now(), text),
+      timeouts: this.#timing?.timeouts.bind(this.#timing),
       ended: (operation) => {
+        this.#timing?.ended(this.#world.now(), operation);
         this.#injector.ended(operation);
         this.#liveness?.ended(operation);
         this.#final?.ended(operation);
@@ -259,6 +273,7 @@ class Driver {
     const now = this.#world.now();
     this.#hasStalled ||= mark.mark === 'finding' && mark.kind === 'liveness';
     this.#terms.marked(mark);
+    this.#timing?.marked(now, mark);
     this.#append(markEvent(now, mark));
     return now;
   }
@@ -267,6 +282,7 @@ class Driver {
     // The system cannot recover without its repair messages.
     if (this.#phase === 'main' && this.#test.plan.network.repairLoss !== undefined) this.#cluster.stabilizeNetwork?.();
     this.#phase = phase;
+    this.#enteredAt = this.#world.now();
     this.#deadline = plus(this.#world.now(), limit);
     this.#mark({ mark: 'phase', phase, ...more });
   }
@@ -275,6 +291,7 @@ class Driver {
     this.#extendDeadlines();
     this.#operations.sweep();
     if (shouldInspect(this.#phase, this.#ticks++)) this.#watch.poll();
+    this.#followTiming();
     this.#interrupted ||= this.#events.reportInterruption(this.#signal);
     this.#events.report();
     this.#journal.flush();
@@ -286,6 +303,14 @@ class Driver {
     } else if (capabilitiesOf(this.#test.system).endsAtFinding && this.#cluster.findings().length > 0) this.#end();
     else this.#advance();
     if (this.#phase !== 'end') this.#cancelTick = this.#world.after(tickInterval(this.#phase), () => this.#tick());
+  }
+
+  /** Lengthens the main phase if the store has turned out to be slow. */
+  #followTiming(): void {
+    const now = this.#world.now();
+    this.#timing?.advance(now, () => this.#watch.ready(this.#injector.corrupted).ready);
+    const length = this.#phase === 'main' ? (this.#timing?.mainLength(now) ?? 0) : 0;
+    if (length > this.#test.plan.timeLimit) this.#deadline = plus(this.#enteredAt, length as Duration);
   }
 
   /** Extends the deadlines by the time for which the harness was stalled. The main phase is not extended. */
@@ -328,7 +353,7 @@ class Driver {
         if (this.#interrupted) return this.#heal();
         if (this.#violations.isViolated(this.#world.now())) return this.#heal(true);
         if (!late || this.#player !== null) return;
-        if (!this.#extension.continues(this.#world.now(), this.#journal.events)) this.#startLiveness();
+        if (!this.#extension.continues(this.#world.now(), this.#journal.events, this.#timing)) this.#startLiveness();
         return;
       case 'liveness':
         return this.#checkLiveness();
@@ -373,8 +398,13 @@ class Driver {
       const text = `The cluster did not stabilize within ${formatElapsed(this.#settlesWithin)} in the final phase: ${state.why}.`;
       this.#addFinding('unsettled', '', this.#world.now(), text);
     } else if (isFinding) this.#addFinding('liveness', '', this.#world.now(), `${message}: ${state.why}.`);
-    else if (reportsRoles) this.#mark({ mark: 'note', text: `${message}: ${state.why}.${hint}` });
+    else if (reportsRoles)
+      this.#mark({ mark: 'note', text: `${message}${this.#describeLimit()}: ${state.why}.${hint}` });
     return true;
+  }
+
+  #describeLimit(): string {
+    return this.#timing === undefined ? '' : ` (${formatElapsed(this.#deadline - this.#enteredAt)})`;
   }
 
   #main(): void {
@@ -442,7 +472,7 @@ class Driver {
     const within = recoversWithin(this.#test, this.#cluster);
     this.#mustRecover = within !== null && this.#injector.isHealed;
     this.#settlesWithin = this.#injector.isHealed ? settlesWithin(this.#test, this.#cluster) : null;
-    this.#enter('quiesce', Math.max(within ?? quiesceLimit, this.#settlesWithin ?? 0) as Duration);
+    this.#enter('quiesce', Math.max(within ?? this.#recoveryLimit, this.#settlesWithin ?? 0) as Duration);
     this.#watch.reset();
   }
 
@@ -460,7 +490,7 @@ class Driver {
       corrupted: this.#injector.corrupted,
       done: () => this.#converge(),
     });
-    this.#enter('final', this.#final.limit);
+    this.#enter('final', Math.max(this.#final.limit, this.#recoveryLimit) as Duration);
     this.#final.start();
   }
 
@@ -488,7 +518,7 @@ class Driver {
     if (violation !== null) return this.#fail('liveness', violation);
     // If only retries were left at the timeout, add no note: the coverage check reports the reads that never succeeded.
     if (late && this.#final?.isRetrying !== true)
-      this.#mark({ mark: 'note', text: 'The final reads did not finish in time.' });
+      this.#mark({ mark: 'note', text: `The final reads did not finish in time${this.#describeLimit()}.` });
     this.#deadline = plus(this.#world.now(), finalLimit);
     this.#final?.stop();
   }

@@ -37,6 +37,7 @@ import {
 import { injectedFaults } from '../plan/scheduled-faults.ts';
 import type { Mark } from '../results/marks.ts';
 import type { EndedOperation } from './operations.ts';
+import type { Pacing } from '../schedule/scheduler-context.ts';
 
 export interface FaultInjectorOptions extends Pick<ScheduleEffects, 'finished'> {
   readonly clients: Pick<ScheduleEffects, 'pauseClients' | 'sendRequest'>;
@@ -187,11 +188,13 @@ const toMarkFields = (answer: Result<string> | null): { readonly held: boolean; 
     : { held: answer.ok, text: answer.ok ? answer.value : answer.error };
 
 /** Creates the fault schedule of a test. */
-export function createSchedule(test: Test, nodes: readonly NodeId[]): FaultSchedule {
+export function createSchedule(test: Test, nodes: readonly NodeId[], pacing?: Pacing): FaultSchedule {
   const pattern = activePattern(test.plan);
   if (pattern === 'long')
     return new Schedule({
       ...schedulePlan(test, nodes),
+      pacing,
+      anyVariant: test.plan.nemeses,
       shortFaults: shortFaultOptions(test),
       hasQuietPeriods: needsQuietPeriods(test),
     });

@@ -1,7 +1,7 @@
 /**
- * Decides whether to extend the main phase of a simulation past its time limit, without further faults. The faults may
- * have left too little time for an operation type to succeed, or a disk fault may still be waiting for a write. Without
- * an extension the run would be inconclusive, and virtual time is cheap.
+ * Decides whether to extend the main phase past its time limit, without further faults. The faults may have left too
+ * little time for an operation type to succeed, or a disk fault may still be waiting for a write. Without an extension
+ * the run would be inconclusive. Real time is not as cheap as virtual time, so there a given time limit is final.
  */
 import { type HistoryEvent, operationsIn } from 'knossos-ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
@@ -10,6 +10,9 @@ import { faultLog } from '../judge/fault-log.ts';
 import { type Test, isFaulty } from '../plan/plan.ts';
 import { marksOf } from '../results/marks.ts';
 import type { FaultInjector } from './fault-injector.ts';
+import type { Instant } from '../../core/time.ts';
+import { openTimes } from '../plan/timing.ts';
+import type { TimingWatch } from './timing-watch.ts';
 
 /** The maximum number of checks during an extension. Each check reads the whole history. */
 const maxChecks = 10;
@@ -30,13 +33,17 @@ export class MainExtension {
    * limit, until it returns false. Waiting for operations to succeed at most doubles the time limit; waiting for a disk
    * fault has its own timeout.
    */
-  continues(now: number, events: readonly HistoryEvent[]): boolean {
+  continues(
+    now: Instant,
+    events: readonly HistoryEvent[],
+    timing?: Pick<TimingWatch, 'mainLength' | 'isRecovering'>,
+  ): boolean {
     if (!mayExtend(this.#test)) return false;
     if (now < this.#nextCheckAt) return true;
-    if (!this.#injector.awaitsWrite && (this.#checks >= maxChecks || !needsOperations(this.#test, events)))
-      return false;
+    const isNeeded = (): boolean => timing?.isRecovering(now) === true || needsOperations(this.#test, events);
+    if (!this.#injector.awaitsWrite && (this.#checks >= maxChecks || !isNeeded())) return false;
     if (this.#checks++ === 0) this.#injector.stop(() => {});
-    this.#nextCheckAt = now + this.#test.plan.timeLimit / maxChecks;
+    this.#nextCheckAt = now + (timing?.mainLength(now) ?? this.#test.plan.timeLimit) / maxChecks;
     return true;
   }
 }
@@ -46,7 +53,7 @@ export class MainExtension {
  * protocol runs with short faults: those leave operations enough time, and must be fast.
  */
 const mayExtend = (test: Test): boolean =>
-  test.plan.environment === 'sim' &&
+  (test.plan.environment === 'sim' || openTimes(test).includes('timeLimit')) &&
   isFaulty(test) &&
   test.plan.schedule === undefined &&
   (test.plan.faultBursts === undefined || capabilitiesOf(test.system).isSupervised);

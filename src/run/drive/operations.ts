@@ -28,13 +28,17 @@ export interface OperationsOptions {
   readonly client: (context: ClientContext) => ClientMachine;
   /** The part of the context that all clients share. */
   readonly shared: Omit<ClientContext, 'process' | 'home'>;
+  /** Returns the timeouts of a call. Default: those in `shared`. */
+  readonly timeouts?: ((call: Call, now: Instant) => CallTimeouts) | undefined;
   /** A client counts as hung once its operation has been overdue for more than this many calls of `sweep`. */
   readonly maxLateSweeps: number;
   readonly append: (entry: JournalEntry) => void;
   readonly finding: (text: string) => void;
   /** Called whenever an operation completes. */
-  readonly ended: (ended: EndedOperation) => void;
+  readonly ended: (ended: EndedOperation & { readonly process: ProcessId }) => void;
 }
+
+export type CallTimeouts = Pick<ClientContext, 'attemptTimeout' | 'operationTimeout'>;
 
 export interface EndedOperation {
   readonly home: NodeId;
@@ -48,6 +52,7 @@ export interface EndedOperation {
 interface OpenOperation {
   readonly call: Call;
   readonly invokedAt: Instant;
+  readonly timeouts: CallTimeouts;
   /** The number of sweeps since the operation timed out. */
   late: number;
 }
@@ -65,7 +70,7 @@ const maxLateSweeps = 10;
 export function createOperations(
   { plan, system, workload }: Test,
   nodes: readonly NodeId[],
-  hooks: Pick<OperationsOptions, 'world' | 'choices' | 'append' | 'finding' | 'ended'>,
+  hooks: Pick<OperationsOptions, 'world' | 'choices' | 'append' | 'finding' | 'ended' | 'timeouts'>,
   main?: Generator,
 ): Operations {
   const random = seeded(simulationSeed(plan));
@@ -166,11 +171,10 @@ export class Operations {
   /** Completes the operations of hung clients as `info`. Must be called periodically. */
   sweep(): void {
     const now = this.#options.world.now();
-    const { operationTimeout } = this.#options.shared;
-    const late = [...this.#open].filter((entry) => since(entry[1].invokedAt, now) > operationTimeout);
+    const late = [...this.#open].filter(([, open]) => since(open.invokedAt, now) > open.timeouts.operationTimeout);
     for (const [process, open] of late) {
       if (++open.late <= this.#options.maxLateSweeps) continue;
-      const text = `The client of process ${process} did not complete its ${open.call.f} within the ${inMilliseconds(operationTimeout)} ms timeout.`;
+      const text = `The client of process ${process} did not complete its ${open.call.f} within the ${inMilliseconds(open.timeouts.operationTimeout)} ms timeout.`;
       this.#options.finding(text);
       this.#complete(process, { type: 'info', error: { code: null, text } }, undefined);
     }
@@ -193,7 +197,12 @@ export class Operations {
 
   #invoke(process: ProcessId, call: Call): void {
     const now = this.#options.world.now();
-    this.#open.set(process, { call, invokedAt: now, late: 0 });
+    this.#open.set(process, {
+      call,
+      invokedAt: now,
+      timeouts: this.#options.timeouts?.(call, now) ?? this.#options.shared,
+      late: 0,
+    });
     const { f, key, value } = call;
     if (key !== noKey) this.#keys.add(key);
     this.#options.append({ time: now, process, type: 'invoke', f, key: historyKey(key), value });
@@ -205,7 +214,19 @@ export class Operations {
   #connect(process: ProcessId): ClientProcess {
     const { shared, client, world, choices, finding } = this.#options;
     const random = chosenStream(choices, clientId(process), shared.random.fork(String(process)));
-    const machine = client({ process, home: homeOf(process, shared.nodes), ...shared, random });
+    const timeouts = (): CallTimeouts => this.#open.get(process)?.timeouts ?? shared;
+    const machine = client({
+      ...shared,
+      process,
+      home: homeOf(process, shared.nodes),
+      random,
+      get attemptTimeout() {
+        return timeouts().attemptTimeout;
+      },
+      get operationTimeout() {
+        return timeouts().operationTimeout;
+      },
+    });
     return new ClientProcess(process, machine, world, {
       completed: (outcome, node) => this.#complete(process, outcome, node),
       misbehaved: (text) => finding(`Process ${process}: ${text}`),
@@ -226,6 +247,7 @@ export class Operations {
     this.#options.append(node === undefined ? entry : Object.assign(entry, { node }));
     const home = homeOf(process, this.#options.shared.nodes);
     this.#options.ended({
+      process,
       home,
       call: open.call,
       invokedAt: open.invokedAt,

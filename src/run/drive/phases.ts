@@ -26,11 +26,11 @@ export const tickInterval = (phase: Phase): Duration => (phase === 'setup' ? set
 /** Whether to inspect the nodes on this tick. `count` starts at 0. */
 export const shouldInspect = (phase: Phase, count: number): boolean => phase === 'setup' || count % 2 === 0;
 
-export const setupLimit: Duration = seconds(15);
+/** How long a protocol or a node program may take to become ready, after its start and after healing. */
+export const readyLimit: Duration = seconds(15);
 export const healLimit: Duration = seconds(60);
 /** The minimum recovery deadline. Polling cannot reliably detect a faster recovery. */
 export const minRecoveryLimit: Duration = milliseconds(500);
-export const quiesceLimit: Duration = seconds(15);
 export const finalLimit: Duration = seconds(30);
 
 /**

@@ -14,7 +14,7 @@ import { type FaultCoverageInput, checkFaultCoverage } from './fault-coverage.ts
 import { corruptedIn, overlapsAnyFault } from './fault-log.ts';
 import { GroupHistory } from './group-history.ts';
 import { joinNames } from '../explain/incidents/circumstances.ts';
-import { recoveryTime } from './outage-coverage.ts';
+import { deadlinesOf } from '../../protocol/store-timing.ts';
 
 export interface CoverageInput extends FaultCoverageInput {
   /** The history. It provides the errors of `operations`. */
@@ -62,6 +62,9 @@ const minOkFraction = 0.5;
  * `minOkFraction`.
  */
 const minOkCount = 20;
+
+/** The time that a cluster gets to recover. It allows for a few elections with Maelstrom's timeouts of 2 to 4 s. */
+const recoveryTime = deadlinesOf({}).outage;
 
 type OperationsInput = Pick<
   CoverageInput,

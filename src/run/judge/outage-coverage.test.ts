@@ -22,7 +22,7 @@ function check(
     faults: faults.map((fault) => logged(...fault)),
     main: { from: 0, to: length * 1e9 },
     keepsMajority: false,
-    failover: 0,
+    recovery: 10e9,
     ...more,
   });
   return met ? null : text;
@@ -50,7 +50,7 @@ test('a slow election is no outage, at the start or after a fault', () => {
 });
 
 test('a store gets three times its failover time', () => {
-  expect(check(60, (_f, at) => at > 10 && at < 25, { failover: 6e9 })).toBeNull();
+  expect(check(60, (_f, at) => at > 10 && at < 25, { recovery: 18e9 })).toBeNull();
 });
 
 test('faults that leave a majority working do not excuse an outage for most of the run', () => {
@@ -64,7 +64,7 @@ test('a few calls that time out show an outage, unless a fault may have blocked 
     (at) =>
       ({ f: 'add', key: 'k', input: 1, type: 'info', invokedAt: at * 1e9, completedAt: (at + 5) * 1e9 }) as Operation,
   );
-  const input = { operations, main: { from: 6e9, to: 20e9 }, keepsMajority: false, failover: 0 };
+  const input = { operations, main: { from: 6e9, to: 20e9 }, keepsMajority: false, recovery: 10e9 };
   const fault = logged(6, 15);
   expect([[], [fault]].map((faults) => checkOutages({ ...input, faults }).met)).toEqual([false, true]);
 });

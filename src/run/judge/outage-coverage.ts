@@ -6,7 +6,7 @@
 import { type Operation, effectsOf } from 'knossos-ts';
 import { formatElapsed } from '../../core/time-format.ts';
 import { formatCount } from '../../core/format.ts';
-import { type Duration, seconds } from '../../core/time.ts';
+import { seconds } from '../../core/time.ts';
 import type { CoverageItem } from '../../report/run-report.ts';
 import { isAdminCall } from './admin-coverage.ts';
 import type { LoggedFault } from './fault-log.ts';
@@ -19,8 +19,8 @@ export interface OutageInput {
   readonly main: Span;
   /** Whether the faults always left a working majority. If so, they do not excuse an outage. */
   readonly keepsMajority: boolean;
-  /** The time that the system may take to fail over, in nanoseconds. 0 if it is unknown. */
-  readonly failover: number;
+  /** The time that the cluster gets to recover, in nanoseconds. */
+  readonly recovery: number;
 }
 
 /** A period in which all reads failed, or in which all calls other than reads failed. */
@@ -39,9 +39,6 @@ const minFailures = 20;
  * took at least `minLatency` also count as an outage.
  */
 const hanging = { minCalls: 3, minLatency: seconds(1) };
-
-/** The time that a cluster gets to recover. It allows for a few elections with Maelstrom's timeouts of 2 to 4 s. */
-export const recoveryTime: Duration = seconds(10);
 
 export function checkOutages(input: OutageInput): CoverageItem {
   const name = 'kept serving';
@@ -79,9 +76,8 @@ function hasHung({ failed }: Outage, length: number): boolean {
  * Returns the longest tolerated length of an outage. In a short run, the limit is lower if the outage lasted until the
  * end of the main phase, because nothing then shows that the cluster could recover.
  */
-function maxLength(outage: Outage, { main, keepsMajority, failover }: OutageInput): number {
+function maxLength(outage: Outage, { main, keepsMajority, recovery }: OutageInput): number {
   const total = main.to - main.from;
-  const recovery = Math.max(recoveryTime, 3 * failover);
   const hasEnded = outage.to < main.to;
   if (keepsMajority) return hasEnded ? Infinity : total / 2;
   return hasEnded ? Math.max(recovery, total / 10) : Math.min(recovery, total / 4);

@@ -50,6 +50,8 @@ import { type AfterRefusals, excuseAfterRefusals } from './refusals.ts';
 import { checkConvergence, checkReplicaCoverage, stalenessReport } from './replicas.ts';
 import { checkFixCoverage, checkScriptCoverage, scriptRemarks } from './script-coverage.ts';
 import { findDecider } from './transactions.ts';
+import { deadlinesOf } from '../../protocol/store-timing.ts';
+import { adviseMoreTime, findTiming, reportTiming } from './timing-report.ts';
 
 export interface Recording {
   readonly test: Test;
@@ -126,11 +128,21 @@ export async function analyze(
     ...remarks,
   ];
   const subject = describeTest(test, operations, replicas !== null, isComplete || findings.length > 0);
+  const outcome = judge({
+    ...subject,
+    models,
+    anomaly: findAnomaly(incidents),
+    findings,
+    coverage,
+    notes,
+    refusedCalls,
+  });
   return {
     schema: 1,
     ...identifyRun(recording),
     ...describeRepeat(recording),
-    outcome: judge({ ...subject, models, anomaly: findAnomaly(incidents), findings, coverage, notes, refusedCalls }),
+    outcome: adviseMoreTime(outcome, { ...recording, coverage, operations, marks }),
+    ...reportTiming(test, marks),
     incidents,
     roles,
     ...describeCluster(test, conditions, marks),
@@ -298,8 +310,8 @@ function findCoverage(
   // their nodes, and the liveness phase checks their claimed availability.
   const keepsMajority =
     plan.quorumChurn !== undefined && !capabilitiesOf(system).claimsLiveness && corruptedIn(faults).length === 0;
-  const failover = system.failoverWithin ?? 0;
-  const outages = main === null ? [] : [checkOutages({ operations, faults, main, keepsMajority, failover })];
+  const recovery = deadlinesOf(findTiming(test, marks)).outage;
+  const outages = main === null ? [] : [checkOutages({ operations, faults, main, keepsMajority, recovery })];
   return [...common, ...outages, ...checkByzantineCoverage(byzantineNodes(test), findCounters(marks)?.counters)];
 }
 

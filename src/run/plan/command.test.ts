@@ -6,7 +6,7 @@ import { fakeTest } from '../testing/fake-test.ts';
 import { bugDefaults, identifyPlan, repeatCommand } from './command.ts';
 import type { PlanRequest } from './expand.ts';
 import { splitNetwork } from './network.ts';
-import { defaultsForSystem } from './plan.ts';
+import { defaultsForSystem } from './timing.ts';
 
 /** Parses a command as the shell and the CLI would. No value in these tests contains a space. */
 function requestOf(command: string): PlanRequest {
@@ -133,7 +133,7 @@ it('lists the defaults that a planted bug changed, unless the user replaced them
 it('lengthens the defaults for a client that follows failovers itself', () => {
   const test = fakeTest({});
   const system = { ...test.system, failoverWithin: seconds(6) };
-  expect(defaultsForSystem('local', system)).toMatchObject({
+  expect(defaultsForSystem(system, { environment: 'local' })).toMatchObject({
     attemptTimeout: 6,
     operationTimeout: 6,
     nemesisInterval: 12,

@@ -11,16 +11,19 @@ import { inSeconds } from '../../core/time.ts';
 import type { OptionValues } from '../../generators/workload.ts';
 import { currentFlagName, formatFaultPattern } from '../../core/aliases.ts';
 import type { PlanIdentity } from '../../report/run-report.ts';
-import { type Test, defaultConfigFiles, defaultNodeCount, defaultsForSystem, defaultsOf } from './plan.ts';
+import { type Test, defaultConfigFiles, defaultNodeCount, defaultsOf, type derivableTimes } from './plan.ts';
 import { withFallbacks, workloadFallbacks, workloadOptionsOf } from './options.ts';
 import { activePattern } from './fault-pattern.ts';
 import { formatNetwork } from './network.ts';
 import { defaultNodes } from './nodes.ts';
+import { defaultsForSystem, formatTiming } from './timing.ts';
 
 /** `program` is how the user invokes the harness, such as `./bin/harness`. */
 export function repeatCommand(test: Test, program: string, resultsFolder?: string): string {
   const store = resultsFolder === undefined ? [] : ['--store', quote(resultsFolder)];
-  return [program, 'test', ...planFlags(test), '--seed', test.plan.seed, ...store].join(' ');
+  const { timing, seed } = test.plan;
+  const times = timing === undefined ? [] : ['--timing', formatTiming(timing)];
+  return [program, 'test', ...planFlags(test), ...times, '--seed', seed, ...store].join(' ');
 }
 
 /**
@@ -41,7 +44,10 @@ export function identifyPlan(test: Test): PlanIdentity {
 /** Returns the flags of the repeat command that do not depend on the seed, each with its value. */
 function planFlags(test: Test): readonly string[] {
   const { plan, system, bug } = test;
-  const defaults = defaultsForSystem(plan.environment, system);
+  const defaults = defaultsForSystem(system, plan);
+  // Without its flag, a time would follow the store's measurements.
+  const usualTime = (name: (typeof derivableTimes)[number]): string =>
+    plan.derived?.includes(name) === false ? '' : String(defaults[name]);
   const args = [...systemArgs(plan)];
   const addIfChanged = (flag: string, value: string, fallback: string, ofBug?: string | number): void => {
     const isDefault = value === fallback && value === String(ofBug ?? fallback);
@@ -58,14 +64,14 @@ function planFlags(test: Test): readonly string[] {
   addIfChanged('--concurrency', formatConcurrency(plan.concurrency, plan.nodes.length), defaults.concurrency);
   addIfChanged('--rate', String(plan.rate), String(defaults.rate));
   // With a schedule, the default time limit depends on the schedule file, so always include the flag.
-  addIfChanged('--time-limit', String(inSeconds(plan.timeLimit)), plan.schedule ? '' : String(defaults.timeLimit));
+  addIfChanged('--time-limit', String(inSeconds(plan.timeLimit)), plan.schedule ? '' : usualTime('timeLimit'));
   const interval = String(inSeconds(plan.nemesisInterval));
-  addIfChanged('--nemesis-interval', interval, String(defaults.nemesisInterval), bug?.nemesisInterval);
+  addIfChanged('--nemesis-interval', interval, usualTime('nemesisInterval'), bug?.nemesisInterval);
   addIfChanged('--fault-pattern', describePattern(plan), 'long');
   if (plan.schedule !== undefined) args.push(`--schedule ${quote(plan.schedule.file)}`);
   if (plan.schedule?.matchesRoles === true) args.push('--match-roles');
-  addIfChanged('--attempt-timeout', String(inSeconds(plan.attemptTimeout)), String(defaults.attemptTimeout));
-  addIfChanged('--operation-timeout', String(inSeconds(plan.operationTimeout)), String(defaults.operationTimeout));
+  addIfChanged('--attempt-timeout', String(inSeconds(plan.attemptTimeout)), usualTime('attemptTimeout'));
+  addIfChanged('--operation-timeout', String(inSeconds(plan.operationTimeout)), usualTime('operationTimeout'));
   addIfChanged('--network', formatNetwork(plan.network), '');
   const { memory, cpus } = plan.nodeLimits;
   if (memory !== null) args.push(`--node-memory ${formatMemory(memory)}`);

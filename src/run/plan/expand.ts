@@ -33,12 +33,14 @@ import {
   claimsAbout,
   claimsOf,
   defaultNodeCount,
-  defaultsForSystem,
+  derivableTimes,
   ownClaims,
   rateLimits,
 } from './plan.ts';
 import { validate, validateSchedule } from './validate.ts';
 import { restrictTo, defaultWorkload } from './workload-support.ts';
+import { defaultsForSystem } from './timing.ts';
+import type { Timing } from '../../protocol/store-timing.ts';
 
 /** The command-line options of a run. Undefined fields get their defaults. */
 export interface PlanRequest {
@@ -72,6 +74,7 @@ export interface PlanRequest {
   readonly attemptTimeout?: number | undefined;
   /** In seconds. */
   readonly operationTimeout?: number | undefined;
+  readonly timing?: Timing | undefined;
   readonly seed: number;
   readonly set?: Settings | undefined;
   /** For example `{ delay: '1-20', loss: 0.01 }`. */
@@ -95,7 +98,11 @@ export interface EnvironmentChoice extends EnvironmentFaults {
 /** Fills in the defaults and validates the result. Throws a UsageError if the request cannot be run. */
 export function expand(request: PlanRequest, environment: EnvironmentChoice, catalogue: Catalogue): Test {
   const { system, bug, workload } = findParts(request, catalogue);
-  const defaults = defaultsForSystem(environment.name, system);
+  const defaults = defaultsForSystem(system, {
+    environment: environment.name,
+    timing: request.timing,
+    ...(request.timeLimit === undefined ? {} : { timeLimit: seconds(request.timeLimit) }),
+  });
   const timeLimit = checkDuration('time-limit', request.timeLimit ?? defaults.timeLimit);
   const nodeCount = checkInteger(
     '--node-count',
@@ -151,6 +158,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     ),
     network: parseNetwork(request.network),
     nodeLimits: { memory: null, cpus: null, ...request.nodeLimits },
+    ...readTiming(request, system),
     ...readLiveness(request),
     ...(request.stopsEarly === true ? { stopsEarly: true } : {}),
     ...(claim === undefined ? {} : { claim }),
@@ -160,6 +168,14 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   const test = withFaultPattern(parts, request.faultPattern, includesAll(nemesis));
   validate(test);
   return test;
+}
+
+function readTiming(request: PlanRequest, system: System): Pick<RunPlan, 'timing' | 'derived'> {
+  const { timing } = request;
+  if (system.kind === 'service')
+    return { ...(timing && { timing }), derived: derivableTimes.filter((name) => request[name] === undefined) };
+  if (timing !== undefined) throw new UsageError(`--timing describes a store, but ${system.name} is none. Remove it.`);
+  return {};
 }
 
 const readLiveness = ({ liveness = false, recoveryTime }: PlanRequest): Pick<RunPlan, 'liveness' | 'recoveryTime'> => ({

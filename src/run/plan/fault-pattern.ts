@@ -6,6 +6,8 @@ import { type FaultPattern, canChurn, faultPatterns, hasRealShortFaults } from '
 import { longestTimeout } from './options.ts';
 import { type RunPlan, type Test, isFaulty } from './plan.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import { projectOf } from '../../protocol/system.ts';
+import { givenTiming } from './timing.ts';
 
 const supportsPatterns = ({ plan, system }: Test): boolean =>
   (plan.environment === 'local' || plan.environment === 'docker') && !capabilitiesOf(system).alwaysSimulatesNetwork;
@@ -64,6 +66,8 @@ function defaultPattern(test: Test, isAll: boolean): FaultPattern {
   if (test.plan.faultBursts !== undefined) return 'bursts';
   // Churn chooses its own targets, so it would not inject a named variant.
   if (!isAll || test.plan.nemeses.some((name) => name.includes(':')) || !hasTimeForChurn(test)) return 'long';
+  // Only long faults measure a failover, and churn that is faster than the store would test nothing.
+  if (projectOf(test.system) !== undefined && givenTiming(test).failover === undefined) return 'long';
   return canChurn(test.selections.filter(hasRealShortFaults), test.plan.nodes.length) ? 'churn' : 'long';
 }
 
@@ -92,6 +96,6 @@ export const activePattern = ({ faultPattern = 'long', environment, schedule }: 
  */
 export function realPace({ plan, system }: Test): Duration {
   const timeout = milliseconds(longestTimeout(system.options, plan.systemOptions));
-  const estimate = Math.max(timeout, (system.failoverWithin ?? 0) / 2, plan.nemesisInterval / 5);
+  const estimate = Math.max(timeout, (givenTiming({ plan, system }).failover ?? 0) / 2, plan.nemesisInterval / 5);
   return plan.faultBursts ?? nanoseconds(Math.ceil(estimate));
 }

@@ -4,7 +4,7 @@
  */
 import { groupBy } from '../../core/group-by.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { type Duration, inSeconds, milliseconds } from '../../core/time.ts';
+import { type Duration, milliseconds } from '../../core/time.ts';
 import type { EnvironmentName } from '../../environments/environment.ts';
 import type { OptionValues, Workload, WorkloadPlan } from '../../generators/workload.ts';
 import type { ChurnPreset } from '../schedule/churn/profile.ts';
@@ -17,6 +17,7 @@ import type { Shrinkage } from '../../report/shrinkage.ts';
 import type { Script } from '../script/script.ts';
 import { type PlannedNetwork, maxRoundTrip } from './network.ts';
 import type { NemesisList } from '../../core/nemesis-list.ts';
+import type { Timing } from '../../protocol/store-timing.ts';
 
 /** The configuration files that harness looks for if `--config` is not given, in search order. */
 export const defaultConfigFiles: readonly string[] = ['ts', 'mts', 'js', 'mjs'].map((end) => `harness.config.${end}`);
@@ -95,6 +96,10 @@ export interface RunPlan {
   readonly seed: number;
   readonly attemptTimeout: Duration;
   readonly operationTimeout: Duration;
+  /** `--timing`: the times of a store that the run does not measure. */
+  readonly timing?: Timing | undefined;
+  /** The times that the user has not given, and that follow the timing of a store. Missing for other systems. */
+  readonly derived?: readonly (typeof derivableTimes)[number][] | undefined;
   /** `--network`: the network conditions that differ from the defaults. Only for the simulation and node programs. */
   readonly network: PlannedNetwork;
   /** The limits of each node, in bytes and CPUs. Null means unlimited. Containers only. */
@@ -115,6 +120,8 @@ export interface RunPlan {
   /** Set if this run is the result of shrinking another run. */
   readonly shrunk?: Shrinkage | undefined;
 }
+
+export const derivableTimes = ['timeLimit', 'nemesisInterval', 'attemptTimeout', 'operationTimeout'] as const;
 
 export interface PlannedSchedule {
   /** The path of the schedule file, as the user gave it. */
@@ -170,22 +177,6 @@ export const defaultsOf = (environment: EnvironmentName): Defaults => ({
   attemptTimeout: 1,
   operationTimeout: 5,
 });
-
-/**
- * Returns the defaults for a system. If it sets `failoverWithin`, timeouts and faults are lengthened to outlast a
- * failover.
- */
-export function defaultsForSystem(environment: EnvironmentName, { failoverWithin }: System): Defaults {
-  const defaults = defaultsOf(environment);
-  const failover = failoverWithin === undefined ? 0 : inSeconds(failoverWithin);
-  return {
-    ...defaults,
-    timeLimit: Math.max(defaults.timeLimit, 8 * failover),
-    nemesisInterval: Math.max(defaults.nemesisInterval, 2 * failover),
-    attemptTimeout: Math.max(defaults.attemptTimeout, failover),
-    operationTimeout: Math.max(defaults.operationTimeout, failover),
-  };
-}
 
 /** The number of nodes of a run that sets none. */
 export const defaultNodeCount = ({ nodeCount = 5 }: Pick<System, 'nodeCount'>): number => nodeCount;

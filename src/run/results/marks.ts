@@ -16,6 +16,7 @@
  * - `note`: a missed deadline or another problem that makes the run at best inconclusive.
  * - `warning`: several leaders in one term, or a term that went back. Written just before the end.
  * - `member`: the id by which a store's logs refer to a node. Written just before the end.
+ * - `timing`: what is known of a store's speed, and the length of the main phase that followed. Written just before the end.
  * - `counters`: the sums of the nodes' counters, written just before the end.
  * - `peek`: one node's values, in one round of reading all keys from all nodes. Keys for which it abstained are omitted.
  *
@@ -26,10 +27,11 @@ import * as v from 'valibot';
 import { type NodeWarning, warningKinds } from '../../core/node-warnings.ts';
 import type { GroupStatus } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
-import type { Instant } from '../../core/time.ts';
+import type { Duration, Instant } from '../../core/time.ts';
 import type { PendingRestart, Refusal } from '../../environments/environment.ts';
 import type { Fault } from '../../environments/faults.ts';
 import type { BrokenRing } from '../../report/run-report.ts';
+import type { Timing } from '../../protocol/store-timing.ts';
 
 export type Mark =
   | {
@@ -89,6 +91,7 @@ export type Mark =
   | ({ readonly mark: 'broken-ring' } & Omit<BrokenRing, 'at'>)
   | { readonly mark: 'warning'; readonly warning: NodeWarning }
   | { readonly mark: 'member'; readonly node: string; readonly id: string }
+  | ({ readonly mark: 'timing'; readonly timeLimit: Duration } & Timing)
   | { readonly mark: 'note'; readonly text: string }
   | { readonly mark: 'counters'; readonly counters: { readonly [name: string]: number } }
   | {
@@ -104,6 +107,17 @@ export type MarkOf<M extends Mark['mark']> = Extract<Mark, { mark: M }>;
 const text = v.string();
 const number = v.pipe(v.number(), v.finite());
 const probability = v.pipe(v.number(), v.minValue(0), v.maxValue(1));
+export const duration: v.GenericSchema<unknown, Duration> = v.custom<Duration>(
+  (value) => typeof value === 'number' && value >= 0,
+  'expected nanoseconds',
+);
+type Field<Value> = v.ExactOptionalSchema<v.GenericSchema<unknown, Value>, undefined>;
+export const timingFields: { readonly [Name in keyof Timing]-?: Field<Required<Timing>[Name]> } = {
+  start: v.exactOptional(duration),
+  latency: v.exactOptional(duration),
+  failover: v.exactOptional(v.nullable(duration)),
+  restart: v.exactOptional(duration),
+};
 const nodeNames = v.array(text);
 const links = v.array(v.strictTuple([text, text]));
 export const json: v.GenericSchema<unknown, Json> = v.lazy(() =>
@@ -198,6 +212,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
   v.object({ mark: v.literal('member'), node: text, id: text }),
   v.object({ mark: v.literal('refusal'), node: text, call: text, at: number }),
   v.object({ mark: v.literal('failed-restart'), node: text, since: number, error: text }),
+  v.object({ mark: v.literal('timing'), timeLimit: duration, ...timingFields }),
   v.object({ mark: v.literal('note'), text }),
   v.object({ mark: v.literal('counters'), counters: v.record(text, number) }),
   v.object({ mark: v.literal('peek'), round: number, node: text, values: v.record(text, json) }),

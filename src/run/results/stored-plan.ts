@@ -7,7 +7,6 @@ import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'nod
 import * as v from 'valibot';
 import { ignoreErrors, UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import type { Duration } from '../../core/time.ts';
 import { churnPresets } from '../schedule/churn/profile.ts';
 import { faultPatterns } from '../schedule/real/pattern.ts';
 import { anyConsistencyModels, workloadProperties } from '../../protocol/system.ts';
@@ -16,11 +15,12 @@ import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
 import { storedOptions } from '../../core/aliases.ts';
 import { findOnPath } from '../find-on-path.ts';
 import type { PlannedNetwork } from '../plan/network.ts';
-import type { RunPlan, Source } from '../plan/plan.ts';
+import { type RunPlan, type Source, derivableTimes } from '../plan/plan.ts';
 import type { Script } from '../script/script.ts';
 import { disturbanceSchema, formatScript, scriptSchema } from '../script/script-format.ts';
 import { findScriptProblem } from '../script/script-problems.ts';
 import { decode, plannedSchedule } from './schedule-file.ts';
+import { duration, timingFields } from './marks.ts';
 
 export interface StoredPlan {
   readonly schema: 1;
@@ -58,7 +58,6 @@ const notArray = v.pipe(
   v.check((given) => !Array.isArray(given), 'expected an object'),
 );
 const values = v.pipe(notArray, v.record(v.string(), v.union([v.string(), number, v.boolean()])));
-const duration = v.custom<Duration>((value) => typeof value === 'number' && value >= 0, 'expected nanoseconds');
 const node = v.custom<NodeId>((value) => typeof value === 'string', 'expected a node name');
 
 /** The network profile. Like `nodeLimits` and `liveness`, it is missing from the plans of older versions. */
@@ -161,6 +160,8 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     seed: count(0),
     attemptTimeout: duration,
     operationTimeout: duration,
+    timing: v.optional(v.object(timingFields)),
+    derived: v.optional(v.array(v.picklist(derivableTimes))),
     weather: v.optional(network, {}),
     nodeLimits: v.optional(nodeLimits, { memory: null, cpus: null }),
     liveness: v.optional(v.boolean(), false),

@@ -7,7 +7,7 @@ import { type Inspection, hasLeadership } from '../../core/inspection.ts';
 import type { Random } from '../../core/random.ts';
 import { nanoseconds, plus, type Duration, type Instant } from '../../core/time.ts';
 import { affectedNodes, type Result, type Fault } from '../../environments/faults.ts';
-import { explainExcess } from '../../nemesis/bounds.ts';
+import { explainExcess, keepsMajorities } from '../../nemesis/bounds.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import { GroupRotation } from './group-rotation.ts';
 import type { NemesisVariant, NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
@@ -46,11 +46,17 @@ export function fitsActiveFaults(fault: Fault, context: SchedulerContext, isBoun
   return !isBounded || explainExcess(context.assumes, together, context.nodes) === null;
 }
 
+/** A variant picks random nodes, so it gets this many attempts to leave the majorities alone. */
+const sparingAttempts = 10;
+
 export class PeriodicScheduler extends FaultScheduler<Stage> {
   protected override readonly endsAtLastResponse = true;
   override readonly isExtendable = true;
   readonly #name: string;
   readonly #bag: VariantBag;
+  /** The variants that the nemesis may use to cause a failover. */
+  readonly #variants: readonly NemesisVariant[];
+  #count = 0;
   readonly #groups = new GroupRotation();
   readonly #isBounded: boolean;
   /** Whether any inspection so far has shown that the system has leaders. */
@@ -62,8 +68,17 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
     super(context, random);
     this.#name = selection.nemesis.name;
     this.#isBounded = selection.exceedsAssumptions !== true;
+    this.#variants =
+      context.anyVariant?.includes(this.#name) === true ? selection.nemesis.variants : selection.variants;
     this.#bag = new VariantBag(selection.variants, random.fork('bag'));
     this.stage = { kind: 'pausing', until: first };
+  }
+
+  override expire(now: Instant, effects: ScheduleEffects): void {
+    const { held } = this.tracker;
+    if (held !== null && this.context.pacing !== undefined)
+      this.tracker.holdUntil(this.context.pacing.holdsUntil(held.fault.id, now));
+    super.expire(now, effects);
   }
 
   protected override onEnded(now: Instant): void {
@@ -87,18 +102,48 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
   }
 
   #plan(now: Instant, effects: ScheduleEffects): void {
-    const { nodes, clocks, interval } = this.context;
+    const { nodes, clocks, interval, pacing, active, sparing, roles = [] } = this.context;
     const seen = this.closeRound();
+    // Another nemesis may have injected its fault during the inspection.
+    if (pacing?.isQuiet(now) === true) return this.#pause(now, this.#retryPause);
     const unresponsive = this.#isInspectable ? nodes.filter((node) => !seen.inspections.has(node)) : [];
     const view = { ...seen, unresponsive, clocks };
-    const dealt = this.#bag.deal((variant) =>
-      this.#groups.next(variant, view, (turn) => this.#planWithin(variant, turn)),
-    );
+    const plan = (variant: NemesisVariant): PlannedFault | null =>
+      this.#groups.next(variant, view, (turn) => this.#planWithin(variant, turn));
+    // Random faults on a store with several roles would rarely leave all that a failover needs, so every other one must.
+    const spares = pacing !== undefined && roles.length > 1 && this.#count % 2 === 0;
+    const mustSpare = spares || [...active.keys()].some((id) => sparing?.has(id) === true);
+    const dealt =
+      this.#aimAtLeader(view, plan) ??
+      (mustSpare ? this.#bag.deal((variant) => this.#planSparing(() => plan(variant))) : null) ??
+      (mustSpare && active.size > 0 ? null : this.#bag.deal(plan));
     if (dealt === null) return this.#pause(now, this.#retryPause);
     const { variant, planned } = dealt;
     const endTime = (startedAt: Instant): Instant => plus(startedAt, this.#jittered(interval));
     this.stage = null;
-    this.tracker.start(now, { nemesis: this.#name, variant: variant.name, ...planned }, endTime, effects);
+    this.#count++;
+    const id = this.tracker.start(now, { nemesis: this.#name, variant: variant.name, ...planned }, endTime, effects);
+    if (spares && this.#keepsMajorities([])) sparing?.add(id);
+  }
+
+  #aimAtLeader(view: NemesisView, plan: (variant: NemesisVariant) => PlannedFault | null): Dealt<PlannedFault> | null {
+    if (this.context.pacing?.aimsAtLeader !== true || view.nodes.length < 3) return null;
+    const variant = this.#variants.find(({ name }) => name === (this.#hasLeaders ? 'primary' : 'one'));
+    const planned = variant && plan(variant);
+    return variant && planned ? { variant, planned } : null;
+  }
+
+  #planSparing(plan: () => PlannedFault | null): PlannedFault | null {
+    for (let attempt = 0; attempt < sparingAttempts; attempt++) {
+      const planned = plan();
+      if (planned === null || this.#keepsMajorities([planned.fault])) return planned;
+    }
+    return null;
+  }
+
+  #keepsMajorities(added: readonly Fault[]): boolean {
+    const { active, nodes, roles = [] } = this.context;
+    return keepsMajorities([...Array.from(active.values(), ({ fault }) => fault), ...added], nodes, roles);
   }
 
   /**
@@ -135,6 +180,11 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
   }
 }
 
+interface Dealt<T> {
+  readonly variant: NemesisVariant;
+  readonly planned: T;
+}
+
 /**
  * A shuffle bag of variants. It hands them out in rounds, which guarantees that every variant is used; independent
  * random choices would not. A round consists of the favored variants in random order, followed by all variants in
@@ -151,13 +201,11 @@ export class VariantBag {
   }
 
   /** Returns the first variant of the round for which `plan` succeeds, or null if it fails for all variants. */
-  deal<T>(
-    plan: (variant: NemesisVariant) => T | null,
-  ): { readonly variant: NemesisVariant; readonly planned: T } | null {
+  deal<T>(plan: (variant: NemesisVariant) => T | null): Dealt<T> | null {
     return this.#takeFirst(plan) ?? (this.#refill(), this.#takeFirst(plan));
   }
 
-  #takeFirst<T>(plan: (variant: NemesisVariant) => T | null): { variant: NemesisVariant; planned: T } | null {
+  #takeFirst<T>(plan: (variant: NemesisVariant) => T | null): Dealt<T> | null {
     const refused = new Set<NemesisVariant>();
     for (const [index, variant] of this.#round.entries()) {
       if (refused.has(variant)) continue;

@@ -14,21 +14,21 @@ import type { CompletedOperation } from './scheduler.ts';
 const times = { stall: 2, rest: 0.5, maxRecovery: 3 };
 
 export class QuietPeriods {
-  readonly #interval: Duration;
+  readonly #interval: () => Duration;
   /** The time of the first failed write since the last successful write or the last quiet period. */
   #failingSince = Infinity;
   /** When the last fault was healed. Infinity while one is active. */
   #healedAt = Infinity;
   #restUntil = 0;
 
-  constructor(interval: Duration) {
+  constructor(interval: () => Duration) {
     this.#interval = interval;
   }
 
   onOperation(now: Instant, { result }: CompletedOperation): void {
     if (result === 'write-not-ok') this.#failingSince = Math.min(this.#failingSince, now);
     if (result !== 'write-ok') return;
-    if (this.#isStalled(now)) this.#restUntil = now + times.rest * this.#interval;
+    if (this.#isStalled(now)) this.#restUntil = now + times.rest * this.#interval();
     this.#failingSince = Infinity;
   }
 
@@ -38,12 +38,12 @@ export class QuietPeriods {
   }
 
   isQuiet(now: Instant): boolean {
-    if (this.#isStalled(now) && now - this.#healedAt >= times.maxRecovery * this.#interval)
+    if (this.#isStalled(now) && now - this.#healedAt >= times.maxRecovery * this.#interval())
       this.#failingSince = Infinity;
     return this.#isStalled(now) || now < this.#restUntil;
   }
 
   #isStalled(now: Instant): boolean {
-    return now - this.#failingSince >= times.stall * this.#interval;
+    return now - this.#failingSince >= times.stall * this.#interval();
   }
 }

@@ -26,7 +26,7 @@ import type { Assumptions, BoundedClocks } from '../../nemesis/nemesis.ts';
 import { PeriodicScheduler } from './periodic-scheduler.ts';
 import { QuietPeriods } from './quiet-periods.ts';
 import { type FaultOrder, type FaultScheduler, type CompletedOperation, earlier } from './scheduler.ts';
-import type { SchedulerContext } from './scheduler-context.ts';
+import type { Pacing, SchedulerContext } from './scheduler-context.ts';
 import { type ScriptedFault, ScriptedScheduler } from './scripted-scheduler.ts';
 import { type NemesisSelection, callsAdmin, changesMembers, corruptsData } from './selection.ts';
 import { overlap } from '../../nemesis/targets.ts';
@@ -40,6 +40,9 @@ export interface SchedulePlan {
   readonly roles?: readonly (readonly NodeId[])[];
   /** The mean duration of a fault, and of the pause between two faults. */
   readonly interval: Duration;
+  readonly pacing?: Pacing | undefined;
+  /** The nemeses that were selected without naming a variant (default: none). */
+  readonly anyVariant?: readonly string[];
   readonly random: Random;
   /** Timeout for inspecting the nodes (default 500 ms). */
   readonly inspectTimeout?: Duration;
@@ -111,25 +114,35 @@ export class Schedule {
   #armed: Instant | null = null;
 
   constructor(plan: SchedulePlan) {
-    const { nodes, interval, inspectTimeout = milliseconds(500), resultTimeout = seconds(25) } = plan;
+    const { nodes, interval, pacing, inspectTimeout = milliseconds(500), resultTimeout = seconds(25) } = plan;
     const { assumes = noLimits, stopsRemoved = false, awaitsLeader = [] } = plan;
     invariant(interval > 0 && nodes.length > 0, () => `interval ${interval}, ${nodes.length} nodes`);
     let rounds = 0;
     let faults = plan.lastFaultId ?? 0;
     this.#plan = plan;
-    this.#quiet = plan.hasQuietPeriods === true ? new QuietPeriods(interval) : undefined;
+    this.#quiet = plan.hasQuietPeriods === true ? new QuietPeriods(() => this.#context.interval) : undefined;
     this.#context = {
       nodes,
-      interval,
-      inspectTimeout,
-      resultTimeout,
+      roles: plan.roles,
+      pacing,
+      anyVariant: plan.anyVariant,
+      sparing: new Set(),
+      get interval() {
+        return pacing?.interval ?? interval;
+      },
+      get inspectTimeout() {
+        return nanoseconds(Math.max(inspectTimeout, (pacing?.deadlines.poll ?? 0) / 2));
+      },
+      get resultTimeout() {
+        return nanoseconds(Math.max(resultTimeout, 2 * (pacing?.deadlines.hook ?? 0)));
+      },
       assumes,
       clocks: plan.clocks,
       stopsRemoved,
       awaitsLeader,
       active: new Map(),
       corrupted: new Set(),
-      isQuiet: (now) => this.#quiet?.isQuiet(now) === true,
+      isQuiet: (now) => this.#quiet?.isQuiet(now) === true || pacing?.isQuiet(now) === true,
       nextRound: () => ++rounds,
       nextFault: () => ++faults,
     };

@@ -2,10 +2,27 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Duration, Instant } from '../../core/time.ts';
 import type { FaultId } from '../../environments/faults.ts';
 import type { ActiveFault, Assumptions, BoundedClocks } from '../../nemesis/nemesis.ts';
+import type { Deadlines } from '../../protocol/store-timing.ts';
+
+/** How long faults follow the measured speed of a store. */
+export interface Pacing {
+  /** Replaces the interval of the schedule. */
+  readonly interval: Duration;
+  readonly deadlines: Deadlines;
+  /** Whether the next fault should take out the leader, or a single node of a store without one. */
+  readonly aimsAtLeader: boolean;
+  /** Whether new faults must wait. */
+  isQuiet(now: Instant): boolean;
+  /** Returns the earliest time at which the fault may be healed. */
+  holdsUntil(fault: FaultId, now: Instant): Instant;
+}
 
 /** The settings and state shared by all fault schedulers of a schedule. */
 export interface SchedulerContext {
   readonly nodes: readonly NodeId[];
+  /** The nodes of each fixed role. Default: all nodes have the same role. */
+  readonly roles?: readonly (readonly NodeId[])[] | undefined;
+  readonly pacing?: Pacing | undefined;
   readonly interval: Duration;
   readonly inspectTimeout: Duration;
   readonly resultTimeout: Duration;
@@ -13,9 +30,12 @@ export interface SchedulerContext {
   readonly clocks?: BoundedClocks | undefined;
   readonly stopsRemoved?: boolean;
   /** See `SchedulePlan`. */
+  readonly anyVariant?: readonly string[] | undefined;
   readonly awaitsLeader?: readonly string[];
   /** The faults of all schedulers that have been requested and not yet confirmed as healed. */
   readonly active: Map<FaultId, ActiveFault>;
+  /** The faults during which every role must keep its majority. */
+  readonly sparing?: Set<FaultId>;
   /** The nodes whose data has been corrupted. */
   readonly corrupted: Set<NodeId>;
   /** Whether new periodic faults must wait. Default: never. */

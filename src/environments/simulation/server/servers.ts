@@ -172,7 +172,11 @@ export class Servers {
       onRefusal: (call) => options.onRefusal(clientHost.name, call),
       onFailure: options.onFailure,
     });
-    this.world = { ...clock, connect: (client, receiver) => this.#clients.connect(client, receiver) };
+    this.world = {
+      ...clock,
+      timing: deployment.timing,
+      connect: (client, receiver) => this.#clients.connect(client, receiver),
+    };
     this.control = new Control(this.world);
     this.#restartHook = new RestartHook(this.world, (node) => this.#server(node).machine !== null);
     this.#poller = new StatusPoller(timeline, this.control, (node) => this.#onStatus(node));

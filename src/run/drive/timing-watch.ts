@@ -1,0 +1,248 @@
+/**
+ * Measures a store's latency, failover and restart during its run, so that the history covers the measurement and a fast
+ * store needs no extra time. Where the user has left the times of the run open, faults also wait for the measurements:
+ * the first fault waits for a write, lasts until the failover, and is followed by a full recovery.
+ */
+import { effectsOf } from 'knossos-ts';
+import type { NodeId } from '../../core/ids.ts';
+import { type Inspection, isLeading } from '../../core/inspection.ts';
+import { quantile } from '../../core/quantile.ts';
+import { type Duration, type Instant, instant, nanoseconds } from '../../core/time.ts';
+import type { FaultId, FaultKind } from '../../environments/faults.ts';
+import { keepsMajorities, largestConnectedGroup } from '../../nemesis/bounds.ts';
+import { type StoreTiming, maxFailoverWait, retryTimeout, roundTime } from '../../protocol/store-timing.ts';
+import type { Call } from '../../protocol/client.ts';
+import { activePattern } from '../plan/fault-pattern.ts';
+import { type RunPlan, type Test, nodesByRole } from '../plan/plan.ts';
+import { openTimes, withTiming } from '../plan/timing.ts';
+import type { Mark } from '../results/marks.ts';
+import type { Pacing } from '../schedule/scheduler-context.ts';
+import type { CallTimeouts, EndedOperation } from './operations.ts';
+import { finalLimit, tick } from './phases.ts';
+
+/** The number of calls of each kind from which the latency is estimated. */
+const samples = { min: 3, max: 100 };
+/** The measured fault lasts this many failovers, so that the old and the new leader both get calls. */
+const heldFailovers = 1.25;
+
+interface Failover {
+  readonly fault: FaultId;
+  readonly since: Instant;
+  /** When the fault was seen to have taken effect. */
+  readonly confirmedAt: number;
+  /** The nodes that the fault has left connected. */
+  readonly nodes: readonly NodeId[];
+  /** The groups that have lost their leader. Empty for a store that reports no leaders. */
+  readonly groups: readonly string[];
+}
+
+export class TimingWatch implements Pacing {
+  readonly #test: Test;
+  readonly #timing: StoreTiming;
+  /** Whether the faults are long ones, which the schedule times by the nemesis interval. */
+  readonly #hasLongFaults: boolean;
+  readonly #open: ReturnType<typeof openTimes>;
+  #plan: { readonly value: RunPlan; readonly of: StoreTiming['current'] };
+  readonly #latencies = new Map<string, number[]>();
+  readonly #servedProcesses = new Set<number>();
+  /** The groups that each node led at its last inspection. A store without groups has one, with an empty name. */
+  readonly #led = new Map<NodeId, readonly string[]>();
+  readonly #active = new Map<FaultId, Extract<Mark, { mark: 'begin' }>['fault']>();
+  #mainAt = instant(Infinity);
+  #finalAt: Instant | null = null;
+  #hasFaults = false;
+  /** When the latest successful write was invoked. */
+  #wroteAt = -Infinity;
+  #failover: Failover | null = null;
+  #held: { readonly fault: FaultId; readonly until: number } | null = null;
+  /** The time that was spent waiting for a failover that did not come. */
+  #lost = 0;
+  /** Set from the end of the last active fault until the recovery. */
+  #healed: { readonly at: Instant; readonly kind: FaultKind } | null = null;
+  readonly #recoveredFrom = new Set<FaultKind>();
+
+  constructor(test: Test, timing: StoreTiming) {
+    const { plan } = test;
+    this.#test = test;
+    this.#timing = timing;
+    this.#open = openTimes(test);
+    this.#hasLongFaults =
+      (plan.schedule ?? plan.script ?? plan.faultBursts) === undefined && activePattern(plan) === 'long';
+    this.#plan = { value: plan, of: timing.current };
+  }
+
+  /** The plan with the times that follow from the measurements so far. */
+  get #current(): RunPlan {
+    const { current } = this.#timing;
+    if (this.#plan.of !== current) this.#plan = { value: withTiming(this.#test, current), of: current };
+    return this.#plan.value;
+  }
+
+  get deadlines(): StoreTiming['deadlines'] {
+    return this.#timing.deadlines;
+  }
+
+  get interval(): Duration {
+    return this.#current.nemesisInterval;
+  }
+
+  /** Whether the faults are timed by the store, and not by the user. */
+  get #waits(): boolean {
+    return this.#hasLongFaults && this.#open.includes('nemesisInterval');
+  }
+
+  get aimsAtLeader(): boolean {
+    return this.#waits && !this.#hasFaults;
+  }
+
+  /** A wait takes at most a third of a time limit that the user has given. */
+  #bound(wait: Duration): number {
+    return this.#open.includes('timeLimit') ? wait : Math.min(wait, this.#test.plan.timeLimit / 3);
+  }
+
+  isQuiet(now: Instant): boolean {
+    if (!this.#waits) return false;
+    if (!this.#hasFaults) return this.#wroteAt < 0 && now - this.#mainAt < this.#bound(this.deadlines.outage);
+    return this.#failover !== null || this.#awaitsRestart(now);
+  }
+
+  #awaitsRestart(now: Instant): boolean {
+    const healed = this.#healed;
+    if (healed === null || this.#timing.isGiven('restart') || this.#recoveredFrom.has(healed.kind)) return false;
+    return now - healed.at < this.#bound(this.deadlines.recovery);
+  }
+
+  /** Whether no write has succeeded since the last fault ended, for so long that this would count as an outage. */
+  isRecovering(now: Instant): boolean {
+    return (
+      this.#waits &&
+      this.#healed !== null &&
+      this.#wroteAt < this.#healed.at &&
+      now - this.#wroteAt > this.deadlines.outage
+    );
+  }
+
+  holdsUntil(fault: FaultId, now: Instant): Instant {
+    if (this.#waits && this.#failover?.fault === fault) return instant(now + tick);
+    return instant(this.#waits && this.#held?.fault === fault ? this.#held.until : 0);
+  }
+
+  /** The length of the main phase, as far as it is known now. */
+  mainLength(now: Instant): Duration {
+    if (!this.#hasLongFaults || !this.#open.includes('timeLimit')) return this.#test.plan.timeLimit;
+    const isMeasuring = this.#waits && this.#failover !== null;
+    return nanoseconds(Math.max(this.#current.timeLimit + this.#lost, isMeasuring ? now + tick - this.#mainAt : 0));
+  }
+
+  /** A final call gets longer the longer it has been retried. One that may write, such as a drain, is never retried. */
+  timeouts({ f, key, value: input }: Call, now: Instant): CallTimeouts {
+    const { attemptTimeout, operationTimeout } = this.#current;
+    if (this.#finalAt === null || !this.#open.includes('attemptTimeout')) return { attemptTimeout, operationTimeout };
+    const isRetried = effectsOf({ f, key, input, type: 'info', output: null }).readOnly;
+    const wait = isRetried ? retryTimeout(now - this.#finalAt) : Math.max(finalLimit, this.deadlines.recovery) / 2;
+    return {
+      attemptTimeout: nanoseconds(Math.max(attemptTimeout, wait)),
+      operationTimeout: nanoseconds(Math.max(operationTimeout, this.#open.includes('operationTimeout') ? wait : 0)),
+    };
+  }
+
+  /** Must be called with every mark of the history. */
+  marked(now: Instant, mark: Mark): void {
+    if (mark.mark === 'phase' && mark.phase === 'main') this.#mainAt = now;
+    if (mark.mark === 'phase' && mark.phase === 'final') this.#finalAt = now;
+    if (mark.mark === 'begin' && mark.fault.kind !== 'admin') {
+      [this.#hasFaults, this.#healed] = [true, null];
+      this.#active.set(mark.id, mark.fault);
+      this.#failover ??= this.#findFailover(mark.id, now);
+    }
+    if (mark.mark === 'begun' && this.#failover?.fault === mark.id)
+      this.#failover = mark.held ? { ...this.#failover, confirmedAt: now } : null;
+    if (mark.mark === 'end' && this.#failover?.fault === mark.id) this.#failover = null;
+    const kind = mark.mark === 'ended' ? this.#active.get(mark.id)?.kind : undefined;
+    if (mark.mark === 'ended' && kind !== undefined && this.#active.delete(mark.id) && this.#active.size === 0)
+      this.#healed = { at: now, kind };
+  }
+
+  /** Returns the failover that the active faults call for, if none has been measured and one is possible. */
+  #findFailover(fault: FaultId, since: Instant): Failover | null {
+    const { nodes: all } = this.#test.plan;
+    const faults = [...this.#active.values()];
+    if (this.#timing.current.failover !== undefined || this.#test.system.hasFixedLeader === true) return null;
+    const nodes = largestConnectedGroup(faults, all);
+    if (nodes.length === all.length || !keepsMajorities(faults, all, nodesByRole(this.#test))) return null;
+    const known = [...this.#led.values()].flat();
+    const groups = known.filter((group) => !this.#isLedWithin(nodes, group));
+    return known.length > 0 && groups.length === 0 ? null : { fault, since, confirmedAt: Infinity, nodes, groups };
+  }
+
+  #isLedWithin(nodes: readonly NodeId[], group: string): boolean {
+    return nodes.some((node) => this.#led.get(node)?.includes(group) === true);
+  }
+
+  inspected(node: NodeId, seen: Inspection | null): void {
+    const groups = seen?.groups?.flatMap(({ name, leads }) => (leads ? name : []));
+    this.#led.set(node, groups ?? (seen !== null && isLeading(seen) ? [''] : []));
+  }
+
+  ended(
+    now: Instant,
+    { process, home, call, invokedAt, outcome }: EndedOperation & { readonly process: number },
+  ): void {
+    const { f, key, value: input } = call;
+    const isOk = outcome.type === 'ok';
+    if (!this.#hasFaults && (isOk || now - invokedAt >= this.#current.attemptTimeout))
+      this.#addLatency(this.#servedProcesses.has(process) ? f : '', now - invokedAt);
+    if (!this.#hasFaults && isOk) this.#servedProcesses.add(process);
+    if (!isOk || effectsOf({ f, key, input, type: 'ok', output: outcome.value }).readOnly) return;
+    this.#wroteAt = Math.max(this.#wroteAt, invokedAt);
+    const failover = this.#failover;
+    // Without leaders to watch, a failover is over once the remaining nodes accept a write.
+    if (failover?.groups.length === 0 && failover.nodes.includes(home) && invokedAt > failover.confirmedAt)
+      this.#endFailover(failover, now);
+  }
+
+  /** A call that timed out counts with its timeout, so the timeouts grow until most calls succeed. */
+  #addLatency(kind: string, time: number): void {
+    const times = this.#latencies.get(kind) ?? [];
+    if (times.length >= samples.max) return;
+    this.#latencies.set(
+      kind,
+      [...times, time].toSorted((one, other) => one - other),
+    );
+    const medians = [...this.#latencies.values()].flatMap((all) =>
+      all.length < samples.min ? [] : (quantile(all, 0.5) ?? []),
+    );
+    if (medians.length > 0) this.#timing.record('latency', Math.max(...medians));
+  }
+
+  /** Must be called on every tick. `isReady` says whether all nodes respond and agree on their leaders. */
+  advance(now: Instant, isReady: () => boolean): void {
+    const [failover, healed] = [this.#failover, this.#healed];
+    if (
+      failover !== null &&
+      failover.groups.length > 0 &&
+      failover.groups.every((one) => this.#isLedWithin(failover.nodes, one))
+    )
+      this.#endFailover(failover, now);
+    else if (failover !== null && now - failover.since >= this.#bound(maxFailoverWait)) {
+      this.#failover = null;
+      this.#lost = roundTime(now - failover.since);
+      this.#timing.record('failover', null);
+    }
+    if (healed === null || this.#wroteAt < healed.at || !isReady()) return;
+    this.#healed = null;
+    this.#recoveredFrom.add(healed.kind);
+    this.#timing.record('restart', Math.max(now - healed.at, this.#timing.current.restart ?? 0));
+  }
+
+  #endFailover({ fault, since }: Failover, now: Instant): void {
+    this.#failover = null;
+    this.#held = { fault, until: since + Math.ceil(heldFailovers * (now - since)) };
+    this.#timing.record('failover', now - since);
+  }
+
+  /** Returns the record of the measurements, for the end of the history. */
+  toMark(now: Instant): Mark {
+    return { mark: 'timing', ...this.#timing.current, timeLimit: this.mainLength(now) };
+  }
+}

@@ -1,0 +1,86 @@
+/** Reports what a run has measured of a store's speed, and how to give an inconclusive run more time. */
+import type { Operation } from 'knossos-ts';
+import { type Duration, inSeconds, nanoseconds } from '../../core/time.ts';
+import { type Timing, deadlinesOf, maxCallTimeout, maxRecovery, roundTime } from '../../protocol/store-timing.ts';
+import type { CoverageItem, RunOutcome, RunReport } from '../../report/run-report.ts';
+import { repeatCommand } from '../plan/command.ts';
+import { type RunPlan, type Test, durationLimits } from '../plan/plan.ts';
+import { givenTiming, isSlow, withTiming } from '../plan/timing.ts';
+import type { MarkEvent, MarkOf } from '../results/marks.ts';
+
+const findMark = (marks: readonly MarkEvent[]): MarkOf<'timing'> | undefined =>
+  marks.findLast(({ mark }) => mark.mark === 'timing')?.mark as MarkOf<'timing'> | undefined;
+
+/** Returns the times that were given or measured. */
+export function findTiming(test: Test, marks: readonly MarkEvent[]): Timing {
+  const found = findMark(marks);
+  if (found === undefined) return givenTiming(test);
+  const { mark: _mark, timeLimit: _timeLimit, ...timing } = found;
+  return timing;
+}
+
+/**
+ * Returns the test with the times that the run has used, so that a repeat does not measure them again. A simulated test
+ * stays as it is, because only the same plan repeats it exactly.
+ */
+export function asMeasured(test: Test, marks: readonly MarkEvent[]): Test {
+  const [found, timing] = [findMark(marks), findTiming(test, marks)];
+  if (found === undefined || test.plan.environment === 'sim') return test;
+  const plan = withTiming(test, timing);
+  return isSlow(test, plan.timing ?? {}) ? { ...test, plan: { ...plan, timeLimit: found.timeLimit } } : test;
+}
+
+export function reportTiming(test: Test, marks: readonly MarkEvent[]): Pick<RunReport, 'timing'> {
+  if (findMark(marks) === undefined) return {};
+  const times = Object.entries(findTiming(test, marks)) as [string, Duration | null][];
+  return { timing: Object.fromEntries(times.map(([name, time]) => [name, time === null ? null : inSeconds(time)])) };
+}
+
+interface Inconclusive {
+  readonly test: Test;
+  readonly program: string;
+  readonly customResultsFolder?: string | undefined;
+  readonly coverage: readonly CoverageItem[];
+  readonly operations: readonly Operation[];
+  readonly marks: readonly MarkEvent[];
+}
+
+export const moreTimeAdvice = 'To give the store more time:';
+
+/** Adds to an inconclusive outcome of a store the command that gives it more of the time that it lacked. */
+export function adviseMoreTime(outcome: RunOutcome, run: Inconclusive): RunOutcome {
+  const { test, program, customResultsFolder, coverage, marks } = run;
+  const unmet = coverage.filter(({ met }) => !met);
+  const isCutShort = unmet.some(({ name }) => name === 'whole run');
+  if (outcome.exitCode !== 2 || isCutShort || findMark(marks) === undefined || test.plan.script !== undefined)
+    return outcome;
+  const plan = planMoreTime(run, unmet);
+  if (plan === null) return outcome;
+  const advice = `${moreTimeAdvice} ${repeatCommand({ ...test, plan }, program, customResultsFolder)}`;
+  const { reasons } = outcome;
+  return { ...outcome, reasons: reasons.toSpliced(reasons.indexOf(unmet.at(-1)?.text ?? '') + 1, 0, advice) };
+}
+
+/** The coverage items that a slow recovery leaves unmet, and those that only need a longer run. */
+const recoveryItems = /^(?:every phase|served after healing|kept serving|served during faults)$/;
+const lengthItems = / ok$|^(?:faults happened|targets hit|cas swapped|reads observed writes|writes during shifts)$/;
+
+/** Returns null if time is not what the run lacked. */
+function planMoreTime({ test, operations, marks }: Inconclusive, unmet: readonly CoverageItem[]): RunPlan | null {
+  const timing = findTiming(test, marks);
+  const [used, { recovery }] = [withTiming(test, timing), deadlinesOf(timing)];
+  const lacks = (items: RegExp): boolean => unmet.some(({ name }) => items.test(name));
+  if (!lacks(recoveryItems) && !lacks(lengthItems)) return null;
+  const timeouts = operations.filter(({ invokedAt, completedAt }) => completedAt - invokedAt >= used.attemptTimeout);
+  if (2 * timeouts.length > operations.length) {
+    const attemptTimeout = roundTime(Math.max(maxCallTimeout, 3 * used.attemptTimeout));
+    return { ...used, attemptTimeout, operationTimeout: nanoseconds(Math.max(attemptTimeout, used.operationTimeout)) };
+  }
+  if (!operations.some(({ type }) => type === 'ok')) return null;
+  if (lacks(recoveryItems) && marks.some(({ mark }) => mark.mark === 'begin'))
+    return recovery < maxRecovery ? withTiming(test, { ...timing, restart: roundTime(recovery) }) : null;
+  const timeLimit = 2 * Math.max(used.timeLimit, findMark(marks)?.timeLimit ?? 0);
+  return lacks(lengthItems) && inSeconds(nanoseconds(timeLimit)) <= durationLimits['time-limit'][1]
+    ? { ...used, timeLimit: roundTime(timeLimit) }
+    : null;
+}
