@@ -148,7 +148,7 @@ class Driver {
     this.#finish = finish;
     this.#stalls = new StallDetector(world.now(), tick);
     this.#violations = new ViolationWatch(test, () => journal.events);
-    this.#timing = cluster.world.timing && new TimingWatch(test, cluster.world.timing);
+    this.#timing = cluster.world.timing && new TimingWatch(test, cluster.world.timing, world.now());
     this.#enteredAt = world.now();
     this.#deadline = plus(world.now(), this.#recoveryLimit);
     this.#events = new EventRecorder(cluster, (mark) => this.#mark(mark));
@@ -291,7 +291,6 @@ class Driver {
     this.#extendDeadlines();
     this.#operations.sweep();
     if (shouldInspect(this.#phase, this.#ticks++)) this.#watch.poll();
-    this.#followTiming();
     this.#interrupted ||= this.#events.reportInterruption(this.#signal);
     this.#events.report();
     this.#journal.flush();
@@ -343,6 +342,7 @@ class Driver {
       this.#liveness?.progress,
     );
     if (excess !== null) return this.#giveUp(excess);
+    this.#followTiming();
     const late = this.#world.now() >= this.#deadline;
     switch (this.#phase) {
       case 'setup':

@@ -7,7 +7,7 @@ import { effectsOf } from 'knossos-ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Inspection, isLeading } from '../../core/inspection.ts';
 import { quantile } from '../../core/quantile.ts';
-import { type Duration, type Instant, instant, nanoseconds } from '../../core/time.ts';
+import { type Duration, type Instant, instant, nanoseconds, seconds } from '../../core/time.ts';
 import type { FaultId, FaultKind } from '../../environments/faults.ts';
 import { keepsMajorities, largestConnectedGroup } from '../../nemesis/bounds.ts';
 import { type StoreTiming, maxFailoverWait, retryTimeout, roundTime } from '../../protocol/store-timing.ts';
@@ -22,8 +22,10 @@ import { finalLimit, tick } from './phases.ts';
 
 /** The number of calls of each kind from which the latency is estimated. */
 const samples = { min: 3, max: 100 };
-/** The measured fault lasts this many failovers, so that the old and the new leader both get calls. */
-const heldFailovers = 1.25;
+/** After the failover, its fault stays alone for half as long again, so that the old and the new leader both get calls. */
+const afterFailover = { fraction: 0.5, min: seconds(1) };
+/** A store whose faults last longer than this gets only a few of them in a run. */
+const slowInterval = seconds(10);
 
 interface Failover {
   readonly fault: FaultId;
@@ -48,6 +50,7 @@ export class TimingWatch implements Pacing {
   /** The groups that each node led at its last inspection. A store without groups has one, with an empty name. */
   readonly #led = new Map<NodeId, readonly string[]>();
   readonly #active = new Map<FaultId, Extract<Mark, { mark: 'begin' }>['fault']>();
+  readonly #createdAt: Instant;
   #mainAt = instant(Infinity);
   #finalAt: Instant | null = null;
   #hasFaults = false;
@@ -61,7 +64,8 @@ export class TimingWatch implements Pacing {
   #healed: { readonly at: Instant; readonly kind: FaultKind } | null = null;
   readonly #recoveredFrom = new Set<FaultKind>();
 
-  constructor(test: Test, timing: StoreTiming) {
+  constructor(test: Test, timing: StoreTiming, now: Instant) {
+    this.#createdAt = now;
     const { plan } = test;
     this.#test = test;
     this.#timing = timing;
@@ -95,6 +99,10 @@ export class TimingWatch implements Pacing {
     return this.#waits && !this.#hasFaults;
   }
 
+  get sparesMajorities(): boolean {
+    return this.deadlines.interval > slowInterval || nodesByRole(this.#test).length > 1;
+  }
+
   /** A wait takes at most a third of a time limit that the user has given. */
   #bound(wait: Duration): number {
     return this.#open.includes('timeLimit') ? wait : Math.min(wait, this.#test.plan.timeLimit / 3);
@@ -103,7 +111,7 @@ export class TimingWatch implements Pacing {
   isQuiet(now: Instant): boolean {
     if (!this.#waits) return false;
     if (!this.#hasFaults) return this.#wroteAt < 0 && now - this.#mainAt < this.#bound(this.deadlines.outage);
-    return this.#failover !== null || this.#awaitsRestart(now);
+    return this.#failover !== null || now < (this.#held?.until ?? 0) || this.#awaitsRestart(now);
   }
 
   #awaitsRestart(now: Instant): boolean {
@@ -148,7 +156,11 @@ export class TimingWatch implements Pacing {
 
   /** Must be called with every mark of the history. */
   marked(now: Instant, mark: Mark): void {
-    if (mark.mark === 'phase' && mark.phase === 'main') this.#mainAt = now;
+    if (mark.mark === 'phase' && mark.phase === 'main') {
+      this.#mainAt = now;
+      // The environment has recorded the start of the nodes, which may then have needed an election.
+      this.#timing.record('start', (this.#timing.current.start ?? 0) + now - this.#createdAt);
+    }
     if (mark.mark === 'phase' && mark.phase === 'final') this.#finalAt = now;
     if (mark.mark === 'begin' && mark.fault.kind !== 'admin') {
       [this.#hasFaults, this.#healed] = [true, null];
@@ -237,7 +249,7 @@ export class TimingWatch implements Pacing {
 
   #endFailover({ fault, since }: Failover, now: Instant): void {
     this.#failover = null;
-    this.#held = { fault, until: since + Math.ceil(heldFailovers * (now - since)) };
+    this.#held = { fault, until: now + Math.max(afterFailover.min, Math.ceil(afterFailover.fraction * (now - since))) };
     this.#timing.record('failover', now - since);
   }
 

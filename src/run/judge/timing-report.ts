@@ -71,13 +71,15 @@ function planMoreTime({ test, operations, marks }: Inconclusive, unmet: readonly
   const [used, { recovery }] = [withTiming(test, timing), deadlinesOf(timing)];
   const lacks = (items: RegExp): boolean => unmet.some(({ name }) => items.test(name));
   if (!lacks(recoveryItems) && !lacks(lengthItems)) return null;
-  const timeouts = operations.filter(({ invokedAt, completedAt }) => completedAt - invokedAt >= used.attemptTimeout);
-  if (2 * timeouts.length > operations.length) {
+  const firstFault = marks.find(({ mark }) => mark.mark === 'begin')?.at ?? Infinity;
+  const opening = operations.filter(({ invokedAt }) => invokedAt + used.attemptTimeout < firstFault);
+  const timeouts = opening.filter(({ invokedAt, completedAt }) => completedAt - invokedAt >= used.attemptTimeout);
+  if (2 * timeouts.length > opening.length) {
     const attemptTimeout = roundTime(Math.max(maxCallTimeout, 3 * used.attemptTimeout));
     return { ...used, attemptTimeout, operationTimeout: nanoseconds(Math.max(attemptTimeout, used.operationTimeout)) };
   }
   if (!operations.some(({ type }) => type === 'ok')) return null;
-  if (lacks(recoveryItems) && marks.some(({ mark }) => mark.mark === 'begin'))
+  if (lacks(recoveryItems) && firstFault < Infinity)
     return recovery < maxRecovery ? withTiming(test, { ...timing, restart: roundTime(recovery) }) : null;
   const timeLimit = 2 * Math.max(used.timeLimit, findMark(marks)?.timeLimit ?? 0);
   return lacks(lengthItems) && inSeconds(nanoseconds(timeLimit)) <= durationLimits['time-limit'][1]

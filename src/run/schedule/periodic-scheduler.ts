@@ -102,7 +102,7 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
   }
 
   #plan(now: Instant, effects: ScheduleEffects): void {
-    const { nodes, clocks, interval, pacing, active, sparing, roles = [] } = this.context;
+    const { nodes, clocks, interval, pacing, active, sparing } = this.context;
     const seen = this.closeRound();
     // Another nemesis may have injected its fault during the inspection.
     if (pacing?.isQuiet(now) === true) return this.#pause(now, this.#retryPause);
@@ -110,8 +110,7 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
     const view = { ...seen, unresponsive, clocks };
     const plan = (variant: NemesisVariant): PlannedFault | null =>
       this.#groups.next(variant, view, (turn) => this.#planWithin(variant, turn));
-    // Random faults on a store with several roles would rarely leave all that a failover needs, so every other one must.
-    const spares = pacing !== undefined && roles.length > 1 && this.#count % 2 === 0;
+    const spares = pacing?.sparesMajorities === true && this.#count % 2 === 0;
     const mustSpare = spares || [...active.keys()].some((id) => sparing?.has(id) === true);
     const dealt =
       this.#aimAtLeader(view, plan) ??

@@ -11,6 +11,11 @@ export interface Pacing {
   readonly deadlines: Deadlines;
   /** Whether the next fault should take out the leader, or a single node of a store without one. */
   readonly aimsAtLeader: boolean;
+  /**
+   * Whether every other fault must leave a majority of each role. Random faults rarely do if there are several roles, or
+   * if the run has time for only a few faults.
+   */
+  readonly sparesMajorities: boolean;
   /** Whether new faults must wait. */
   isQuiet(now: Instant): boolean;
   /** Returns the earliest time at which the fault may be healed. */

@@ -1,0 +1,127 @@
+/**
+ * The deadlines of a slow store. Simulated Raft with long timeouts stands in for one, because it needs no processes: the
+ * driver treats any cluster with a timing as a store.
+ */
+import { expect, it } from 'vitest';
+import { unsavedRun } from '../../src/campaigns/explore/calibration.ts';
+import { catalogue } from '../../src/catalogue/built-in.ts';
+import { seconds } from '../../src/core/time.ts';
+import type { Environment } from '../../src/environments/environment.ts';
+import { simulation } from '../../src/environments/simulation/simulation.ts';
+import { keepsMajorities } from '../../src/nemesis/bounds.ts';
+import { StoreTiming } from '../../src/protocol/store-timing.ts';
+import { plainClaim } from '../../src/protocol/system.ts';
+import { faultLog } from '../../src/run/judge/fault-log.ts';
+import { asMeasured } from '../../src/run/judge/timing-report.ts';
+import { repeatCommand } from '../../src/run/plan/command.ts';
+import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
+import { type Test, derivableTimes, nodesByRole } from '../../src/run/plan/plan.ts';
+import { withTiming } from '../../src/run/plan/timing.ts';
+import { marksOf } from '../../src/run/results/marks.ts';
+import { run } from '../../src/run/run.ts';
+
+const slow = { electionMin: 20_000, electionMax: 30_000, heartbeat: 2_000 };
+
+async function runStore({ timing = {}, ...given }: Partial<PlanRequest>, fields: object = {}) {
+  const sim = simulation();
+  const request = { system: 'raft', nodeCount: 3, nemesis: ['partition', 'kill'], rate: 10, seed: 1, ...given };
+  const planned = expand(request, { ...sim, reason: '' }, catalogue);
+  const derived = derivableTimes.filter((name) => given[name] === undefined);
+  const claims = () => [plainClaim('linearizable', planned.system.operations)];
+  const open = { ...planned, system: { ...planned.system, claims, ...fields }, plan: { ...planned.plan, derived } };
+  const test: Test = Object.keys(timing).length === 0 ? open : { ...open, plan: withTiming(open, timing) };
+  const deploy: Environment['deploy'] = async (deployment, signal) => {
+    const cluster = await sim.deploy(deployment, signal);
+    Object.assign(cluster.world, { timing: new StoreTiming({ start: seconds(10), ...timing }) });
+    return cluster;
+  };
+  const environment = { ...sim, deploy };
+  const { report, history } = await run({ ...unsavedRun, test, environment, signal: new AbortController().signal });
+  const marks = marksOf(history);
+  const [main = 0, heal = 0] = marks.filter(({ mark }) => mark.mark === 'phase').map(({ at }) => at);
+  const faults = faultLog(marks);
+  const lengths = faults.map(({ begunAt, endedAt }) => ((endedAt ?? Infinity) - begunAt) / 1e9);
+  return { test, report, marks, faults, lengths, main: (heal - main) / 1e9 };
+}
+
+it.each([1, 2, 3])('a slow store gets a failover, and faults and a run that fit it (seed %i)', async (seed) => {
+  const { report, faults, lengths, main } = await runStore({ set: slow, seed });
+  const failover = report.timing?.failover ?? 0;
+  expect(report.outcome).toMatchObject({ kind: 'valid' });
+  expect(failover).toBeGreaterThan(15);
+  expect(faults[0]?.begin.variant).toBe('primary');
+  expect(lengths[0]).toBeGreaterThan(1.4 * failover);
+  expect(faults[1]?.begunAt).toBeGreaterThan((faults[0]?.begunAt ?? 0) + seconds(failover));
+  expect(lengths[1]).toBeGreaterThan(failover);
+  expect(main).toBeGreaterThanOrEqual(8 * failover);
+});
+
+it('a fast store runs no longer than its default time limit, and repeats without --timing', async () => {
+  const { test, report, marks, main } = await runStore({ set: { electionMin: 200, electionMax: 400, heartbeat: 50 } });
+  expect([report.outcome.kind, main]).toEqual(['valid', 20]);
+  const real = { ...test, plan: { ...test.plan, environment: 'local', timeLimit: seconds(60) } } as const;
+  expect(asMeasured(real, marks)).toBe(real);
+});
+
+it('the repeat of a slow run on real nodes states the measurements, and not the times that follow', async () => {
+  const { test, marks, report } = await runStore({ set: slow });
+  const defaults = { timeLimit: seconds(60), nemesisInterval: seconds(5) };
+  const real = asMeasured({ ...test, plan: { ...test.plan, ...defaults, environment: 'local' } }, marks);
+  const command = repeatCommand(real, 'harness');
+  expect(command).toContain(`failover=${report.timing?.failover}s`);
+  expect(command).not.toMatch(/--time-limit|--nemesis-interval/);
+  expect(real.plan.nemesisInterval).toBeGreaterThan(seconds(30));
+});
+
+it('given times win, and stay in the repeat command even if they equal the defaults', async () => {
+  const { report, lengths, main } = await runStore({ set: slow, timeLimit: 20, nemesisInterval: 2 });
+  expect(Math.max(...lengths)).toBeLessThan(7);
+  expect(main).toBeLessThanOrEqual(41);
+  expect(report.command).toContain('--time-limit 20 --nemesis-interval 2');
+});
+
+it('a given failover is not measured', async () => {
+  const { report, main } = await runStore({ timing: { failover: seconds(9) } });
+  expect([report.timing?.failover, main]).toEqual([9, 72]);
+});
+
+it('waits a bounded time for a failover that does not come', async () => {
+  const set = { electionMin: 100_000, electionMax: 140_000, heartbeat: 5_000 };
+  const { report, lengths } = await runStore({ set, nemesis: ['partition'], timing: { start: seconds(40) } });
+  expect(report.timing?.failover).toBeNull();
+  expect(Math.round(lengths[0] ?? 0)).toBe(60);
+});
+
+it('the timeout of a call follows the latency', async () => {
+  const { report } = await runStore({ nemesis: ['none'], network: { client: 700 }, operationTimeout: 5 });
+  expect(report.timing?.latency).toBeGreaterThan(1.3);
+  expect(report.counts.ok / report.counts.operations).toBeGreaterThan(0.7);
+});
+
+it('a run that ends too early names the limit, and a command that raises it', async () => {
+  const given = { set: slow, nemesis: ['kill:all'], timeLimit: 60, nemesisInterval: 59 };
+  const reasons = (await runStore({ ...given, timing: { start: seconds(1) } })).report.outcome.reasons.join('\n');
+  expect(reasons).toContain('The cluster was not ready when the run started (15 s)');
+  expect(reasons).toMatch(/^To give the store more time: .* --timing \S*restart=15s/m);
+  expect((await runStore({ ...given, timing: { restart: seconds(15) } })).report.outcome.kind).toBe('valid');
+});
+
+it('some faults leave a majority of every role, also with a given interval', async () => {
+  const roles = { roleOf: (node: string) => (node < 'n4' ? 'data' : 'manager'), roles: ['data', 'manager'] };
+  const given = { nodeCount: 6, nemesis: ['kill', 'pause', 'partition'], nemesisInterval: 2, timeLimit: 40, rate: 2 };
+  const { test, faults } = await runStore(given, roles);
+  const isSpared = faults.map(({ begunAt, endedAt }) =>
+    faults
+      .filter((one) => one.begunAt >= begunAt && one.begunAt < (endedAt ?? Infinity))
+      .every(({ begunAt: at }) => {
+        const active = faults.filter((one) => one.begunAt <= at && at < (one.endedAt ?? Infinity));
+        return keepsMajorities(
+          active.map(({ begin }) => begin.fault),
+          test.plan.nodes,
+          nodesByRole(test),
+        );
+      }),
+  );
+  expect(isSpared.filter(Boolean).length).toBeGreaterThanOrEqual(faults.length / 2);
+  expect(isSpared).toContain(false);
+});
