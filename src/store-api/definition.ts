@@ -238,7 +238,7 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   /**
    * The failover time in seconds, including the time for a client library to find the new leader. It raises three
    * defaults: calls may take the failover time, faults last twice that time, and the time limit is at least eight times
-   * that time.
+   * that time. Default: the run measures it, and only the last two follow.
    */
   readonly failoverWithin?: number;
   /** Loads the client's library before any node starts, so that a missing package is reported at once. */
@@ -266,7 +266,7 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   teardown?(client: C, address: StoreAddress): Promise<unknown>;
   /**
    * Prepares a node after each restart, for example by unsealing it. Called once the node accepts connections, and again
-   * whenever it throws or takes more than 10 s, so it must be idempotent. Clients do not wait for it.
+   * whenever it throws or times out (after at least 10 s), so it must be idempotent. Clients do not wait for it.
    */
   afterRestart?(client: C, address: StoreAddress): Promise<unknown>;
   /**
@@ -304,7 +304,7 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   setMembers?(client: C, members: readonly StoreNode[], all: readonly StoreNode[]): Promise<unknown>;
   /**
    * Maintenance tasks by name, such as `snapshot` or `compact`, which `--nemesis admin` runs on random nodes. A task must
-   * not change the data that clients see. It has 10 s, and must throw if it did nothing.
+   * not change the data that clients see. It has at least 10 s, and must throw if it did nothing.
    */
   readonly admin?: { readonly [name: string]: (client: C, address: StoreAddress) => Promise<unknown> };
   /**

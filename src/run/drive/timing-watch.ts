@@ -5,7 +5,7 @@
  */
 import { effectsOf } from 'knossos-ts';
 import type { NodeId } from '../../core/ids.ts';
-import { type Inspection, isLeading } from '../../core/inspection.ts';
+import { type Inspection, hasLeadership, isLeading } from '../../core/inspection.ts';
 import { quantile } from '../../core/quantile.ts';
 import { type Duration, type Instant, instant, nanoseconds, seconds } from '../../core/time.ts';
 import type { FaultId, FaultKind } from '../../environments/faults.ts';
@@ -54,6 +54,7 @@ export class TimingWatch implements Pacing {
   #mainAt = instant(Infinity);
   #finalAt: Instant | null = null;
   #hasFaults = false;
+  #hasLeaders = false;
   /** When the latest successful write was invoked. */
   #wroteAt = -Infinity;
   #failover: Failover | null = null;
@@ -165,7 +166,8 @@ export class TimingWatch implements Pacing {
     if (mark.mark === 'begin' && mark.fault.kind !== 'admin') {
       [this.#hasFaults, this.#healed] = [true, null];
       this.#active.set(mark.id, mark.fault);
-      this.#failover ??= this.#findFailover(mark.id, now);
+      // A fault during a failover would distort its time.
+      this.#failover = this.#failover === null ? this.#findFailover(mark.id, now) : null;
     }
     if (mark.mark === 'begun' && this.#failover?.fault === mark.id)
       this.#failover = mark.held ? { ...this.#failover, confirmedAt: now } : null;
@@ -179,12 +181,11 @@ export class TimingWatch implements Pacing {
   #findFailover(fault: FaultId, since: Instant): Failover | null {
     const { nodes: all } = this.#test.plan;
     const faults = [...this.#active.values()];
-    if (this.#timing.current.failover !== undefined || this.#test.system.hasFixedLeader === true) return null;
+    if (this.#timing.current.failover !== undefined || this.#lost > 0) return null;
     const nodes = largestConnectedGroup(faults, all);
     if (nodes.length === all.length || !keepsMajorities(faults, all, nodesByRole(this.#test))) return null;
-    const known = [...this.#led.values()].flat();
-    const groups = known.filter((group) => !this.#isLedWithin(nodes, group));
-    return known.length > 0 && groups.length === 0 ? null : { fault, since, confirmedAt: Infinity, nodes, groups };
+    const groups = [...this.#led.values()].flat().filter((group) => !this.#isLedWithin(nodes, group));
+    return this.#hasLeaders && groups.length === 0 ? null : { fault, since, confirmedAt: Infinity, nodes, groups };
   }
 
   #isLedWithin(nodes: readonly NodeId[], group: string): boolean {
@@ -194,6 +195,7 @@ export class TimingWatch implements Pacing {
   inspected(node: NodeId, seen: Inspection | null): void {
     const groups = seen?.groups?.flatMap(({ name, leads }) => (leads ? name : []));
     this.#led.set(node, groups ?? (seen !== null && isLeading(seen) ? [''] : []));
+    this.#hasLeaders ||= seen !== null && hasLeadership(seen);
   }
 
   ended(
@@ -239,7 +241,7 @@ export class TimingWatch implements Pacing {
     else if (failover !== null && now - failover.since >= this.#bound(maxFailoverWait)) {
       this.#failover = null;
       this.#lost = roundTime(now - failover.since);
-      this.#timing.record('failover', null);
+      if (this.#lost >= maxFailoverWait) this.#timing.record('failover', null);
     }
     if (healed === null || this.#wroteAt < healed.at || !isReady()) return;
     this.#healed = null;

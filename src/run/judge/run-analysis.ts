@@ -128,21 +128,12 @@ export async function analyze(
     ...remarks,
   ];
   const subject = describeTest(test, operations, replicas !== null, isComplete || findings.length > 0);
-  const outcome = judge({
-    ...subject,
-    models,
-    anomaly: findAnomaly(incidents),
-    findings,
-    coverage,
-    notes,
-    refusedCalls,
-  });
+  const facts = { ...subject, models, anomaly: findAnomaly(incidents), findings, coverage, notes, refusedCalls };
   return {
     schema: 1,
     ...identifyRun(recording),
     ...describeRepeat(recording),
-    outcome: adviseMoreTime(outcome, { ...recording, coverage, operations, marks }),
-    ...reportTiming(test, marks),
+    outcome: adviseMoreTime(judge(facts), { ...recording, coverage, operations, marks }),
     incidents,
     roles,
     ...describeCluster(test, conditions, marks),
@@ -152,6 +143,7 @@ export async function analyze(
     ...(limits.onlyClaims === true ? {} : measureConsistency(recording, models, operations, limits)),
     ...(replicas === null ? {} : { convergence: replicas.report }),
     ...readCounters(recording, marks, operations),
+    ...reportTiming(test, marks),
     ...figures,
     ...countOperations(operations, faults),
     operationErrors: operationErrors(events, plan.nodes),

@@ -98,11 +98,8 @@ export interface EnvironmentChoice extends EnvironmentFaults {
 /** Fills in the defaults and validates the result. Throws a UsageError if the request cannot be run. */
 export function expand(request: PlanRequest, environment: EnvironmentChoice, catalogue: Catalogue): Test {
   const { system, bug, workload } = findParts(request, catalogue);
-  const defaults = defaultsForSystem(system, {
-    environment: environment.name,
-    timing: request.timing,
-    ...(request.timeLimit === undefined ? {} : { timeLimit: seconds(request.timeLimit) }),
-  });
+  const given = { timing: request.timing, timeLimit: seconds(request.timeLimit ?? Infinity) };
+  const defaults = defaultsForSystem(system, { ...given, environment: environment.name });
   const timeLimit = checkDuration('time-limit', request.timeLimit ?? defaults.timeLimit);
   const nodeCount = checkInteger(
     '--node-count',

@@ -1,5 +1,5 @@
 /** Applies a store's timing to the times of a plan that the user has left open. */
-import { type Duration, inSeconds, seconds } from '../../core/time.ts';
+import { inSeconds, seconds } from '../../core/time.ts';
 import { type Timing, deadlinesOf, timingNames } from '../../protocol/store-timing.ts';
 import { type Defaults, type RunPlan, type Test, defaultsOf, derivableTimes } from './plan.ts';
 
@@ -18,14 +18,14 @@ export const givenTiming = ({ system, plan }: Pick<Test, 'system' | 'plan'>): Ti
  */
 export function defaultsForSystem(
   { failoverWithin }: Test['system'],
-  { environment, timing = {}, timeLimit }: Pick<RunPlan, 'environment' | 'timing'> & { readonly timeLimit?: Duration },
+  { environment, timing = {}, timeLimit = seconds(Infinity) }: Pick<RunPlan, 'environment'> & Partial<RunPlan>,
 ): Defaults {
   const defaults = defaultsOf(environment);
   const declared = failoverWithin === undefined ? 0 : inSeconds(failoverWithin);
   const deadlines = deadlinesOf(timing);
   const [call, interval] = [inSeconds(deadlines.call), inSeconds(deadlines.interval)];
   const length = Math.max(defaults.timeLimit, 8 * declared, Math.min(maxDerivedLength, 4 * interval));
-  const fitting = Math.floor((timeLimit === undefined ? length : inSeconds(timeLimit)) / 3);
+  const fitting = Math.floor(Math.min(maxDerivedLength, inSeconds(timeLimit)) / 3);
   return {
     ...defaults,
     timeLimit: length,

@@ -111,7 +111,7 @@ export const duration: v.GenericSchema<unknown, Duration> = v.custom<Duration>(
   (value) => typeof value === 'number' && value >= 0,
   'expected nanoseconds',
 );
-type Field<Value> = v.ExactOptionalSchema<v.GenericSchema<unknown, Value>, undefined>;
+type Field<Output> = v.ExactOptionalSchema<v.GenericSchema<unknown, Output>, undefined>;
 export const timingFields: { readonly [Name in keyof Timing]-?: Field<Required<Timing>[Name]> } = {
   start: v.exactOptional(duration),
   latency: v.exactOptional(duration),
