@@ -8,16 +8,19 @@ import { nodeNames } from '../core/ids.ts';
 import { defineClientStore, describeServices, withProject } from './compose-store.ts';
 
 /** Returns the line that names the nodes, or the error. */
-async function describe(text: string, fields: object = {}): Promise<string> {
+async function describe(text: string, fields: object = {}, selection: readonly string[] | null = []): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'compose.yaml');
   writeFileSync(file, text);
   try {
     const store = { claim: 'linearizable', client: () => ({}), ...fields };
-    const system = await withProject(defineClientStore({ files: [file], client: 'client.mjs', name: 'kv' }, store));
+    const system = await withProject(
+      defineClientStore({ files: [file], client: 'client.mjs', name: 'kv' }, store),
+      selection,
+    );
     system.claims({ bug: null, values: {} }, nodeNames(system.nodeCount ?? 1));
-    return describeServices(system).join();
+    return describeServices(system).join() || 'undecided';
   } catch (error) {
     return messageOf(error).replaceAll(/\S*\/compose\.yaml/g, 'compose.yaml');
   }
@@ -32,19 +35,19 @@ const project = `services:
   debugger: { image: 'kv:1', profiles: [debug] }
 `;
 
-test('takes the services that share an image for nodes, except for jobs', async () => {
-  expect(await describe(project)).toMatchInlineSnapshot(
+test('restores the nodes that earlier releases chose by image, except for jobs', async () => {
+  expect(await describe(project, {}, null)).toMatchInlineSnapshot(
     `"Nodes: n1 is kv2:8080, n2 is kv10:8080, n3 is watcher-1:7000, n4 is watcher-2:7000. Without faults: dashboard, kv-init."`,
   );
 });
 
-test('includes a primary that has its own image, but not a shell', async () => {
+test('restores a primary that has its own image, but not a shell', async () => {
   const text = `services:
   db-master: { image: db, expose: [1] }
   monitor: { image: monitor, expose: [2], scale: 2 }
   shell: { image: monitor }
 `;
-  expect(await describe(text)).toBe(
+  expect(await describe(text, {}, null)).toBe(
     'Nodes: n1 is db-master:1, n2 is monitor-1:2, n3 is monitor-2:2. Without faults: shell.',
   );
 });
@@ -55,13 +58,19 @@ test('follows services, skipServices, ports and roles', async () => {
     data: { services: ['kv2', 'kv1*'], ports: { client: 1 } },
   };
   expect([
-    await describe(project, { services: ['kv10', 'kv2'], skipServices: ['dash*'] }),
+    await describe(project, { services: ['kv10', 'kv2'], skipServices: ['dash*'], ports: { client: 80 } }),
+    await describe(project, { services: ['kv2', 'watcher'], ports: { client: 9090 } }),
+    await describe(project, { services: ['dashboard'] }, ['watcher:faults', 'kv2:1', 'kv10:2', 'kv-init:job']),
+    await describe(project, { services: ['kv2'] }),
     await describe(project, { ports: { client: 9090 } }),
     await describe(project, { roles }),
   ]).toMatchInlineSnapshot(`
     [
-      "Nodes: n1 is kv10:8080, n2 is kv2:8080. Without faults: kv-init, watcher-1, watcher-2.",
-      "Nodes: n1 is kv2:9090, n2 is kv10:9090, n3 is watcher-1 (no operations), n4 is watcher-2 (no operations). Without faults: dashboard, kv-init.",
+      "Nodes: n1 is kv10:80, n2 is kv2:80. Without faults: kv-init, watcher-1, watcher-2.",
+      "Nodes: n1 is kv2:9090, n2 is watcher-1 (no operations), n3 is watcher-2 (no operations). Without faults: dashboard, kv-init, kv10.",
+      "Nodes: n1 is kv2:1, n2 is kv10:2, n3 is watcher-1 (no operations), n4 is watcher-2 (no operations). Without faults: dashboard, kv-init.",
+      "undecided",
+      "undecided",
       "Nodes: n1 is watcher-1 (no operations), n2 is watcher-2 (no operations), n3 is kv2:1, n4 is kv10:1. Without faults: dashboard, kv-init.",
     ]
   `);
@@ -72,13 +81,13 @@ test('explains mistakes in the definition', async () => {
     await describe(project, { services: ['kv3'] }),
     await describe(project, { ports: { client: 18_080 } }),
     await describe(project, { image: 'kv' }),
-    await describe('services: { kv: { image: kv } }'),
+    await describe(project, {}, ['kv2:http']),
   ]).toMatchInlineSnapshot(`
     [
       "Unknown service "kv3". Did you mean kv2? Known: dashboard, kv-init, kv10, kv2, watcher.",
-      "18080 is a published port. Give the port inside the container: ports: { client: 8080 }.",
+      "18080 is a published port. Give the port inside the container, which is 8080.",
       "The field image of the store kv cannot be combined with a Compose file. Remove it.",
-      "The Compose file names no port for kv. Next to the client, add the port on which it accepts clients, as in ports: { client: 8080 }. If it is not a node, list the nodes in services.",
+      "Write a service as NAME, NAME:PORT, NAME:faults or NAME:job; got "kv2:http".",
     ]
   `);
 });
@@ -103,7 +112,7 @@ volumes:
       other2 connects to this machine as outside, which would bypass partitions and reach your own services.
     Override these settings in a second file (--compose compose.yaml,test.yaml), or list services that the store does not need in skipServices."
   `);
-  expect(await describe(text, { skipServices: ['other*'] })).toBe('Nodes: n1 is kv:80.');
+  expect(await describe(text, { skipServices: ['other*'] }, ['kv:80'])).toBe('Nodes: n1 is kv:80.');
 });
 
 test("quotes Compose's error for a broken file in one line", async () => {

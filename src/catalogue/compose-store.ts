@@ -68,13 +68,19 @@ export function defineClientStore({ files, client, name }: ClientSource, fields:
   return defineStore(files === undefined ? running : { ...store, compose: files });
 }
 
-/** Has Compose read the system's files, if it has any. If that fails, only planning a run of this system throws. */
-export async function withProject(system: System): Promise<System> {
+export const isComposeStore = (system: System | undefined): boolean =>
+  system?.kind === 'service' && system.compose !== undefined;
+
+/**
+ * Has Compose read the system's files, if it has any. If that fails, only planning a run of this system throws.
+ * `selection` is that of `ComposeProject`.
+ */
+export async function withProject(system: System, selection: readonly string[] | null = []): Promise<System> {
   if (system.kind !== 'service' || system.compose === undefined) return system;
   const { readProject } = await import('../environments/docker/compose/read-project.ts');
   const { requireIsolation } = await import('../environments/docker/compose/refusals.ts');
   try {
-    const bound = system.compose.bind(await readProject(system.compose.files));
+    const bound = system.compose.bind({ ...(await readProject(system.compose.files)), selection });
     if (bound.project !== undefined) requireIsolation(bound.project);
     return bound;
   } catch (error) {
@@ -88,9 +94,9 @@ export async function withProject(system: System): Promise<System> {
   }
 }
 
-/** Says which service each node is. Returns no line for a system without a Compose project. */
+/** Says which service each node is. Returns no line for a system without a Compose project, or before discovery. */
 export function describeServices(system: System): readonly string[] {
-  if (system.kind !== 'service' || system.project === undefined) return [];
+  if (system.kind !== 'service' || system.project === undefined || system.project.open !== undefined) return [];
   const { services } = system.project;
   const nodes = services.flatMap(({ name, node }) =>
     node === null

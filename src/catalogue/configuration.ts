@@ -18,6 +18,7 @@ import {
   defineBuiltInStore,
   defineClientStore,
   findClient,
+  isComposeStore,
   selectClient,
   withProject,
 } from './compose-store.ts';
@@ -53,12 +54,21 @@ export async function loadDefinitions(given: LoadOptions, own: Catalogue): Promi
   const selected = loaded.catalogue.systems[loaded.system ?? ''];
   if (selected?.kind === 'service') await selected.load?.();
   const nodes = given.nodes ?? (given.compose === undefined ? loaded.config.defaults?.['nodes'] : undefined);
-  return nodes === undefined ? await withProjects(loaded) : loaded;
+  if (given.services !== undefined && (nodes !== undefined || !isComposeStore(selected)))
+    throw new UsageError('--services selects services of a Compose project. Add --compose FILE, or remove it.');
+  return nodes === undefined
+    ? await withProjects(loaded, given.services === undefined ? {} : { [loaded.system ?? '']: given.services })
+    : loaded;
 }
 
-async function withProjects({ catalogue, ...loaded }: Definitions): Promise<Definitions> {
-  const systems = await Promise.all(Object.values(catalogue.systems).map(withProject));
-  return { ...loaded, catalogue: { ...catalogue, systems: byName(systems) } };
+async function withProjects(loaded: Definitions, services: Source['services']): Promise<Definitions> {
+  const { catalogue, source } = loaded;
+  const all = Object.values(catalogue.systems);
+  if (source === undefined || !all.some(isComposeStore)) return loaded;
+  const systems = await Promise.all(
+    all.map((system) => withProject(system, services === undefined ? null : (services[system.name] ?? []))),
+  );
+  return { ...loaded, source: { ...source, services }, catalogue: { ...catalogue, systems: byName(systems) } };
 }
 
 async function loadFiles(given: LoadOptions, own: Catalogue, client = selectClient(given)): Promise<Definitions> {
@@ -145,7 +155,7 @@ export async function loadSavedDefinitions(
   own: Catalogue,
   config?: string,
 ): Promise<Definitions> {
-  return await withProjects(await loadSavedFiles(source, own, config));
+  return await withProjects(await loadSavedFiles(source, own, config), source?.services);
 }
 
 /** Like `loadSavedDefinitions`, but does not run Compose, which the clients of a simulated store cannot do. */

@@ -21,6 +21,8 @@ export type Selection = FileOptions &
     compose: readonly Path[];
     /** With `compose` or `nodes`: the name of a built-in client, or a module that exports a client and a claim. */
     client: Path;
+    /** The Compose services that are nodes, such as `['db1:5432', 'etcd1:faults']`. Default: harness finds them. */
+    services: readonly string[];
     /** The course whose Raft labs `solution` implements. */
     lab: '6.5840';
   }>;

@@ -37,6 +37,20 @@ export interface Environment {
    * reject; the cluster reports them through `findings` and `failures`.
    */
   deploy(deployment: Deployment, signal: AbortSignal): Promise<Cluster>;
+  /** Starts an undecided Compose project to find its nodes, and removes it again. Only containers support this. */
+  discover?(request: DiscoveryRequest, signal: AbortSignal): Promise<Discovery>;
+}
+
+export interface DiscoveryRequest extends Pick<Deployment, 'system' | 'options'> {
+  /** The folder that receives the services' logs if discovery fails or is interrupted. */
+  readonly logFolder: string;
+}
+
+export interface Discovery {
+  /** The value of `--services`. */
+  readonly services: readonly string[];
+  /** Sentences that say why each service is a node or not. */
+  readonly reasons: readonly string[];
 }
 
 /**

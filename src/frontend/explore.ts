@@ -25,6 +25,7 @@ import type { FlagValues } from './options/flag.ts';
 import type { ExploreArguments } from './options/run-flags.ts';
 import { type Invocation, requireSharedSeed, selectWorkFlags, singleSeedCommand } from './options/work-flags.ts';
 import { type ExploreRecording, fullCommandOf, recordExploration } from './records/record-exploration.ts';
+import { withNodes } from './nodes.ts';
 import { createCommandRows } from './records/row-reporters.ts';
 import { Summaries, showSeed } from './run-reports.ts';
 import { campaignRemarks, showEvents } from './show-events.ts';
@@ -32,9 +33,10 @@ import { type Terminal, interruptible } from './terminal.ts';
 import type { Result } from './result.ts';
 
 export async function showExplore(given: ExploreArguments, terminal: Terminal, { flags }: Invocation): Promise<Result> {
-  const definitions = await loadDefinitions(given, builtIn);
-  const options = withDefaults(given, definitions, (flag) => isConfigurable(flag, definitions));
+  const loaded = await loadDefinitions(given, builtIn);
+  const options = withDefaults(given, loaded, (flag) => isConfigurable(flag, loaded));
   requireSharedSeed(options);
+  const definitions = await withNodes(loaded, { ...options, env: options.env ?? 'sim' }, terminal);
   const rows = createCommandRows('explore', options, terminal);
   // In CI, the run folders may not be preserved, so the log gets the statistics and the full commands.
   const verbose = terminal.verbose === true || rows.isQuiet;

@@ -21,6 +21,7 @@ import {
 } from '../run/plan/plan.ts';
 import type { FinishedRun } from '../run/run.ts';
 import { formatBatch } from './campaign-text.ts';
+import { withNodes } from './nodes.ts';
 import { checkDefaults, withDefaults } from './options/defaults.ts';
 import type { TestArguments } from './options/run-flags.ts';
 import type { CommandRows } from './records/command-rows.ts';
@@ -36,9 +37,10 @@ export async function showTest(
   terminal: Terminal,
   moreReports: readonly Reporter[] = [],
 ): Promise<Result> {
-  const definitions = await loadDefinitions(given, builtIn);
-  checkDefaults(definitions);
-  const options = withDefaults(given, definitions);
+  const loaded = await loadDefinitions(given, builtIn);
+  checkDefaults(loaded);
+  const options = withDefaults(given, loaded);
+  const definitions = await withNodes(loaded, options, terminal);
   const { json = false, store = defaultResultsFolder, seeds = 1 } = options;
   const rows = createCommandRows('test', options, terminal);
   const print = json ? terminal.note : (text: string) => rows.print(text);

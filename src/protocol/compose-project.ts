@@ -1,6 +1,7 @@
 /** A store's Compose project, after Compose has interpreted its files. It is plain JSON. */
 import type { NodeId } from '../core/ids.ts';
 import type { AddressMap, Endpoint } from './service.ts';
+import type { ServiceEntry } from './service-entries.ts';
 
 export interface ComposeProject {
   /** The absolute paths of the Compose files. */
@@ -13,7 +14,19 @@ export interface ComposeProject {
   readonly subnet: string | null;
   /** Everything that Compose printed. Only the Docker environment reads it. */
   readonly model: object;
+  /** The entries of `--services`, as typed or discovered. Null for a run of a release that did not record them. */
+  readonly selection: readonly string[] | null;
+  /** Set until discovery has decided. `isListed` is whether the user has listed the nodes, so that only ports are open. */
+  readonly open?: { readonly isListed: boolean; readonly candidates: readonly Candidate[] } | undefined;
 }
+
+/** A node of an undecided project. If it is open, the client is tried on `port`, or else on all its ports. */
+export interface Candidate extends ServiceEntry {
+  readonly isOpen: boolean;
+}
+
+/** Stands for an unknown port. Nothing listens on it. */
+export const noPort = 1;
 
 export interface ComposeService {
   /** The service's name, followed by `-1`, `-2`, ... if it has several replicas. */
@@ -24,6 +37,10 @@ export interface ComposeService {
   readonly origin: string;
   /** Null for a service that gets neither operations nor faults. */
   readonly node: NodeId | null;
+  /** Set if the service is listed as a job. */
+  readonly exits?: true;
+  /** Set if it has no network, or uses that of another service. */
+  readonly hasNoAddress?: true;
   readonly hostname: string;
   /** All host names that resolve to this container. Replicas share the name of their service. */
   readonly aliases: readonly string[];
@@ -95,18 +112,14 @@ export interface ComposeDependency {
   readonly condition: 'service_started' | 'service_healthy' | 'service_completed_successfully';
 }
 
-const jobName =
-  /(?:^|[_.-])(?:init\w*|set-?up|bootstrap|creat(?:e|or)|configure|migrat\w+)(?:[_.-]\D+)?$|(?:init|setup)$/i;
-
-/** Whether a service is expected to exit: another one waits for that, or it has no ports and is named like a job. */
-export const isJob = ({ name, ports }: ComposeService, all: readonly ComposeService[]): boolean =>
-  (ports.length === 0 && jobName.test(name)) ||
+/** Whether a service is expected to exit: it is listed as a job, or another one waits for its completion. */
+export const isJob = ({ name, exits }: ComposeService, all: readonly ComposeService[]): boolean =>
+  exits === true ||
   all.some(({ dependencies }) =>
     dependencies.some(({ service, condition }) => service === name && condition === 'service_completed_successfully'),
   );
 
-/** A port on which nothing listens. */
-const unreachable: Endpoint = { host: '127.0.0.1', port: 1 };
+const unreachable: Endpoint = { host: '127.0.0.1', port: noPort };
 
 /**
  * Maps each `name:port` of the project, and each published port on localhost, to the endpoint that clients must use.

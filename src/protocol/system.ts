@@ -366,7 +366,11 @@ export interface ServiceSystem extends SystemBase {
     readonly files: readonly string[];
     /** Returns the system with its `project`, given the contents of the files. */
     bind(project: ComposeProject): ServiceSystem;
+    /** Whether the store defines `ready`. Without it and `read`, `isReady` accepts any open port. */
+    readonly hasReady: boolean;
   };
+  /** Answers a control request in place of a node that gets only faults. Returns undefined for any other request. */
+  answerWithoutClient?(node: NodeId, type: string, endpoint: Endpoint): Promise<ResponseBody> | undefined;
   /** The Compose project that describes the nodes. If it is set, `launch` throws. */
   readonly project?: ComposeProject;
   /** How long a node may take to start. Default 30 s. */

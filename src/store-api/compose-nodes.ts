@@ -1,14 +1,28 @@
-/** Decides which services of a Compose project are the nodes of a store, and on which ports they accept clients. */
+/**
+ * Turns the services of a Compose project into nodes, as `--services` and the definition say. Where they leave a choice
+ * open, every candidate becomes a node, and `project.open` tells discovery what to find out.
+ */
 import { UsageError } from '../core/errors.ts';
+import { groupBy } from '../core/group-by.ts';
 import type { NodeId } from '../core/ids.ts';
 import { unknownName } from '../core/suggest.ts';
-import { type ComposeProject, type ComposeService, isJob } from '../protocol/compose-project.ts';
-import type { StoreDefinition } from './definition.ts';
+import {
+  type Candidate,
+  type ComposeProject,
+  type ComposeService,
+  isJob,
+  noPort,
+} from '../protocol/compose-project.ts';
+import { type ServiceEntry, defaultRole, parseEntry } from '../protocol/service-entries.ts';
+import type { StoreDefinition, StoreRole } from './definition.ts';
+import { formerNodes, formerPorts, wasJob } from './released-nodes.ts';
 
 export interface ComposeNode {
   readonly service: string;
   readonly port: number;
   readonly serves: boolean;
+  /** Whether the definition has put the node in a role with `serves: false`, where its hooks may expect it. */
+  readonly mayTakeHooks: boolean;
 }
 
 /** The fields that a project adds to a definition. */
@@ -20,46 +34,119 @@ export interface ComposeFields extends Pick<StoreDefinition, 'roles' | 'nodeCoun
 
 type Selection = Pick<StoreDefinition, 'services' | 'skipServices' | 'roles' | 'ports' | 'startWithin'>;
 
-/** The default startup timeout, in seconds, of a project in which nodes may have to wait for health checks or jobs. */
-const stagedStartTimeout = 90;
+interface Group {
+  readonly name: string;
+  readonly role: StoreRole;
+  readonly members: readonly ServiceEntry[];
+}
 
-/** @throws UsageError if the definition names an unknown service, or if a node's client port is unknown. */
+/** The default startup timeout in seconds. It is long because a replica may first have to copy its primary. */
+const startTimeout = 300;
+
+/** @throws UsageError if the definition or `whole.selection` names an unknown service or a published port. */
 export function assignNodes(store: Selection, whole: ComposeProject): ComposeFields {
+  const isReleased = whole.selection === null;
   const skipped = select([...whole.services, ...whole.skipped], store.skipServices ?? []);
-  const all = whole.services.filter((service) => !skipped.includes(service));
-  const groups = Object.entries(store.roles ?? { node: { services: store.services } }).map(([name, role]) => ({
-    name,
-    role: store.roles?.[name] ?? {},
-    members: role.services === undefined ? guessNodes(all) : select(all, role.services),
-  }));
-  const nodes = groups.flatMap(({ members }) => members);
-  if (nodes.length === 0)
-    throw new UsageError("No service of the Compose file is a node. List the nodes, as in services: ['kv1', 'kv2'].");
+  const started = whole.services.filter((service) => !skipped.includes(service));
+  const [given, own] = [expand(started, whole.selection ?? []), expand(started, store.services ?? [])];
+  const all = started.map((service) =>
+    [...given, ...own].some(({ name, use }) => name === service.name && use === 'job') ||
+    (isReleased && wasJob(service))
+      ? { ...service, exits: true as const }
+      : service,
+  );
+  const find = ({ name }: ServiceEntry): ComposeService => all.find((one) => one.name === name) as ComposeService;
+  const listed = [given, own].map((list) => list.filter(({ use }) => use !== 'job')).find((list) => list.length > 0);
+  const isListed = listed !== undefined || store.roles !== undefined;
+  const groups =
+    store.roles === undefined
+      ? groupByUse(
+          listed ??
+            (isReleased ? formerNodes(all) : all.filter((one) => !isJob(one, all) && one.hasNoAddress !== true)).map(
+              toEntry,
+            ),
+        )
+      : groupByRole(store.roles, all, listed ?? []);
+  const entries = groups.flatMap(({ role, members }) => {
+    const nodes = members.map(find);
+    const declared = nodes.map((node) => (isReleased ? formerPorts(node, nodes) : node.ports));
+    const wanted = (role.ports ?? store.ports)?.client;
+    return members.map((entry, index) => {
+      requireInnerPort(entry.port ?? wanted, entry.port === undefined ? nodes : [find(entry)]);
+      const chosen = isListed || isReleased ? choosePort(entry, role, wanted, declared[index] ?? [], declared) : null;
+      const candidate = chosen ?? { ...entry, port: wanted, isOpen: true };
+      return { candidate, port: candidate.port ?? declared[index]?.[0] ?? noPort, role };
+    });
+  });
+  const candidates = entries.map(({ candidate }) => candidate);
+  const nodes = candidates.map(find);
+  if (candidates.every(({ use }) => use !== 'operations'))
+    throw new UsageError('No service of the Compose file gets operations. List the nodes, as in --services kv1,kv2.');
   const twice = nodes.find((service, index) => nodes.indexOf(service) < index);
   if (twice !== undefined) throw new UsageError(`The service ${twice.name} has two roles. Remove it from one of them.`);
-  const composeNodes = groups.flatMap(({ role, members }) =>
-    choosePorts(members, (role.ports ?? store.ports)?.client).map((node) => ({
-      ...node,
-      serves: role.serves ?? node.serves,
-    })),
-  );
   const services = [...nodes, ...all.filter((service) => !nodes.includes(service))].map((service, index) => ({
     ...service,
     node: index < nodes.length ? (`n${index + 1}` as NodeId) : null,
     dependencies: service.dependencies.filter((dependency) => all.some(({ name }) => name === dependency.service)),
   }));
-  const isStaged = all.some(
-    (service) => isJob(service, all) || service.dependencies.some(({ condition }) => condition !== 'service_started'),
-  );
+  const isOpen = !isReleased && candidates.some((one) => one.isOpen);
   const roles = Object.fromEntries(groups.map(({ name, role, members }) => [name, { ...role, count: members.length }]));
   return {
-    project: { ...whole, services, skipped },
-    composeNodes,
+    project: { ...whole, services, skipped, open: isOpen ? { isListed, candidates } : undefined },
+    composeNodes: entries.map(({ candidate: { name, use }, port, role }) => ({
+      service: name,
+      port,
+      serves: use === 'operations',
+      mayTakeHooks: store.roles !== undefined && role.serves === false,
+    })),
     nodeCount: nodes.length,
-    ...(isStaged ? { startWithin: store.startWithin ?? stagedStartTimeout } : {}),
-    ...(store.roles === undefined ? {} : { roles }),
+    startWithin: store.startWithin ?? startTimeout,
+    ...(store.roles === undefined && groups.length === 1 ? {} : { roles }),
   };
 }
+
+const toEntry = ({ name }: ComposeService): ServiceEntry => ({ name, use: 'operations' });
+
+/** The built-in targets of `--nemesis kill:TARGET`. A role with one of these names would shadow the target. */
+export const reservedRoles: RegExp = /^(?:one|minority|majority|all|primary|zone|n\d+)$/;
+
+const roleOf = ({ name, role = defaultRole(name) }: ServiceEntry): string =>
+  role === '' || role === 'data' || reservedRoles.test(role) ? `${role}-service`.replace(/^-/, '') : role;
+
+/** The nodes that get operations come first. Each kind of the other nodes has a role of its own. */
+function groupByUse(entries: readonly ServiceEntry[]): readonly Group[] {
+  const others = groupBy(
+    entries.filter(({ use }) => use === 'faults'),
+    roleOf,
+  );
+  return [
+    { name: 'data', role: {}, members: entries.filter(({ use }) => use === 'operations') },
+    ...[...others].map(([name, members]) => ({ name, role: { serves: false }, members })),
+  ];
+}
+
+/** The roles list the nodes, so `listed` can only add details. */
+function groupByRole(
+  roles: NonNullable<Selection['roles']>,
+  all: readonly ComposeService[],
+  listed: readonly ServiceEntry[],
+): readonly Group[] {
+  const groups = Object.entries(roles).map(([name, role]) => ({
+    name,
+    role,
+    members: expand(all, role.services ?? []).map((own) => listed.find((entry) => entry.name === own.name) ?? own),
+  }));
+  const stray = listed.find((entry) => groups.every(({ members }) => !members.includes(entry)));
+  if (stray === undefined) return groups;
+  throw new UsageError(`The service ${stray.name} has no role. Add it to roles, or remove it from --services.`);
+}
+
+/** Parses the entries, and returns one per container. The first entry that matches a container applies. */
+const expand = (all: readonly ComposeService[], texts: readonly string[]): readonly ServiceEntry[] =>
+  texts
+    .map(parseEntry)
+    .flatMap((entry) => select(all, [entry.name]).map(({ name }) => ({ ...entry, name })))
+    .filter(({ name }, index, entries) => entries.findIndex((entry) => entry.name === name) === index);
 
 /** Returns the services with these names, in the order of the names. A final `*` matches any text. */
 function select(all: readonly ComposeService[], names: readonly string[]): readonly ComposeService[] {
@@ -73,57 +160,32 @@ function select(all: readonly ComposeService[], names: readonly string[]): reado
   return [...new Set(found)];
 }
 
-const toolName = /(?:^|[_.-])(?:cli|client|shell|tests?|bench\w*)$/i;
-const replicaName = /master|primary|leader|replica|slave|secondary|follower|standby|arbiter/i;
-
-/**
- * Returns the servers that share their image with another one. They are usually the store, whereas a proxy or a
- * dashboard runs once. A server with an image of its own is included if its name suggests a replica, or if it starts
- * with the same word and has the same port as a node. If no image is shared, all servers are nodes.
- */
-function guessNodes(all: readonly ComposeService[]): readonly ComposeService[] {
-  const servers = all.filter((one) => !isJob(one, all) && (one.ports.length > 0 || !toolName.test(one.service)));
-  const replicated = servers.filter((one) => servers.some((other) => other !== one && other.origin === one.origin));
-  if (replicated.length === 0) return servers;
-  return servers.filter(
-    (one) =>
-      replicaName.test(one.name) ||
-      replicated.some((other) => firstWord(other) === firstWord(one) && other.ports[0] === one.ports[0]),
-  );
-}
-
-const firstWord = ({ name }: ComposeService): string => name.replace(/[\d_.-].*/, '');
-
-/**
- * By default, a node's client port is the first one that it declares. If `wanted` is given and only some nodes declare
- * it, the nodes that declare only other ports get no operations.
- */
-function choosePorts(nodes: readonly ComposeService[], wanted: number | undefined): readonly ComposeNode[] {
-  const declared = nodes.map((node) => declaredPorts(node, nodes));
-  const isDeclared = declared.some((ports) => ports.some((port) => port === wanted));
+function requireInnerPort(wanted: number | undefined, nodes: readonly ComposeService[]): void {
   const inner = nodes.map(({ published }) => published[String(wanted)]).find((port) => port !== undefined);
-  if (!isDeclared && inner !== undefined)
-    throw new UsageError(
-      `${wanted} is a published port. Give the port inside the container: ports: { client: ${inner} }.`,
-    );
-  return nodes.map(({ name: service }, index) => {
-    const ports = declared[index] ?? [];
-    const [first] = ports;
-    if (wanted !== undefined && (first === undefined || !isDeclared || ports.includes(wanted)))
-      return { service, port: wanted, serves: true };
-    if (first !== undefined) return { service, port: first, serves: wanted === undefined };
-    throw new UsageError(
-      `The Compose file names no port for ${service}. Next to the client, add the port on which it accepts clients, as in ports: { client: 8080 }. If it is not a node, list the nodes in services.`,
-    );
-  });
+  if (inner !== undefined && !nodes.some(({ ports }) => ports.some((port) => port === wanted)))
+    throw new UsageError(`${wanted} is a published port. Give the port inside the container, which is ${inner}.`);
 }
 
-/** Files often publish the ports of only one node, so a node without ports gets those of the most similar node. */
-function declaredPorts(node: ComposeService, nodes: readonly ComposeService[]): readonly number[] {
-  const peers = nodes.filter(({ origin, ports }) => origin === node.origin && ports.length > 0);
-  if (peers.includes(node)) return node.ports;
-  const stem = node.name.replace(/\d+$/, '');
-  const similar =
-    peers.find(({ name }) => name.startsWith(stem)) ?? peers.find((peer) => firstWord(peer) === firstWord(node));
-  return (similar ?? peers[0])?.ports ?? [];
+/**
+ * Applies the definition's port to a listed node, which declares the ports `own`. If some nodes of its role declare
+ * `wanted`, a node that declares only other ports gets no operations.
+ */
+function choosePort(
+  entry: ServiceEntry,
+  role: StoreRole,
+  wanted: number | undefined,
+  own: readonly number[],
+  declared: readonly (readonly number[])[],
+): Candidate {
+  const use = role.serves === false ? 'faults' : entry.use;
+  if (entry.port !== undefined) return { ...entry, use, isOpen: false };
+  if (entry.use === 'faults') return { ...entry, port: own[0], isOpen: false };
+  // A node that waits for the setup cannot be asked.
+  if (wanted === undefined && (use === 'faults' || (role.afterSetup === true && own.length > 0)))
+    return { ...entry, use, port: own[0], isOpen: false };
+  if (wanted === undefined) return { ...entry, isOpen: true };
+  const lacks = (ports: readonly number[]): boolean =>
+    ports.length > 0 && !ports.includes(wanted) && declared.flat().includes(wanted);
+  if (lacks(own)) return { ...entry, use: role.serves === true ? use : 'faults', port: own[0], isOpen: false };
+  return { ...entry, use, port: wanted, isOpen: use === 'operations' && own.length === 0 && declared.some(lacks) };
 }

@@ -2,10 +2,13 @@
 import { posix, resolve } from 'node:path';
 import { UsageError, isUsageError, messageOf } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
+import type { Inspection } from '../core/inspection.ts';
 import { seconds } from '../core/time.ts';
+import type { ComposeProject } from '../protocol/compose-project.ts';
 import type { ConnectionContext, Endpoint, ServiceLaunch, LaunchContext } from '../protocol/service.ts';
 import { type Claim, type ServiceSystem, type Violation, plainClaim } from '../protocol/system.ts';
 import { clientScope } from './address-translation.ts';
+import { AuxiliaryNodes } from './auxiliary-nodes.ts';
 import { type ComposeFields, assignNodes } from './compose-nodes.ts';
 import type {
   ServiceSettings,
@@ -39,7 +42,13 @@ export function defineStore<C extends StoreClient>(store: StoreDefinition<C>): S
 }
 
 /** Like `defineStore`, but without validation, so that a built-in client needs no claim of its own. */
-export function adaptStore<C extends StoreClient>(store: StoreDefinition<C> & ComposeFields): ServiceSystem {
+export function adaptStore<C extends StoreClient>(
+  definition: StoreDefinition<C>,
+  project?: ComposeProject,
+): ServiceSystem {
+  const store: StoreDefinition<C> & ComposeFields =
+    project === undefined ? definition : { ...definition, ...assignNodes(definition, project) };
+  const auxiliary = new AuxiliaryNodes(store.composeNodes, store.status !== undefined);
   // If the definition does not list the client's functions, assume all of them until a client has connected to a
   // running node and they can be detected.
   let operations: readonly string[] = store.functions ?? functionNames;
@@ -50,7 +59,8 @@ export function adaptStore<C extends StoreClient>(store: StoreDefinition<C> & Co
     kind: 'service',
     ...describeStore(store),
     ...roles,
-    ...adaptCompose(store),
+    ...adaptCompose(definition),
+    ...(store.project && { project: store.project, answerWithoutClient: auxiliary.answer.bind(auxiliary) }),
     ...(store.failoverWithin === undefined ? {} : { failoverWithin: seconds(store.failoverWithin) }),
     ...(store.setup === undefined || store.status === undefined ? {} : { inspectsAfterSetUp: true }),
     ...(store.packages === undefined ? {} : { packages: store.packages }),
@@ -68,16 +78,7 @@ export function adaptStore<C extends StoreClient>(store: StoreDefinition<C> & Co
       operations = requireFunctions(store.name, store.functions, connection.client);
       return connection;
     },
-    async inspect(opened) {
-      const connection = asConnection(opened);
-      const { client, address } = connection;
-      const inspection = await connection.runHook('status', async () => {
-        const status = await store.status?.(client, address);
-        return status === undefined ? null : toInspection(status);
-      });
-      if (inspection === null && !(await isReady(store, connection))) throw new Error('it is not ready');
-      return inspection ?? { role: 'node' };
-    },
+    inspect: (opened) => inspect(store, asConnection(opened), auxiliary),
     async setUp(opened) {
       const connection = asConnection(opened);
       await connection
@@ -111,13 +112,26 @@ export function adaptStore<C extends StoreClient>(store: StoreDefinition<C> & Co
   };
 }
 
-function adaptCompose<C extends StoreClient>(
-  store: StoreDefinition<C> & ComposeFields,
-): Pick<ServiceSystem, 'compose' | 'project'> {
-  if (store.project !== undefined) return { project: store.project };
+async function inspect<C extends StoreClient>(
+  store: StoreDefinition<C>,
+  connection: StoreConnection<C>,
+  auxiliary: AuxiliaryNodes,
+): Promise<Inspection> {
+  const { client, address } = connection;
+  const inspection = await connection.runHook('status', async () => {
+    const status = await store.status?.(client, address);
+    return status === undefined ? null : toInspection(status);
+  });
+  auxiliary.onStatus(address.node);
+  if (inspection === null && !(await isReady(store, connection))) throw new Error('it is not ready');
+  return inspection ?? { role: 'node' };
+}
+
+function adaptCompose<C extends StoreClient>(store: StoreDefinition<C>): Pick<ServiceSystem, 'compose'> {
   if (store.compose === undefined) return {};
   const files = [store.compose].flat().map((file) => resolve(file));
-  return { compose: { files, bind: (project) => adaptStore({ ...store, ...assignNodes(store, project) }) } };
+  const bind = (project: ComposeProject): ServiceSystem => adaptStore(store, project);
+  return { compose: { files, bind, hasReady: store.ready !== undefined } };
 }
 
 function describeStore<C extends StoreClient>(
@@ -319,9 +333,7 @@ async function isReady<C extends StoreClient>(
   const { client, address } = connection;
   const answer = await connection.runHook('ready', async () => await store.ready?.(client, address));
   if (answer !== undefined) return answer;
-  // A Compose service that gets no operations may not speak the client's protocol.
-  const isAuxiliary = address.service !== undefined && roleFields(store, address.node).serves === false;
-  if (client.read === undefined || isAuxiliary) await reach(address);
+  if (client.read === undefined) await reach(address);
   else
     await connection
       .runHook('read', async () => await client.read?.(connection.keyOf('ready')))

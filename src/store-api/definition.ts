@@ -63,8 +63,8 @@ export interface StoreRole extends Pick<
   /** The number of nodes. The last role may omit it, and then gets the remaining nodes of `--node-count`. */
   readonly count?: number;
   /**
-   * If false, these nodes receive operations only through redirects. Hooks still get a client for every node. Default:
-   * true.
+   * If false, these nodes receive operations only through redirects. Hooks still get a client for every node, but see
+   * docs/compose.md. Default: true.
    */
   readonly serves?: boolean;
   /** Whether these nodes become ready only after `setup`. If so, `setup` does not wait for them. Default: false. */
@@ -186,15 +186,15 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   /** The Compose file that describes the nodes, or several files to merge. Relative to the working directory. */
   readonly compose?: string | readonly string[];
   /**
-   * The Compose services that are nodes, such as `['kv*']`. The other services run without faults. Default: the
-   * services that share an image, except for jobs.
+   * The Compose services that are nodes, such as `['kv*', 'etcd:faults']`. The other services run without faults.
+   * Default: harness starts the project to find them.
    */
   readonly services?: readonly string[];
   /** The Compose services that are not started, such as a dashboard. */
   readonly skipServices?: readonly string[];
   /**
    * The ports to listen on when each node has its own IP address. Otherwise, the harness assigns free ports. With
-   * `compose`, the default is the first port of each service.
+   * `compose`, the default is the port on which the client works.
    */
   readonly ports?: { readonly client: number; readonly peer?: number };
   /** The protocol's usual client ports, the most likely first. The first one is the default port of `--nodes`. */
@@ -233,7 +233,7 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
    * Returns the files to write into the node's folder before its first start, as a map from relative path to contents.
    */
   files?(me: StartedNode, all: readonly StoreNode[]): { readonly [path: string]: string };
-  /** The startup timeout of a node, in seconds. Default: 30. */
+  /** The startup timeout of a node, in seconds. Default: 30, or 300 with `compose`. */
   readonly startWithin?: number;
   /**
    * The failover time in seconds, including the time for a client library to find the new leader. It raises three

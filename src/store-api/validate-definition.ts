@@ -2,6 +2,7 @@
 import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import type { StoreDefinition, StoreRole } from './definition.ts';
+import { reservedRoles } from './compose-nodes.ts';
 import { claimedIsolation, claimedModels, defaultOptions } from './options.ts';
 import { checkNodeCount } from './roles.ts';
 import { functionNames } from './store-connection.ts';
@@ -72,8 +73,6 @@ const roleKinds: { readonly [field in keyof Required<StoreRole>]: string } = {
   user: kinds.user,
 };
 
-/** The built-in targets of `--nemesis kill:TARGET`. A role with one of these names would shadow the target. */
-const reservedRoles = /^(?:one|minority|majority|all|primary|zone|n\d+)$/;
 const word = /^[a-z][\w-]*$/i;
 const maxNodes = 99;
 const maxFailoverSeconds = 600;

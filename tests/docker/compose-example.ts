@@ -11,6 +11,12 @@ const inCheckout = (path: string): string => fileURLToPath(new URL(`../../${path
 
 export const composeFlags: readonly string[] = ['--compose', 'compose.yaml', '--client', './client.mjs'];
 
+/** Returns the fields of a client's file with which a project of kv nodes and jobs needs no discovery. */
+export function decidedFields(services: object): string {
+  const jobs = ['init', 'setup'].filter((name) => name in services).map((name) => `${name}:job`);
+  return `services: ${JSON.stringify(['kv*:8080', ...jobs])}, startWithin: 30,`;
+}
+
 export async function copyExample(name: keyof typeof imageVariables): Promise<TempProject> {
   const variable = imageVariables[name];
   const project = new TempProject({ [variable]: await exampleImage(await requireEngine(), variable) });

@@ -11,7 +11,14 @@ import { ledgerNode } from '../local/programs.ts';
 import { runCompose } from '../../src/environments/docker/compose/program.ts';
 import { requireEngine } from '../../src/environments/docker/engine.ts';
 import { type TempProject, program } from '../integration/temp-project.ts';
-import { composeFlags, copyExample, expectNothingLeft, listResources, testCompose } from './compose-example.ts';
+import {
+  composeFlags,
+  copyExample,
+  decidedFields,
+  expectNothingLeft,
+  listResources,
+  testCompose,
+} from './compose-example.ts';
 import { exampleImage } from './compose-images.ts';
 
 const engine = await requireEngine();
@@ -34,7 +41,7 @@ async function withServices(services: object, more: object = {}): Promise<TempPr
   const project = await copyExample('kv');
   const configs = { 'server.mjs': { file: 'server.mjs' }, greeting: { content: 'costs $$5' } };
   writeFileSync(project.path('compose.yaml'), JSON.stringify({ services, configs, ...more }));
-  edit(project, 'client.mjs', 'claim:', "services: ['kv*'], claim:");
+  edit(project, 'client.mjs', 'claim:', `${decidedFields(services)} claim:`);
   return project;
 }
 
@@ -166,7 +173,7 @@ test.each(['published', 'tunnels'] as const)('a client reaches a service by name
   const answers = new Set<string>();
   const client = () => ({ read: async () => void answers.add(await (await fetch('http://kv:8080/key')).text()) });
   const source = { files: [project.path('compose.yaml')], client: '', name: 'kv' };
-  const system = await withProject(defineClientStore(source, { claim: 'linearizable', client }));
+  const system = await withProject(defineClientStore(source, { claim: 'linearizable', client }), ['kv:8080']);
   const environment = await openDocker(engine, ledgerNode, { reach });
   const deployment = {
     system,
@@ -178,6 +185,48 @@ test.each(['published', 'tunnels'] as const)('a client reaches a service by name
   };
   await using cluster = await environment.deploy(deployment, new AbortController().signal);
   expect({ answers: [...answers], findings: cluster.findings() }).toEqual({ answers: ['null'], findings: [] });
+});
+
+describe('discovery', () => {
+  const replica = (script: string, more: object = {}): object =>
+    kv(script, { expose: [], environment: { PRIMARY: 'http://a:8080' }, ...more });
+  const discover = async (services: object): Promise<TempProject> => {
+    const project = await withServices(services);
+    edit(project, 'client.mjs', /services: .*?\],/, '');
+    return project;
+  };
+
+  test('finds nodes without ports and a late replica, and tells them from a cache, a proxy and a job', async () => {
+    const proxy = ['sh', '-c', 'cp /bin/node /relay; mkdir -p /var/lib/kv; exec /relay /server.mjs'];
+    using project = await discover({
+      a: kv('true', { expose: [] }),
+      b: replica('sleep 8'),
+      c: kv('echo cache'),
+      d: replica('', { command: proxy }),
+      e: { image, command: 'sleep 1' },
+      f: { image, command: 'sleep infinity' },
+    });
+    const { code, err } = await testCompose(project, '--time-limit 2');
+    expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining('--services a:8080,b:8080,e:job\n') });
+  });
+
+  test('asks which of two groups to test, and keeps the logs', async () => {
+    using project = await discover({ a: kv('true'), b: kv('true') });
+    edit(project, 'client.mjs', 'claim:', 'startWithin: 10, claim:');
+    const { code, err } = await testCompose(project, '--time-limit 2');
+    expect({ code, err }).toEqual({ code: 254, err: expect.stringContaining('add --services a:8080,b:8080.') });
+    expect(readdirSync(project.path('store/discovery'))).toEqual(['service-a', 'service-b']);
+  });
+
+  test('works without direct access to the containers', async () => {
+    using project = await discover({ a: kv('true', { expose: [] }) });
+    const client = ({ url }: { url: string }) => ({ read: async () => (await fetch(`${url}/key`)).json() });
+    const source = { files: [project.path('compose.yaml')], client: '', name: 'kv' };
+    const system = await withProject(defineClientStore(source, { claim: 'linearizable', client }));
+    const environment = await openDocker(engine, ledgerNode, { reach: 'published' });
+    const request = { system, options: { bug: null, values: {} }, logFolder: project.path('logs') };
+    expect(await environment.discover?.(request, new AbortController().signal)).toMatchObject({ services: ['a:8080'] });
+  });
 });
 
 test('refuses a client that connects only to another server, before it writes there', async () => {

@@ -8,7 +8,9 @@ test('builds a store from its Compose file, finds its stale reads, and saves its
   const { code, out } = await testCompose(project, '--nemesis partition --nemesis-interval 2 --stop-early');
   expect(out).toContain('Nodes: n1 is primary:8080, n2 is proxy-1:8080, n3 is proxy-2:8080.');
   expect(out).toContain('violated linearizability');
-  expect(out).toContain('test --compose compose.yaml --client ./client.mjs --nemesis partition');
+  expect(out).toContain(
+    'test --compose compose.yaml --client ./client.mjs --services primary:8080,proxy-1:8080,proxy-2:8080 --nemesis',
+  );
   expect(code).toBe(1);
   expect(readFileSync(project.path('store/latest/nodes/n1/data/var/lib/kv/log'), 'utf8')).toMatch(/^\/\S+ \d+ ;$/m);
   expect(readFileSync(project.path('store/latest/index.html'), 'utf8')).toContain('n2: proxy-1');

@@ -6,6 +6,7 @@ import { findChangedBinaries } from '../../src/campaigns/replay/changed-binaries
 import { requireEngine } from '../../src/environments/docker/engine.ts';
 import { replaceText, simulate } from '../integration/simulated-stores.ts';
 import { TempProject } from '../integration/temp-project.ts';
+import { decidedFields } from './compose-example.ts';
 import { exampleImage } from './compose-images.ts';
 
 const engine = await requireEngine();
@@ -16,10 +17,15 @@ const variables = {
 const compose = '--compose compose.yaml --client ./client.mjs';
 const short = '--rate 25 --concurrency 3 --time-limit 6 --nemesis-interval 1 --seed 1';
 
-function example(name: string, composeFile?: object): TempProject {
+function example(
+  name: string,
+  composeFile?: { readonly services: object; readonly [field: string]: object },
+): TempProject {
   const project = new TempProject(variables);
   cpSync(join(import.meta.dirname, '../../examples/compose', name), project.path('.'), { recursive: true });
-  if (composeFile !== undefined) writeFileSync(project.path('compose.yaml'), JSON.stringify(composeFile));
+  if (composeFile === undefined) return project;
+  writeFileSync(project.path('compose.yaml'), JSON.stringify(composeFile));
+  replaceText(project, 'client.mjs', 'claim:', `${decidedFields(composeFile.services)} claim:`);
   return project;
 }
 
@@ -101,7 +107,6 @@ it('jobs, other services, aliases and static addresses work', async () => {
     volumes: { shared: {} },
     networks: { default: { ipam: { config: [{ subnet: '172.29.0.0/24' }] } } },
   });
-  replaceText(project, 'client.mjs', 'claim:', "services: ['kv*'], claim:");
   await expect(run(project, '--nemesis none')).rejects.toThrow(/dashboard exited with code 3[^]*skipServices/);
   replaceText(project, 'client.mjs', 'claim:', "skipServices: ['dashboard'], claim:");
   const { report, repeatable } = await run(project, '--nemesis none');

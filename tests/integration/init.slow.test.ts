@@ -24,7 +24,7 @@ test.for<[string, string, Texts]>([
     'claim',
     { 'docker-compose.yml': compose, 'compose.override.yaml': override, Dockerfile },
   ],
-  ['a Compose file without ports', 'ports', { 'compose.yaml': compose, 'compose.yml': 'unused' }],
+  ['a Compose file without ports', 'claim', { 'compose.yaml': compose, 'compose.yml': 'unused' }],
   ['a Dockerfile', 'environment', { Dockerfile }],
   ['a Dockerfile that leaves ports and data open', 'ports', { Dockerfile: 'FROM x\nEXPOSE 1 2\nVOLUME /a $B' }],
 ])('the configuration for %s asks for %s, and loads with its examples', async ([, field, files]) => {

@@ -14,6 +14,7 @@ import type { Environment } from '../../environments/environment.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import { totalCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
 import { findMachineLimitation, requireSupervisor } from '../../environments/supervisor/supervised-process.ts';
+import { withNodes } from '../../frontend/nodes.ts';
 import { withDefaults } from '../../frontend/options/defaults.ts';
 import { type FlagValues, noChoices, readOptions } from '../../frontend/options/flag.ts';
 import { testFlags } from '../../frontend/options/run-flags.ts';
@@ -74,7 +75,7 @@ export async function doctorSystemCommand(given: FlagValues, { print, note }: Te
   if ((readString(given, 'env') ?? 'sim') !== 'sim')
     throw new UsageError('doctor tries a system only in simulation. Remove --env.');
   const options = readOptions(testFlags(noChoices), given);
-  const definitions = await loadDefinitions(options, own);
+  const definitions = await withNodes(await loadDefinitions(options, own), { ...options, env: 'sim' }, { note });
   const { catalogue, source } = definitions;
   const { system, workload, nodeCount: requested, set } = buildRequest(withDefaults(options, definitions), definitions);
   const nodeCount = requested ?? catalogue.systems[system]?.nodeCount ?? 3;

@@ -5,8 +5,7 @@ import { inspect } from 'node:util';
 import { isUsageError } from '../../core/errors.ts';
 import { readProject } from '../../environments/docker/compose/read-project.ts';
 import { requireIsolation } from '../../environments/docker/compose/refusals.ts';
-import { defineStore } from '../../store-api/define-store.ts';
-import { describeServices, nameAfterFolder } from '../../catalogue/compose-store.ts';
+import { nameAfterFolder } from '../../catalogue/compose-store.ts';
 import { readLastStage } from './init-dockerfile.ts';
 
 export interface Draft {
@@ -75,15 +74,10 @@ async function draftCompose(files: readonly string[]): Promise<Draft> {
   const fields = [filled('compose', files.length === 1 ? files[0] : files)];
   try {
     const project = await readProject(files.map((file) => resolve(file)));
-    const store = defineStore({ name: 'draft', compose: files, claim: 'linearizable', client: () => ({}) });
-    if (project.services.every(({ ports }) => ports.length === 0)) {
-      findings.push(`No service declares a port: ${project.services.map(({ name }) => name).join(', ')}.`);
-      fields.push(missing.ports);
-    } else
-      findings.push(
-        ...describeServices(store.compose?.bind(project) ?? store),
-        "To choose other nodes or another port, add fields such as services: ['kv*'] and ports: { client: 8080 }.",
-      );
+    findings.push(
+      `Services: ${project.services.map(({ name }) => name).join(', ')}.`,
+      "Each test starts them once to find the nodes. To decide yourself, add services: ['kv*'] and ports: { client: 8080 }.",
+    );
     requireIsolation(project);
   } catch (error) {
     if (!isUsageError(error)) throw error;

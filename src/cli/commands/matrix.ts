@@ -6,6 +6,7 @@ import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { formatRepeat, formatRunCommand } from '../../campaigns/run-test.ts';
 import { formatMatrix } from '../../campaigns/matrix/table.ts';
 import type { FlagValues } from '../../frontend/options/flag.ts';
+import { withNodes } from '../../frontend/nodes.ts';
 import { createCommandRows } from '../../frontend/records/row-reporters.ts';
 import { Summaries, showSeed } from '../../frontend/run-reports.ts';
 import { showEvents } from '../../frontend/show-events.ts';
@@ -14,7 +15,19 @@ import type { CommandRecord } from '../../report/run-summary.ts';
 import { loadMatrix } from './matrix-flags.ts';
 
 export async function matrixCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
-  const { options, definitions } = await loadMatrix(flags);
+  const { options, definitions: loaded } = await loadMatrix(flags);
+  const shared = {
+    env: options.env,
+    pull: options.pull,
+    store: options.store,
+    set: options.set?.find((one) => one !== 'all'),
+  };
+  const definitions = await withNodes(
+    loaded,
+    shared,
+    terminal,
+    options.system ?? Object.keys(loaded.catalogue.systems),
+  );
   const { json = false, store = defaultResultsFolder } = options;
   const rows = createCommandRows('matrix', options, terminal);
   const summaries = new Summaries();

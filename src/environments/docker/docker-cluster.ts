@@ -51,7 +51,7 @@ export class ContainerPlatform implements NodePlatform {
   readonly links: FirewalledLinks;
   readonly cleanupSteps: NodePlatform['cleanupSteps'];
   readonly members: NodePlatform['members'];
-  readonly project: NodePlatform['project'];
+  readonly project: ComposeContainers | undefined;
   readonly run: string = randomBytes(4).toString('hex');
   readonly janitor: Janitor;
   readonly #parts: DockerParts;
@@ -114,6 +114,20 @@ export class ContainerPlatform implements NodePlatform {
 
   addressOf(node: NodeId): Address {
     return this.#addresses.get(node) ?? { kind: 'tcp', host: '127.0.0.1', port: 1 };
+  }
+
+  /** Available once the node is startable. */
+  sidecarOf(node: NodeId): Sidecar {
+    return this.#sidecars.get(node) as Sidecar;
+  }
+
+  /** Returns an address at which this machine reaches any port of a node. It lasts until the cleanup. */
+  async openPort(node: NodeId, port: number): Promise<Address> {
+    const sidecar = this.sidecarOf(node);
+    if (this.#reach === 'addresses') return { kind: 'tcp', host: sidecar.address, port };
+    const listener = await TunnelListener.open(sidecar, port);
+    this.#listeners.push(listener);
+    return listener.address;
   }
 
   aliases(): AddressMap {
@@ -268,12 +282,7 @@ export class ContainerPlatform implements NodePlatform {
 
   async #locate(node: NodeId, sidecar: Sidecar, reach: Reach): Promise<Address> {
     const { clients } = this.#containers.portsOf(node);
-    if (reach === 'tunnels') {
-      const listener = await TunnelListener.open(sidecar, clients);
-      this.#listeners.push(listener);
-      return listener.address;
-    }
-    if (reach === 'addresses') return { kind: 'tcp', host: sidecar.address, port: clients };
+    if (reach !== 'published') return await this.openPort(node, clients);
     const { NetworkSettings: settings } = await this.#parts.engine.docker.getContainer(sidecar.id).inspect();
     const port = Number(settings.Ports[`${clients}/tcp`]?.[0]?.HostPort);
     if (!Number.isInteger(port)) throw new HarnessError(`The engine did not publish the port of ${node}.`);

@@ -7,6 +7,7 @@ import { compiledPath } from '../os/compiled-path.ts';
 import { requireOpenFiles } from '../real/open-files.ts';
 import { startCluster } from '../real/real-cluster.ts';
 import { basicFaultKinds } from '../real/real-faults.ts';
+import { discover } from './compose/discovery/discover.ts';
 import { confinement, attachedStdio } from './container-streams.ts';
 import { DockerCluster } from './docker-cluster.ts';
 import { awaitEngine, type Engine } from './engine.ts';
@@ -75,6 +76,11 @@ export async function openDocker(engine: Engine, nodeProgram: URL, options: Dock
         const { system } = deployment;
         throw system.kind === 'service' && system.project !== undefined ? error : withPermissionAdvice(error);
       });
+    },
+    discover: async (request, signal) => {
+      await awaitEngine(engine, signal);
+      await reapDeadRuns(engine);
+      return await discover(request, parts, signal);
     },
   };
 }

@@ -84,6 +84,13 @@ class ServiceChannel implements Channel {
     // Yield to the event loop. Otherwise a client that responds from memory would starve timers and signals.
     await setImmediate();
     if (this.#closed) return;
+    const { node } = this.#ends;
+    const direct = this.#system.answerWithoutClient?.(node, body.type, requireTcp(this.#address(node)));
+    if (direct !== undefined)
+      return await direct.then(
+        (answer) => (this.#closed ? undefined : receiver.reply(attempt, answer)),
+        (error: unknown) => (this.#closed ? undefined : receiver.undeliverable(attempt, 'before', messageOf(error))),
+      );
     // Control requests overlap, so each states in milliseconds how long a response may take.
     const allowed = body.type.startsWith('harness/') ? Number(body['within'] ?? inMilliseconds(minCallTimeout)) : 0;
     let opened = this.#usable(allowed);

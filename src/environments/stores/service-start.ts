@@ -119,11 +119,12 @@ export async function queryVersion(
       if (attempt < versionAttempts && !signal.aborted) return await ask(node, attempt + 1);
       throw new HarnessError(`The store's version function failed on ${node}: ${clauseOf(error)}.`);
     });
-  const answers = await Promise.allSettled(nodes.map((node) => ask(node)));
+  const asked = nodes.filter((node) => system.project === undefined || system.servesClients?.(node) !== false);
+  const answers = await Promise.allSettled(asked.map((node) => ask(node)));
   const versions = new Set(answers.map((answer) => (answer.status === 'fulfilled' ? answer.value : 'unknown')));
   const failures = answers.flatMap((answer) => (answer.status === 'rejected' ? [messageOf(answer.reason)] : []));
   return {
-    version: failures.length === nodes.length ? null : [...versions].join(', '),
+    version: failures.length === asked.length ? null : [...versions].join(', '),
     warnings: failures.slice(0, 1),
   };
 }

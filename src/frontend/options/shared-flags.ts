@@ -35,7 +35,7 @@ export const config: Flag<string> = withPath(
   'FILE',
   'configuration with your own stores and defaults (default harness.config.ts, .mts, .js or .mjs)',
 );
-export const compose: FlagsFor<Pick<Selection, 'compose' | 'client'>> = {
+export const compose: FlagsFor<Pick<Selection, 'compose' | 'client' | 'services'>> = {
   compose: withReader(
     asNames,
     'FILE',
@@ -45,6 +45,11 @@ export const compose: FlagsFor<Pick<Selection, 'compose' | 'client'>> = {
     asPath,
     'NAME',
     'with --compose or --nodes: a built-in client (docs/clients.md), or a file that exports a client and claim',
+  ),
+  services: withReader(
+    asNames,
+    'NAMES',
+    'the Compose services that are nodes, as in db1:5432,db2:5432,etcd:faults (default: start the project to find them)',
   ),
 };
 /** The flags that select a node program. */

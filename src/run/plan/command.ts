@@ -190,7 +190,12 @@ export function bugDefaults(test: Test): readonly string[] {
 }
 
 /** Returns the arguments that select the system and the user's other definitions. */
-function systemArgs({ system, source }: Test['plan']): readonly string[] {
+function systemArgs(plan: Test['plan']): readonly string[] {
+  const services = plan.source?.services?.[plan.system] ?? [];
+  return [...sourceArgs(plan), ...(services.length === 0 ? [] : ['--services', quote(services.join())])];
+}
+
+function sourceArgs({ system, source }: Test['plan']): readonly string[] {
   if (source === null) return ['--system', system];
   const path = relative('.', source.path);
   const file = quote(path.startsWith('..') ? path : `./${path}`);

@@ -36,6 +36,8 @@ export interface Source {
   readonly compose?: readonly string[] | undefined;
   /** The name of the store of `--client FILE`, whose folder may have another name in another checkout. */
   readonly name?: string | undefined;
+  /** The entries of `--services` for each Compose project, by system. Earlier releases did not record them. */
+  readonly services?: { readonly [system: string]: readonly string[] } | undefined;
   /** The arguments of a node program. */
   readonly args?: readonly string[] | undefined;
   /** The node program that `--lab` has built. It is not stored, because each command builds the current code. */

@@ -97,6 +97,7 @@ const sourceSchema = v.object({
   client: v.optional(v.string()),
   config: v.optional(v.string()),
   compose: v.optional(v.array(v.string())),
+  services: v.optional(v.record(v.string(), v.array(v.string()))),
   name: v.optional(v.string()),
   args: v.optional(v.array(v.string())),
   startedIn: v.optional(v.string()),

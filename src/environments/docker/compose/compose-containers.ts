@@ -59,10 +59,10 @@ export class ComposeContainers implements NodeContainers {
     this.#order = new StartOrder(project.services, {
       start: async (service) => {
         signal.throwIfAborted();
-        await this.#container(service).launch(1).started;
+        await this.container(service).launch(1).started;
       },
       reach: ({ service: name, condition }) =>
-        this.#container({ name }).reach(condition, inMilliseconds(startTimeoutOf(system)), signal),
+        this.container({ name }).reach(condition, inMilliseconds(startTimeoutOf(system)), signal),
       toError: (late) => new UsageError(late),
     });
     const describe = (name: NodeId) => {
@@ -150,7 +150,7 @@ export class ComposeContainers implements NodeContainers {
   async startInOrder(node: NodeId, start: () => Promise<void>): Promise<void> {
     await this.#order.startNode(this.#service(node), start).catch((error: unknown) => {
       // A failed dependency is a better explanation than the node that waited for it.
-      for (const service of this.#others) if (this.#isNeeded(service)) this.#container(service).requireNoFailure();
+      for (const service of this.#others) if (this.#isNeeded(service)) this.container(service).requireNoFailure();
       throw error;
     });
     this.#readyAt = now();
@@ -158,7 +158,7 @@ export class ComposeContainers implements NodeContainers {
 
   explainFailedStart(error: Error): void {
     const stuck = this.#others.flatMap((service) => {
-      const text = this.#container(service).describeStuck(isJob(service, this.#project.services));
+      const text = this.container(service).describeStuck(isJob(service, this.#project.services));
       // An error about the service itself already quotes its log.
       return text === null || error.message.startsWith(`${service.name} `) ? [] : [{ name: service.name, text }];
     });
@@ -166,7 +166,7 @@ export class ComposeContainers implements NodeContainers {
   }
 
   async awaitRestarts(node: NodeId): Promise<void> {
-    const container = this.#container(this.#service(node));
+    const container = this.container(this.#service(node));
     if (container.describeRestarts(this.#readyAt).length > 0) await container.awaitRestarts();
   }
 
@@ -199,7 +199,7 @@ export class ComposeContainers implements NodeContainers {
 
   stop(): void {
     this.#stopped.abort();
-    for (const service of this.#others) this.#container(service).kill();
+    for (const service of this.#others) this.container(service).kill();
   }
 
   #isNeeded({ name }: ComposeService): boolean {
@@ -209,13 +209,13 @@ export class ComposeContainers implements NodeContainers {
   }
 
   #failuresOf(services: readonly ComposeService[]): readonly string[] {
-    return this.#stopped.signal.aborted ? [] : services.flatMap((service) => this.#container(service).failure ?? []);
+    return this.#stopped.signal.aborted ? [] : services.flatMap((service) => this.container(service).failure ?? []);
   }
 
   #add(service: ComposeService, options: Omit<ContainerOptions, 'container'>): ServiceContainer {
     const { name, node } = service;
     const container = new ServiceContainer(
-      node === null ? name : `${node} (${name})`,
+      node === null || this.#project.open !== undefined ? name : `${node} (${name})`,
       { ...options, container: () => this.#engineContainer(service) },
       new Restarts(service.restart, startTimeoutOf(this.#system)),
     );
@@ -227,7 +227,7 @@ export class ComposeContainers implements NodeContainers {
     return this.#context.parts.engine.docker.getContainer(containerName(this.#context, service));
   }
 
-  #container({ name }: Pick<ComposeService, 'name'>): ServiceContainer {
+  container({ name }: Pick<ComposeService, 'name'>): ServiceContainer {
     return this.#containers.get(name) as ServiceContainer;
   }
 

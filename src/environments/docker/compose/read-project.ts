@@ -29,7 +29,7 @@ export async function readProject(files: readonly string[]): Promise<ComposeProj
   const services = Object.keys(model.services)
     .toSorted(new Intl.Collator('en', { numeric: true }).compare)
     .flatMap((service) => replicaNames(model, service).map((name, index) => describe(model, service, name, index + 1)));
-  return { files, services, skipped: [], subnet: findSubnet(model, services), model };
+  return { files, services, skipped: [], subnet: findSubnet(model, services), model, selection: [] };
 }
 
 const countReplicas = ({ deploy, scale }: ServiceModel): number => deploy?.replicas ?? scale ?? 1;
@@ -52,6 +52,7 @@ function describe(model: Model, service: string, name: string, replica: number):
       build === undefined
         ? (own.image ?? '').replace(/(?::[^/]*)?(?:@.*)?$/, '')
         : JSON.stringify([build['context'], build['dockerfile'], build['target']]),
+    ...(/^(?:none$|service:)/.test(own.network_mode ?? '') ? { hasNoAddress: true } : {}),
     hostname: own.hostname ?? name,
     aliases: [...new Set([name, ...listAliases(model, service, replica)])],
     address: Object.values(own.networks ?? {}).find((network) => network?.ipv4_address)?.ipv4_address ?? null,

@@ -87,8 +87,7 @@ export function runModel(context: RunContext, project: ComposeProject, resources
 }
 
 function ownNetwork(context: RunContext, project: ComposeProject, service: ComposeService): object {
-  const { network_mode: mode = '' } = serviceModel(project, service);
-  if (/^(?:none$|service:)/.test(mode)) return { network_mode: mode };
+  if (service.hasNoAddress === true) return { network_mode: serviceModel(project, service).network_mode };
   return { networks: { run: { aliases: service.aliases, ipv4_address: serviceAddress(context, project, service) } } };
 }
 

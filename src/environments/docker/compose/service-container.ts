@@ -63,6 +63,21 @@ export class ServiceContainer implements NodeLauncher {
     this.#current?.kill();
   }
 
+  /** A container has `finished` once it has exited with code 0, even if its policy restarts it. */
+  get state(): 'waiting' | 'running' | 'finished' | 'failed' {
+    if (this.#current === null) return 'waiting';
+    if ((this.#exit ?? this.#covered.at(-1))?.code === 0) return 'finished';
+    return this.#exit === null ? 'running' : 'failed';
+  }
+
+  /** Returns the command lines of the container's processes, or none if the engine cannot list them. */
+  async listProcesses(): Promise<readonly string[]> {
+    const top = this.#options.container().top() as Promise<{
+      readonly Processes: readonly (readonly string[])[] | null;
+    }>;
+    return (await top.catch(() => null))?.Processes?.map((columns) => columns.at(-1) ?? '') ?? [];
+  }
+
   /** Describes in one line how the container failed. Null if it is running or has succeeded. */
   get failure(): string | null {
     return this.#exit === null || this.#exit.code === 0 ? null : firstLine(this.#describe(this.#exit));

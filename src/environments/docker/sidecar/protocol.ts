@@ -9,6 +9,8 @@ export type SidecarRequest =
   | NetworkRequest
   /** Detects the supported faults. */
   | { readonly kind: 'capabilities' }
+  /** Returns the text of the kernel's tables of TCP sockets. */
+  | { readonly kind: 'sockets' }
   /** Replaces the content of the file atomically. */
   | { readonly kind: 'write'; readonly path: string; readonly text: string }
   /** Creates a world-writable folder, because a service may run as a user other than root. */

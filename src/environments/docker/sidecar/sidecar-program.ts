@@ -4,7 +4,7 @@
  * need no tools in a service's image. The harness keeps the program's standard input open, and the program exits when
  * that input closes.
  */
-import { chmodSync, mkdirSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { messageOf } from '../../../core/errors.ts';
 import { measureClockOffset, ClockFile } from '../../real/faketime.ts';
@@ -24,6 +24,8 @@ const opened: Promise<FirewallRules | Error> = FirewallRules.open().catch(
 
 async function perform(request: SidecarRequest): Promise<unknown> {
   if (request.kind === 'capabilities') return await detectCapabilities();
+  if (request.kind === 'sockets')
+    return ['/proc/net/tcp', '/proc/net/tcp6'].map((path) => (existsSync(path) ? readFileSync(path) : '')).join('');
   if (request.kind === 'clock') return Date.now();
   if (request.kind === 'ahead') return await measureClockOffset(library, clockPath);
   if (request.kind === 'skew') return clock.set(request.fault, request.skew);

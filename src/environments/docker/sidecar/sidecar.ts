@@ -102,6 +102,11 @@ export class Sidecar extends NetworkRequests {
     return (await this.request({ kind: 'capabilities' })) as SidecarCapabilities;
   }
 
+  /** Returns the lines of /proc/net/tcp and /proc/net/tcp6 in the node's network namespace. */
+  async sockets(): Promise<string> {
+    return (await this.request({ kind: 'sockets' })) as string;
+  }
+
   async write(path: string, text: string): Promise<void> {
     await this.request({ kind: 'write', path, text });
   }

@@ -57,6 +57,8 @@ const formatSettings = ({ services }: ComposeProject): string =>
     services.map((service) => ({
       ...service,
       origin: null,
+      exits: undefined,
+      hasNoAddress: undefined,
       mounts: service.mounts.map((mount) => ({ ...mount, source: null })),
     })),
   );

@@ -1,0 +1,58 @@
+/** Finds the nodes of the Compose projects that a command is about to test, unless the user has decided them. */
+import { join } from 'node:path';
+import type { Definitions } from '../catalogue/configuration.ts';
+import { withoutVariant } from '../core/nemesis-list.ts';
+import { resolvePullPolicy } from '../environments/docker/images/pull-policy.ts';
+import { projectOf } from '../protocol/system.ts';
+import { optionsWithByzantine } from '../run/plan/byzantine.ts';
+import { expand } from '../run/plan/expand.ts';
+import { chooseEnvironment } from './environments.ts';
+import { type TestOptions, defaultResultsFolder } from './options.ts';
+import { buildRequest } from './request.ts';
+
+export type DiscoveryOptions = Pick<TestOptions, 'env' | 'pull' | 'store' | 'set' | 'workload' | 'claim' | 'nemesis'>;
+
+/** Whether `findNodes` has to start the system's project. */
+export function isUndecided({ catalogue }: Definitions, name: string): boolean {
+  const system = catalogue.systems[name];
+  return system !== undefined && projectOf(system)?.open !== undefined;
+}
+
+/**
+ * Returns the definitions with the system's nodes, which the source records for worker threads and saved runs.
+ * `note` receives the progress and the decision.
+ */
+export async function findNodes(
+  definitions: Definitions,
+  name: string,
+  { env, pull, store = defaultResultsFolder, set, workload, claim, nemesis }: DiscoveryOptions,
+  note: (text: string) => void,
+  signal: AbortSignal,
+): Promise<Definitions> {
+  const { catalogue, source } = definitions;
+  const system = catalogue.systems[name];
+  // Local processes cannot run the project, which planning explains.
+  if (system?.kind !== 'service' || system.project === undefined || env === 'local') return definitions;
+  // Reject mistakes before the project starts. A variant may name a role that is still unknown.
+  const options = { set, workload, claim, nemesis: nemesis?.map(withoutVariant) };
+  const request = buildRequest(options, { ...definitions, system: name });
+  const docker = await chooseEnvironment('docker');
+  const planned = expand(request, env === 'sim' ? await chooseEnvironment(env) : docker, catalogue);
+
+  note(`Starting ${name} once to find its nodes.`);
+  const environment = await docker.open({ pull: resolvePullPolicy(pull), progress: note, signal });
+  const asked = { system, options: optionsWithByzantine(planned), logFolder: join(store, 'discovery') };
+  const { services = [], reasons = [] } = (await environment.discover?.(asked, signal)) ?? {};
+  note(
+    [
+      ...reasons.map((reason) => `  ${reason}`),
+      `To skip this step or change its result, add --services ${services.join()}`,
+    ].join('\n'),
+  );
+  const decided = system.compose?.bind({ ...system.project, selection: services }) ?? system;
+  return {
+    ...definitions,
+    ...(source && { source: { ...source, services: { ...source.services, [name]: services } } }),
+    catalogue: { ...catalogue, systems: { ...catalogue.systems, [name]: decided } },
+  };
+}

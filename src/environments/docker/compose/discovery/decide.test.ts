@@ -1,0 +1,123 @@
+import { expect, test } from 'vitest';
+import { formatEntry } from '../../../../protocol/service-entries.ts';
+import { type Observation, type Survey, decide } from './decide.ts';
+
+/** A running service that does not answer. All services share one image, so only measurements tell them apart. */
+const service = (
+  name: string,
+  program: string,
+  listening: readonly number[],
+  more: Partial<Observation> = {},
+): Observation => ({
+  name,
+  origin: 'image',
+  command: program,
+  dependsOn: [],
+  candidate: { name, use: 'operations', isOpen: true },
+  state: 'running',
+  processes: ['/bin/sh /entrypoint.sh', program],
+  listening,
+  connectsTo: [],
+  port: undefined,
+  hasUntriedPorts: false,
+  problem: undefined,
+  ...more,
+});
+const db = (name: string, more: Partial<Observation> = {}): Observation =>
+  service(name, '/usr/bin/db', [5432, 8008], { port: 5432, ...more });
+const pair = [db('db1'), db('db2', { connectsTo: ['db1'] })];
+
+/** Returns the decision as text. By default, all answering services hold the same data. */
+function outcome(services: readonly Observation[], more: Partial<Survey> = {}): string {
+  const groups = [services.filter(({ port }) => port !== undefined).map(({ name }) => name)];
+  const decision = decide({ services, groups, isListed: false, changedAt: 5, quietFor: 0, startWithin: 300, ...more });
+  if (decision.kind === 'found') return decision.entries.map(formatEntry).join();
+  return decision.kind === 'wait' ? `wait: ${decision.reason}` : `error: ${decision.message}`;
+}
+
+test('gives dependencies only faults, leaves a proxy alone, and awaits a job', () => {
+  const services = [
+    service('a-store', 'etcd', [2379], { connectsTo: ['b-store'] }),
+    service('b-store', 'etcd', [2379]),
+    db('db1', { connectsTo: ['a-store'] }),
+    db('db2', { connectsTo: ['db1'], dependsOn: ['zk1'] }),
+    service('front', 'haproxy -f x', [5432], { port: 5432, connectsTo: ['db1', 'a-store'] }),
+    service('seed', 'db', [], { state: 'finished' }),
+    service('zk1', 'java', [2181]),
+  ];
+  expect(outcome(services)).toBe(
+    'db1:5432,db2:5432,a-store:2379:faults,b-store:2379:faults=a-store,zk1:2181:faults,seed:job',
+  );
+});
+
+test('takes a replica that only connects to its primary for a node, not for a proxy', () => {
+  const replica = service('replica', 'db --follow db1', [5432], { port: 5432, connectsTo: ['db1'], origin: 'other' });
+  expect(outcome([db('db1'), replica])).toBe('db1:5432,replica:5432');
+});
+
+test('waits for managers to find each other, and gives them faults', () => {
+  const watcher = (name: string, connectsTo: readonly string[]) => service(name, 'watcher', [26_379], { connectsTo });
+  expect([
+    outcome([...pair, watcher('w1', ['db1']), watcher('w2', ['db1'])]),
+    outcome([...pair, watcher('w1', ['db1', 'w2']), watcher('w2', ['db1'])]),
+  ]).toEqual(['wait: w1 listens on 26379; w2 listens on 26379', 'db1:5432,db2:5432,w1:26379:faults,w2:26379:faults']);
+});
+
+test('does not wait for a dashboard or an idle tool', () => {
+  const dashboard = service('ui', 'grafana', [3000], { origin: 'ui', connectsTo: ['db1'] });
+  expect(outcome([...pair, dashboard, service('tool', 'sleep infinity', [])])).toBe('db1:5432,db2:5432');
+});
+
+test.each([
+  ['has not started', db('db3', { port: undefined, listening: [], state: 'waiting' })],
+  ['sleeps before it starts', service('db3', 'sleep 60', [])],
+  ['listens only for its peers', service('db3', 'db --join', [8008])],
+])('waits for a replica that %s', (_title, late) => {
+  expect(outcome([...pair, late], { quietFor: 299 })).toMatch(/^wait: db3 /);
+});
+
+test('never leaves out a replica that does not answer', () => {
+  expect(outcome([...pair, db('db3', { port: undefined, problem: 'it is loading' })], { quietFor: 300 }))
+    .toMatchInlineSnapshot(`
+    "error: The client works on db1, db2, but not on similar services within 300 s:
+      db3 listens on 5432, 8008 (it is loading).
+    If they are slow, raise startWithin. To test without them, add --services db1:5432,db2:5432."
+  `);
+  expect(outcome([...pair, db('db3', { port: undefined, state: 'failed' })])).toBe('error: db3 has exited.');
+});
+
+test('leaves out an unrelated cache, but only after allowing for replication lag', () => {
+  const services = [db('cache', { command: 'db --cache' }), ...pair];
+  const groups = [['cache'], ['db1', 'db2']];
+  expect([0, 15].map((quietFor) => outcome(services, { groups, quietFor }))).toEqual([
+    'wait: a value written to db1, db2 has not reached cache',
+    'db1:5432,db2:5432',
+  ]);
+});
+
+test('asks which group to test, also if a lone service looks like a replica', () => {
+  const groups = [['db1', 'db2'], ['db3']];
+  expect(outcome([...pair, db('db3')], { groups, quietFor: 30 })).toMatchInlineSnapshot(`
+    "error: The client works on 2 groups of services that do not share their data. Choose one:
+      --services db1:5432,db2:5432
+      --services db3:5432
+    If they are one store, which is sharded or fails to replicate, add --services db1:5432,db2:5432,db3:5432."
+  `);
+  const other = db('db2', { origin: 'other' });
+  expect(outcome([db('db1'), other], { groups: [['db1'], ['db2']], quietFor: 30 })).toMatch(/^error: .* 2 groups/);
+});
+
+test('needs no markers for listed services, and gives only faults to one that speaks another protocol', () => {
+  const services = [...pair, service('arbiter', 'arbiter', [7000], { origin: 'other' })];
+  expect(outcome(services, { isListed: true, groups: null })).toBe('db1:5432,db2:5432,arbiter:7000:faults');
+});
+
+test('lists what each service does if none answers', () => {
+  const services = [db('db1', { port: undefined, problem: 'on 5432, wrong password' }), service('db2', 'db', [])];
+  expect(outcome(services, { quietFor: 300 })).toMatchInlineSnapshot(`
+    "error: The client works on no service after 300 s (startWithin):
+      db1 listens on 5432, 8008 (on 5432, wrong password).
+      db2 listens on no port that other containers can reach.
+    Check the client and its credentials. A read of a missing key must return null."
+  `);
+});

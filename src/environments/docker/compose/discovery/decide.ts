@@ -1,0 +1,299 @@
+/** Decides from observations of a running project which services are nodes, or what is still worth waiting for. */
+import { groupBy } from '../../../../core/group-by.ts';
+import type { Candidate } from '../../../../protocol/compose-project.ts';
+import { type ServiceEntry, defaultRole, formatEntry } from '../../../../protocol/service-entries.ts';
+
+export interface Observation {
+  readonly name: string;
+  /** Services with the same origin have the same image. */
+  readonly origin: string;
+  /** The entry point and command in the file. */
+  readonly command: string;
+  readonly dependsOn: readonly string[];
+  /** Undefined for a service that cannot be a node. */
+  readonly candidate: Candidate | undefined;
+  readonly state: 'waiting' | 'running' | 'finished' | 'failed';
+  /** The command lines of its processes. */
+  readonly processes: readonly string[];
+  /** Its listening ports, the likeliest client port first. */
+  readonly listening: readonly number[];
+  /** The services to which it has opened a connection. */
+  readonly connectsTo: readonly string[];
+  /** The port on which the client works. */
+  readonly port: number | undefined;
+  /** Whether the client has yet to be tried on a listening port. */
+  readonly hasUntriedPorts: boolean;
+  /** Why it does not answer, or shows no marker. */
+  readonly problem: string | undefined;
+}
+
+export interface Survey {
+  readonly services: readonly Observation[];
+  /** Whether the user has listed the nodes. */
+  readonly isListed: boolean;
+  /** The disjoint groups of services that hold the same data. Null until markers have been tried. */
+  readonly groups: readonly (readonly string[])[] | null;
+  /** The seconds from the start until a service last started, exited or answered for the first time. */
+  readonly changedAt: number;
+  /** The seconds since then. */
+  readonly quietFor: number;
+  readonly startWithin: number;
+}
+
+export type Decision =
+  /** `needsMarkers` is set once no further service is expected to answer. */
+  | { readonly kind: 'wait'; readonly reason: string; readonly needsMarkers: boolean }
+  /** `failed` names a service whose exit is the cause. */
+  | { readonly kind: 'error'; readonly message: string; readonly failed?: string }
+  | { readonly kind: 'found'; readonly entries: readonly ServiceEntry[]; readonly reasons: readonly string[] };
+
+/** How many quiet seconds it takes to conclude that a service is no node, by the evidence that it might be one. */
+const timeouts = { weak: 5, some: 15, strong: 30 };
+
+export function decide(survey: Survey): Decision {
+  const { services, isListed, quietFor } = survey;
+  const answering = services.filter(({ port }) => port !== undefined);
+  const failed = services.find((one) => one.state === 'failed' && isFatal(one, answering, survey));
+  if (failed !== undefined) return { kind: 'error', message: `${failed.name} has exited.`, failed: failed.name };
+  if (answering.length === 0 && services.some(({ candidate }) => candidate?.isOpen)) return awaitFirstAnswer(survey);
+  const silent = services.filter((one) => !answering.includes(one));
+  const awaited = silent.filter((one) => quietFor < timeoutOf(one, answering, survey));
+  if (awaited.length > 0) return { kind: 'wait', reason: awaited.map(describe).join('; '), needsMarkers: false };
+  const missing = silent.filter((one) => isReplica(one, answering, isListed));
+  if (missing.length > 0) return missingReplicas(missing, answering, survey);
+  if (isListed) return completeList(survey);
+  return answering.length === 1 ? classify(answering, survey) : chooseGroup(answering, survey);
+}
+
+const names = (services: readonly { readonly name: string }[]): string => services.map(({ name }) => name).join(', ');
+const asEntry = ({ name, port }: Observation): ServiceEntry => ({ name, use: 'operations', port });
+const asFlag = (services: readonly Observation[]): string =>
+  `--services ${services.map(asEntry).map(formatEntry).join()}`;
+
+function describe({ name, state, listening, problem, candidate }: Observation): string {
+  if (state === 'waiting') return `${name} waits for its dependencies`;
+  if (state !== 'running') return `${name} has exited`;
+  if (candidate === undefined) return `${name} is still running`;
+  if (listening.length === 0) return `${name} listens on no port that other containers can reach`;
+  return `${name} listens on ${listening.join(', ')}${problem === undefined ? '' : ` (${problem})`}`;
+}
+
+function isFatal(one: Observation, answering: readonly Observation[], survey: Survey): boolean {
+  const { services, isListed, quietFor } = survey;
+  const candidates = services.filter(({ candidate }) => candidate !== undefined);
+  if (isListed && one.candidate !== undefined) return true;
+  if (answering.length > 0)
+    return answering.some((other) => other.origin === one.origin || other.dependsOn.includes(one.name));
+  return quietFor >= timeouts.strong || candidates.every(({ state }) => state === 'failed' || state === 'finished');
+}
+
+function awaitFirstAnswer({ services, quietFor, startWithin }: Survey): Decision {
+  const candidates = services.filter(({ candidate }) => candidate !== undefined);
+  const hasHope = candidates.some(({ state }) => state === 'waiting' || state === 'running');
+  const states = services.filter((one) => one.candidate !== undefined || one.state === 'running').map(describe);
+  if (hasHope && quietFor < startWithin) return { kind: 'wait', reason: states.join('; '), needsMarkers: false };
+  const lines = states.map((state) => `  ${state}.\n`).join('');
+  return {
+    kind: 'error',
+    message: `The client works on no service${hasHope ? ` after ${startWithin} s (startWithin)` : ''}:\n${lines}Check the client and its credentials. A read of a missing key must return null.`,
+  };
+}
+
+/** Programs that only start, supervise or outlast the one that matters. */
+const wrapper = /^(?:(?:ba|da|a|z)?sh|sleep|tail|cat|tini|(?:dumb|docker)-init|catatonit|su|runuser|runsv\w*|s6-.*)$/;
+const endlessWait = /^\S*(?:sleep (?:inf|\d{4}|\d+[hd])|tail .*-[fF]|cat$)/;
+
+const programsOf = ({ processes }: Observation): readonly string[] =>
+  processes.map((line) => line.replace(/[\s:].*/s, '').replace(/.*\//, '')).filter((name) => !wrapper.test(name));
+
+const isIdle = (one: Observation): boolean =>
+  one.processes.length > 0 &&
+  programsOf(one).length === 0 &&
+  (one.processes.some((line) => endlessWait.test(line)) || one.processes.every((line) => !line.includes(' ')));
+
+/** One image may hold several programs, so the image counts only if the processes are unknown. */
+function runsSameProgram(one: Observation, other: Observation): boolean {
+  const [own, theirs] = [programsOf(one), programsOf(other)];
+  return own.length === 0 || theirs.length === 0
+    ? one.origin === other.origin
+    : own.some((name) => theirs.includes(name));
+}
+
+const isTwin = (one: Observation, other: Observation): boolean =>
+  one.origin === other.origin && one.command === other.command;
+
+/** Whether the service must be a node, although it is not among `members`. */
+function isReplica(one: Observation, members: readonly Observation[], isListed = false): boolean {
+  if (one.state !== 'running' || one.candidate?.isOpen !== true) return false;
+  if (one.listening.length === 0) return isListed || (!isIdle(one) && members.some((other) => isTwin(one, other)));
+  return members.some(
+    (other) =>
+      (one.origin === other.origin || runsSameProgram(one, other)) &&
+      one.listening.some((port) => other.listening.includes(port)),
+  );
+}
+
+/** Returns for how many quiet seconds a service that does not answer is worth waiting for. */
+function timeoutOf(one: Observation, answering: readonly Observation[], survey: Survey): number {
+  const { services, isListed, startWithin } = survey;
+  if (one.state === 'waiting') return Infinity;
+  if (one.state !== 'running' || one.candidate?.isOpen === false) return 0;
+  if (isReplica(one, answering, isListed)) return startWithin;
+  if (one.hasUntriedPorts) return timeouts.strong;
+  if (isIdle(one)) return 0;
+  const isRelated = answering.some((other) => one.origin === other.origin || runsSameProgram(one, other));
+  // The service may be a job that is about to exit.
+  if (one.candidate === undefined) return Math.min(startWithin, timeouts.weak);
+  if (one.listening.length === 0) return isRelated ? startWithin : Math.min(startWithin, timeouts.some);
+  const needed = findNeeded(answering, services);
+  const hasPeer = services.some((other) => other !== one && isTwin(one, other));
+  // Managers such as Sentinel take a few seconds to find each other.
+  if (!needed.includes(one) && (isRelated || hasPeer)) return hasPeer ? timeouts.some : timeouts.weak;
+  return answering.some((other) => runsSameProgram(one, other)) ? timeouts.weak : 0;
+}
+
+function missingReplicas(missing: readonly Observation[], members: readonly Observation[], survey: Survey): Decision {
+  const lines = missing.map((one) => `  ${describe(one)}.\n`).join('');
+  return {
+    kind: 'error',
+    message: `The client works on ${names(members)}, but not on similar services within ${Math.round(survey.quietFor)} s:\n${lines}If they are slow, raise startWithin. To test without them, add ${asFlag(members)}.`,
+  };
+}
+
+const listJobs = (services: readonly Observation[]): readonly ServiceEntry[] =>
+  services.filter(({ state }) => state === 'finished').map(({ name }) => ({ name, use: 'job' }));
+
+const asFaultsOnly = ({ name, listening }: Observation): ServiceEntry => ({ name, use: 'faults', port: listening[0] });
+
+/** Returns a line about the services, or none if there are none. */
+const explain = (services: readonly { readonly name: string }[], text: string): readonly string[] =>
+  services.length === 0 ? [] : [`${names(services)}: ${text}.`];
+
+const jobReason = 'awaited before the test (exited with code 0)';
+
+function completeList({ services }: Survey): Decision {
+  const open = services.filter(({ candidate }) => candidate?.isOpen === true);
+  const answering = open.filter(({ port }) => port !== undefined);
+  const silent = open.filter(({ port }) => port === undefined);
+  const nodes = services.flatMap((one) => {
+    if (!open.includes(one)) return one.candidate ?? [];
+    return answering.includes(one) ? asEntry(one) : asFaultsOnly(one);
+  });
+  const jobs = listJobs(services.filter(({ candidate }) => candidate === undefined));
+  const reasons = [
+    ...explain(answering, 'operations and faults (the client works there)'),
+    ...explain(silent, 'faults only (the client works on no port)'),
+    ...explain(jobs, jobReason),
+  ];
+  return { kind: 'found', entries: [...nodes, ...jobs], reasons };
+}
+
+const uses = (one: Observation, { name }: Observation): boolean =>
+  one.connectsTo.includes(name) || one.dependsOn.includes(name);
+
+const awaitMarkers = (reason: string): Decision => ({ kind: 'wait', reason, needsMarkers: true });
+
+function chooseGroup(answering: readonly Observation[], survey: Survey): Decision {
+  const { quietFor, changedAt, startWithin } = survey;
+  if (survey.groups === null) return awaitMarkers(`a marker is being written to ${names(answering)}`);
+  const groups = survey.groups
+    .map((group) => answering.filter(({ name }) => group.includes(name)))
+    .filter((group) => group.length > 0)
+    .toSorted((a, b) => b.length - a.length);
+  const [members = [], ...others] = groups;
+  const outside = answering.filter((one) => !members.includes(one));
+  // A project that starts slowly may also join its nodes slowly.
+  const longTimeout = Math.min(startWithin, Math.max(timeouts.strong, changedAt));
+  const stuck = outside.filter((one) => !groups.flat().includes(one));
+  const late = members.length === 0 ? stuck : stuck.filter((one) => isReplica(one, members));
+  if (late.length > 0 && quietFor < longTimeout) return awaitMarkers(late.map(describe).join('; '));
+  if (members.length === 0) {
+    const lines = late.map((one) => `  ${describe(one)}.\n`).join('');
+    const message = `No service returns a value that was written to it:\n${lines}Check the client, or list the nodes with ${asFlag(late)}.`;
+    return { kind: 'error', message };
+  }
+  if (late.length > 0) return missingReplicas(late, members, survey);
+  const rest = others.flat();
+  const isRelated = (one: Observation): boolean =>
+    members.some((other) => isTwin(one, other) || (runsSameProgram(one, other) && one.connectsTo.includes(other.name)));
+  const isAmbiguous = others.some((group) => group.length > 1 || members.length === 1) || rest.some(isRelated);
+  const timeout = isAmbiguous ? longTimeout : Math.min(startWithin, timeouts.some);
+  if (rest.length > 0 && quietFor < timeout)
+    return awaitMarkers(`a value written to ${names(members)} has not reached ${names(rest)}`);
+  if (isAmbiguous) {
+    const lines = groups.map((group) => `  ${asFlag(group)}\n`).join('');
+    const message = `The client works on ${groups.length} groups of services that do not share their data. Choose one:\n${lines}If they are one store, which is sharded or fails to replicate, add ${asFlag(groups.flat())}.`;
+    return { kind: 'error', message };
+  }
+  const unclear = stuck.filter((one) => quietFor < timeoutOf(one, members, survey));
+  return unclear.length > 0 ? awaitMarkers(unclear.map(describe).join('; ')) : classify(members, survey);
+}
+
+/** A proxy connects to other members, none of which connects to it or runs the same program. */
+function isProxy(one: Observation, group: readonly Observation[]): boolean {
+  const targets = group.filter(({ name }) => one.connectsTo.includes(name));
+  return targets.length > 0 && targets.every((other) => !runsSameProgram(one, other) && !uses(other, one));
+}
+
+/**
+ * Returns the servers that the nodes depend on, directly or not, and the managers: servers that connect to the nodes
+ * and either to each other, or run the nodes' program.
+ */
+function findNeeded(nodes: readonly Observation[], services: readonly Observation[]): readonly Observation[] {
+  const servers = services.filter((one) => one.state === 'running' && one.listening.length > 0 && !nodes.includes(one));
+  const arePeers = (one: Observation, other: Observation): boolean =>
+    runsSameProgram(one, other) && (one.connectsTo.includes(other.name) || other.connectsTo.includes(one.name));
+  const isManager = (one: Observation): boolean =>
+    nodes.some(({ name }) => one.connectsTo.includes(name)) &&
+    (servers.some((other) => arePeers(one, other)) || nodes.some((node) => isSameSoftware(one, node)));
+  const needed = new Set([...nodes, ...servers.filter(isManager)]);
+  // The loop also visits the services that it adds.
+  for (const one of needed)
+    for (const other of servers)
+      if (uses(one, other) || (!nodes.includes(one) && (arePeers(one, other) || areAlike(one, other))))
+        needed.add(other);
+  return servers.filter((one) => needed.has(one));
+}
+
+const isSameSoftware = (one: Observation, other: Observation): boolean =>
+  one.origin === other.origin && runsSameProgram(one, other);
+
+const areAlike = (one: Observation, other: Observation): boolean =>
+  isSameSoftware(one, other) && one.listening[0] === other.listening[0];
+
+/** Gives services that run the same program the same role, which is named after them. */
+function assignRoles(services: readonly Observation[]): readonly ServiceEntry[] {
+  const kinds = groupBy(services, (one) => services.find((other) => areAlike(one, other)) ?? one);
+  const taken = new Set<string>();
+  return [...kinds].flatMap(([first, members]) => {
+    let prefix = first.name;
+    while (!members.every(({ name }) => name.startsWith(prefix))) prefix = prefix.slice(0, -1);
+    const role = [defaultRole(prefix), defaultRole(first.name)].find((name) => name !== '' && !taken.has(name));
+    taken.add(role ?? first.name);
+    return members.map((one) => ({ ...asFaultsOnly(one), role: role ?? first.name }));
+  });
+}
+
+function classify(group: readonly Observation[], { services }: Survey): Decision {
+  const proxies = group.filter((one) => isProxy(one, group));
+  const nodes = group.filter((one) => !proxies.includes(one));
+  const others = services.filter((one) => !group.includes(one));
+  const needed = findNeeded(nodes, others);
+  const rest = others.filter((one) => !needed.includes(one) && one.state !== 'finished');
+  const jobs = listJobs(others);
+  const reasons = [
+    ...explain(nodes, `operations and faults (${group.length === 1 ? 'the client works there' : 'same data'})`),
+    ...explain(needed, 'faults only (used by the nodes, or managing them)'),
+    ...explain(proxies, 'left alone (a proxy: another program that connects to the nodes and returns their data)'),
+    ...explain(
+      rest.filter(({ port }) => port !== undefined),
+      "left alone (the client connects, but does not find the nodes' data)",
+    ),
+    ...explain(
+      rest.filter(({ port }) => port === undefined),
+      'left alone (the client does not work there)',
+    ),
+    ...explain(jobs, jobReason),
+  ];
+  return { kind: 'found', entries: [...nodes.map(asEntry), ...assignRoles(needed), ...jobs], reasons };
+}

@@ -1,0 +1,149 @@
+/** Finds out which services hold the same data, by writing a marker through each and looking for it at the others. */
+import { clauseOf } from '../../../../core/errors.ts';
+import type { ServiceConnection } from '../../../../protocol/service.ts';
+import type { ServiceSystem } from '../../../../protocol/system.ts';
+import type { RequestBody, ResponseBody } from '../../../../protocol/wire.ts';
+
+/** A port on which the client works. */
+export interface Target {
+  readonly service: string;
+  readonly node: string;
+  readonly port: number;
+  /** Calls `use` with a new connection. `nodes` restricts the nodes that the client knows. Rejects after a timeout. */
+  call<T>(
+    use: (connection: ServiceConnection) => Promise<T>,
+    nodes?: readonly Target[],
+    timeoutMs?: number,
+  ): Promise<T>;
+}
+
+const value = 7_340_033;
+/** The first setup may have to wait for an election. A later one may have been given only replicas. */
+const setUpTimeoutsMs = { first: 60_000, later: 5_000 };
+
+/** The functions that write a marker, each with the function that reads it. */
+const pairs = [
+  ['write', 'read'],
+  ['insert', 'read'],
+  ['add', 'elements'],
+  ['increment', 'count'],
+  ['txn', 'txn'],
+  ['enqueue', 'dequeue'],
+  ['enqueue', 'drain'],
+] as const;
+
+export const findPair = ({ operations }: ServiceSystem): (typeof pairs)[number] | undefined =>
+  pairs.find((pair) => pair.every((f) => operations.includes(f)));
+
+export const readRequest = (type: string, key: string): RequestBody =>
+  type === 'txn' ? { type, txn: [['read', key, null]] } : { type, key };
+
+export class Markers {
+  /** The last error of each service. */
+  readonly problems: Map<string, string> = new Map();
+  readonly #system: ServiceSystem;
+  /** For each target through which a marker was written, the targets that have returned it. */
+  readonly #holders = new Map<Target, Set<Target>>();
+  /** For each target that has redirected a call, the node that it named, if any. */
+  readonly #redirects = new Map<Target, unknown>();
+  #isSetUp = false;
+  #round = 0;
+
+  constructor(system: ServiceSystem) {
+    this.#system = system;
+  }
+
+  /** Returns the disjoint groups. A target that only redirects belongs to the node that it names, or to the largest group. */
+  groups(targets: readonly Target[]): readonly (readonly Target[])[] {
+    // Without a way to write and read a marker, the client's answers are the only evidence.
+    if (findPair(this.#system) === undefined) return [targets];
+    let groups: (readonly Target[])[] = [];
+    const join = (members: readonly Target[]): void => {
+      const isJoined = (group: readonly Target[]): boolean => group.some((one) => members.includes(one));
+      const joined = new Set([...groups.filter(isJoined).flat(), ...members]);
+      groups = [...groups.filter((group) => !isJoined(group)), [...joined]].toSorted((a, b) => b.length - a.length);
+    };
+    for (const holders of this.#holders.values()) if (holders.size > 0) join([...holders]);
+    for (const [target, to] of this.#redirects) {
+      const placed = groups.flat();
+      const named = placed.find(({ node }) => node === to) ?? (placed.includes(target) ? undefined : placed[0]);
+      if (named !== undefined) join([target, named]);
+    }
+    return groups;
+  }
+
+  /** Writes one more marker per group, and looks for all markers at the targets that are not known to share them. */
+  async advance(targets: readonly Target[]): Promise<void> {
+    const [write, read] = findPair(this.#system) ?? [];
+    if (write === undefined || read === undefined) return;
+    const round = this.#round++;
+    if (!this.#isSetUp) this.#isSetUp = await this.#setUp(targets, round, setUpTimeoutsMs.first);
+    const groups = this.groups(targets);
+    const unplaced = targets.filter((one) => !groups.flat().includes(one));
+    // An unrelated store needs a setup of its own.
+    if (groups.length > 0 && round % 5 === 4) await this.#setUp(unplaced, round, setUpTimeoutsMs.later);
+    const writers = [...unplaced, ...groups.flatMap((group) => group[round % group.length] ?? [])];
+    await Promise.all(writers.filter((one) => !this.#holders.has(one)).map((one) => this.#write(one, write)));
+    for (const [writer, holders] of this.#holders) {
+      const known = this.groups(targets).find((group) => group.some((one) => holders.has(one))) ?? [];
+      const look = async (reader: Target): Promise<void> => {
+        // A read consumes the marker of a queue.
+        if (write === 'enqueue') await this.#write(writer, write);
+        if (await this.#finds(reader, read, keyOf(writer))) holders.add(reader);
+      };
+      await Promise.all(targets.filter((one) => !known.includes(one)).map(look));
+    }
+  }
+
+  /** The first attempts show the setup only these targets, because it may form a cluster from all nodes that it sees. */
+  async #setUp(targets: readonly Target[], round: number, timeoutMs: number): Promise<boolean> {
+    const target = targets[round % targets.length];
+    const setUp = async (connection: ServiceConnection) => (await this.#system.setUp?.(connection), true);
+    const nodes = this.#isSetUp || round < 2 || round % 2 === 0 ? targets : undefined;
+    return (await target?.call(setUp, nodes, timeoutMs).catch(this.#record(target, 'setup'))) === true;
+  }
+
+  async #write(target: Target, type: string): Promise<void> {
+    const key = keyOf(target);
+    const part = this.#system.transactions?.includes('list-append') === true ? 'append' : 'write';
+    const body = type === 'txn' ? { type, txn: [[part, key, value]] } : { type, key, value };
+    const reply = await target
+      .call((connection) => this.#request(target, connection, body))
+      .catch(this.#record(target, type));
+    if (reply?.type === `${type}_ok` && !this.#holders.has(target)) this.#holders.set(target, new Set());
+  }
+
+  /** Prefers `peek`, because a client may send its reads to another node. */
+  async #finds(target: Target, type: string, key: string): Promise<boolean> {
+    const system = this.#system;
+    const look = async (connection: ServiceConnection): Promise<unknown> => {
+      if (type === 'read' && system.peek !== undefined)
+        try {
+          return await system.peek(connection, key);
+        } catch (error) {
+          if (system.isAbstention?.(error) !== true) throw error;
+        }
+      const reply = await this.#request(target, connection, readRequest(type, key));
+      return reply['value'] ?? reply['txn'];
+    };
+    const found = await target.call(look).catch(this.#record(target, type));
+    return type === 'count' ? Number(found) >= value : [found].flat(3).includes(value);
+  }
+
+  async #request(target: Target, connection: ServiceConnection, body: RequestBody): Promise<ResponseBody> {
+    const reply = await connection.request(body);
+    if ('redirect' in reply) this.#redirects.set(target, reply['redirect'] ?? this.#redirects.get(target));
+    else if (reply.type === 'error') throw new Error(reply['text'] as string);
+    return reply;
+  }
+
+  /** Keeps the error of a failed setup, which explains the errors that follow. */
+  #record({ service }: Target, f: string): (error: unknown) => undefined {
+    return (error) => {
+      if (this.#isSetUp || f === 'setup' || !this.problems.has(service))
+        this.problems.set(service, `${f} failed: ${clauseOf(error)}`);
+    };
+  }
+}
+
+const keyOf = ({ node, port }: Target): string => `marker-${node}-${port}`;

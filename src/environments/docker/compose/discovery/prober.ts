@@ -1,0 +1,291 @@
+/** Observes the services of a running project, and tries the store's client on their ports. */
+import { join } from 'node:path';
+import { UsageError, clauseOf, isUsageError } from '../../../../core/errors.ts';
+import type { NodeId } from '../../../../core/ids.ts';
+import {
+  type Candidate,
+  type ComposeProject,
+  type ComposeService,
+  noPort,
+  projectAddresses,
+} from '../../../../protocol/compose-project.ts';
+import type { SystemOptions } from '../../../../protocol/protocol.ts';
+import type { Endpoint, ServiceConnection } from '../../../../protocol/service.ts';
+import type { ServiceSystem } from '../../../../protocol/system.ts';
+import { withTimeout } from '../../../os/timeouts.ts';
+import { ClientConnections } from '../../../real/client-connections.ts';
+import { requireTcp } from '../../../stores/service-channel.ts';
+import type { NodeLocations } from '../../../stores/service-start.ts';
+import type { ContainerPlatform } from '../../docker-cluster.ts';
+import type { ComposeContainers } from '../compose-containers.ts';
+import type { Observation } from './decide.ts';
+import { Markers, type Target, findPair, readRequest } from './markers.ts';
+import { parseSockets } from './sockets.ts';
+
+const callTimeoutMs = 5_000;
+const maxRetryDelayMs = 3_000;
+const processesIntervalMs = 2_000;
+/**
+ * How long an unlikely port must have been open before the client is tried on it. Starting replicas open ports that
+ * accept a single connection, as for Galera's state transfer, which a stray client would break.
+ */
+const unlikelyPortDelaysMs = { replica: 20_000, other: 2_000 };
+
+interface Port extends Target {
+  readonly endpoint: Endpoint;
+  readonly openedAt: number;
+  /** Infinity while an attempt is in progress. */
+  retryAt: number;
+  /** True if the client works, the error if it does not, and null before the first result. */
+  result: true | string | null;
+}
+
+interface Watched {
+  readonly service: ComposeService;
+  readonly candidate: Candidate | undefined;
+  readonly ports: Map<number, Port>;
+  readonly connectsTo: Set<string>;
+  listening: readonly number[];
+  processes: readonly string[];
+}
+
+export class Prober {
+  readonly #platform: ContainerPlatform;
+  readonly #system: ServiceSystem;
+  readonly #options: SystemOptions;
+  readonly #watched: readonly Watched[];
+  readonly #markers: Markers;
+  readonly #connections = new ClientConnections();
+  #hasTriedMarkers = false;
+  #processesAt = -Infinity;
+  /** A mistake in the definition, which no retry can fix. */
+  #usageError: unknown = null;
+
+  /** The sidecars of the platform must be running. */
+  constructor(platform: ContainerPlatform, system: ServiceSystem, options: SystemOptions) {
+    this.#platform = platform;
+    this.#system = system;
+    this.#options = options;
+    this.#markers = new Markers(system);
+    const { services, open } = system.project as ComposeProject;
+    this.#watched = services.map((service) => ({
+      service,
+      candidate: open?.candidates.find(({ name }) => name === service.name),
+      ports: new Map(),
+      connectsTo: new Set(),
+      listening: [],
+      processes: [],
+    }));
+  }
+
+  /** The groups of services that hold the same data. Null before `advanceMarkers`. */
+  get groups(): readonly (readonly string[])[] | null {
+    if (!this.#hasTriedMarkers) return null;
+    const groups = this.#markers.groups(this.#targets);
+    return groups.map((group) =>
+      this.#watched.filter((one) => group.includes(this.#clientPort(one) as Port)).map(nameOf),
+    );
+  }
+
+  async advanceMarkers(): Promise<void> {
+    await this.#markers.advance(this.#targets);
+    this.#hasTriedMarkers = true;
+  }
+
+  /** Reads the state of all services, and starts the attempts that are due. It does not wait for their results. */
+  async observe(): Promise<readonly Observation[]> {
+    const listsProcesses = performance.now() - this.#processesAt > processesIntervalMs || this.#hasTriedMarkers;
+    if (listsProcesses) this.#processesAt = performance.now();
+    await Promise.all(this.#watched.map((one) => this.#refresh(one, listsProcesses)));
+    if (this.#usageError !== null) throw this.#usageError;
+    const outside = this.#targets.length === 0 ? null : this.#connections.findOutside(this.#locate());
+    if (outside !== null) throw new UsageError(outside);
+    for (const one of this.#watched) for (const port of this.#duePorts(one)) void this.#try(port);
+    return this.#watched.map((one) => this.#describe(one));
+  }
+
+  get #targets(): readonly Port[] {
+    return this.#watched.flatMap((one) => this.#portsToTry(one).filter(({ result }) => result === true));
+  }
+
+  #container({ service }: Watched): ReturnType<ComposeContainers['container']> {
+    return (this.#platform.project as ComposeContainers).container(service);
+  }
+
+  async #refresh(one: Watched, listsProcesses: boolean): Promise<void> {
+    const { name, node } = one.service;
+    const container = this.#container(one);
+    if (container.state === 'waiting') return;
+    if (listsProcesses || one.processes.length === 0)
+      one.processes = container.state === 'running' ? await container.listProcesses() : [];
+    if (node === null) return;
+    // A sidecar may miss its deadline while the project starts. The next round asks again.
+    const sidecar = this.#platform.sidecarOf(node);
+    const text = await sidecar.sockets().catch(() => (sidecar.assertConnected(), null));
+    if (text === null) return;
+    const { listening, outgoing, incoming } = parseSockets(text);
+    for (const other of this.#watched) {
+      if (other === one || other.service.node === null) continue;
+      const { address } = this.#platform.sidecarOf(other.service.node);
+      if (outgoing.includes(address)) one.connectsTo.add(other.service.name);
+      if (incoming.includes(address)) other.connectsTo.add(name);
+    }
+    for (const port of new Set([...listening, this.#fallbackPort(one)]))
+      if (!one.ports.has(port)) one.ports.set(port, await this.#open(name, node, port));
+    one.listening = listening;
+  }
+
+  async #open(service: string, node: NodeId, port: number): Promise<Port> {
+    const { host, port: outer } = requireTcp(await this.#platform.openPort(node, port));
+    const endpoint = { host, port: outer };
+    const call: Target['call'] = (use, nodes, timeoutMs = callTimeoutMs) =>
+      this.#call({ node, endpoint }, use, this.#locate(nodes), timeoutMs);
+    return { service, node, port, endpoint, call, openedAt: performance.now(), retryAt: 0, result: null };
+  }
+
+  /** The port of a service that listens nowhere yet. */
+  #fallbackPort({ candidate, service }: Watched): number {
+    return service.ports[0] ?? candidate?.port ?? noPort;
+  }
+
+  /** Returns the listening ports, the likeliest client port first. */
+  #rank({ service, candidate, listening }: Watched): readonly number[] {
+    const likely = [candidate?.port ?? [], this.#system.usualPorts ?? [], service.ports].flat();
+    return [...new Set([...likely.filter((port) => listening.includes(port)), ...listening])];
+  }
+
+  /** A port that the user gave, or a usual one on which the client works, makes the others irrelevant. */
+  #portsToTry(one: Watched): readonly Port[] {
+    const ports = this.#rank(one).flatMap((port) => one.ports.get(port) ?? []);
+    if (one.candidate?.isOpen !== true) return [];
+    if (one.candidate.port !== undefined) return ports.filter(({ port }) => port === one.candidate?.port);
+    const usual = ports.find(({ port, result }) => result === true && this.#system.usualPorts?.includes(port));
+    return usual === undefined ? ports : [usual];
+  }
+
+  #duePorts(one: Watched): readonly Port[] {
+    const targets = this.#targets;
+    const likely = [...(this.#system.usualPorts ?? []), ...targets.map(({ port }) => port)];
+    const isReplica = this.#watched.some(
+      (other) =>
+        other !== one &&
+        other.service.origin === one.service.origin &&
+        other.listening.some((port) => likely.includes(port)) &&
+        other.listening.some((port) => one.listening.includes(port)),
+    );
+    const hasAnswered = targets.some(({ service }) => service === one.service.name);
+    const delay = likely.length === 0 || hasAnswered ? 0 : unlikelyPortDelaysMs[isReplica ? 'replica' : 'other'];
+    const now = performance.now();
+    return this.#portsToTry(one).filter(
+      ({ port, result, retryAt, openedAt }) =>
+        result !== true && now >= retryAt && (likely.includes(port) || now - openedAt >= delay),
+    );
+  }
+
+  async #try(port: Port): Promise<void> {
+    const system = this.#system;
+    const check = async (connection: ServiceConnection): Promise<true> => {
+      if ((await system.isReady?.(connection)) === false) throw new Error('the ready function returned false');
+      const [, read] = findPair(system) ?? [];
+      if (read === undefined || system.compose?.hasReady === true || system.operations.includes('read')) return true;
+      const reply = await connection.request(readRequest(read, 'ready'));
+      if (reply.type === 'error' && !('redirect' in reply)) throw new Error(reply['text'] as string);
+      return true;
+    };
+    port.retryAt = Infinity;
+    port.result = await port.call(check).catch((error: unknown) => {
+      if (isUsageError(error)) this.#usageError = error;
+      return clauseOf(error);
+    });
+    port.retryAt = performance.now() + Math.min(maxRetryDelayMs, (performance.now() - port.openedAt) / 4);
+  }
+
+  /** Of the ports on which the client works, prefers one that has shown a marker. */
+  #clientPort(one: Watched): Port | undefined {
+    const working = this.#portsToTry(one).filter(({ result }) => result === true);
+    const placed = this.#markers.groups(working).flat();
+    return placed.length === 0 ? working[0] : (working.find((port) => placed.includes(port)) ?? working[0]);
+  }
+
+  /** Returns the addresses for a client. Its `nodes` are these targets, or else all candidates that have started. */
+  #locate(targets?: readonly Target[]): NodeLocations {
+    const find = (name: string): Watched | undefined => this.#watched.find((one) => nameOf(one) === name);
+    const addressOf = ({ node, port }: Target): string => `${this.#platform.sidecarOf(node as NodeId).address}:${port}`;
+    const nodes = this.#watched.flatMap((one) => {
+      const port = this.#clientPort(one) ?? one.ports.get(this.#rank(one)[0] ?? this.#fallbackPort(one));
+      if (port === undefined || targets?.includes(port) === false) return [];
+      return { name: port.node as NodeId, client: addressOf(port), peer: addressOf(port), ...port.endpoint };
+    });
+    const project = this.#system.project as ComposeProject;
+    const services = this.#watched.map(({ service, ports }) => ({
+      ...service,
+      ports: [...service.ports, ...ports.keys()],
+    }));
+    const fixed = this.#platform.aliases();
+    const aliases = projectAddresses(
+      { ...project, services },
+      () => noPort,
+      ({ name }, port) => find(name)?.ports.get(port)?.endpoint ?? fixed[`${name.toLowerCase()}:${port}`] ?? null,
+    );
+    const direct = this.#watched.flatMap(({ ports }) =>
+      [...ports.values()].map((port) => [addressOf(port), port.endpoint]),
+    );
+    return { nodes, addresses: { ...aliases, ...Object.fromEntries(direct) } };
+  }
+
+  async #call<T>(
+    { node, endpoint }: { readonly node: NodeId; readonly endpoint: Endpoint },
+    use: (connection: ServiceConnection) => Promise<T>,
+    { nodes, addresses }: NodeLocations,
+    timeoutMs: number,
+  ): Promise<T> {
+    const { epoch, folder } = this.#platform;
+    const opened = this.#system.connect(endpoint.host, endpoint.port, {
+      node,
+      options: this.#options,
+      run: epoch.toString(36),
+      log: join(folder, 'client.log'),
+      nodes: nodes.map((one) => (one.name === node ? { ...one, ...endpoint } : one)),
+      addresses,
+      onConnect: (to) => this.#connections.add(to),
+    });
+    try {
+      const done = await withTimeout(
+        timeoutMs,
+        opened.then(use).then((result) => ({ result })),
+      );
+      if (done === null) throw new Error(`no answer within ${timeoutMs / 1000} s`);
+      return done.result;
+    } finally {
+      opened.then((connection) => connection.close()).catch(() => null);
+    }
+  }
+
+  #describe(one: Watched): Observation {
+    const { service, candidate, processes, connectsTo } = one;
+    const { name, origin, entrypoint, command, dependencies } = service;
+    const ports = this.#portsToTry(one);
+    const working = this.#clientPort(one);
+    // A port must not win only because a likelier one is slower to answer.
+    const isPending = ports.slice(0, ports.indexOf(working as Port)).some(({ result }) => result === null);
+    const failed = ports.find(({ result }) => typeof result === 'string');
+    const { state } = this.#container(one);
+    return {
+      name,
+      origin,
+      command: JSON.stringify([entrypoint, command]),
+      dependsOn: dependencies.map((dependency) => dependency.service),
+      candidate,
+      state: state === 'finished' && one.listening.length > 0 ? 'running' : state,
+      processes,
+      listening: this.#rank(one),
+      connectsTo: [...connectsTo],
+      port: isPending ? undefined : working?.port,
+      hasUntriedPorts: ports.some(({ result }) => result === null),
+      problem:
+        working === undefined ? failed && `on ${failed.port}, ${failed.result}` : this.#markers.problems.get(name),
+    };
+  }
+}
+
+const nameOf = ({ service }: Watched): string => service.name;

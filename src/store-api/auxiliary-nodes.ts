@@ -1,0 +1,47 @@
+/** Keeps the client and the hooks away from the Compose nodes that get only faults, such as a database's etcd. */
+import type { NodeId } from '../core/ids.ts';
+import { noPort } from '../protocol/compose-project.ts';
+import { codes } from '../protocol/outcomes.ts';
+import type { Endpoint } from '../protocol/service.ts';
+import { type ResponseBody, errorBody } from '../protocol/wire.ts';
+import type { ComposeNode } from './compose-nodes.ts';
+import { reach } from './reach.ts';
+
+const maxStatusAttempts = 10;
+
+/**
+ * Such a node is ready once its port is open, and is in no replication group. A role of the definition may hold servers
+ * that its hooks know, such as the shards behind a router. It keeps its other hooks, unless `status` never works there.
+ */
+export class AuxiliaryNodes {
+  readonly #nodes: readonly ComposeNode[];
+  readonly #hasStatus: boolean;
+  /** How often `status` was called for each node, or -Infinity once it has worked. */
+  readonly #attempts = new Map<string, number>();
+
+  constructor(nodes: readonly ComposeNode[] = [], hasStatus: boolean = false) {
+    this.#nodes = nodes;
+    this.#hasStatus = hasStatus;
+  }
+
+  onStatus(node: string): void {
+    this.#attempts.set(node, -Infinity);
+  }
+
+  /** Returns undefined if the request needs the store's hooks. */
+  answer(node: NodeId, type: string, endpoint: Endpoint): Promise<ResponseBody> | undefined {
+    const own = this.#nodes[Number(node.slice(1)) - 1];
+    if (own === undefined || own.serves || !type.startsWith('harness/') || type === 'harness/set-up') return undefined;
+    const inspection = this.#hasStatus ? { role: 'node', groups: [] } : { role: 'node' };
+    const reply = { type: `${type}_ok`, inspection, abstains: true };
+    if (type === 'harness/ready') return (own.port === noPort ? Promise.resolve() : reach(endpoint)).then(() => reply);
+    const isInspection = type === 'harness/inspect';
+    const attempts = this.#attempts.get(node) ?? 0;
+    if (own.mayTakeHooks && attempts < maxStatusAttempts && (this.#hasStatus || !isInspection)) {
+      if (isInspection) this.#attempts.set(node, attempts + 1);
+      return undefined;
+    }
+    const isOptional = isInspection || type === 'harness/peek' || type === 'harness/after-restart';
+    return Promise.resolve(isOptional ? reply : errorBody(codes.notSupported, `${own.service} gets only faults`));
+  }
+}

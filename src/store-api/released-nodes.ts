@@ -1,0 +1,34 @@
+/**
+ * Earlier releases chose the nodes of a Compose project by their names, and did not record the choice. These rules
+ * restore it for the runs that those releases saved. New runs never use them.
+ */
+import { type ComposeService, isJob } from '../protocol/compose-project.ts';
+
+const jobName =
+  /(?:^|[_.-])(?:init\w*|set-?up|bootstrap|creat(?:e|or)|configure|migrat\w+)(?:[_.-]\D+)?$|(?:init|setup)$/i;
+const toolName = /(?:^|[_.-])(?:cli|client|shell|tests?|bench\w*)$/i;
+const replicaName = /master|primary|leader|replica|slave|secondary|follower|standby|arbiter/i;
+
+const firstWord = ({ name }: ComposeService): string => name.replace(/[\d_.-].*/, '');
+
+export const wasJob = ({ name, ports }: ComposeService): boolean => ports.length === 0 && jobName.test(name);
+
+export function formerNodes(all: readonly ComposeService[]): readonly ComposeService[] {
+  const servers = all.filter((one) => !isJob(one, all) && (one.ports.length > 0 || !toolName.test(one.service)));
+  const replicated = servers.filter((one) => servers.some((other) => other !== one && other.origin === one.origin));
+  if (replicated.length === 0) return servers;
+  return servers.filter(
+    (one) =>
+      replicaName.test(one.name) ||
+      replicated.some((other) => firstWord(other) === firstWord(one) && other.ports[0] === one.ports[0]),
+  );
+}
+
+export function formerPorts(node: ComposeService, nodes: readonly ComposeService[]): readonly number[] {
+  const peers = nodes.filter(({ origin, ports }) => origin === node.origin && ports.length > 0);
+  if (peers.includes(node)) return node.ports;
+  const stem = node.name.replace(/\d+$/, '');
+  const similar =
+    peers.find(({ name }) => name.startsWith(stem)) ?? peers.find((peer) => firstWord(peer) === firstWord(node));
+  return (similar ?? peers[0])?.ports ?? [];
+}
