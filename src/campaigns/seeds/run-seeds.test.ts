@@ -17,6 +17,15 @@ describe('runSeeds', () => {
     return fakeSeedResult(seed, failing.includes(seed) ? { kind: 'violated' } : {});
   };
 
+  it.each([
+    ['one reason', (seed: number) => `Only ${seed} reads succeeded.`, 5],
+    ['several reasons', (seed: number) => (seed === 3 ? 'No fault.' : 'No read.'), 20],
+  ])('with %s for inconclusive seeds, stops early only if it is the same', async (_name, reason, count) => {
+    const run = async (seed: number) => fakeSeedResult(seed, { kind: 'inconclusive', reasons: [reason(seed)] });
+    const totals = await runSeeds({ first: 1, count: 20, stopsIfFutile: true }, [run, run], () => {}, never);
+    expect(totals.count).toBe(count);
+  });
+
   it('stops at the lowest failing seed, regardless of worker speed', async () => {
     for (const delay of [(seed: number) => 100 - seed, (seed: number) => seed, (seed: number) => (seed % 3) * 40]) {
       const workers = [worker(delay, [5, 6, 7]), worker(delay, [5, 6, 7]), worker(delay, [5, 6, 7])];
