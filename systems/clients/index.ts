@@ -1,6 +1,18 @@
 /** The registry of built-in clients, by their `--client` names. Each loads its library on first use. */
+import { etcd } from './etcd/etcd.ts';
+import { mongodb } from './mongodb/mongodb.ts';
+import { mysql } from './mysql/mysql.ts';
+import { nats } from './nats/nats.ts';
 import { postgres } from './postgres/postgres.ts';
+import { redis } from './redis/redis.ts';
+import { zookeeper } from './zookeeper/zookeeper.ts';
 
 export const clients: {
+  readonly etcd: typeof etcd;
+  readonly mongodb: typeof mongodb;
+  readonly mysql: typeof mysql;
+  readonly nats: typeof nats;
   readonly postgres: typeof postgres;
-} = { postgres };
+  readonly redis: typeof redis;
+  readonly zookeeper: typeof zookeeper;
+} = { etcd, mongodb, mysql, nats, postgres, redis, zookeeper };

@@ -60,9 +60,12 @@ export function authenticate<T>(method: Authentication<T>): (address: StoreAddre
   };
 }
 
-/** Returns the distinct logins as JSON. Each option that is set replaces its field in all of them. */
+/**
+ * Returns the distinct logins as JSON. Each option that is set replaces its field in all of them. The order is the same
+ * for every node, so that all nodes use the same database.
+ */
 function listLogins(method: Authentication<unknown>, address: StoreAddress): readonly string[] {
-  const found = [address, ...(address.nodes ?? [])].flatMap(({ environment = {}, command = [] }) =>
+  const found = [...(address.nodes ?? []), address].flatMap(({ environment = {}, command = [] }) =>
     method.find({ environment, command }),
   );
   const logins = [...found, method.fallback].map((login) => {
@@ -90,3 +93,20 @@ export const fromVariables =
       if (user === undefined && password === undefined) return [];
       return { user: user ?? defaults.user, password, database: database ?? defaults.database };
     });
+
+/** Returns the value of `--name` in the service's command, or in a variable such as REDIS_ARGS. */
+export function findFlag({ environment, command }: Required<ServiceSettings>, name: string): string | undefined {
+  const at = command.indexOf(`--${name}`);
+  if (at >= 0) return command[at + 1];
+  // The flag may be part of a shell script.
+  const flag = new RegExp(`(?:^|\\s)(?:--)?${name}[= ]+(?:"([^"]*)"|'([^']*)'|([^\\s;]+))`);
+  const texts = [
+    ...command,
+    ...Object.entries(environment).flatMap(([key, text]) => (/_(?:ARGS|FLAGS)$/.test(key) ? text : [])),
+  ];
+  const [, doubleQuoted, singleQuoted, plain] = texts.map((text) => flag.exec(text)).find(Boolean) ?? [];
+  return (
+    (doubleQuoted ?? plain)?.replaceAll(/\$+\{?(\w+)\}?/g, (text, key: string) => environment[key] ?? text) ??
+    singleQuoted
+  );
+}

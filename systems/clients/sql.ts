@@ -22,7 +22,7 @@ export function isolationLevel({ options: { level = 'auto' }, claims = [] }: Sto
   return isClaimed(/^read-(?:un)?committed$/) ? 'read committed' : 'serializable';
 }
 
-interface Session {
+export interface Statements {
   begin(): Promise<unknown>;
   query(statement: 'commit' | 'rollback'): Promise<unknown>;
   read(key: string): Promise<Json>;
@@ -32,20 +32,20 @@ interface Session {
 
 /** Runs a transaction. A failure before the commit is definite once the rollback has succeeded. */
 export async function transact(
-  session: Session,
+  statements: Statements,
   parts: readonly TransactionPart[],
 ): Promise<readonly (readonly Json[])[]> {
   const done: Json[][] = [];
   try {
-    await session.begin();
+    await statements.begin();
     for (const [f, key, value] of parts) {
-      if (f !== 'read') await session[f](key, value);
-      done.push([f, key, f === 'read' ? await session.read(key) : value]);
+      if (f !== 'read') await statements[f](key, value);
+      done.push([f, key, f === 'read' ? await statements.read(key) : value]);
     }
   } catch (error) {
-    await session.query('rollback');
+    await statements.query('rollback');
     throw isRefused(error) ? error : new Refused(messageOf(error));
   }
-  await session.query('commit');
+  await statements.query('commit');
   return done;
 }

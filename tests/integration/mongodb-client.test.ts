@@ -9,7 +9,7 @@ import {
 import { expect, test, vi } from 'vitest';
 import type { Options } from '../../src/store-api/definition.ts';
 import { isRedirect, isRefused } from '../../src/store-api/failures.ts';
-import { createClient } from '../../systems/stores/mongodb/client.ts';
+import { createClient } from '../../systems/clients/mongodb/client.ts';
 
 /** Returns a client whose driver is a mock of a primary. */
 function mockClient(options: Options = {}) {
@@ -23,12 +23,17 @@ function mockClient(options: Options = {}) {
     }),
     startSession: () => ({ startTransaction() {}, commitTransaction: commit, async endSession() {} }),
   } as unknown as MongoClient;
-  const client = createClient(mongo, {
-    w: 'majority',
-    readConcern: 'linearizable',
-    readPreference: 'primary',
-    ...options,
-  });
+  const client = createClient(
+    mongo,
+    {
+      w: 'majority',
+      readConcern: 'linearizable',
+      readPreference: 'primary',
+      ...options,
+    },
+    'test',
+    'test',
+  );
   return { client, send, commit, hello };
 }
 

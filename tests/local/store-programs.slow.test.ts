@@ -105,7 +105,7 @@ test('Redis is refused without redis-sentinel', async () => {
 });
 
 test.each([
-  { system: redis, refusal: /Connection is closed/ },
+  { system: redis, refusal: /NOAUTH/ },
   { system: postgres, refusal: /password/ },
 ])('$system.name refuses a client without the password', async ({ system, refusal }) => {
   using project = new TempProject();

@@ -9,8 +9,8 @@ export const loadPg: () => Promise<Pick<typeof import('pg'), 'Client'>> = librar
 
 export const codeOf = (error: unknown): string => String((error as Partial<DatabaseError>).code);
 
-async function open(config: ClientConfig): Promise<Client> {
-  const connection = new (await loadPg()).Client({ ...config, connectionTimeoutMillis: connectTimeoutMs });
+export async function open(config: ClientConfig): Promise<Client> {
+  const connection = new (await loadPg()).Client({ connectionTimeoutMillis: connectTimeoutMs, ...config });
   // Ignore error events, since each failed call also rejects.
   connection.on('error', () => {});
   try {

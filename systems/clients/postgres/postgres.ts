@@ -1,7 +1,12 @@
 /** The client for PostgreSQL. Each key is a row of the run's table. */
 import type { Client } from 'pg';
 import type { Json } from '../../../src/core/json.ts';
-import type { ClientDefinition, StoreAddress, StoreClient } from '../../../src/store-api/definition.ts';
+import type {
+  ClientDefinition,
+  DescribedOption,
+  StoreAddress,
+  StoreClient,
+} from '../../../src/store-api/definition.ts';
 import { Redirect } from '../../../src/store-api/failures.ts';
 import { databaseOption, loginOptions } from '../login.ts';
 import { atPrimary } from '../primary.ts';
@@ -12,6 +17,7 @@ const functions = ['read', 'write', 'cas', 'delete', 'insert', 'add', 'elements'
 
 export interface PostgresClient extends Required<Pick<StoreClient, (typeof functions)[number] | 'close'>> {
   readonly connection: Client;
+  readonly address: StoreAddress;
   readonly table: string;
   /** Runs a statement on the primary. Throws `Redirect` on a standby. */
   query(text: string, values?: readonly unknown[]): ReturnType<typeof execute>;
@@ -60,6 +66,7 @@ async function client(address: StoreAddress): Promise<PostgresClient> {
   const begin = () => query(`begin isolation level ${isolationLevel(address)}`);
   return {
     connection,
+    address,
     table,
     query,
     peek,
@@ -80,6 +87,12 @@ async function client(address: StoreAddress): Promise<PostgresClient> {
   };
 }
 
+export const readsOption: DescribedOption = {
+  value: 'primary',
+  choices: ['primary', 'standby'],
+  summary: 'Which nodes serve single-key reads. With standby, every node does.',
+};
+
 export const postgres: ClientDefinition<PostgresClient> = {
   vocabulary: { leader: 'primary', follower: 'standby' },
   usualPorts: [5432, 6432, 5433, 26_257],
@@ -87,11 +100,7 @@ export const postgres: ClientDefinition<PostgresClient> = {
   options: {
     ...loginOptions,
     database: databaseOption,
-    reads: {
-      value: 'primary',
-      choices: ['primary', 'standby'],
-      summary: 'Which nodes serve single-key reads. With standby, every node does.',
-    },
+    reads: readsOption,
     level: levelOption,
   },
   functions,
@@ -106,4 +115,8 @@ export const postgres: ClientDefinition<PostgresClient> = {
   version: async ({ connection }) => (await connection.query('show server_version')).rows[0].server_version,
   status: async ({ connection }) => ({ leader: !(await isStandby(connection)) }),
   peek: (own, key) => own.peek(key),
+  likelyCause: ({ failover }) =>
+    failover
+      ? 'Unless replication is synchronous, a failover may promote a standby that lacks acknowledged commits. The old primary also keeps serving clients until it is stopped.'
+      : undefined,
 };

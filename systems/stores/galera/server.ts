@@ -38,6 +38,7 @@ done
 if [ "$(id -u)" = 0 ]; then chown -R mysql .; as=--user=mysql; fi
 if [ ! -d data/mysql ]; then
   (umask 077 && echo "flush privileges;
+create database harness;
 grant all on harness.* to harness identified by '$HARNESS_PASSWORD';" >account.sql)
   mariadb-install-db --no-defaults $as --datadir="$PWD/data" --skip-test-db --extra-file=account.sql >/dev/null
   rm account.sql

@@ -2,6 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { nodeId } from '../../../src/core/ids.ts';
 import { nats } from './nats.ts';
 
+vi.mock('../../clients/greeting.ts', () => ({ expectGreeting: async () => {} }));
 vi.mock('@nats-io/transport-node', () => ({ connect: async () => ({ close: () => {} }) }));
 vi.mock('@nats-io/jetstream', () => ({ jetstream: () => ({ jetstreamManager: async () => ({}) }) }));
 vi.mock('@nats-io/kv', () => ({

@@ -79,8 +79,6 @@ async function queryNode<Row>(
   query: string,
 ): Promise<Row & { readonly node: StoreNode }> {
   const connection = await connect(clientEndpoint(node), { connectionTimeoutMillis: 1_000, query_timeout: 2_000 });
-  // Ignore error events, since the query rejects with the same error.
-  connection.on('error', () => {});
   const { rows } = await connection.query(query).finally(() => connection.end());
   return { ...rows[0], node };
 }

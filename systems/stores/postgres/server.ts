@@ -2,7 +2,8 @@
 import type { Client, ClientConfig } from 'pg';
 import { type Endpoint, translateAddress } from '../../../src/protocol/service.ts';
 import type { StartedNode, StoreAddress, StoreNode } from '../../../src/store-api/definition.ts';
-import { isStartedByHarness, password } from '../password.ts';
+import { open } from '../../clients/postgres/connection.ts';
+import { isStartedByHarness, password, withVariables } from '../password.ts';
 
 export function clientEndpoint({ client }: StoreNode): Endpoint {
   const [host = '', port] = client.split(':');
@@ -14,14 +15,17 @@ export type Connect = (node: Endpoint, limits?: ClientConfig) => Promise<Client>
 
 export const connector =
   (address: StoreAddress): Connect =>
-  async (node, limits = {}) => {
-    const library = (await import('pg')).default;
-    const { host, port } = translateAddress(address, node);
-    const login = { user: 'harness', database: 'postgres', ...(isStartedByHarness(address) ? { password } : {}) };
-    const connection = new library.Client({ host, port, ...login, ...limits });
-    await connection.connect();
-    return connection;
-  };
+  (node, limits) =>
+    open({
+      ...translateAddress(address, node),
+      user: 'harness',
+      database: 'postgres',
+      ...(isStartedByHarness(address) ? { password } : {}),
+      ...limits,
+    });
+
+export const logIn = (address: StoreAddress): StoreAddress =>
+  withVariables(address, { PGUSER: 'harness', ...(isStartedByHarness(address) ? { PGPASSWORD: password } : {}) });
 
 /** Returns the `synchronous_standby_names` value that makes the primary wait for any one of the other members. */
 export function standbyNames(primary: string, members: readonly StoreNode[]): string {

@@ -1,7 +1,7 @@
-/** Creates the shards of a Redis Cluster, spreads keys over them, and finds a node's shard. */
+/** Creates the shards of a Redis Cluster, and spreads keys over them. */
 import type { Redis } from 'ioredis';
-import type { NodeStatus, StoreAddress, StoreNode } from '../../../src/store-api/definition.ts';
-import { connect } from '../redis/client.ts';
+import type { StoreAddress, StoreNode } from '../../../src/store-api/definition.ts';
+import { redisClient } from '../redis/client.ts';
 
 const slotCount = 16_384;
 /** One hash tag per shard. They hash to the slots 3300, 7365 and 15495. */
@@ -17,22 +17,6 @@ export function tagKey(key: string): string {
   return number === undefined ? key : `{${hashTags.at((Number(number) - 1) % shardCount)}}${key}`;
 }
 
-/**
- * Parses the output of CLUSTER NODES. Shards are numbered in the order of their slots, so a shard keeps its number
- * after a failover.
- */
-export function parseStatus(clusterNodes: string): NodeStatus | readonly [] {
-  const nodes = clusterNodes.split('\n').map((line) => {
-    const [id, , flags = '', primaryId, , , epoch, , slots = ''] = line.split(' ');
-    return { id, flags, primaryId, epoch: Number(epoch), firstSlot: Number.parseInt(slots, 10) };
-  });
-  const me = nodes.find(({ flags }) => flags.includes('myself'));
-  const primaries = nodes.filter(({ firstSlot }) => firstSlot >= 0).toSorted((a, b) => a.firstSlot - b.firstSlot);
-  const primary = primaries.find((node) => node === me || node.id === me?.primaryId);
-  if (primary === undefined) return [];
-  return { group: `shard${primaries.indexOf(primary) + 1}`, leader: primary === me, term: primary.epoch };
-}
-
 interface Member extends StoreNode {
   readonly server: Redis;
 }
@@ -44,7 +28,8 @@ interface Member extends StoreNode {
 export async function createShards(address: StoreAddress): Promise<void> {
   const members: Member[] = [];
   try {
-    for (const node of address.nodes ?? []) members.push({ ...node, server: await connect({ ...address, ...node }) });
+    for (const node of address.nodes ?? [])
+      members.push({ ...node, server: (await redisClient.client({ ...address, ...node })).server });
     await joinCluster(members);
     await startReplication(members);
   } finally {

@@ -1,9 +1,10 @@
 /** The durability options of Redis with Sentinel and of Redis Cluster. */
 import type { Violation } from '../../../src/protocol/system.ts';
 import type { Options, StoreDefinition } from '../../../src/store-api/definition.ts';
+import { waitOption } from '../../clients/redis/redis.ts';
 
 export const durabilityOptions: NonNullable<StoreDefinition['options']> = {
-  wait: { value: 0, range: [0, 98], summary: 'Number of replicas that must acknowledge each write (WAIT).' },
+  wait: waitOption,
   fsync: {
     value: 'always',
     choices: ['always', 'everysec'],

@@ -1,16 +1,16 @@
 /** Redis with Sentinel: replicas follow a primary, and the Sentinels promote a replica when the primary fails. */
-import { translateAddress } from '../../../src/protocol/service.ts';
 import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
 import { isStartedByHarness } from '../password.ts';
-import { connect, decode, functions, operations, readVersion } from './client.ts';
-import { durabilityOptions, explainPowerLoss } from './durability.ts';
+import { redisClient } from './client.ts';
+import { explainPowerLoss } from './durability.ts';
 import { configuration, sentinelId, serverAndSentinelCommand } from './server.ts';
 
 /** The port of the Sentinel that runs next to each Redis server. */
 const sentinelPort = 26_379;
 
 export const redis: ServiceSystem = defineStore({
+  ...redisClient,
   name: 'redis',
   vocabulary: { leader: 'primary', follower: 'replica' },
   summary: 'Redis with Sentinel: replication is asynchronous, so a failover may lose acknowledged writes.',
@@ -20,51 +20,18 @@ export const redis: ServiceSystem = defineStore({
   order: ['n1'],
   environment: configuration,
   command: ({ folder }) => serverAndSentinelCommand(folder),
-  options: durabilityOptions,
   claim: 'eventual',
   likelyCause: (violation, options) =>
     explainPowerLoss(violation, options) ??
     (violation.failover
       ? 'In a failover, Sentinel may promote a replica that lacks acknowledged writes. The old primary keeps serving clients until it learns of the new one, and then discards the writes it accepted in the meantime.'
       : undefined),
-  functions,
-  async client(address) {
-    const own = await connect(address);
-    const [role, primaryHost, primaryPort] = (await own.call('role')) as [string, string, number];
-    const followed =
-      role === 'master' ? undefined : translateAddress(address, { host: primaryHost, port: primaryPort });
-    const primary =
-      followed === undefined
-        ? own
-        : await connect({ ...address, ...followed }).catch((error: unknown) => {
-            own.disconnect();
-            throw error;
-          });
-    return {
-      own,
-      followed,
-      ...operations(primary, Number(address.options['wait'])),
-      close() {
-        own.disconnect();
-        primary.disconnect();
-      },
-    };
-  },
-  async ready({ own }, address) {
+  async ready({ server }, address) {
     if (!isStartedByHarness(address)) return true;
     // Check that the node's Sentinel is up. Clients cannot always reach the Sentinel's port, so look for its connection
     // in this server's client list instead.
     const name = `name=sentinel-${sentinelId(address.node).slice(0, 8)}-cmd`;
-    if (!String(await own.client('LIST')).includes(name)) throw new Error('its Sentinel has not connected yet');
+    if (!String(await server.client('LIST')).includes(name)) throw new Error('its Sentinel has not connected yet');
     return true;
   },
-  version: ({ own }) => readVersion(own),
-  async status({ own }) {
-    const [role, , , link] = (await own.call('role')) as [string, unknown, unknown, string];
-    // Report no status until a replica has synced with its primary. Before that, it could be promoted with no data.
-    if (role !== 'master' && link !== 'connected') throw new Error(`the replica has no data yet: ${link}`);
-    return { leader: role === 'master' };
-  },
-  answeredBy: ({ followed }) => followed,
-  peek: async ({ own }, key) => decode(await own.get(key)),
 });

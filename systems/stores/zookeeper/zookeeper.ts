@@ -1,16 +1,7 @@
 /** ZooKeeper: writes go through a leader, and every node serves reads from its local state. */
-import { once } from 'node:events';
-import { connect } from 'node:net';
-import { text } from 'node:stream/consumers';
-import { promisify } from 'node:util';
-import type { Json } from '../../../src/core/json.ts';
-import type { Endpoint } from '../../../src/protocol/service.ts';
 import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
-import { Refused } from '../../../src/store-api/failures.ts';
-
-const encode = (value: Json): Buffer => Buffer.from(JSON.stringify(value));
-const errorCode = (error: unknown): string => (error as { name?: string }).name ?? '';
+import { zookeeper as client } from '../../clients/zookeeper/zookeeper.ts';
 
 /**
  * Returns `host:quorumPort:electionPort`. Only the leader listens on the quorum port; all nodes listen on the election
@@ -41,14 +32,8 @@ exec "\${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx128m -cp "$jars" "-Dlog4j.configur
   "-Dlogback.configurationFile=$1/logback.xml" org.apache.zookeeper.server.quorum.QuorumPeerMain "$1/zoo.cfg"
 `;
 
-/** Returns the output of the four-letter command `srvr`. */
-async function serverInfo({ host, port }: Endpoint): Promise<string> {
-  const socket = connect(port, host);
-  socket.write('srvr');
-  return await text(socket);
-}
-
 export const zookeeper: ServiceSystem = defineStore({
+  ...client,
   name: 'zookeeper',
   title: 'ZooKeeper',
   summary: 'ZooKeeper: writes are linearizable; reads may be stale but are monotonic.',
@@ -80,60 +65,4 @@ ${all.map(({ peer }, at) => `server.${at + 1}=${peerPorts(peer)}`).join('\n')}
   }),
   command: ({ folder }) => ['sh', `${folder}/start.sh`, folder],
   claim: 'sequential',
-  likelyCause: ({ model, functions }) =>
-    model === 'linearizable' && (functions.includes('read') || functions.includes('cas'))
-      ? 'Every ZooKeeper node serves reads from its local state, even if it is lagging or partitioned.'
-      : undefined,
-  functions: ['read', 'write', 'cas', 'insert'],
-  async client({ host, port }) {
-    const { createClient } = (await import('node-zookeeper-client')).default;
-    const connection = createClient(`${host}:${port}`, { sessionTimeout: 5000, retries: 0 });
-    connection.connect();
-    // Without a timeout, the library would keep trying to connect forever.
-    await once(connection, 'connected', { signal: AbortSignal.timeout(1000) }).catch((error: unknown) => {
-      connection.close();
-      throw error;
-    });
-    const create = promisify<string, Buffer, string>(connection.create.bind(connection));
-    const set = promisify<string, Buffer, number, unknown>(connection.setData.bind(connection));
-    const get = (path: string): Promise<{ value: Json; version: number } | null> =>
-      new Promise((resolve, reject) =>
-        connection.getData(path, (error, data, stat) => {
-          if (error === null) resolve({ value: JSON.parse(data.toString()) as Json, version: stat.version });
-          else if (errorCode(error) === 'NO_NODE') resolve(null);
-          else reject(error);
-        }),
-      );
-    const insert = async (key: string, value: Json): Promise<boolean> => {
-      try {
-        await create(`/${key}`, encode(value));
-        return true;
-      } catch (error) {
-        if (errorCode(error) === 'NODE_EXISTS') return false;
-        throw error;
-      }
-    };
-    return {
-      insert,
-      read: async (key) => (await get(`/${key}`))?.value ?? null,
-      async write(key, value) {
-        if ((await get(`/${key}`)) !== null || !(await insert(key, value))) await set(`/${key}`, encode(value), -1);
-      },
-      async cas(key, from, to) {
-        const found = await get(`/${key}`);
-        // Throw `Refused` instead of returning false. False would assert that the latest value differs from `from`, but
-        // this node's value may be stale.
-        if (JSON.stringify(found?.value) !== JSON.stringify(from)) throw new Refused('the key has a different value');
-        try {
-          await set(`/${key}`, encode(to), found?.version ?? -1);
-          return true;
-        } catch (error) {
-          throw errorCode(error) === 'BAD_VERSION' ? new Refused('another client changed the key') : error;
-        }
-      },
-      close: () => connection.close(),
-    };
-  },
-  version: async (_client, address) => /^Zookeeper version: ([\d.]+)/m.exec(await serverInfo(address))?.[1] ?? '',
-  status: async (_client, address) => ({ leader: /^Mode: leader/m.test(await serverInfo(address)) }),
 });

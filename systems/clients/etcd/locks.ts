@@ -10,15 +10,15 @@ import { Refused } from '../../../src/store-api/failures.ts';
  * Leases, keyed by the URL of the node through which they are renewed. A lock owner outlives its connection, so its
  * lease must too.
  */
-const leases = new Map<string, Lease>();
+const leases = new Map<string, { readonly lease: Lease; readonly connection: Etcd3 }>();
 
 /** Returns the lease for a node, creating it if needed. `seconds` is its TTL, and `open` connects to the node. */
 function getLease(url: string, seconds: number, open: () => Etcd3): Lease {
   const known = leases.get(url);
-  if (known !== undefined) return known;
+  if (known !== undefined) return known.lease;
   const connection = open();
   const lease = connection.lease(seconds);
-  leases.set(url, lease);
+  leases.set(url, { lease, connection });
   lease.on('lost', () => {
     leases.delete(url);
     connection.close();
@@ -44,4 +44,11 @@ export async function acquire(
 /** Releases the lock, and returns whether the owner still held it. */
 export async function release(connection: Etcd3, key: string, owner: string): Promise<boolean> {
   return (await connection.if(key, 'Value', '==', owner).then(connection.delete().key(key)).commit()).succeeded;
+}
+
+/** Ends the leases of this process. A lease that cannot be revoked expires by itself. */
+export async function revokeLeases(): Promise<void> {
+  const held = [...leases.values()];
+  leases.clear();
+  await Promise.allSettled(held.map(({ lease, connection }) => lease.revoke().finally(() => connection.close())));
 }

@@ -10,10 +10,11 @@ type Documents = Collection<Document & { _id: string }>;
 
 export interface MemberClient extends StoreClient {
   admin(command: Document): Promise<Document>;
+  readonly documents: Documents;
   peek(key: string): Promise<Json>;
 }
 
-const classified = <T>(command: Promise<T>): Promise<T> =>
+export const classified = <T>(command: Promise<T>): Promise<T> =>
   command.catch((error: unknown) => {
     throw classifyError(error);
   });
@@ -36,9 +37,14 @@ const conditionalUpdate = (from: Json, to: Json): Document[] => [
 /**
  * Creates a store client. `mongo` must be connected directly to one member of the replica set, with retries disabled.
  */
-export function createClient(mongo: MongoClient, { w, readConcern, readPreference }: Options): MemberClient {
+export function createClient(
+  mongo: MongoClient,
+  { w, readConcern, readPreference }: Options,
+  database: string,
+  collection: string,
+): MemberClient {
   const writeConcern = { w: w === 'majority' ? w : Number(w) } as const;
-  const documents: Documents = mongo.db('harness').collection('documents');
+  const documents: Documents = mongo.db(database).collection(collection);
   const admin = (command: Document) => mongo.db('admin').command(command);
   const find = async (_id: string, level: ReadConcernLevel): Promise<Json> =>
     (await classified(documents.findOne({ _id }, { readConcern: { level } })))?.['value'] ?? null;
@@ -54,6 +60,7 @@ export function createClient(mongo: MongoClient, { w, readConcern, readPreferenc
   };
   return {
     admin,
+    documents,
     peek: (key) => find(key, 'local'),
     read,
     write: (key, value) => update(key, { $set: { value } }),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseStatus } from './shards.ts';
+import { parseStatus } from './cluster.ts';
 
 /** Returns the output of CLUSTER NODES on the node `id`, after `d` replaced `a`. */
 const viewOf = (id: string): string =>

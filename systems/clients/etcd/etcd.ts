@@ -1,0 +1,159 @@
+/** The client for etcd's v3 API. */
+import type { Etcd3 } from 'etcd3';
+import type { Json } from '../../../src/core/json.ts';
+import type { ClientDefinition, StoreAddress, StoreClient } from '../../../src/store-api/definition.ts';
+import { Refused } from '../../../src/store-api/failures.ts';
+import { expectGreeting } from '../greeting.ts';
+import { library } from '../library.ts';
+import { authenticate, connectTimeoutMs, fromVariables, loginOptions } from '../login.ts';
+import { acquire, release, revokeLeases } from './locks.ts';
+
+const supported = ['read', 'write', 'cas', 'delete', 'insert', 'add', 'elements', 'acquire', 'release', 'txn'] as const;
+
+export interface EtcdClient extends Required<Pick<StoreClient, (typeof supported)[number] | 'close'>> {
+  readonly connection: Etcd3;
+  /** Opens another connection, by default to the same node. */
+  readonly open: (url?: string) => Etcd3;
+}
+
+const encode = (value: Json): string => JSON.stringify(value);
+const decode = (text: string | null | undefined): Json => (text ? (JSON.parse(text) as Json) : null);
+
+const loadEtcd = library('etcd3', () => import('etcd3'), 'etcd3 cockatiel');
+const loadPolicies = library('cockatiel', () => import('cockatiel'), 'etcd3 cockatiel');
+const load = () => Promise.all([loadEtcd(), loadPolicies()]);
+
+/** By default, gRPC shares one TCP connection among all clients of a node, and keeps it after they have closed. */
+const grpcOptions = { 'grpc.use_local_subchannel_pool': 1 };
+const limit = () => ({ deadline: Date.now() + connectTimeoutMs });
+
+const connect = authenticate({
+  find: fromVariables([['', 'ETCD_ROOT_PASSWORD']]),
+  fallback: {},
+  async open({ user: username = 'root', password }, { host, port, url, run }) {
+    // An HTTP/2 server answers the preface with a SETTINGS frame, whose type is 4.
+    // oxlint-disable-next-line no-control-regex
+    await expectGreeting({ host, port }, 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\u0004\0\0\0\0\0', /^\0\0.\u0004/s);
+    const [{ Etcd3 }, { noop }] = await load();
+    const login = password === undefined ? {} : { auth: { username, password, callOptions: limit } };
+    // Disable retries. By default, the client retries indeterminate writes, which may then be applied twice.
+    const open = (hosts = url) =>
+      new Etcd3({ hosts, ...login, grpcOptions, faultHandling: { host: () => noop, global: noop } });
+    const connection = open();
+    try {
+      // Check the connection now, so that a down node causes a definite failure. An operation that later fails to
+      // connect would count as indeterminate.
+      await connection.get(`${run}-ready`).serializable(true).options(limit());
+      return { connection, open };
+    } catch (error) {
+      connection.close();
+      throw error;
+    }
+  },
+  isDenied: (error) =>
+    /authentication (?:failed|is not enabled)|user name is empty|permission denied/.test(String(error)),
+});
+
+async function client(address: StoreAddress): Promise<EtcdClient> {
+  const { url, options } = address;
+  const { connection, open } = await connect(address);
+  const isSerializable = options['reads'] === 'serializable';
+  const get = (key: string) => connection.get(key).serializable(isSerializable);
+  const lastChange = async (key: string) => (await connection.get(key).exec()).kvs[0];
+  return {
+    connection,
+    open,
+    read: async (key) => decode(await get(key)),
+    write: async (key, value) => await connection.put(key).value(encode(value)),
+    delete: async (key) => await connection.delete().key(key),
+    async cas(key, from, to) {
+      const swap = connection.if(key, 'Value', '==', encode(from)).then(connection.put(key).value(encode(to)));
+      return (await swap.commit()).succeeded;
+    },
+    insert: async (key, value) =>
+      (
+        await connection
+          .if(key, 'Create', '==', 0)
+          .then(connection.put(key).value(encode(value)))
+          .commit()
+      ).succeeded,
+    add: async (key, element) => await connection.put(`${key}/${encode(element)}`).value(encode(element)),
+    elements: async (key) =>
+      Object.values(await connection.getAll().serializable(isSerializable).prefix(`${key}/`).strings()).map(decode),
+    acquire: (key, owner) => acquire(connection, { key, owner }, { url, seconds: Number(options['lease']), open }),
+    release: (key, owner) => release(connection, key, owner),
+    /**
+     * An optimistic transaction: reads the keys, computes the new values, and commits if no key has changed since.
+     */
+    async txn(parts) {
+      const keys = [...new Set(parts.map(([, key]) => key))];
+      const found = await Promise.all(keys.map(lastChange));
+      const values = new Map(keys.map((key, at) => [key, decode(found[at]?.value.toString())]));
+      const done = parts.map(([f, key, value]) => {
+        const before = values.get(key) ?? null;
+        if (f === 'append') values.set(key, [...((before ?? []) as Json[]), value]);
+        if (f === 'write') values.set(key, value);
+        return [f, key, f === 'read' ? before : value];
+      });
+      const changed = keys.filter((key) => parts.some(([f, other]) => f !== 'read' && other === key));
+      const [first = '', ...others] = keys;
+      const unchanged = connection.if(first, 'Mod', '==', found[0]?.mod_revision ?? 0);
+      for (const [at, key] of others.entries()) unchanged.and(key, 'Mod', '==', found[at + 1]?.mod_revision ?? 0);
+      const puts = changed.map((key) => connection.put(key).value(encode(values.get(key) ?? null)));
+      if (!(await unchanged.then(...puts).commit()).succeeded)
+        throw new Refused('another transaction changed one of the keys');
+      return done;
+    },
+    close: () => connection.close(),
+  };
+}
+
+export const etcdOptions: NonNullable<ClientDefinition['options']> = {
+  reads: {
+    value: 'linearizable',
+    choices: ['linearizable', 'serializable'],
+    summary: 'Read mode. With serializable, a node serves reads from its local state.',
+  },
+  lease: {
+    value: 60,
+    range: [2, 600],
+    summary: 'Seconds until a lock expires if its owner does not renew the lease.',
+  },
+};
+
+export const etcd: ClientDefinition<EtcdClient> = {
+  usualPorts: [2379],
+  usualClaims: ['linearizable', 'strict-serializable'],
+  options: { ...loginOptions, ...etcdOptions },
+  functions: supported,
+  locksExpire: true,
+  transactions: ['list-append', 'key-value'],
+  load,
+  client,
+  ready: async (own, { run }) => (await own.read(`${run}-ready`)) === null,
+  async teardown({ connection }, { run }) {
+    await connection.delete().prefix(`${run}-`);
+    await revokeLeases();
+  },
+  version: async ({ connection }) => (await connection.maintenance.status()).version,
+  async status({ connection }) {
+    const { header, leader, raftTerm } = await connection.maintenance.status();
+    // A node without a leader responds to status requests but cannot serve clients.
+    if (leader === '0') throw new Error('it has no leader');
+    // Check with a read that a follower can reach its leader. After a partition heals, the follower may receive
+    // heartbeats for seconds before TCP retransmits its own requests.
+    if (leader !== header.member_id) await connection.get('status');
+    return { leader: leader === header.member_id, term: Number(raftTerm), id: BigInt(header.member_id).toString(16) };
+  },
+  peek: async ({ connection }, key) => decode(await connection.get(key).serializable(true)),
+  likelyCause({ model, functions, faults, failover }, { reads, lease }) {
+    const why =
+      failover && faults.includes('pause')
+        ? `When a paused leader resumes, it may revoke leases that it wrongly considers expired. A lease also ends if its owner cannot renew it for ${lease} s.`
+        : `A lease expires if it is not renewed for ${lease} s, because the owner's node is paused, down or partitioned.`;
+    if (functions.includes('acquire') && faults.length > 0)
+      return `The first owner lost its lease without being notified. ${why}`;
+    if (model !== 'linearizable' || reads !== 'serializable' || !functions.includes('read')) return undefined;
+    return 'With serializable reads, a node serves its local state even if it is lagging or partitioned.';
+  },
+};

@@ -1,0 +1,18 @@
+import { createConnection } from 'node:net';
+import type { Endpoint } from '../../src/protocol/service.ts';
+import { connectTimeoutMs } from './login.ts';
+
+/**
+ * Checks that a port speaks a protocol, for libraries that never close a socket on which the handshake stalls. Sends
+ * `request`, and throws unless the first bytes of the response match `greeting`.
+ */
+export async function expectGreeting({ host, port }: Endpoint, request: string, greeting: RegExp): Promise<void> {
+  const socket = createConnection({ host, port, signal: AbortSignal.timeout(connectTimeoutMs) });
+  socket.write(request);
+  // Leaving the loop closes the socket.
+  for await (const chunk of socket) {
+    if (greeting.test((chunk as Buffer).toString('latin1'))) return;
+    break;
+  }
+  throw new Error('the port speaks another protocol');
+}

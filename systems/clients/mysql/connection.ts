@@ -1,0 +1,80 @@
+/** Opens connections to MySQL and MariaDB, and classifies their errors. */
+import { createConnection } from 'node:net';
+import type { Connection, SqlError } from 'mariadb';
+import type { StoreAddress } from '../../../src/store-api/definition.ts';
+import { Redirect, Refused } from '../../../src/store-api/failures.ts';
+import { library } from '../library.ts';
+import { authenticate, connectTimeoutMs } from '../login.ts';
+
+export const loadMariadb: () => Promise<Pick<typeof import('mariadb'), 'createConnection'>> = library(
+  'mariadb',
+  () => import('mariadb'),
+);
+
+export const errnoOf = (error: unknown): number => (error as Partial<SqlError>).errno ?? 0;
+
+export interface Session {
+  readonly connection: Connection;
+  /** The database of the login. Without one, the run creates its own. */
+  readonly database: string | undefined;
+  close(): void;
+}
+
+export const connect: (address: StoreAddress) => Promise<Session> = authenticate({
+  find({ environment }) {
+    const get = (name: string): string | undefined => environment[`MARIADB_${name}`] || environment[`MYSQL_${name}`];
+    const database = get('DATABASE');
+    const root = {
+      user: get('ROOT_USER') ?? 'root',
+      password: get('ROOT_PASSWORD') ?? get('MASTER_ROOT_PASSWORD'),
+      database,
+    };
+    const owner = { user: get('USER'), password: get('PASSWORD'), database };
+    // Prefer root, which may see whether a node is a replica.
+    return [
+      ...(root.password ? [root] : []),
+      ...(owner.user ? [owner] : []),
+      ...(database && !root.password ? [root] : []),
+    ];
+  },
+  fallback: { user: 'root' },
+  async open(login, { host, port }) {
+    const mariadb = await loadMariadb();
+    // Close the socket directly. The library's destroy sends KILL over a new connection, which after a restart or
+    // through a proxy may end the session of another client.
+    const socket = createConnection({ host, port, noDelay: true }).on('error', () => {});
+    const close = (): void => void socket.destroy(new Error('the connection was closed'));
+    try {
+      const connection = await mariadb.createConnection({
+        ...(login as { readonly [field: string]: string }),
+        stream: () => socket,
+        connectTimeout: connectTimeoutMs,
+        // MySQL 8 needs this for a password without TLS.
+        allowPublicKeyRetrieval: true,
+      });
+      // Ignore error events, since each failed call also rejects.
+      connection.on('error', () => {});
+      return { connection, database: login.database, close };
+    } catch (error) {
+      socket.destroy();
+      throw error;
+    }
+  },
+  // Access is denied to the database or the server, or from this host. 1698 is an account for the Unix socket only.
+  isDenied: (error) => [1044, 1045, 1130, 1698].includes(errnoOf(error)),
+});
+
+/**
+ * The errors after which a statement has had no effect: a row changed since it was read (1020), a Galera node is outside
+ * the primary component (1047), the database or table is missing (1049, 1146), a lock timed out (1205), a deadlock or a
+ * failed Galera certification (1213), and a conflict in Group Replication (3101). Galera reports a commit whose
+ * replication was interrupted as 1180, which is indeterminate.
+ */
+const aborted = [1020, 1047, 1049, 1146, 1205, 1213, 3101];
+const readOnly = [1290, 1836];
+
+export function classify(error: SqlError): never {
+  const { errno, sqlMessage } = error;
+  if (readOnly.includes(errno)) throw new Redirect(sqlMessage ?? undefined);
+  throw aborted.includes(errno) ? Object.assign(new Refused(sqlMessage ?? undefined), { errno }) : error;
+}

@@ -1,0 +1,184 @@
+/** The client for MySQL and MariaDB, with replicas or with Galera. Each key is a row of the run's table. */
+import type { Connection } from 'mariadb';
+import type { Json } from '../../../src/core/json.ts';
+import type { ClientDefinition, StoreAddress, StoreClient } from '../../../src/store-api/definition.ts';
+import { Redirect } from '../../../src/store-api/failures.ts';
+import { databaseOption, loginOptions } from '../login.ts';
+import { atPrimary } from '../primary.ts';
+import { type Statements, isolationLevel, levelOption, tableOf, transact } from '../sql.ts';
+import { type Session, classify, connect, errnoOf, loadMariadb } from './connection.ts';
+
+const functions = ['read', 'write', 'cas', 'delete', 'insert', 'add', 'elements', 'increment', 'count', 'txn'] as const;
+
+export interface MysqlClient extends Session, Required<Pick<StoreClient, (typeof functions)[number]>> {
+  readonly table: string;
+  readonly isGalera: boolean;
+  /** The statements of which `txn` consists. */
+  readonly statements: Statements;
+  /** Runs a statement on the primary. Throws `Redirect` on a replica. */
+  query(text: string, values?: readonly string[]): Promise<unknown>;
+  /** Reads the node's own copy of a key. */
+  peek(key: string): Promise<Json>;
+}
+
+/** Returns those of the named variables that the server has. */
+async function show(
+  connection: Connection,
+  kind: 'variables' | 'status',
+  ...names: string[]
+): Promise<Map<string, string>> {
+  const rows: { Variable_name: string; Value: string }[] = await connection.query(
+    `show ${kind} where variable_name in (?)`,
+    [names],
+  );
+  return new Map(rows.map((row) => [row.Variable_name, row.Value]));
+}
+
+/** Applies the session settings that the claim needs, and returns whether the node belongs to a Galera cluster. */
+async function prepareSession(connection: Connection, { options, claims = [] }: StoreAddress): Promise<boolean> {
+  const variables = await show(connection, 'variables', 'wsrep_on', 'innodb_snapshot_isolation');
+  const isGalera = variables.get('wsrep_on') === 'ON';
+  const needs = (models: RegExp): boolean =>
+    options['session'] !== 'server' && claims.some((claim) => models.test(claim));
+  // 7 makes reads, updates and inserts wait until the node has applied all earlier commits.
+  if (isGalera && needs(/linearizable|^strict|^strong/)) await connection.query('set session wsrep_sync_wait = 7');
+  if (variables.has('innodb_snapshot_isolation') && needs(/snapshot/))
+    await connection.query('set session innodb_snapshot_isolation = on');
+  return isGalera;
+}
+
+/** Whether the node is a replica. `read_only` alone does not tell: many replicas do not set it, and root ignores it. */
+async function isReplica(connection: Connection): Promise<boolean> {
+  const [{ read_only: readOnly }] = await connection.query('select @@global.read_only as read_only');
+  if (!['0', 'OFF'].includes(String(readOnly))) return true;
+  const sources: { [column: string]: unknown }[] = await connection
+    .query('show replica status')
+    // Older servers have only the former syntax, and an ordinary user may not ask.
+    .catch((error: unknown) =>
+      errnoOf(error) === 1064 ? connection.query('show slave status') : Promise.reject(error),
+    )
+    .catch((error: unknown) => ([1064, 1227].includes(errnoOf(error)) ? [] : Promise.reject(error)));
+  return sources.some((source) =>
+    Object.entries(source).some(([name, value]) => /_(?:IO|SQL)_Running$/.test(name) && value !== 'No'),
+  );
+}
+
+async function client(address: StoreAddress): Promise<MysqlClient> {
+  const session = await connect(address);
+  const { connection, database = tableOf(address) } = session;
+  const isGalera = await prepareSession(connection, address).catch((error: unknown) => {
+    session.close();
+    throw error;
+  });
+  const table = `${connection.escapeId(database)}.${tableOf(address)}`;
+  const execute = (text: string, values: readonly string[] = []) => connection.query(text, values).catch(classify);
+  // Ask before each operation, because a primary becomes a replica without a restart.
+  async function atOwnPrimary<T>(operation: () => Promise<T>): Promise<T> {
+    if (!isGalera && (await isReplica(connection))) throw new Redirect('the node is a replica');
+    return await operation();
+  }
+  const query = (text: string, values?: readonly string[]) => atOwnPrimary(() => execute(text, values));
+  const select = async (key: string): Promise<Json> =>
+    JSON.parse((await execute(`select value from ${table} where id = ?`, [key]))[0]?.value ?? 'null') as Json;
+  const upsert = (update: string) => (key: string, value: Json) =>
+    execute(`insert into ${table} values (?, ?) on duplicate key update value = ${update}`, [
+      key,
+      JSON.stringify(value),
+    ]);
+  const statements: Statements = {
+    async begin() {
+      await execute(`set transaction isolation level ${isolationLevel(address)}`);
+      await execute('begin');
+    },
+    query: execute,
+    read: select,
+    write: upsert('values(value)'),
+    append: (key, element) => upsert('json_merge_preserve(value, values(value))')(key, [element]),
+  };
+  // A replica may not have the table yet.
+  const peek = (key: string) =>
+    select(key).catch((error: unknown) => ([1049, 1146].includes(errnoOf(error)) ? null : Promise.reject(error)));
+  const read = (key: string) => (address.options['reads'] === 'replica' ? peek(key) : atOwnPrimary(() => select(key)));
+  return {
+    ...session,
+    table,
+    isGalera,
+    statements,
+    query,
+    peek,
+    read,
+    write: (key, value) => atOwnPrimary(() => statements.write(key, value)),
+    async cas(key, from, to) {
+      const update = `update ${table} set value = ? where id = ? and value = ?`;
+      return (await query(update, [JSON.stringify(to), key, JSON.stringify(from)])).affectedRows === 1;
+    },
+    delete: (key) => query(`delete from ${table} where id = ?`, [key]),
+    insert: (key, value) =>
+      query(`insert into ${table} values (?, ?)`, [key, JSON.stringify(value)]).then(
+        () => true,
+        (error: unknown) => (errnoOf(error) === 1062 ? false : Promise.reject(error)),
+      ),
+    add: (key, element) => atOwnPrimary(() => statements.append(key, element)),
+    elements: async (key) => ((await read(key)) ?? []) as Json[],
+    increment: (key, by) =>
+      atOwnPrimary(() => upsert('cast(value as signed) + cast(values(value) as signed)')(key, by)),
+    count: async (key) => Number(await read(key)),
+    txn: (parts) => atOwnPrimary(() => transact(statements, parts)),
+  };
+}
+
+const galeraState = async ({ connection }: MysqlClient, name: string): Promise<string | undefined> =>
+  (await show(connection, 'status', name)).get(name);
+
+export const mysql: ClientDefinition<MysqlClient> = {
+  vocabulary: { leader: 'primary', follower: 'replica' },
+  usualPorts: [3306, 4000, 6033],
+  usualClaims: ['linearizable', 'serializable', 'snapshot-isolation', 'read-committed'],
+  options: {
+    ...loginOptions,
+    database: databaseOption,
+    reads: {
+      value: 'primary',
+      choices: ['primary', 'replica'],
+      summary: 'Which nodes serve single-key reads. With replica, every node does.',
+    },
+    level: levelOption,
+    session: {
+      value: 'auto',
+      choices: ['auto', 'server'],
+      summary:
+        "auto sets wsrep_sync_wait and innodb_snapshot_isolation if the claim needs them. server keeps the server's values.",
+    },
+  },
+  functions,
+  transactions: ['list-append', 'key-value'],
+  load: loadMariadb,
+  client,
+  ready: async (own) => !own.isGalera || (await galeraState(own, 'wsrep_local_state_comment')) === 'Synced',
+  setup: (first, address) =>
+    atPrimary(client, async (own) => {
+      if (own.database === undefined) await own.query(`create database if not exists ${tableOf(address)}`);
+      await own.query(
+        `create table if not exists ${own.table} (id varchar(191) primary key, value longtext) engine = InnoDB`,
+      );
+    })(first, address),
+  teardown: (first, address) =>
+    atPrimary(client, (own) =>
+      own.query(
+        own.database === undefined
+          ? `drop database if exists ${tableOf(address)}`
+          : `drop table if exists ${own.table}`,
+      ),
+    )(first, address),
+  async version(own) {
+    const version = (await show(own.connection, 'variables', 'version')).get('version') ?? '';
+    return own.isGalera ? `${await galeraState(own, 'wsrep_provider_version')} on ${version}` : version;
+  },
+  async status(own) {
+    if (!own.isGalera) return { leader: !(await isReplica(own.connection)) };
+    if ((await galeraState(own, 'wsrep_ready')) !== 'ON') throw new Error('the node is outside the primary component');
+    // Galera has no leader.
+    return [];
+  },
+  peek: (own, key) => own.peek(key),
+};

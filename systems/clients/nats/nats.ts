@@ -1,0 +1,124 @@
+/** The client for the key-value buckets of NATS JetStream. */
+import type { JetStreamManager } from '@nats-io/jetstream';
+import type { NatsConnection } from '@nats-io/transport-node';
+import { messageOf } from '../../../src/core/errors.ts';
+import type { Json } from '../../../src/core/json.ts';
+import type {
+  ClientDefinition,
+  DescribedOption,
+  StoreAddress,
+  StoreClient,
+} from '../../../src/store-api/definition.ts';
+import { Refused } from '../../../src/store-api/failures.ts';
+import { expectGreeting } from '../greeting.ts';
+import { library } from '../library.ts';
+import { authenticate, connectTimeoutMs, findFlag, fromVariables, loginOptions } from '../login.ts';
+import { retryRefused } from '../primary.ts';
+
+export interface NatsClient extends Required<Pick<StoreClient, 'read' | 'write' | 'cas' | 'close'>> {
+  readonly connection: NatsConnection;
+  readonly manager: JetStreamManager;
+  /** The name of the bucket's stream. */
+  readonly stream: string;
+  /** Creates the bucket unless it exists. */
+  create(): Promise<unknown>;
+}
+
+const packages = '@nats-io/transport-node @nats-io/kv @nats-io/jetstream';
+const loadTransport = library('@nats-io/transport-node', () => import('@nats-io/transport-node'), packages);
+const loadKv = library('@nats-io/kv', () => import('@nats-io/kv'), packages);
+const loadJetStream = library('@nats-io/jetstream', () => import('@nats-io/jetstream'), packages);
+const load = () => Promise.all([loadTransport(), loadKv(), loadJetStream()]);
+
+const connect = authenticate({
+  find(settings) {
+    const password = findFlag(settings, 'pass') ?? findFlag(settings, 'auth');
+    return [
+      ...(password === undefined ? [] : [{ user: findFlag(settings, 'user'), password }]),
+      ...fromVariables([
+        ['NATS_USERNAME|NATS_USER', 'NATS_PASSWORD'],
+        ['', 'NATS_TOKEN'],
+      ])(settings),
+    ];
+  },
+  fallback: {},
+  async open({ user, password }, { host, port }) {
+    await expectGreeting({ host, port }, '', /^INFO/);
+    const login = password === undefined ? {} : user === undefined ? { token: password } : { user, pass: password };
+    const settings = { ignoreClusterUpdates: true, reconnect: false, timeout: connectTimeoutMs };
+    return await (await loadTransport()).connect({ servers: `${host}:${port}`, ...login, ...settings });
+  },
+  isDenied: (error) => /authorization violation/i.test(String(error)),
+});
+
+async function client(address: StoreAddress): Promise<NatsClient> {
+  const [, { Kvm }, { jetstream }] = await load();
+  const connection = await connect(address);
+  const streams = jetstream(connection, { checkAPI: false });
+  const buckets = new Kvm(streams);
+  const bucket = `harness_${address.run}`;
+  const { reads, replicas = 3 } = address.options;
+  // The library mutates its options, so each call gets a copy.
+  const settings = {
+    replicas: connection.info?.cluster === undefined ? 1 : Number(replicas),
+    allow_direct: reads === 'any',
+  };
+  const values = await buckets.open(bucket, { ...settings });
+  const read = async (key: string): Promise<Json> => (await values.get(key))?.json() ?? null;
+  return {
+    connection,
+    manager: await streams.jetstreamManager(false),
+    stream: `KV_${bucket}`,
+    create: () => buckets.create(bucket, { ...settings }),
+    read,
+    write: (key, value) => values.put(key, JSON.stringify(value)),
+    async cas(key, from, to) {
+      const found = await values.get(key);
+      if (found === null || found.string() !== JSON.stringify(from)) return false;
+      // "wrong last sequence" is not a definite failure. The update reaches every node that considers itself the
+      // leader, and the first reply wins, so a deposed leader can reject an update that its successor commits.
+      await values.update(key, JSON.stringify(to), found.revision);
+      return true;
+    },
+    close: () => connection.close(),
+  };
+}
+
+const isMissing = (error: unknown): boolean => String(error).includes('stream not found');
+
+export const readsOption: DescribedOption = {
+  value: 'leader',
+  choices: ['leader', 'any'],
+  summary: 'Which nodes serve reads. With any, every replica does (allow_direct, the NATS default).',
+};
+
+export const nats: ClientDefinition<NatsClient> = {
+  usualPorts: [4222],
+  usualClaims: ['sequential', 'monotonic-reads', 'linearizable'],
+  options: {
+    ...loginOptions,
+    reads: readsOption,
+    replicas: { value: 3, range: [1, 5], summary: 'Number of replicas of the bucket in a cluster.' },
+  },
+  functions: ['read', 'write', 'cas'],
+  load,
+  client,
+  ready: async ({ manager }) => (await manager.getAccountInfo()) !== undefined,
+  // The cluster cannot place the bucket until enough servers have joined.
+  setup: (own) =>
+    retryRefused(() => own.create().catch((error: unknown) => Promise.reject(new Refused(messageOf(error))))),
+  teardown: ({ manager, stream }) =>
+    manager.streams.delete(stream).catch((error: unknown) => isMissing(error) || Promise.reject(error)),
+  version: async ({ connection }) => connection.info?.version ?? '',
+  async status(own) {
+    const { cluster } = await own.manager.streams.info(own.stream).catch(async (error: unknown) => {
+      // A power failure can lose the bucket itself. Recreate it, as an application would on startup.
+      if (isMissing(error)) await own.create();
+      throw error;
+    });
+    const { server_name: name, cluster: clusterName } = own.connection.info ?? {};
+    if (clusterName === undefined) return { leader: true };
+    if (cluster?.leader === undefined) throw new Error('the stream has no leader');
+    return { leader: cluster.leader === name };
+  },
+};

@@ -1,0 +1,320 @@
+/** Tests each built-in client against its real server, as a running cluster (`--nodes`) behind TCP proxies. */
+import { once } from 'node:events';
+import { chmodSync, readFileSync } from 'node:fs';
+import { type AddressInfo, type Socket, connect, createServer } from 'node:net';
+import { promisify } from 'node:util';
+import { execa } from 'execa';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { nodeNames } from '../../src/core/ids.ts';
+import type { Cluster } from '../../src/environments/environment.ts';
+import { local } from '../../src/environments/local/local.ts';
+import { needs, whyNoLinux } from '../../src/environments/testing/needs.ts';
+import type { Endpoint } from '../../src/protocol/service.ts';
+import type { ServiceSystem } from '../../src/protocol/system.ts';
+import type { ClientDefinition, Options, StoreAddress, StoreClient } from '../../src/store-api/definition.ts';
+import { isRefused } from '../../src/store-api/failures.ts';
+import { defaultOptions } from '../../src/store-api/options.ts';
+import { clients } from '../../systems/clients/index.ts';
+import { withClient } from '../../systems/clients/primary.ts';
+import { stores } from '../../systems/stores/index.ts';
+import { password } from '../../systems/stores/password.ts';
+import { TempProject, program } from '../integration/temp-project.ts';
+import { ledgerNode } from './programs.ts';
+
+interface Case<C extends StoreClient = StoreClient> {
+  readonly name: string;
+  readonly client: ClientDefinition<C>;
+  /** The store that starts the servers. Its first node must accept writes. */
+  readonly store: ServiceSystem | undefined;
+  readonly nodeCount: number;
+  readonly login: Options;
+  readonly claim: string;
+  /** Matches the bytes of a write request. */
+  readonly write: RegExp;
+  /** Returns the names of the tables, buckets or keys on the server. */
+  list(client: C): Promise<readonly string[]>;
+}
+
+const row = <C extends StoreClient>(one: Case<C>): Case => one;
+
+const cases: readonly Case[] = [
+  row({
+    name: 'postgres',
+    client: clients.postgres,
+    store: stores['postgres'],
+    nodeCount: 2,
+    login: { user: 'harness', password },
+    claim: 'linearizable',
+    write: /do update set value = excluded/,
+    list: async (own) =>
+      (await own.query("select tablename from pg_tables where schemaname = 'public'")).rows.map(
+        ({ tablename }) => tablename,
+      ),
+  }),
+  row({
+    name: 'mysql',
+    client: clients.mysql,
+    store: stores['galera'],
+    nodeCount: 1,
+    login: { user: 'harness', password, database: 'harness' },
+    claim: 'linearizable',
+    write: /on duplicate key/,
+    list: async (own) => ((await own.query('show tables')) as object[]).flatMap((table) => Object.values(table)),
+  }),
+  row({
+    name: 'redis',
+    client: clients.redis,
+    store: stores['redis'],
+    nodeCount: 2,
+    login: { password },
+    claim: 'linearizable',
+    write: /\nset\r/,
+    list: ({ server }) => server.keys('*'),
+  }),
+  row({
+    name: 'etcd',
+    client: clients.etcd,
+    store: stores['etcd'],
+    nodeCount: 1,
+    login: {},
+    claim: 'linearizable',
+    // A PutRequest has the key in field 1 and the value in field 2.
+    // oxlint-disable-next-line no-control-regex
+    write: /\0\0\0.\n.\w+-k\d+\x12/s,
+    list: ({ connection }) => connection.getAll().keys(),
+  }),
+  row({
+    name: 'mongodb',
+    client: clients.mongodb,
+    store: stores['mongodb'],
+    nodeCount: 1,
+    login: {},
+    claim: 'linearizable',
+    write: /updates\0/,
+    list: async (own) =>
+      ((await own.admin({ listDatabases: 1 }))['databases'] as { name: string }[]).map(({ name }) => name),
+  }),
+  row({
+    name: 'zookeeper',
+    client: clients.zookeeper,
+    store: stores['zookeeper'],
+    nodeCount: 1,
+    login: {},
+    claim: 'sequential',
+    // The opcode of setData is 5.
+    // oxlint-disable-next-line no-control-regex
+    write: /\0\0\0\x05\0\0\0.\/\w+-k/s,
+    list: ({ connection }) => promisify<string, string[]>(connection.getChildren.bind(connection))('/'),
+  }),
+  row({
+    name: 'nats',
+    client: clients.nats,
+    store: stores['nats'],
+    nodeCount: 3,
+    login: {},
+    claim: 'sequential',
+    write: /PUB \$KV\./,
+    list: async ({ manager }) => await manager.streams.names().next(),
+  }),
+];
+
+/** Starts a TCP server on loopback. Disposing of it also closes its connections. */
+async function listen(accept: (socket: Socket) => void) {
+  const sockets = new Set<Socket>();
+  const server = createServer((socket) => {
+    sockets.add(socket.on('error', () => {}).on('close', () => sockets.delete(socket)));
+    accept(socket);
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const close = (): void => {
+    for (const socket of sockets) socket.destroy();
+    server.close();
+  };
+  return { host: '127.0.0.1', port: (server.address() as AddressInfo).port, sockets, [Symbol.dispose]: close };
+}
+
+/** Forwards all requests. Once `holds` accepts a request, its connection gets no more responses. */
+const proxy = (target: Endpoint, holds: (request: string) => boolean) =>
+  listen((client) => {
+    const server = connect(target).on('error', () => client.destroy());
+    let isHeld = false;
+    client.on('data', (chunk) => (isHeld ||= holds(chunk.toString('latin1')))).pipe(server);
+    client.on('close', () => server.destroy());
+    server.on('data', (chunk) => isHeld || client.write(chunk)).on('end', () => client.end());
+  });
+
+const addressOf = ({ client, login }: Case, { host, port }: Endpoint, options: Options = {}): StoreAddress => ({
+  host,
+  port,
+  url: `http://${host}:${port}`,
+  node: 'n1',
+  run: 'foreign',
+  options: { ...defaultOptions(client.options), ...login, ...options },
+});
+
+interface Event {
+  readonly type: string;
+  readonly f: string;
+  readonly value: unknown;
+}
+
+describe.each(cases)('$name', needs(whyNoLinux), (one) => {
+  const { name, client, login } = one;
+  const folder = new TempProject();
+  let cluster: Cluster | undefined;
+  let nodes: readonly Endpoint[] = [];
+  const first = (options?: Options): StoreAddress => addressOf(one, nodes[0] as Endpoint, options);
+  const use = <T>(action: (own: StoreClient) => Promise<T>) =>
+    withClient(Promise.resolve(client.client(first())), action);
+  const list = async () => (await use((own) => one.list(own))).toSorted();
+  const flags = (endpoints: readonly Endpoint[]) => [
+    ...`test --client ${name} --claim ${one.claim} --seed 1`.split(' '),
+    `--nodes=${endpoints.map(({ host, port }) => `${host}:${port}`).join()}`,
+    ...Object.entries(login).map(([option, value]) => `--set=${option}=${value}`),
+  ];
+
+  beforeAll(async () => {
+    const system = one.store as ServiceSystem;
+    // PostgreSQL and MariaDB switch to their own users.
+    chmodSync(folder.folder, 0o755);
+    using connects = vi.spyOn(system, 'connect');
+    const options = {
+      bug: null,
+      values: Object.fromEntries(system.options.map((option) => [option.name, option.fallback])),
+    };
+    const deployment = {
+      system,
+      options,
+      bug: null,
+      nodes: nodeNames(one.nodeCount),
+      seed: 1,
+      directory: folder.folder,
+    };
+    cluster = await local(ledgerNode).deploy(deployment, new AbortController().signal);
+    nodes = connects.mock.lastCall?.[2].nodes ?? [];
+    await use(async (own) => {
+      await client.setup?.(own, first());
+      await own.write?.('foreign-k1', 7);
+    });
+  }, 240_000);
+
+  afterAll(async () => {
+    await cluster?.[Symbol.asyncDispose]();
+    folder[Symbol.dispose]();
+  });
+
+  test('a write that times out and takes effect is not blamed, and the run removes only its own data', async () => {
+    using project = new TempProject();
+    const before = await list();
+    let writes = 0;
+    const holds = (request: string): boolean => one.write.test(request) && ++writes >= 2 && writes <= 5;
+    // In reverse order, so that the setup is given a replica.
+    const proxies = await Promise.all(nodes.toReversed().map((node) => proxy(node, holds)));
+    const load = '--concurrency 1 --set keys=1,cas=0,read=8 --rate 50 --attempt-timeout 1 --time-limit 10';
+    const result = await project.harness(...flags(proxies), ...load.split(' '));
+    for (const opened of proxies) opened[Symbol.dispose]();
+    expect(result).toMatchObject({ code: 0 });
+
+    const lines = readFileSync(project.path('store/latest/history.jsonl'), 'utf8').trim().split('\n');
+    const values = (type: string, f: string) =>
+      lines
+        .map((line) => JSON.parse(line) as Event)
+        .flatMap((event) => (event.type === type && event.f === f ? [event.value] : []));
+    expect(values('info', 'write').length).toBeGreaterThanOrEqual(4);
+    expect(values('info', 'write').filter((value) => values('ok', 'read').includes(value))).not.toEqual([]);
+    expect(await list()).toEqual(before);
+    expect(await use(async (own) => await own.read?.('foreign-k1'))).toBe(7);
+  });
+
+  test('each function does what its name says', async () => {
+    await use(async (own) => {
+      const results = [
+        [await own.cas?.('foreign-k1', 6, 8).catch((error: unknown) => !isRefused(error)), false],
+        [await own.cas?.('foreign-k1', 7, 7), true],
+        [await own.insert?.('foreign-k1', 1), false],
+        [await own.insert?.('foreign-k2', 1), true],
+        [await own.delete?.('foreign-k2').then(() => own.read?.('foreign-k2')), null],
+        [
+          await own
+            .add?.('foreign-s', 1)
+            .then(() => own.add?.('foreign-s', 2))
+            .then(async () => new Set(await own.elements?.('foreign-s'))),
+          new Set([1, 2]),
+        ],
+        [
+          await own
+            .increment?.('foreign-c', 2)
+            .then(() => own.increment?.('foreign-c', -5))
+            .then(() => own.count?.('foreign-c')),
+          -3,
+        ],
+        [
+          (
+            await own.txn?.([
+              ['append', 'foreign-l', 1],
+              ['append', 'foreign-l', 2],
+              ['read', 'foreign-l', null],
+            ])
+          )?.[2],
+          ['read', 'foreign-l', [1, 2]],
+        ],
+        [await client.peek?.(own, 'foreign-k1'), 7],
+      ].filter(([found]) => found !== undefined);
+      expect(results.map(([found]) => found)).toEqual(results.map(([, expected]) => expected));
+    });
+  });
+
+  if ('password' in login)
+    test('a wrong password names the option', async () => {
+      await expect(client.client(first({ password: 'wrong' }))).rejects.toThrow(/rejected the login.*--set password=/);
+    });
+
+  if (name === 'postgres') {
+    test('an interrupted run leaves nothing behind', async () => {
+      using project = new TempProject();
+      const before = await list();
+      const running = execa(process.execPath, [program, ...flags(nodes), '--time-limit=200'], {
+        cwd: project.folder,
+        reject: false,
+      });
+      await expect.poll(list, { timeout: 60_000 }).not.toEqual(before);
+      running.kill('SIGINT');
+      await running;
+      expect(await list()).toEqual(before);
+    });
+
+    test('a commit whose wait for a standby is canceled is indeterminate', async () => {
+      const open = async () => await clients.postgres.client(first());
+      await withClient(open(), async (admin) => {
+        await admin.query("alter system set synchronous_standby_names = 'absent'");
+        await admin.query('select pg_reload_conf()');
+        await expect
+          .poll(
+            async () => (await admin.query("select from pg_stat_replication where sync_state <> 'async'")).rowCount,
+            { timeout: 60_000 },
+          )
+          .toBe(0);
+        const written = withClient(open(), (own) => own.write('foreign-k1', 8)).catch((error: unknown) => error);
+        const cancel = "select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'SyncRep'";
+        await expect.poll(async () => (await admin.query(cancel)).rowCount, { timeout: 60_000 }).toBe(1);
+        expect(String(await written)).toContain('canceling wait for synchronous replication');
+        expect(isRefused(await written)).toBe(false);
+      });
+    });
+  }
+});
+
+// These tests mostly wait for a connection timeout.
+vi.setConfig({ maxConcurrency: 30 });
+
+describe.concurrent.each([
+  ['answers in HTTP', (socket: Socket) => socket.once('data', () => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'))],
+  ['sends other bytes', (socket: Socket) => socket.resume().write('\0\0\0\u0008unknown greeting\r\n')],
+  ['is silent', (socket: Socket) => socket.resume()],
+])('on a port that %s', (_, accept) => {
+  test.for(cases)('$name fails, and closes its connections', async (one, { expect: check }) => {
+    using server = await listen(accept);
+    await expect(one.client.client(addressOf(one, server))).rejects.toThrow(/./);
+    await check.poll(() => server.sockets.size, { timeout: 60_000 }).toBe(0);
+  });
+});
