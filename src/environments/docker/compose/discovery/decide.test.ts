@@ -14,6 +14,7 @@ const service = (
   command: program,
   dependsOn: [],
   candidate: { name, use: 'operations', isOpen: true },
+  declaresPorts: false,
   state: 'running',
   processes: ['/bin/sh /entrypoint.sh', program],
   listening,

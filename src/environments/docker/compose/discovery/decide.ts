@@ -12,6 +12,7 @@ export interface Observation {
   readonly dependsOn: readonly string[];
   /** Undefined for a service that cannot be a node. */
   readonly candidate: Candidate | undefined;
+  readonly declaresPorts: boolean;
   readonly state: 'waiting' | 'running' | 'finished' | 'failed';
   /** The command lines of its processes. */
   readonly processes: readonly string[];
@@ -58,7 +59,9 @@ export function decide(survey: Survey): Decision {
   if (answering.length === 0 && services.some(({ candidate }) => candidate?.isOpen)) return awaitFirstAnswer(survey);
   const silent = services.filter((one) => !answering.includes(one));
   const awaited = silent.filter((one) => quietFor < timeoutOf(one, answering, survey));
-  if (awaited.length > 0) return { kind: 'wait', reason: awaited.map(describe).join('; '), needsMarkers: false };
+  const advice = quietFor > timeouts.strong && !isListed ? `. To test without waiting, use ${asFlag(answering)}` : '';
+  if (awaited.length > 0)
+    return { kind: 'wait', reason: awaited.map(describe).join('; ') + advice, needsMarkers: false };
   const missing = silent.filter((one) => isReplica(one, answering, isListed));
   if (missing.length > 0) return missingReplicas(missing, answering, survey);
   if (isListed) return completeList(survey);
@@ -100,7 +103,8 @@ function awaitFirstAnswer({ services, quietFor, startWithin }: Survey): Decision
 }
 
 /** Programs that only start, supervise or outlast the one that matters. */
-const wrapper = /^(?:(?:ba|da|a|z)?sh|sleep|tail|cat|tini|(?:dumb|docker)-init|catatonit|su|runuser|runsv\w*|s6-.*)$/;
+const wrapper =
+  /^(?:(?:ba|da|a|z)?sh|sleep|tail|cat|tini|(?:dumb|docker)-init|catatonit|runc|su|runuser|runsv\w*|s6-.*)$/;
 const endlessWait = /^\S*(?:sleep (?:inf|\d{4}|\d+[hd])|tail .*-[fF]|cat$)/;
 
 const programsOf = ({ processes }: Observation): readonly string[] =>
@@ -122,15 +126,14 @@ function runsSameProgram(one: Observation, other: Observation): boolean {
 const isTwin = (one: Observation, other: Observation): boolean =>
   one.origin === other.origin && one.command === other.command;
 
+const sharesPort = (one: Observation, other: Observation): boolean =>
+  one.listening.some((port) => other.listening.includes(port));
+
 /** Whether the service must be a node, although it is not among `members`. */
 function isReplica(one: Observation, members: readonly Observation[], isListed = false): boolean {
   if (one.state !== 'running' || one.candidate?.isOpen !== true) return false;
   if (one.listening.length === 0) return isListed || (!isIdle(one) && members.some((other) => isTwin(one, other)));
-  return members.some(
-    (other) =>
-      (one.origin === other.origin || runsSameProgram(one, other)) &&
-      one.listening.some((port) => other.listening.includes(port)),
-  );
+  return members.some((other) => one.origin === other.origin && sharesPort(one, other));
 }
 
 /** Returns for how many quiet seconds a service that does not answer is worth waiting for. */
@@ -141,15 +144,18 @@ function timeoutOf(one: Observation, answering: readonly Observation[], survey: 
   if (isReplica(one, answering, isListed)) return startWithin;
   if (one.hasUntriedPorts) return timeouts.strong;
   if (isIdle(one)) return 0;
-  const isRelated = answering.some((other) => one.origin === other.origin || runsSameProgram(one, other));
+  const sharesImage = answering.some((other) => one.origin === other.origin);
+  const similar = answering.filter((other) => runsSameProgram(one, other));
   // The service may be a job that is about to exit.
-  if (one.candidate === undefined) return Math.min(startWithin, timeouts.weak);
-  if (one.listening.length === 0) return isRelated ? startWithin : Math.min(startWithin, timeouts.some);
+  if (one.candidate === undefined) return timeouts.weak;
+  if (one.listening.length === 0 && (sharesImage || one.declaresPorts)) return startWithin;
+  if (one.listening.length === 0) return similar.length > 0 ? timeouts.strong : timeouts.some;
+  if (similar.some((other) => sharesPort(one, other))) return timeouts.strong;
   const needed = findNeeded(answering, services);
   const hasPeer = services.some((other) => other !== one && isTwin(one, other));
   // Managers such as Sentinel take a few seconds to find each other.
-  if (!needed.includes(one) && (isRelated || hasPeer)) return hasPeer ? timeouts.some : timeouts.weak;
-  return answering.some((other) => runsSameProgram(one, other)) ? timeouts.weak : 0;
+  if (!needed.includes(one) && (sharesImage || hasPeer)) return hasPeer ? timeouts.some : timeouts.weak;
+  return similar.length > 0 ? timeouts.weak : 0;
 }
 
 function missingReplicas(missing: readonly Observation[], members: readonly Observation[], survey: Survey): Decision {
@@ -231,7 +237,7 @@ function chooseGroup(answering: readonly Observation[], survey: Survey): Decisio
 
 /** A proxy connects to other members, none of which connects to it or runs the same program. */
 function isProxy(one: Observation, group: readonly Observation[]): boolean {
-  const targets = group.filter(({ name }) => one.connectsTo.includes(name));
+  const targets = group.filter((other) => uses(one, other));
   return targets.length > 0 && targets.every((other) => !runsSameProgram(one, other) && !uses(other, one));
 }
 
@@ -290,8 +296,12 @@ function classify(group: readonly Observation[], { services }: Survey): Decision
       "left alone (the client connects, but does not find the nodes' data)",
     ),
     ...explain(
-      rest.filter(({ port }) => port === undefined),
+      rest.filter(({ port, state }) => port === undefined && state !== 'failed'),
       'left alone (the client does not work there)',
+    ),
+    ...explain(
+      rest.filter(({ state }) => state === 'failed'),
+      'left alone (exited with an error)',
     ),
     ...explain(jobs, jobReason),
   ];

@@ -33,7 +33,8 @@ const unlikelyPortDelaysMs = { replica: 20_000, other: 2_000 };
 
 interface Port extends Target {
   readonly endpoint: Endpoint;
-  readonly openedAt: number;
+  /** When the service last started to listen on it. */
+  openedAt: number;
   /** Infinity while an attempt is in progress. */
   retryAt: number;
   /** True if the client works, the error if it does not, and null before the first result. */
@@ -100,7 +101,7 @@ export class Prober {
     if (this.#usageError !== null) throw this.#usageError;
     const outside = this.#targets.length === 0 ? null : this.#connections.findOutside(this.#locate());
     if (outside !== null) throw new UsageError(outside);
-    for (const one of this.#watched) for (const port of this.#duePorts(one)) void this.#try(port);
+    for (const one of this.#watched) for (const port of this.#duePorts(one)) void this.#try(one, port);
     return this.#watched.map((one) => this.#describe(one));
   }
 
@@ -113,25 +114,31 @@ export class Prober {
   }
 
   async #refresh(one: Watched, listsProcesses: boolean): Promise<void> {
-    const { name, node } = one.service;
     const container = this.#container(one);
     if (container.state === 'waiting') return;
     if (listsProcesses || one.processes.length === 0)
       one.processes = container.state === 'running' ? await container.listProcesses() : [];
+    await this.#readSockets(one);
+  }
+
+  async #readSockets(one: Watched): Promise<void> {
+    const { name, node } = one.service;
     if (node === null) return;
     // A sidecar may miss its deadline while the project starts. The next round asks again.
     const sidecar = this.#platform.sidecarOf(node);
     const text = await sidecar.sockets().catch(() => (sidecar.assertConnected(), null));
     if (text === null) return;
-    const { listening, outgoing, incoming } = parseSockets(text);
+    const { listening, connections } = parseSockets(text);
     for (const other of this.#watched) {
       if (other === one || other.service.node === null) continue;
       const { address } = this.#platform.sidecarOf(other.service.node);
-      if (outgoing.includes(address)) one.connectsTo.add(other.service.name);
-      if (incoming.includes(address)) other.connectsTo.add(name);
+      for (const { port, peerPort } of connections.filter(({ peer }) => peer === address))
+        if (other.ports.has(peerPort)) one.connectsTo.add(other.service.name);
+        else if (listening.includes(port)) other.connectsTo.add(name);
     }
     for (const port of new Set([...listening, this.#fallbackPort(one)]))
       if (!one.ports.has(port)) one.ports.set(port, await this.#open(name, node, port));
+    for (const port of one.ports.values()) if (!one.listening.includes(port.port)) port.openedAt = performance.now();
     one.listening = listening;
   }
 
@@ -182,14 +189,11 @@ export class Prober {
     );
   }
 
-  async #try(port: Port): Promise<void> {
-    const system = this.#system;
+  async #try(one: Watched, port: Port): Promise<void> {
     const check = async (connection: ServiceConnection): Promise<true> => {
-      if ((await system.isReady?.(connection)) === false) throw new Error('the ready function returned false');
-      const [, read] = findPair(system) ?? [];
-      if (read === undefined || system.compose?.hasReady === true || system.operations.includes('read')) return true;
-      const reply = await connection.request(readRequest(read, 'ready'));
-      if (reply.type === 'error' && !('redirect' in reply)) throw new Error(reply['text'] as string);
+      await requireReady(this.#system, connection);
+      // A proxy's connection to a node may last only as long as the client's, and leave no trace.
+      await this.#readSockets(one);
       return true;
     };
     port.retryAt = Infinity;
@@ -276,6 +280,7 @@ export class Prober {
       command: JSON.stringify([entrypoint, command]),
       dependsOn: dependencies.map((dependency) => dependency.service),
       candidate,
+      declaresPorts: service.ports.length > 0,
       state: state === 'finished' && one.listening.length > 0 ? 'running' : state,
       processes,
       listening: this.#rank(one),
@@ -286,6 +291,14 @@ export class Prober {
         working === undefined ? failed && `on ${failed.port}, ${failed.result}` : this.#markers.problems.get(name),
     };
   }
+}
+
+async function requireReady(system: ServiceSystem, connection: ServiceConnection): Promise<void> {
+  if ((await system.isReady?.(connection)) === false) throw new Error('the ready function returned false');
+  const [, read] = findPair(system) ?? [];
+  if (read === undefined || system.compose?.hasReady === true || system.operations.includes('read')) return;
+  const reply = await connection.request(readRequest(read, 'ready'));
+  if (reply.type === 'error' && !('redirect' in reply)) throw new Error(reply['text'] as string);
 }
 
 const nameOf = ({ service }: Watched): string => service.name;

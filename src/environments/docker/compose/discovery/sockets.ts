@@ -3,25 +3,25 @@
 export interface Sockets {
   /** The ports on which other containers can connect, in ascending order. */
   readonly listening: readonly number[];
-  /** The IPv4 addresses to which the container has connected. Closed connections stay in the table for a minute. */
-  readonly outgoing: readonly string[];
-  readonly incoming: readonly string[];
+  /** The connections, including most of those that were closed within the last minute. Addresses are IPv4. */
+  readonly connections: readonly { readonly port: number; readonly peer: string; readonly peerPort: number }[];
 }
 
 const [connecting, listening] = ['02', '0A'];
 
 export function parseSockets(text: string): Sockets {
-  const rows = [...text.matchAll(/^ *\d+: (\w+):(\w+) (\w+):\w+ (\w+)/gm)].map(
-    ([, local = '', port = '', remote = '', state]) => ({ local, port: Number.parseInt(port, 16), remote, state }),
+  const rows = [...text.matchAll(/^ *\d+: (\w+):(\w+) (\w+):(\w+) (\w+)/gm)].map(
+    ([, local = '', port = '', peer = '', peerPort = '', state]) => ({
+      local,
+      state,
+      connection: { port: Number.parseInt(port, 16), peer: toIPv4(peer), peerPort: Number.parseInt(peerPort, 16) },
+    }),
   );
-  const open = rows.filter(({ state, local }) => state === listening && !isLoopback(local)).map(({ port }) => port);
-  const connections = rows.filter(({ state }) => state !== listening && state !== connecting);
-  const peers = (isIncoming: boolean): readonly string[] => [
-    ...new Set(
-      connections.filter(({ port }) => open.includes(port) === isIncoming).map(({ remote }) => toIPv4(remote)),
-    ),
-  ];
-  return { listening: [...new Set(open)].toSorted((a, b) => a - b), outgoing: peers(false), incoming: peers(true) };
+  const open = rows.filter(({ state, local }) => state === listening && !isLoopback(local));
+  return {
+    listening: [...new Set(open.map(({ connection }) => connection.port))].toSorted((a, b) => a - b),
+    connections: rows.filter(({ state }) => state !== listening && state !== connecting).map((row) => row.connection),
+  };
 }
 
 /** An address consists of little-endian words. The last word of an IPv4-mapped address is the IPv4 address. */
