@@ -207,7 +207,7 @@ describe('discovery', () => {
       f: { image, command: 'sleep infinity' },
     });
     const { code, err } = await testCompose(project, '--time-limit 2');
-    expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining('--services a:8080,b:8080,e:job\n') });
+    expect({ code, err }).toEqual({ code: 0, err: expect.stringMatching(/--services a:8080,b:8080,e:job$/m) });
   });
 
   test('asks which of two groups to test, and keeps the logs', async () => {

@@ -97,7 +97,7 @@ test('leaves out an unrelated cache, but only after allowing for replication lag
 });
 
 test('asks which group to test, also if a lone service looks like a replica', () => {
-  const groups = [['db1', 'db2'], ['db3']];
+  const groups = [['db3'], ['db2', 'db1']];
   expect(outcome([...pair, db('db3')], { groups, quietFor: 30 })).toMatchInlineSnapshot(`
     "error: The client works on 2 groups of services that do not share their data. Choose one:
       --services db1:5432,db2:5432

@@ -205,7 +205,9 @@ function chooseGroup(answering: readonly Observation[], survey: Survey): Decisio
   const groups = survey.groups
     .map((group) => answering.filter(({ name }) => group.includes(name)))
     .filter((group) => group.length > 0)
-    .toSorted((a, b) => b.length - a.length);
+    .toSorted(
+      (a, b) => b.length - a.length || answering.indexOf(a[0] as Observation) - answering.indexOf(b[0] as Observation),
+    );
   const [members = [], ...others] = groups;
   const outside = answering.filter((one) => !members.includes(one));
   // A project that starts slowly may also join its nodes slowly.
@@ -228,7 +230,7 @@ function chooseGroup(answering: readonly Observation[], survey: Survey): Decisio
     return awaitMarkers(`a value written to ${names(members)} has not reached ${names(rest)}`);
   if (isAmbiguous) {
     const lines = groups.map((group) => `  ${asFlag(group)}\n`).join('');
-    const message = `The client works on ${groups.length} groups of services that do not share their data. Choose one:\n${lines}If they are one store, which is sharded or fails to replicate, add ${asFlag(groups.flat())}.`;
+    const message = `The client works on ${groups.length} groups of services that do not share their data. Choose one:\n${lines}If they are one store, which is sharded or fails to replicate, add ${asFlag(answering.filter((one) => !stuck.includes(one)))}.`;
     return { kind: 'error', message };
   }
   const unclear = stuck.filter((one) => quietFor < timeoutOf(one, members, survey));
