@@ -1,7 +1,7 @@
 /**
  * Queues, as in Jepsen's total-queue test: clients enqueue unique values and dequeue them, and all queues are drained
- * at the end. Every acknowledged value must be dequeued exactly once. Order is not checked, because many queues do not
- * guarantee it.
+ * at the end. Under `linearizable`, every acknowledged value must be dequeued exactly once, in any order. `fifo-queue`
+ * also checks the order, and `total-queue` allows redeliveries.
  */
 import type { Operation, Value } from 'knossos-ts';
 import { pluralize } from '../src/core/format.ts';
@@ -13,8 +13,10 @@ import type { OptionDefinition } from '../src/protocol/system.ts';
 import { groupByKey, formatValue } from './remarks.ts';
 import { rotationOptions } from './rotating-keys.ts';
 
+const maxOperations = 1_000_000;
+
 const options: readonly OptionDefinition[] = [
-  ...rotationOptions('queue'),
+  ...rotationOptions('queue', maxOperations),
   {
     name: 'dequeue-fraction',
     summary: 'Fraction of the operations that are dequeues. The rest are enqueues.',
@@ -28,11 +30,22 @@ const functions = ['enqueue', 'dequeue', 'drain'];
 
 export const queue: Workload = {
   name: 'queue',
-  summary: 'Enqueues and dequeues. Every acknowledged value must be dequeued exactly once, in any order.',
+  summary:
+    'Enqueues and dequeues. Every acknowledged value must be dequeued: once, or under total-queue at least once.',
   options,
   functions: () => functions,
   accepts: callsWith({ enqueue: integerInput, dequeue: noInput, drain: noInput }),
-  decides: [{ model: 'linearizable', dataModel: 'unordered-queue', operations: functions }],
+  decides: [
+    { model: 'linearizable', dataModel: 'unordered-queue', operations: functions },
+    { model: 'fifo-queue', dataModel: 'fifo-queue', operations: functions },
+    // This check needs no search, so the queues can last for the whole run. Brokers often cannot create one during a fault.
+    {
+      model: 'total-queue',
+      dataModel: 'total-queue',
+      operations: functions,
+      defaults: { 'operations-per-key': maxOperations },
+    },
+  ],
   remarks: (history) => describeAnomalies(analyzeQueues(history)),
   generator: ({ values }) =>
     changesAndReads({

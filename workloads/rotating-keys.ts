@@ -3,13 +3,13 @@ import type { FinalReadsPlan } from '../src/generators/final-reads.ts';
 import type { OptionValues } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 
-export const rotationOptions = (noun: string): readonly OptionDefinition[] => [
+export const rotationOptions = (noun: string, maxOperations: number = 1000): readonly OptionDefinition[] => [
   { name: 'keys', summary: `Number of ${noun}s in use at a time.`, fallback: 5, range: [1, 1000] },
   {
     name: 'operations-per-key',
     summary: `Number of operations on a ${noun} before it is replaced. Larger values make checking slower.`,
     fallback: 100,
-    range: [2, 1000],
+    range: [2, maxOperations],
   },
 ];
 

@@ -17,6 +17,7 @@ export type { CheckFileOptions, Detection, FileAnalysis, FileOptions } from './f
 export { readEdnFile, type EdnEvent, type EdnFile } from './file/edn-file.ts';
 export { fileModels, type FileModel } from './invariants/catalogue.ts';
 export { checkEventualCounter, checkEventualSet } from './invariants/check-eventual.ts';
+export { checkTotalQueue } from './invariants/invariant-check.ts';
 export type { CounterAnalysis, FinalCount } from './invariants/eventual-counter.ts';
 export type { InventedElement, MissingElement, SetAnalysis } from './invariants/eventual-set.ts';
 export { minQuietPeriod, QuietPeriodFinder } from './invariants/final-phase.ts';

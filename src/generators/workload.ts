@@ -36,6 +36,8 @@ export interface Workload {
     readonly model: AnyConsistencyModel;
     readonly dataModel: string;
     readonly operations: readonly string[];
+    /** The defaults of the workload's options in a run that claims only this model. Such a run checks no other model. */
+    readonly defaults?: OptionValues;
   }[];
   /**
    * Every run ends by reading each node's local value of every key. If `peeks` is set, the run also waits for the nodes

@@ -50,16 +50,24 @@ export const anyTransactionModels: readonly AnyTransactionModel[] = [
   ]),
 ];
 
+/** `fifo-queue` is a linearizable FIFO queue. `total-queue` is at-least-once delivery in any order. */
+export const queueModels = ['fifo-queue', 'total-queue'] as const;
+
+export type QueueModel = (typeof queueModels)[number];
+
+export const isQueueModel = (model: string | undefined): model is QueueModel => queueModels.some((one) => one === model);
+
 /**
  * The models of knossos-ts, plus `eventual`: once writes and faults stop, replicas converge to values that were
  * written.
  */
-export type AnyConsistencyModel = ConsistencyModel | AnyTransactionModel | 'eventual';
+export type AnyConsistencyModel = ConsistencyModel | AnyTransactionModel | QueueModel | 'eventual';
 
 /** All consistency models, strongest first. */
 export const anyConsistencyModels: readonly AnyConsistencyModel[] = [
   ...anyTransactionModels,
   ...consistencyModels,
+  ...queueModels,
   'eventual',
 ];
 
@@ -505,11 +513,12 @@ export interface Violation {
 
 /**
  * Returns a claim that `model` holds under any faults, with no liveness guarantee. A transactional model covers all
- * operations; any other model covers all except `txn`.
+ * operations, a queue model those of queues, and any other model all except `txn`.
  */
 export const plainClaim = (model: Guarantee, operations: readonly string[]): Claim => ({
   model,
-  operations: isAnyTransactionModel(model) ? operations : operations.filter((f) => f !== 'txn'),
+  operations: operations.filter((f) =>
+ isQueueModel(model) ? ['enqueue', 'dequeue', 'drain'].includes(f) : isAnyTransactionModel(model) || f !== 'txn'),
   assumes: {},
   live: () => [],
 });

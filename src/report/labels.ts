@@ -11,6 +11,8 @@ const modelNouns: ReadonlyMap<string, string> = new Map([
   ['causal-memory', 'causal memory'],
   ['causal-convergence', 'causal convergence'],
   ['snapshot-isolation', 'snapshot isolation'],
+  ['fifo-queue', 'FIFO order'],
+  ['total-queue', 'at-least-once delivery'],
   ['echo-integrity', 'echo integrity'],
   ['log-integrity', 'log integrity'],
   ['state-machine-safety', 'state machine safety'],

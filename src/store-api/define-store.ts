@@ -6,7 +6,7 @@ import type { Inspection } from '../core/inspection.ts';
 import { seconds } from '../core/time.ts';
 import type { ComposeProject } from '../protocol/compose-project.ts';
 import type { ConnectionContext, Endpoint, ServiceLaunch, LaunchContext } from '../protocol/service.ts';
-import { type Claim, type ServiceSystem, type Violation, plainClaim } from '../protocol/system.ts';
+import { type Claim, type ServiceSystem, type Violation, isQueueModel, plainClaim } from '../protocol/system.ts';
 import { clientScope } from './address-translation.ts';
 import { AuxiliaryNodes } from './auxiliary-nodes.ts';
 import { type ComposeFields, assignNodes } from './compose-nodes.ts';
@@ -24,7 +24,7 @@ import type {
 import { recordDefinition } from './defining-files.ts';
 import { isRedirect } from './failures.ts';
 import { nodeCommand } from './node-command.ts';
-import { claimedIsolation, claimedModels, normalizeOptions } from './options.ts';
+import { claimedIsolation, claimedModels, defaultOptions, normalizeOptions } from './options.ts';
 import { reach } from './reach.ts';
 import { adaptRoles, checkNodeCount, locateNode, roleFields } from './roles.ts';
 import { RoutingClient } from './routing-client.ts';
@@ -81,9 +81,10 @@ export function adaptStore<C extends StoreClient>(
     inspect: (opened) => inspect(store, asConnection(opened), auxiliary),
     async setUp(opened) {
       const connection = asConnection(opened);
-      await connection
-        .run(async () => await store.setup?.(connection.client, connection.address))
-        .catch(explainSetupArguments);
+      const { client, address } = connection;
+      await connection.run(async () => await store.setup?.(client, address)).catch(explainSetupArguments);
+      // The setup may have found out that the store supports another function.
+      operations = requireFunctions(store.name, store.functions, client);
     },
     answeredBy: (opened, type) => store.answeredBy?.(asConnection(opened).client, type),
     isReady: (opened) => isReady(store, asConnection(opened)),
@@ -136,7 +137,10 @@ function adaptCompose<C extends StoreClient>(store: StoreDefinition<C>): Pick<Se
 
 function describeStore<C extends StoreClient>(
   store: StoreDefinition<C>,
-): Pick<ServiceSystem, 'name' | 'title' | 'vocabulary' | 'summary' | 'usualPorts' | 'usualClaims' | 'likelyCause'> {
+): Pick<
+  ServiceSystem,
+  'name' | 'title' | 'vocabulary' | 'summary' | 'workload' | 'usualPorts' | 'usualClaims' | 'likelyCause'
+> {
   const { name, title, vocabulary, usualPorts, usualClaims, summary = `The store ${name}.` } = store;
   return {
     name,
@@ -145,6 +149,7 @@ function describeStore<C extends StoreClient>(
     ...(usualPorts === undefined ? {} : { usualPorts }),
     ...(usualClaims === undefined ? {} : { usualClaims }),
     summary,
+    ...(claimedModels(store, defaultOptions(store.options)).some(isQueueModel) ? { workload: 'queue' } : {}),
     likelyCause: (violation, { values }) => findLikelyCause(store, violation, values),
   };
 }

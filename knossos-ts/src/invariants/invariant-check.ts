@@ -22,6 +22,16 @@ interface Options {
 
 const maxWarnings = 3;
 
+/**
+ * Checks at-least-once delivery for a caller that recorded the events itself, in order. The queues start empty, and a
+ * failed enqueue must have had no effect.
+ */
+export function checkTotalQueue(events: Iterable<HistoryEvent>): Analysis {
+  const check = new InvariantCheck('total-queue', { ties: 'ordered', needsPriorEnqueue: true });
+  for (const event of events) check.add(event);
+  return check.judge();
+}
+
 export class InvariantCheck {
   readonly #name: InvariantName;
   readonly #options: InvariantOptions;

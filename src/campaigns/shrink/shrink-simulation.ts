@@ -100,7 +100,9 @@ export async function shrinkSimulation(options: SimulationOptions): Promise<RunP
   const areNeeded = await removeSingleCauses(best);
   trials.limit = Infinity;
   const needsFinalReads =
-    shrinking.needsFinalReads && failure.kind === 'violation' && test.workload.property !== undefined;
+    shrinking.needsFinalReads &&
+    failure.kind === 'violation' &&
+    (test.workload.property !== undefined || failure.model === 'total-queue');
   await restoreFinalReads(best, original.failed.anomaly, needsFinalReads);
   const isComplete = areNeeded && reducedCost !== null && cost(best.best) <= reducedCost;
   return await toPlan(best, { from: options.from, before, isComplete }, areNeeded);

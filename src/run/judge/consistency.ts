@@ -20,10 +20,16 @@ import {
 import { formatCount, pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { Workload } from '../../generators/workload.ts';
-import { type AnyConsistencyModel, anyTransactionModels, isAnyTransactionModel } from '../../protocol/system.ts';
+import {
+  type AnyConsistencyModel,
+  anyTransactionModels,
+  isAnyTransactionModel,
+  isQueueModel,
+} from '../../protocol/system.ts';
 import { modelNoun } from '../../report/labels.ts';
 import type { ModelReport, UndecidedKey } from '../../report/run-report.ts';
 import { type ModelResult, checkMemory, crashed, held, noKeys, refuted, undecided } from './model-result.ts';
+import { checkDelivery } from './delivery.ts';
 import { findDecider, findBoundaryLevels, checkTransactionModels } from './transactions.ts';
 import { valueId } from './value-id.ts';
 
@@ -46,15 +52,22 @@ export async function checkModels(
 ): Promise<ReadonlyMap<AnyConsistencyModel, ModelResult>> {
   const found = new Map<AnyConsistencyModel, ModelResult>();
   const requested = models.filter(
-    (model): model is ConsistencyModel => model !== 'eventual' && !isAnyTransactionModel(model),
+    (model): model is ConsistencyModel => model !== 'eventual' && !isAnyTransactionModel(model) && !isQueueModel(model),
   );
+  for (const model of models.filter(isQueueModel))
+    if (findDecider(workload, model) === undefined) found.set(model, undecided(whyUndecided(workload, model)));
+    else
+      found.set(
+        model,
+        model === 'total-queue' ? checkDelivery(events) : await checkLinearizability(events, model, budget),
+      );
   for (const model of models.filter(isAnyTransactionModel)) found.set(model, undecided(whyUndecided(workload, model)));
   for (const [model, one] of checkTransactionModels(models, workload, events, budget.milliseconds))
     found.set(model, one);
   const decidable = requested.filter((model) => isDecidable(workload, model));
   const dataType = dataTypeOf(workload, 'linearizable') ?? dataTypeOf(workload, decidable[0]);
   for (const model of requested) found.set(model, undecided(whyUndecided(workload, model)));
-  if (dataType === undefined || !isDataType(dataType)) return found;
+  if (requested.length === 0 || dataType === undefined || !isDataType(dataType)) return found;
   const startedAt = performance.now();
   // Reserve half of the time for the weaker models, in case linearizability is violated or its check times out.
   const fraction = requested.length === 1 && requested[0] === 'linearizable' ? 1 : 0.5;

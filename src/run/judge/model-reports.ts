@@ -4,7 +4,7 @@
  */
 import type { HistoryEvent, Value } from 'knossos-ts';
 import { inSeconds } from '../../core/time.ts';
-import { type Claim, type Guarantee, anyConsistencyModels } from '../../protocol/system.ts';
+import { type Claim, type Guarantee, anyConsistencyModels, isQueueModel } from '../../protocol/system.ts';
 import type { FalseSuspicion } from '../../report/incident.ts';
 import type { ModelReport } from '../../report/run-report.ts';
 import { type RunConditions, findExceededAssumption } from './assumptions.ts';
@@ -13,6 +13,7 @@ import { type CheckBudget, checkModels, hasTraceableReads, keyType } from './con
 import { findDecider } from './transactions.ts';
 import { type ModelResult, undecided } from './model-result.ts';
 import type { LoggedFault } from './fault-log.ts';
+import { claimDefaults } from '../plan/options.ts';
 import { type Test, canPeek, claimsOf } from '../plan/plan.ts';
 
 export interface CheckLimits extends CheckBudget {
@@ -43,8 +44,11 @@ export async function modelReports(input: ModelInput): Promise<ModelReport[]> {
   const conditions = { nodes: test.plan.nodes, faults, falseSuspicions, clockError: input.clockError };
   const { workload } = test;
   const claims = claimsOf(test).filter((claim) => applies(claim, test));
-  // Do not check `regular` unless it is claimed. `all` in knossos-ts leaves it out too.
-  const unclaimed = limits.onlyClaims === true ? [] : workload.decides.filter(({ model }) => model !== 'regular');
+  const onlyClaims = limits.onlyClaims === true || claimDefaults(workload, claims) !== undefined;
+  // Do not check `regular` or a queue model unless it is claimed. `all` in knossos-ts leaves them out too.
+  const unclaimed = onlyClaims
+    ? []
+    : workload.decides.filter(({ model }) => model !== 'regular' && !isQueueModel(model));
   const shown = [...claims, ...unclaimed].map(({ model }) => model);
   const own = workload.property?.name;
   const standard = anyConsistencyModels.filter((model) => shown.includes(model) && model !== own);

@@ -11,8 +11,8 @@ import { inSeconds } from '../../core/time.ts';
 import type { OptionValues } from '../../generators/workload.ts';
 import { currentFlagName, formatFaultPattern } from '../../core/aliases.ts';
 import type { PlanIdentity } from '../../report/run-report.ts';
-import { type Test, defaultConfigFiles, defaultNodeCount, defaultsOf, type derivableTimes } from './plan.ts';
-import { withFallbacks, workloadFallbacks, workloadOptionsOf } from './options.ts';
+import { type Test, claimsOf, defaultConfigFiles, defaultNodeCount, defaultsOf, type derivableTimes } from './plan.ts';
+import { claimDefaults, withFallbacks, workloadFallbacks, workloadOptionsOf } from './options.ts';
 import { activePattern } from './fault-pattern.ts';
 import { formatNetwork } from './network.ts';
 import { defaultNodes } from './nodes.ts';
@@ -108,7 +108,7 @@ function changedSettings(test: Test): readonly string[] {
     ...listSettings(test, 'system', plan.systemOptions, [systemDefaults, { ...systemDefaults, ...bug?.options }]),
     ...listSettings(test, 'workload', plan.workloadOptions, [
       workloadDefaults,
-      { ...workloadDefaults, ...workloadOptionsOf(bug, workload) },
+      { ...workloadDefaults, ...claimDefaults(workload, claimsOf(test)), ...workloadOptionsOf(bug, workload) },
     ]),
   ];
 }

@@ -14,6 +14,7 @@ import {
   anyConsistencyModels,
   adminFunctions,
   findGuarantee,
+  isQueueModel,
 } from '../../protocol/system.ts';
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { currentOptionName, renameKeys } from '../../core/aliases.ts';
@@ -22,7 +23,7 @@ import { withFaultPattern } from './fault-pattern.ts';
 import { type EnvironmentFaults, faultSupport, optInFaults } from './fault-support.ts';
 import { parseNetwork } from './network.ts';
 import { checkNodeNames, defaultNodes } from './nodes.ts';
-import { parseSettings, withFallbacks, workloadFallbacks, workloadOptionsOf } from './options.ts';
+import { claimDefaults, parseSettings, withFallbacks, workloadFallbacks, workloadOptionsOf } from './options.ts';
 import {
   durationLimits,
   type PlannedSchedule,
@@ -118,12 +119,13 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   // Throws a UsageError if the system rejects this combination of options.
   const claims = system.claims(options, nodes);
   const restricted = restrictTo(system, options);
+  const claim = request.claim === undefined ? undefined : findModel(request.claim, workload);
   const workloadOptions = {
     ...workloadFallbacks(workload, restricted),
+    ...claimDefaults(workload, claim === undefined ? claims : [{ model: claim }]),
     ...workloadOptionsOf(bug, workload),
     ...set.workload,
   };
-  const claim = request.claim === undefined ? undefined : findModel(request.claim, workload);
   const nemesis = request.nemesis ?? nemesesInSchedule(request.schedule) ?? defaults.nemesis;
   const judged = claim === undefined ? claimsAbout(workload.functions(workloadOptions), claims) : [];
   const subject = { system, nodes, claims: judged, own: claims };
@@ -200,7 +202,8 @@ function readShortFaults({
 function findParts(request: PlanRequest, catalogue: Catalogue): Pick<Test, 'system' | 'bug' | 'workload'> {
   const system = find('system', request.system, catalogue.systems);
   const bug = request.bug === undefined ? null : findBug(system, request.bug);
-  const name = request.workload ?? bug?.workload ?? system.workload ?? defaultWorkload(system, catalogue.workloads);
+  const preferred = isQueueModel(request.claim) ? 'queue' : (bug?.workload ?? system.workload);
+  const name = request.workload ?? preferred ?? defaultWorkload(system, catalogue.workloads);
   const workload = find('workload', name, catalogue.workloads);
   return { system: systemFor(system, workload), bug, workload };
 }

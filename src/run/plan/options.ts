@@ -53,6 +53,13 @@ export const workloadFallbacks = (
     ),
   );
 
+/** Returns the workload's defaults for a run with these claims, if it has any for them. */
+export const claimDefaults = (
+  { decides }: Pick<Workload, 'decides'>,
+  claims: readonly Pick<Claim, 'model'>[],
+): OptionValues | undefined =>
+  decides.find(({ model }) => claims.length > 0 && claims.every((claim) => claim.model === model))?.defaults;
+
 /** The workload options that a planted bug needs, limited to those that this workload defines. */
 export const workloadOptionsOf = (bug: Bug | null, { options }: Pick<Workload, 'options'>): OptionValues =>
   Object.fromEntries(
