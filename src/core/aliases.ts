@@ -100,14 +100,17 @@ export const renameKeys = <T>(
 
 interface OptionsOfPlan extends Tested {
   readonly systemOptions: OptionValues;
+  readonly masks?: OptionValues;
   readonly workloadOptions: OptionValues;
 }
 
 type OptionValues = { readonly [name: string]: string | number | boolean };
 
-/** Returns the options of a plan under their original names, as test.json and results.json store them. */
+/** Returns the options of a plan under their original names and without secrets, as test.json and results.json store them. */
 export const storedOptions = (plan: OptionsOfPlan): Pick<OptionsOfPlan, 'systemOptions' | 'workloadOptions'> => ({
-  systemOptions: renameKeys(plan.systemOptions, (name) => originalOptionName('system', { name: plan.system }, name)),
+  systemOptions: renameKeys({ ...plan.systemOptions, ...plan.masks }, (name) =>
+    originalOptionName('system', { name: plan.system }, name),
+  ),
   workloadOptions: renameKeys(plan.workloadOptions, (name) =>
     originalOptionName('workload', { name: plan.workload }, name),
   ),

@@ -12,10 +12,13 @@ export const ownedBy = (owner: 'system' | 'workload', values: Settings): Setting
 export const formatSettings = (settings: Settings): readonly string[] =>
   Object.entries(settings).map(([name, value]) => `${name}=${value}`);
 
-/** Parses the values of `--set`. A comma that is not followed by `name=` is part of the value. */
+/** Splits one value of `--set`. A comma that is not followed by `name=` is part of a setting. */
+export const separateSettings = (text: string): readonly string[] => text.split(/,(?=[\w.-]+=)/);
+
+/** Parses the values of `--set`. */
 export function splitSettings(texts: readonly string[]): Settings {
   const settings = new Map<string, string>();
-  for (const setting of texts.flatMap((text) => text.split(/,(?=[\w.-]+=)/))) {
+  for (const setting of texts.flatMap(separateSettings)) {
     const [, name, value = ''] = /^([^=]+)=(.*)$/s.exec(setting) ?? [];
     if (name === undefined)
       throw new UsageError(`--set must be name=value, for example --set keys=10; got "${setting}".`);

@@ -1,5 +1,6 @@
 /** The ways in which a node program can fail, and their messages. */
 import type { NodeId } from '../core/ids.ts';
+import { redact } from '../core/secrets.ts';
 import { type CrashExcerpt, findCrash } from './crash-excerpt.ts';
 import { type ProgramEnd, maxOutputBytes } from './program-process.ts';
 
@@ -24,9 +25,9 @@ const maxQuoteLength = 300;
 const quotedErrorLines = 12;
 const quotedLogLines = 15;
 
-/** Shortens a line of a program's output, and removes control characters. */
+/** Shortens a line of a program's output, and removes secrets and control characters. */
 export function quoteLine(line: string): string {
-  const text = line
+  const text = redact(line)
     .slice(0, maxQuoteLength)
     .replace(/\p{Cc}/gu, ' ')
     .trimEnd();

@@ -40,7 +40,10 @@ export async function showExplore(given: ExploreArguments, terminal: Terminal, {
   const rows = createCommandRows('explore', options, terminal);
   // In CI, the run folders may not be preserved, so the log gets the statistics and the full commands.
   const verbose = terminal.verbose === true || rows.isQuiet;
-  const workFlags = selectWorkFlags({ ...flags, ...withoutFormerFlags(flags, options), env: undefined });
+  const workFlags = selectWorkFlags(
+    { ...flags, ...withoutFormerFlags(flags, options), env: undefined },
+    definitions.catalogue,
+  );
   const view = {
     options,
     definitions,

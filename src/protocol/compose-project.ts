@@ -1,5 +1,6 @@
 /** A store's Compose project, after Compose has interpreted its files. It is plain JSON. */
 import type { NodeId } from '../core/ids.ts';
+import { isSecretName } from '../core/secrets.ts';
 import type { AddressMap, Endpoint } from './service.ts';
 import type { ServiceEntry } from './service-entries.ts';
 
@@ -117,6 +118,15 @@ export const isJob = ({ name, exits }: ComposeService, all: readonly ComposeServ
   exits === true ||
   all.some(({ dependencies }) =>
     dependencies.some(({ service, condition }) => service === name && condition === 'service_completed_successfully'),
+  );
+
+/** Returns the values of the services' variables that are named like credentials. */
+export const listSecrets = (project: ComposeProject | undefined): readonly string[] =>
+  (project?.services ?? []).flatMap(({ environment }) =>
+    Object.entries(environment).flatMap(([name, value]) =>
+      // A switch such as ALLOW_EMPTY_PASSWORD holds no credential.
+      isSecretName(name) && !/^(?:yes|no|true|false|[01])$/i.test(value) ? value : [],
+    ),
   );
 
 const unreachable: Endpoint = { host: '127.0.0.1', port: noPort };

@@ -55,7 +55,8 @@ export const queueModels = ['fifo-queue', 'total-queue'] as const;
 
 export type QueueModel = (typeof queueModels)[number];
 
-export const isQueueModel = (model: string | undefined): model is QueueModel => queueModels.some((one) => one === model);
+export const isQueueModel = (model: string | undefined): model is QueueModel =>
+  queueModels.some((one) => one === model);
 
 /**
  * The models of knossos-ts, plus `eventual`: once writes and faults stop, replicas converge to values that were
@@ -226,6 +227,8 @@ export interface OptionDefinition {
   readonly fractions?: boolean;
   /** `ms` marks a protocol time in milliseconds. `explore` scales all such options down together. */
   readonly unit?: 'ms';
+  /** Whether the value is a credential, which is never written or printed. */
+  readonly secret?: boolean;
 }
 
 /** The reason why a cluster has not reached its stable state (`System.atRest`). */
@@ -518,7 +521,8 @@ export interface Violation {
 export const plainClaim = (model: Guarantee, operations: readonly string[]): Claim => ({
   model,
   operations: operations.filter((f) =>
- isQueueModel(model) ? ['enqueue', 'dequeue', 'drain'].includes(f) : isAnyTransactionModel(model) || f !== 'txn'),
+    isQueueModel(model) ? ['enqueue', 'dequeue', 'drain'].includes(f) : isAnyTransactionModel(model) || f !== 'txn',
+  ),
   assumes: {},
   live: () => [],
 });

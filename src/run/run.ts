@@ -21,6 +21,7 @@ import { optionsWithByzantine } from './plan/byzantine.ts';
 import { boundedClocks } from './plan/clocks.ts';
 import { describeUnrepeatable, realTimeCommand, repeatCommand } from './plan/command.ts';
 import { type Test, assumesNoFalseSuspicion, hasShortFaults, runName, simulationSeed } from './plan/plan.ts';
+import { requireSecrets } from './plan/secret-options.ts';
 import { hashBinaries } from './results/binaries.ts';
 import { Journal, fileSink } from './results/journal.ts';
 import { marksOf } from './results/marks.ts';
@@ -104,6 +105,7 @@ export function savePlan(resultsFolder: string, settings: PlanSettings): RunFold
 
 export async function run(settings: RunSettings): Promise<FinishedRun> {
   const { resultsFolder, version, program, customResultsFolder } = settings;
+  requireSecrets(settings.test.plan);
   const command = commandOf(settings);
   const started = new Date();
   let versions: RunReport['versions'] = { harness: version, node: process.versions.node };

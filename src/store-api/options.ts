@@ -1,4 +1,5 @@
 /** The options of a store definition, and the fields that depend on them. */
+import { isSecretName } from '../core/secrets.ts';
 import {
   type AnyConsistencyModel,
   type AnyTransactionModel,
@@ -42,7 +43,8 @@ export const normalizeOptions = (options: OptionFields = {}): readonly OptionDef
   Object.entries(options).map(([name, given]) => {
     const { value, summary, ...values }: DescribedOption =
       typeof given === 'object' ? given : { value: given, summary: '' };
-    return { name, summary, fallback: value, ...values };
+    const isSecret = typeof value === 'string' && values.choices === undefined && isSecretName(name);
+    return { name, summary, fallback: value, ...(isSecret ? { secret: true } : {}), ...values };
   });
 
 export const defaultOptions = (options?: OptionFields): Options =>

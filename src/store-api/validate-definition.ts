@@ -3,7 +3,7 @@ import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import type { StoreDefinition, StoreRole } from './definition.ts';
 import { reservedRoles } from './compose-nodes.ts';
-import { claimedIsolation, claimedModels, defaultOptions } from './options.ts';
+import { claimedIsolation, claimedModels, defaultOptions, normalizeOptions } from './options.ts';
 import { checkNodeCount } from './roles.ts';
 import { functionNames } from './store-connection.ts';
 
@@ -91,6 +91,9 @@ export function validateDefinition(given: object): void {
   if (missing !== undefined) throw new UsageError(`The field ${missing} of ${title} is missing.`);
   const { name, ports, ...store } = given as StoreDefinition;
   const options = defaultOptions(store.options);
+  for (const { name: option, secret, fallback, choices } of normalizeOptions(store.options))
+    if (secret === true && (typeof fallback !== 'string' || choices !== undefined))
+      throw new UsageError(`The secret option ${option} of ${title} must have a string as its value, and no choices.`);
   validateFields({ ...store.vocabulary }, wordKinds, `the vocabulary of ${title}`);
   if (store.functions?.length === 0)
     throw new UsageError(`The field functions of ${title} must list at least one function.`);

@@ -10,6 +10,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import { systemOptionSets } from '../../run/plan/options.ts';
 import { type Test, claimsOf, defaultNodeCount } from '../../run/plan/plan.ts';
 import { type Settings, formatSettings } from '../../core/settings.ts';
+import { maskSettings } from '../../run/plan/secret-options.ts';
 
 export interface Axes {
   readonly systems: readonly string[];
@@ -77,7 +78,9 @@ export function buildCells(plan: CellPlan): readonly Cell[] {
             const labels = {
               system,
               bug: bug ?? null,
-              set: formatSettings(set).join(', '),
+              set: formatSettings(set)
+                .map((setting) => maskSettings(setting, catalogue))
+                .join(', '),
               workload,
               nemesis: nemesis.join(','),
             };

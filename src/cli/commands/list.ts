@@ -3,6 +3,7 @@
  */
 import { catalogue as own, maelstromWorkloads } from '../../catalogue/built-in.ts';
 import { type Definitions, loadDefinitions } from '../../catalogue/configuration.ts';
+import { defaultMask } from '../../run/plan/secret-options.ts';
 import { UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
@@ -78,7 +79,9 @@ function buildListing({ catalogue: { systems, workloads, nemeses }, config: { re
           system.claims(defaultOptions(system.options), nodeNames(defaultNodeCount(system))).map(({ model }) => model),
         ),
       ],
-      options: system.options,
+      options: system.options.map((one) =>
+        one.secret === true && one.fallback !== '' ? Object.assign({}, one, { fallback: defaultMask }) : one,
+      ),
       roles: system.roles ?? [],
       bugs: system.bugs.map((bug) => ({
         name: bug.name,

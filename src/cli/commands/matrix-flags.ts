@@ -46,7 +46,7 @@ export async function loadMatrix(given: FlagValues): Promise<MatrixSettings> {
   const options = withFormerFlags({ ...readOptions(table, { ...flags, nemesis: undefined }), ...axes });
   requireSharedSeed(options);
   const describe: Resumption['describe'] = ({ env, seed }) =>
-    selectWorkFlags({ ...flags, ...fileFlags(definitions.source), env, seed: String(seed) });
+    selectWorkFlags({ ...flags, ...fileFlags(definitions.source), env, seed: String(seed) }, definitions.catalogue);
   return { options: { ...options, assertions: flags['assertions'] !== false, earlier, describe }, definitions };
 }
 
@@ -80,7 +80,7 @@ async function restoreFlags(given: FlagValues): Promise<Configured & Pick<Resump
   const start = await withMatrixDefaults(given);
   if (given['resume'] !== true) return { ...start, earlier: null };
   const store = readString(start.flags, 'store') ?? defaultResultsFolder;
-  const earlier = findInterrupted(readRecords(store), selectWorkFlags(given), store);
+  const earlier = findInterrupted(readRecords(store), selectWorkFlags(given, start.definitions.catalogue), store);
   const { shard } = earlier;
   const before = { ...earlier.matrix.asked, shard: shard && formatShard(shard) };
   if (given['shard'] !== undefined && given['shard'] !== before.shard)

@@ -2,7 +2,9 @@
 import { programName } from '../../campaigns/installation.ts';
 import type { ExploreOptions } from '../../campaigns/options.ts';
 import { UsageError } from '../../core/errors.ts';
+import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { quote } from '../../run/plan/command.ts';
+import { maskSettings } from '../../run/plan/secret-options.ts';
 import type { FlagValues } from './flag.ts';
 
 /** How a command was called. */
@@ -30,10 +32,12 @@ const incidentalFlags = new Set([
   'version',
 ]);
 
-/** Returns the flags that determine which runs are executed. */
-export const selectWorkFlags = (flags: FlagValues): FlagValues =>
-  Object.fromEntries(
-    Object.entries(flags).filter(
+/** Returns the flags that determine which runs are executed, without the values of secret options. */
+export function selectWorkFlags(flags: FlagValues, catalogue: Pick<Catalogue, 'systems'>): FlagValues {
+  const mask = (text: unknown): unknown => (typeof text === 'string' ? maskSettings(text, catalogue) : text);
+  const set = Array.isArray(flags['set']) ? flags['set'].map(mask) : mask(flags['set']);
+  return Object.fromEntries(
+    Object.entries({ ...flags, set } as FlagValues).filter(
       ([flag, value]) =>
         value !== undefined &&
         /^[a-z]/.test(flag) &&
@@ -41,6 +45,7 @@ export const selectWorkFlags = (flags: FlagValues): FlagValues =>
         !(flag === 'assertions' && value === true),
     ),
   );
+}
 
 /** Formats a command line from `workFlags` and `overrides`. It omits --liveness, because that flag is on by default. */
 export function formatCommand(command: string, workFlags: FlagValues, overrides: FlagValues): string {

@@ -103,12 +103,12 @@ function describePattern(plan: Test['plan']): string {
 function changedSettings(test: Test): readonly string[] {
   const { plan, system, bug, workload } = test;
   const systemDefaults = withFallbacks(system.options);
-  const workloadDefaults = workloadFallbacks(workload, system);
+  const workloadDefaults = { ...workloadFallbacks(workload, system), ...claimDefaults(workload, claimsOf(test)) };
   return [
     ...listSettings(test, 'system', plan.systemOptions, [systemDefaults, { ...systemDefaults, ...bug?.options }]),
     ...listSettings(test, 'workload', plan.workloadOptions, [
       workloadDefaults,
-      { ...workloadDefaults, ...claimDefaults(workload, claimsOf(test)), ...workloadOptionsOf(bug, workload) },
+      { ...workloadDefaults, ...workloadOptionsOf(bug, workload) },
     ]),
   ];
 }
@@ -145,7 +145,7 @@ export function replayCommand(name: string, program: string, resultsFolder?: str
 
 /** Returns `name=value` for each value that differs from any of `defaults`. */
 function listSettings(
-  { system, workload }: Test,
+  { plan, system, workload }: Test,
   owner: 'system' | 'workload',
   values: OptionValues,
   defaults: readonly OptionValues[],
@@ -155,7 +155,8 @@ function listSettings(
     .filter(([name, value]) => defaults.some((fallbacks) => fallbacks[name] !== value))
     .map(([name, value]) => {
       const isAmbiguous = names.filter((other) => other === name).length > 1;
-      return `${isAmbiguous ? `${owner}.` : ''}${name}=${value}`;
+      const mask = owner === 'system' ? plan.masks?.[name] : undefined;
+      return `${isAmbiguous ? `${owner}.` : ''}${name}=${mask ?? value}`;
     });
 }
 
@@ -231,6 +232,12 @@ const formatConcurrency = (concurrency: number, nodeCount: number): string =>
 
 const formatMemory = (bytes: number): string => (bytes % 2 ** 20 === 0 ? `${bytes / 2 ** 20}m` : String(bytes));
 
-/** Quotes an argument for the shell, if necessary. */
+/** Quotes an argument for the shell, if necessary. The shell still expands the variable of a secret option. */
 export const quote = (value: string): string =>
+  value
+    .split(/(?<==)(\$HARNESS_\w+)(?=,|$)/)
+    .map((part, index) => (index % 2 === 1 ? `"${part}"` : part === '' && index > 0 ? '' : quoteLiteral(part)))
+    .join('');
+
+const quoteLiteral = (value: string): string =>
   /^[\w@%+=:,./-]+$/.test(value) ? value : `'${value.replaceAll("'", String.raw`'\''`)}'`;

@@ -38,6 +38,7 @@ import {
   ownClaims,
   rateLimits,
 } from './plan.ts';
+import { readSecrets } from './secret-options.ts';
 import { validate, validateSchedule } from './validate.ts';
 import { restrictTo, defaultWorkload } from './workload-support.ts';
 import { defaultsForSystem } from './timing.ts';
@@ -114,16 +115,15 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     { owner: 'system', name: system.name, definitions: system.options },
     { owner: 'workload', name: workload.name, definitions: workload.options },
   ]);
-  const systemOptions = withFallbacks(system.options, bug?.options ?? {}, set.system);
+  const secrets = readSecrets(system, set.system);
+  const systemOptions = withFallbacks(system.options, bug?.options ?? {}, secrets.systemOptions);
   const options = { bug: bug?.name ?? null, values: systemOptions };
   // Throws a UsageError if the system rejects this combination of options.
   const claims = system.claims(options, nodes);
   const restricted = restrictTo(system, options);
   const claim = request.claim === undefined ? undefined : findModel(request.claim, workload);
   const workloadOptions = {
-    ...workloadFallbacks(workload, restricted),
-    ...claimDefaults(workload, claim === undefined ? claims : [{ model: claim }]),
-    ...workloadOptionsOf(bug, workload),
+    ...workloadDefaults({ system: restricted, bug, workload }, claim, claims),
     ...set.workload,
   };
   const nemesis = request.nemesis ?? nemesesInSchedule(request.schedule) ?? defaults.nemesis;
@@ -134,6 +134,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     system: system.name,
     source: request.source ?? null,
     bug: bug?.name ?? null,
+    ...secrets,
     systemOptions,
     workload: workload.name,
     workloadOptions,
@@ -175,6 +176,16 @@ function readTiming(request: PlanRequest, system: System): Pick<RunPlan, 'timing
     return { ...(timing && { timing }), derived: derivableTimes.filter((name) => request[name] === undefined) };
   if (timing !== undefined) throw new UsageError(`--timing describes a store, but ${system.name} is none. Remove it.`);
   return {};
+}
+
+function workloadDefaults(
+  { system, bug, workload }: Pick<Test, 'system' | 'bug' | 'workload'>,
+  claim: Guarantee | undefined,
+  own: readonly Claim[],
+): RunPlan['workloadOptions'] {
+  const fallbacks = workloadFallbacks(workload, system);
+  const claims = claim === undefined ? claimsAbout(workload.functions(fallbacks), own) : [{ model: claim }];
+  return { ...fallbacks, ...claimDefaults(workload, claims), ...workloadOptionsOf(bug, workload) };
 }
 
 const readLiveness = ({ liveness = false, recoveryTime }: PlanRequest): Pick<RunPlan, 'liveness' | 'recoveryTime'> => ({
@@ -268,7 +279,10 @@ export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
   return {
     plan: {
       ...plan,
-      systemOptions: renameKeys(plan.systemOptions, (name) => currentOptionName('system', system, name)),
+      ...readSecrets(
+        system,
+        renameKeys(plan.systemOptions, (name) => currentOptionName('system', system, name)),
+      ),
       workloadOptions: renameKeys(plan.workloadOptions, (name) => currentOptionName('workload', workload, name)),
     },
     system: restrictTo(systemFor(system, workload), { bug: plan.bug, values: plan.systemOptions }),

@@ -57,6 +57,8 @@ export interface RunPlan {
   readonly bug: string | null;
   /** Every option of the system with its value. */
   readonly systemOptions: OptionValues;
+  /** The text that is stored in place of each secret option. Missing if the system has none. */
+  readonly masks?: OptionValues;
   readonly workload: string;
   readonly workloadOptions: OptionValues;
   /** In command-line syntax: `partition:ring`, `kill`. */

@@ -5,6 +5,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { messageOf } from '../../core/errors.ts';
 import { nodeId } from '../../core/ids.ts';
 import { type LogLine, logReader, maxLineLength } from '../../core/log-lines.ts';
+import { redact } from '../../core/secrets.ts';
 import type { RunReport } from '../../report/run-report.ts';
 
 /** Calls `onLine` for every line of every log, one node at a time. */
@@ -43,7 +44,7 @@ export function createLogReader(
       if (!existsSync(path)) continue;
       const read = logReader(nodeId(node), Date.parse(startedAt));
       try {
-        const isComplete = readLines(path, maxLogBytes, (line) => onLine(read(line)));
+        const isComplete = readLines(path, maxLogBytes, (line) => onLine(redactLine(read(line))));
         if (!isComplete)
           warnOnce(`${logPath(node)} is too long. Only its first ${maxLogBytes / 2 ** 20} MB were read.`);
       } catch (error) {
@@ -52,6 +53,9 @@ export function createLogReader(
     }
   };
 }
+
+/** Redacts after parsing, so that a numeric password cannot damage the time. */
+const redactLine = (line: LogLine): LogLine => ({ ...line, text: redact(line.text) });
 
 const chunkBytes = 2 ** 20;
 

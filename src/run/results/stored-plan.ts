@@ -202,7 +202,14 @@ export function formatScriptFile(stored: Omit<StoredPlan, 'command'>, script: Sc
 }
 
 function toPlanFile({ plan, ...rest }: StoredPlan, folder: string, script: PlanFile['plan']['script']): PlanFile {
-  const { faultBursts: strikes, quorumChurn: shifts, network: weather, claim: promise, ...fields } = plan;
+  const {
+    faultBursts: strikes,
+    quorumChurn: shifts,
+    network: weather,
+    claim: promise,
+    masks: _masks,
+    ...fields
+  } = plan;
   const source = plan.source && toStoredSource(plan.source, folder);
   return { ...rest, plan: { ...fields, strikes, shifts, weather, promise, ...storedOptions(plan), source, script } };
 }
