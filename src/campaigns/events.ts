@@ -1,4 +1,5 @@
 /** How a campaign tells its caller what it does. Campaigns print nothing themselves. */
+import { InterruptedStart } from '../core/errors.ts';
 import type { ProgramLine } from '../environments/environment.ts';
 import type { RunSize } from '../report/shrinkage.ts';
 import type { Progress } from '../run/drive/phases.ts';
@@ -35,6 +36,12 @@ export interface Observer<OwnEvent = never> {
   readonly emit: (event: CampaignEvent | OwnEvent) => void;
   /** Writes the reports of a run. Campaigns import no reporter, because reporters are plugins and may print. */
   readonly writeReports: (run: FinishedRun, role: RunRole) => Promise<void>;
+}
+
+/** Says where the logs of an interrupted start are, and rethrows. Campaigns report an interruption in their own words. */
+export function noteLogs(observer: Pick<Observer, 'emit'>, error: unknown): never {
+  if (error instanceof InterruptedStart) note(observer, error.message);
+  throw error;
 }
 
 export const note = ({ emit }: Pick<Observer, 'emit'>, text: string): void => emit({ type: 'note', text });

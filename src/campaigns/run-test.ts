@@ -10,7 +10,7 @@ import type { Test } from '../run/plan/plan.ts';
 import { identifyPlan, quote, repeatCommand } from '../run/plan/command.ts';
 import { type FinishedRun, type RunSettings, run } from '../run/run.ts';
 import type { ChosenEnvironment } from './environments.ts';
-import type { Observer } from './events.ts';
+import { type Observer, noteLogs } from './events.ts';
 import { programName, harnessVersion } from './installation.ts';
 import { defaultResultsFolder } from './options.ts';
 import { StatusFile } from './running-tests.ts';
@@ -64,7 +64,7 @@ export async function runTest(
     status.show(progress);
     onProgress(progress);
   };
-  return await run({ ...settings, onProgress: show });
+  return await run({ ...settings, onProgress: show }).catch((error: unknown) => noteLogs(setup.observer, error));
 }
 
 const buildRunSettings = (setup: Setup, test: Test, signal: AbortSignal): RunSettings => ({

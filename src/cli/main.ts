@@ -10,6 +10,7 @@ import { unknownName } from '../core/suggest.ts';
 import { mapStackToSources } from '../environments/source-positions.ts';
 import { configureImages } from '../environments/unpacked-images/image-provider.ts';
 import { loadChoices, noChoices } from '../frontend/options/flag.ts';
+import { reportWaits } from '../frontend/silence.ts';
 import { type Terminal, terminal } from '../frontend/terminal.ts';
 import { describeUserError, toUserError } from '../frontend/user-error.ts';
 import { onUnownedError } from '../store-api/isolation.ts';
@@ -78,6 +79,7 @@ async function dispatch(argv: readonly string[], screen: Terminal): Promise<numb
   const [, { flags, positional, run }] = found;
   const values = parseFlags(args, { name, flags: await flags(noChoices), positional });
   configureImages({ pull: readString(values, 'pull'), progress: screen.note });
+  using _ = reportWaits(screen.note);
   return await run(values, { ...screen, verbose: values['verbose'] === true });
 }
 

@@ -33,6 +33,9 @@ export class Interruption extends Error {
   override readonly name: string = 'Interruption';
 }
 
+/** An interruption before the nodes were ready. The message says where their logs are. */
+export class InterruptedStart extends Interruption {}
+
 /** Throws unless `fact` is true. Stays enabled in production. */
 export function invariant(fact: boolean, message: () => string): asserts fact {
   if (!fact) throw new Error(`Invariant broken: ${message()}`);

@@ -8,6 +8,7 @@ import { type SeedResult, isFailing } from '../campaigns/seeds/seed-result.ts';
 import { pluralize } from '../core/format.ts';
 import type { Progress } from '../run/drive/phases.ts';
 import { formatSeedRate } from './campaign-text.ts';
+import { breakSilence } from './silence.ts';
 
 export interface ProgressView<State = Progress> {
   show(progress: State): void;
@@ -54,6 +55,7 @@ async function createView<State>(
       next ??= block === null ? now + lineInterval : now;
       if (now < next) return;
       next = now + interval;
+      breakSilence();
       if (block === null) stream.write(`${formatLine(progress)}\n`);
       else block(formatBlock(progress));
     },

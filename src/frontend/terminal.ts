@@ -2,6 +2,7 @@
 import { printableLines } from 'knossos-ts';
 import { withoutCommands } from '../../reports/index.ts';
 import { Interruption } from '../core/errors.ts';
+import { breakSilence } from './silence.ts';
 
 export interface Terminal {
   /** Writes the result to standard output. */
@@ -29,14 +30,18 @@ const colour = wantsColor(process.env, process.stdout.isTTY);
 
 const escapeCiCommands = process.env['GITHUB_ACTIONS'] === 'true' ? withoutCommands : (text: string): string => text;
 
+function writeLine(stream: NodeJS.WriteStream, text: string): void {
+  breakSilence();
+  stream.write(`${escapeCiCommands(text)}\n`);
+}
+
 /**
  * The real terminal. It escapes control characters and GitHub workflow commands, because text from systems, Docker or
  * files could otherwise control the terminal or the CI job.
  */
 export const terminal: Terminal = {
-  print: (text) =>
-    void process.stdout.write(`${escapeCiCommands(colour ? escapeExceptColors(text) : printableLines(text))}\n`),
-  note: (text) => void process.stderr.write(`${escapeCiCommands(printableLines(text))}\n`),
+  print: (text) => writeLine(process.stdout, colour ? escapeExceptColors(text) : printableLines(text)),
+  note: (text) => writeLine(process.stderr, printableLines(text)),
   colour,
 };
 

@@ -2,18 +2,27 @@
  * Runs one test: creates its folder, deploys the cluster, drives it through all phases, analyzes the history and writes
  * the reports.
  */
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type HistoryEvent, formatEdnLines } from 'knossos-ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import type { Choices } from '../core/choices.ts';
-import { Interruption, StartupError, UnsupportedError, UsageError, messageOf } from '../core/errors.ts';
+import {
+  InterruptedStart,
+  Interruption,
+  StartupError,
+  UnsupportedError,
+  UsageError,
+  messageOf,
+} from '../core/errors.ts';
 import { MachineError, inResultsFolder } from '../core/machine-error.ts';
-import type { Deployment, Environment, ObservedMessage } from '../environments/environment.ts';
+import { waitingFor } from '../core/waits.ts';
+import type { Cluster, Deployment, Environment, ObservedMessage } from '../environments/environment.ts';
 import { setAssertionsEnabled } from '../protocol/assertion.ts';
 import type { ReportFiles, Reporter } from '../report/reporter.ts';
 import type { RunReport } from '../report/run-report.ts';
 import { drive } from './drive/driver.ts';
-import type { Progress } from './drive/phases.ts';
+import { type Progress, describeProgress } from './drive/phases.ts';
 import { collectGarbage, limitHeapGrowth } from './gc.ts';
 import type { CheckLimits } from './judge/model-reports.ts';
 import { type Recording, analyze } from './judge/run-analysis.ts';
@@ -106,8 +115,7 @@ export function savePlan(resultsFolder: string, settings: PlanSettings): RunFold
 export async function run(settings: RunSettings): Promise<FinishedRun> {
   const { resultsFolder, version, program, customResultsFolder } = settings;
   requireSecrets(settings.test.plan);
-  const command = commandOf(settings);
-  const started = new Date();
+  const [command, started] = [commandOf(settings), new Date()];
   let versions: RunReport['versions'] = { harness: version, node: process.versions.node };
   const startedAt = started.toISOString();
   const planned = runName(settings.test.plan);
@@ -250,6 +258,7 @@ export async function finish(
   folder: RunFolder | null,
   messages: MessageSource = async () => folder && readMessages(folder.path),
 ): Promise<FinishedRun> {
+  using _ = waitingFor('the history to be checked', 'run');
   const { events } = recording;
   collectGarbage(events.length);
   const warnings: string[] = [];
@@ -334,6 +343,15 @@ function toDeployment(planned: Test, folder: RunFolder | null, choices: Choices 
   };
 }
 
+async function deploy(environment: Environment, deployment: Deployment, signal: AbortSignal): Promise<Cluster> {
+  using _ = waitingFor('the nodes to start', 'start');
+  return await environment.deploy(deployment, signal).catch((cause: unknown) => {
+    const { directory } = deployment;
+    if (!signal.aborted || directory === null || !existsSync(directory)) throw cause;
+    throw new InterruptedStart(`Interrupted during the start. The logs are in ${directory}`, { cause });
+  });
+}
+
 interface Recorded {
   readonly test: Test;
   readonly events: readonly HistoryEvent[];
@@ -363,7 +381,9 @@ async function record(
   );
   const choices = recorder ?? (plan.script && new ScriptedChoices(plan.script, plan));
   setAssertionsEnabled(plan.assertions !== false);
-  const cluster = await environment.deploy({ ...toDeployment(planned, folder, choices), onProgramLine }, signal);
+  const cluster = await deploy(environment, { ...toDeployment(planned, folder, choices), onProgramLine }, signal);
+  let latest: Progress | undefined;
+  using _ = waitingFor(() => (latest === undefined ? null : describeProgress(latest)), 'run');
   try {
     const found = (await cluster.storeVersion?.(signal)) ?? null;
     if (found !== null) onVersion({ store: found.version });
@@ -379,7 +399,7 @@ async function record(
       recorder,
       signal,
       onProgress: (progress) => {
-        const { ok, fail, info } = progress.counts;
+        const { ok, fail, info } = (latest = progress).counts;
         limitHeapGrowth(2 * (ok + fail + info));
         log.follow(progress);
         onProgress?.(progress);

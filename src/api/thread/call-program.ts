@@ -18,6 +18,7 @@ import { noChoices, readOptions } from '../../frontend/options/flag.ts';
 import type { OutputOptions } from '../../frontend/options/output-options.ts';
 import { formatCommand } from '../../frontend/options/work-flags.ts';
 import { type Result, interruptedResult } from '../../frontend/result.ts';
+import { reportWaits } from '../../frontend/silence.ts';
 import { terminal } from '../../frontend/terminal.ts';
 import { describeUserError, toUserError } from '../../frontend/user-error.ts';
 import { quote } from '../../run/plan/command.ts';
@@ -40,6 +41,7 @@ async function runCall<Options extends CallArguments>(
   const selection = definition && (await (await import('./definition.ts')).selectDefinition(definition, path, options));
   const typed = { ...selection, ...spellOptions(given, table) };
   configureImages({ pull: options.pull, progress: terminal.note });
+  using _ = reportWaits(terminal.note);
   // One stream keeps the lines in order.
   const output = { print: terminal.note, note: terminal.note, colour: false, signal };
   const result = await run({ ...selection, ...options, reporter: withConsoleLog(options) }, output, {

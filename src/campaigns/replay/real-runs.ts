@@ -12,7 +12,7 @@ import { injectedFaults } from '../../run/plan/scheduled-faults.ts';
 import { readSavedSchedule } from '../../run/results/schedule-file.ts';
 import { type FinishedRun, run } from '../../run/run.ts';
 import { type ChosenEnvironment, chooseEnvironment, openEnvironment } from '../environments.ts';
-import { type Observer, note } from '../events.ts';
+import { type Observer, note, noteLogs } from '../events.ts';
 import { programName } from '../installation.ts';
 import type { PullOption } from '../options.ts';
 import { savingSettings } from '../run-test.ts';
@@ -85,6 +85,8 @@ export async function rerun(
   const onProgress = (progress: Progress): void => observer.emit({ type: 'run-progressed', progress });
   try {
     return await run({ ...savingSettings(saved), resultsFolder, test, environment, signal, onProgress });
+  } catch (error) {
+    return noteLogs(observer, error);
   } finally {
     observer.emit({ type: 'progress-ended' });
   }

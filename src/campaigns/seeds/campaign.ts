@@ -5,6 +5,7 @@
  */
 import { HarnessError, Interruption, UsageError, messageOf } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
+import { waitingFor } from '../../core/waits.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { type Test, faultNemesisNames } from '../../run/plan/plan.ts';
 import { discardRun } from '../../run/results/old-runs.ts';
@@ -76,6 +77,7 @@ export async function runCampaign<Report extends BatchReport>(
     emit({ type: 'seed-finished', result });
     campaign.onResult?.(result);
   };
+  using _ = waitingFor(() => (pool === null ? null : 'the simulated seeds to finish'), 'run');
   const { totals, save } =
     pool === null
       ? await runOnRealNodes(setup, { ...campaign, onResult }, signal)

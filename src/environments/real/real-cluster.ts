@@ -122,8 +122,6 @@ export class RealCluster implements Cluster {
   #usageError: UsageError | null = null;
   #locations: NodeLocations = { nodes: [], addresses: {} };
   readonly #connections = new ClientConnections();
-  /** Why each node failed its last readiness check. */
-  readonly #unready = new Map<NodeId, string>();
   #restoreProxy = (): void => {};
   #disposal: Promise<void> | null = null;
 
@@ -240,7 +238,7 @@ export class RealCluster implements Cluster {
 
   /** Names a node that accepts no connections, because it may be why the failed node could not serve. */
   #withUnreachable(error: unknown): unknown {
-    const [node, why] = [...this.#unready].find(([, text]) => text.includes('ECONNREFUSED')) ?? [];
+    const [node, why] = [...this.#control.unready].find(([, text]) => text.includes('ECONNREFUSED')) ?? [];
     if (node === undefined || !(error instanceof HarnessError) || !answersWithErrors(error.message)) return error;
     return new HarnessError(`${error.message}\nThe cause may be that ${node} accepts no connections: ${why}.`);
   }
@@ -354,12 +352,10 @@ export class RealCluster implements Cluster {
         else if (incarnation > 1 || this.#served.has(name)) return false;
         else
           await this.#control.ready(name).catch((error: unknown) => {
-            this.#unready.set(name, clauseOf(error));
             throw this.#usageError ?? error;
           });
         const outside = this.#connections.findOutside(this.#locations);
         if (outside !== null) throw new UsageError(outside);
-        this.#unready.delete(name);
         this.#served.add(name);
         return true;
       },

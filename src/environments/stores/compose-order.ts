@@ -1,4 +1,5 @@
 /** Starts the services of a Compose project in the order of `depends_on`. */
+import { waitingFor } from '../../core/waits.ts';
 import { type ComposeDependency, type ComposeService, isJob } from '../../protocol/compose-project.ts';
 
 export interface ServiceRunner {
@@ -9,6 +10,12 @@ export interface ServiceRunner {
   /** Turns a message of `reach` into the error of the service that waited. */
   toError(late: string, dependency: ComposeDependency): Error;
 }
+
+const goals = {
+  service_started: 'to start',
+  service_healthy: 'to pass its health check',
+  service_completed_successfully: 'to finish',
+} as const;
 
 export class StartOrder {
   /** The warnings about jobs that were still running when the test started. */
@@ -33,13 +40,18 @@ export class StartOrder {
     await this.#runner.start(service);
     if (!isJob(service, this.#services)) return;
     // Some jobs idle after their work. That is an error only for a service that waits for their completion.
-    const late = await this.#runner.reach({ service: service.name, condition: 'service_completed_successfully' });
+    const late = await this.#reach({ service: service.name, condition: 'service_completed_successfully' });
     if (late !== null) this.unfinished.push(late.replace(/\n.*/s, ''));
+  }
+
+  async #reach(dependency: ComposeDependency): Promise<string | null> {
+    using _ = waitingFor(`${dependency.service} ${goals[dependency.condition]}`);
+    return await this.#runner.reach(dependency);
   }
 
   async #awaitDependencies({ dependencies }: ComposeService): Promise<void> {
     for (const dependency of dependencies) {
-      const late = await this.#runner.reach(dependency);
+      const late = await this.#reach(dependency);
       if (late !== null) throw this.#runner.toError(late, dependency);
     }
   }

@@ -1,4 +1,5 @@
 /** Sends control requests (see protocol/controls.ts) to nodes, over the same kind of connection that clients use. */
+import { clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
@@ -25,6 +26,8 @@ interface ControlOptions {
 export const isControlClient = (client: ClientId): boolean => client.startsWith('harness');
 
 export class Control {
+  /** Why each node failed its last readiness check. */
+  readonly unready: Map<NodeId, string> = new Map();
   readonly #world: World;
   readonly #connection: ClientConnection;
   readonly #pending = new Map<
@@ -77,7 +80,11 @@ export class Control {
   /** Resolves if a service node is ready to serve after its first start, and rejects otherwise. */
   async ready(node: NodeId): Promise<void> {
     const waited = this.#world.now() - (this.#firstReadyAt ??= this.#world.now());
-    await this.#request(node, { type: 'harness/ready' }, Math.ceil(inMilliseconds(retryTimeout(waited))));
+    await this.#request(node, { type: 'harness/ready' }, Math.ceil(inMilliseconds(retryTimeout(waited)))).catch((error: unknown) => {
+      this.unready.set(node, clauseOf(error));
+      throw error;
+    });
+    this.unready.delete(node);
   }
 
   /** Runs the setup function of a service, which prepares the store for its clients. */

@@ -61,6 +61,7 @@ async function start(inspect: () => Promise<{ role: string }>): Promise<readonly
         steps.push(`ready ${node}`);
       },
       control: {
+        unready: new Map(),
         async setUp(node) {
           steps.push(`setup ${node}`);
           finishSetUp?.();

@@ -6,6 +6,7 @@ import { HarnessError, UsageError, clauseOf, messageOf } from '../../core/errors
 import type { NodeId } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Duration, inMilliseconds, inSeconds, milliseconds, seconds } from '../../core/time.ts';
+import { waitingFor } from '../../core/waits.ts';
 import type { AddressMap, ConnectionContext, ServiceNode } from '../../protocol/service.ts';
 import type { ServiceSystem } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
@@ -53,7 +54,7 @@ export interface ServiceStart {
   readonly nodes: readonly NodeId[];
   /** The nodes that start first, one at a time, before all other nodes. */
   readonly first: readonly string[];
-  readonly control: Pick<Control, 'setUp' | 'inspect'>;
+  readonly control: Pick<Control, 'setUp' | 'inspect' | 'unready'>;
   readonly world: Pick<World, 'now' | 'after' | 'timing'>;
   /** Starts a node, and resolves when it is ready. */
   readonly startNode: (node: NodeId) => Promise<void>;
@@ -66,8 +67,12 @@ export interface ServiceStart {
 
 /** Starts the nodes, runs the setup once they are ready, and then waits until each of them reports its status. */
 export async function startService(start: ServiceStart, signal: AbortSignal): Promise<void> {
-  const { system, nodes, first, startNode, world } = start;
+  const { system, nodes, first, control, world } = start;
   const startedAt = world.now();
+  const startNode = async (node: NodeId): Promise<void> => {
+    using _ = waitingFor(() => describeWait(system, node, 'to become ready', control.unready.get(node)));
+    await start.startNode(node);
+  };
   for (const node of first as readonly NodeId[]) {
     if (!nodes.includes(node)) throw unknownName('node in startFirst', node, nodes);
     await startNode(node);
@@ -80,8 +85,23 @@ export async function startService(start: ServiceStart, signal: AbortSignal): Pr
   if (system.inspectsAfterSetUp === true) for (const node of nodes) await awaitStatus(start, node, signal);
 }
 
+const maxReasonLength = 160;
+
+/** Returns null until the node has failed a check. Before that, it may be waiting for a dependency. */
+function describeWait(
+  { project }: ServiceSystem,
+  node: NodeId,
+  goal: string,
+  why: string | null = null,
+): string | null {
+  const service = project?.services.find((one) => one.node === node);
+  const title = service === undefined ? node : `${node} (${service.name})`;
+  return why && `${title} ${goal}: ${why.replace(/\n.*/s, '').slice(0, maxReasonLength)}`;
+}
+
 async function setUp({ system, control, hasFailed }: ServiceStart, node: NodeId | undefined): Promise<void> {
   if (system.setUp === undefined || node === undefined || hasFailed?.() === true) return;
+  using _ = waitingFor("the store's setup function");
   try {
     await control.setUp(node, Math.max(minSetUpTimeoutMs, inMilliseconds(startTimeoutOf(system))));
   } catch (error) {
@@ -93,9 +113,11 @@ async function awaitStatus(start: ServiceStart, node: NodeId, signal: AbortSigna
   const { system, control, world } = start;
   const within = startTimeoutOf(system);
   const deadline = world.now() + within;
+  let why: string | null = null;
+  using _ = waitingFor(() => describeWait(system, node, 'to report its status', why));
   while (start.hasFailed?.() !== true) {
     signal.throwIfAborted();
-    const why = await control.inspect(node).then(() => null, clauseOf);
+    why = await control.inspect(node).then(() => null, clauseOf);
     if (why === null) return;
     if (world.now() >= deadline)
       throw new SetupError(node, `${node} reported no status within ${inSeconds(within)} s of the setup: ${why}.`);

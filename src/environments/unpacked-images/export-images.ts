@@ -4,6 +4,7 @@ import { type Readable, addAbortSignal } from 'node:stream';
 import type Docker from 'dockerode';
 import { UnsupportedError, UsageError, clauseOf } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
+import { waitingFor } from '../../core/waits.ts';
 import { projectImages } from '../docker/compose/images.ts';
 import { type Engine, probeEngine } from '../docker/engine.ts';
 import type { BuildOptions } from '../docker/images/build.ts';
@@ -46,6 +47,7 @@ async function exportImage(engine: Engine, name: string, { progress, signal }: B
   const digest = id.replace(/^sha256:|[^\da-f]/g, '');
   const root = await cacheImage(digest, async (folder) => {
     progress(`unpacking the image ${name}`);
+    using _ = waitingFor(`the image ${name} to be unpacked`);
     await exportFiles(engine, id, folder, signal);
   }).catch((error: unknown) => {
     if (error instanceof MachineError) throw error;

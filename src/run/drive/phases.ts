@@ -17,6 +17,21 @@ export interface Progress {
   readonly left: number;
 }
 
+const awaited: { readonly [phase in Phase]: string } = {
+  setup: 'the cluster to become stable',
+  main: 'the main phase to end',
+  liveness: 'the healthy nodes to serve',
+  heal: 'the faults to heal',
+  quiesce: 'the cluster to recover',
+  final: 'the final reads',
+  converge: 'the replicas to agree',
+  end: 'the nodes to stop',
+};
+
+/** Returns a phrase that follows "waiting for". */
+export const describeProgress = ({ phase, left, counts: { ok, fail, info } }: Progress): string =>
+  `${awaited[phase]} (${phase === 'main' ? `${Math.ceil(left)} s left; ` : ''}${ok} ok, ${fail} fail, ${info} info)`;
+
 export const tick: Duration = milliseconds(100);
 /** The tick interval during setup. It is shorter than in other phases, because the user is waiting. */
 const setupTick = milliseconds(20);

@@ -8,6 +8,7 @@ import type Docker from 'dockerode';
 import { UsageError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { inMilliseconds } from '../../../core/time.ts';
+import { waitingFor } from '../../../core/waits.ts';
 import { type ComposeProject, type ComposeService, isJob } from '../../../protocol/compose-project.ts';
 import type { ServicePorts } from '../../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
@@ -125,6 +126,7 @@ export class ComposeContainers implements NodeContainers {
 
   async #createAll(pending: ReadonlyMap<NodeId, Promise<Sidecar>>): Promise<void> {
     const { parts, run, janitor } = this.#context;
+    using _ = waitingFor('the containers to be created');
     const mounts = await createMounts(this.#context, this.#project);
     const sidecars = new Map<NodeId, string>();
     for (const [node, sidecar] of pending) sidecars.set(node, (await sidecar).id);

@@ -2,6 +2,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../../core/errors.ts';
+import { waitingFor } from '../../../core/waits.ts';
 import type { ComposeProject } from '../../../protocol/compose-project.ts';
 import type { Engine } from '../engine.ts';
 import { type BuildOptions, hashImage } from '../images/build.ts';
@@ -50,6 +51,7 @@ async function provideImages(
     if (build !== undefined) {
       const dockerfile = await replaceBaseImages(model, build, provide);
       progress(`building the image of ${name}`);
+      using _ = waitingFor(`the image of ${name} to be built`);
       await withBuildSettings(build, dockerfile, (settings) =>
         run('build', `The image of ${name} could not be built`, { build: settings }),
       );
@@ -57,6 +59,7 @@ async function provideImages(
       if (pull === 'never' || own['pull_policy'] === 'never')
         throw new UsageError(`The engine has no image ${image} for ${name}. ${pullAdvice(engine, image, pull)}`);
       progress(`pulling ${image}`);
+      using _ = waitingFor(`${image} to be pulled`);
       await run('pull', `The image of ${name} could not be pulled`);
     }
     return image;

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { stripVTControlCharacters } from 'node:util';
 import type Docker from 'dockerode';
 import { UsageError } from '../../../core/errors.ts';
+import { waitingFor } from '../../../core/waits.ts';
 import { engineMessage } from '../engine-failure.ts';
 import type { PullPolicy } from './pull-policy.ts';
 import { type Recipe, buildContext, imageLabels, imageName } from './recipe.ts';
@@ -57,6 +58,7 @@ export async function ensureImage(docker: Docker, recipe: Recipe, buildOptions: 
 async function build(docker: Docker, recipe: Recipe, name: string, { progress, signal }: BuildOptions): Promise<void> {
   const startedAt = performance.now();
   progress(`building ${name} from ${recipe.origin}`);
+  using _ = waitingFor(`${name} to be built`);
   const limited = AbortSignal.any([signal, AbortSignal.timeout(buildTimeoutMs)]);
   const stream = await docker.buildImage(await buildContext(recipe), {
     t: name,

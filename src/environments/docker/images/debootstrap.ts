@@ -6,6 +6,7 @@ import { systemFolder, temporaryFolder } from '../leftovers.ts';
 import { type BuildOptions, hashImage } from './build.ts';
 import { findProgram } from './host-programs.ts';
 import { imageLabel } from './recipe.ts';
+import { waitingFor } from '../../../core/waits.ts';
 
 const suite = 'bookworm';
 /** The packages that the images need, and the libraries that Node loads. */
@@ -34,6 +35,7 @@ export async function ensureDebian(
   try {
     const included = packages.length === 0 ? nodePackages : packages;
     progress(`running debootstrap for Debian ${suite} with ${included.join(', ')}; this takes a minute or two`);
+    using _ = waitingFor('debootstrap to finish');
     const options = ['--variant=minbase', `--include=${included.join(',')}`, suite, systemFolder(folder)];
     await execa(program, options, { timeout: timeoutMs, cancelSignal: signal, all: true });
     await importFolder(engine, systemFolder(folder), name, signal);

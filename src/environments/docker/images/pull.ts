@@ -4,6 +4,7 @@ import { runEngineCommand } from '../engine-command.ts';
 import type { Engine } from '../engine.ts';
 import { type BuildOptions, followProgress, hashImage } from './build.ts';
 import type { PullPolicy } from './pull-policy.ts';
+import { waitingFor } from '../../../core/waits.ts';
 
 /** The timeout for a whole pull. The engine gives up much sooner if the registry is unreachable. */
 const timeoutMs = 20 * 60_000;
@@ -20,6 +21,7 @@ export async function ensurePulled(engine: Engine, reference: string, options: B
   const failed = failures.get(engine) ?? new Map<string, unknown>();
   if (failed.has(reference)) throw failed.get(reference);
   options.progress(`pulling ${reference}`);
+  using _ = waitingFor(`${reference} to be pulled`);
   const timeout = AbortSignal.timeout(timeoutMs);
   await pull(engine, reference, AbortSignal.any([options.signal, timeout])).catch((cause: unknown) => {
     options.signal.throwIfAborted();

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError } from '../../../core/errors.ts';
+import { waitingFor } from '../../../core/waits.ts';
 import { runEngineCommand } from '../engine-command.ts';
 import type { Engine } from '../engine.ts';
 import { type BuildOptions, ensureImage } from './build.ts';
@@ -65,6 +66,7 @@ async function buildFolder(engine: Engine, folder: string, { progress, signal }:
     throw new UsageError(`The field build must name a folder with a Dockerfile, but there is none in ${folder}.`);
   const name = builtImageName(folder);
   progress(`building the Dockerfile in ${folder}`);
+  using _ = waitingFor(`the Dockerfile in ${folder} to be built`);
   await runEngineCommand({
     words: [engine.facts.product.toLowerCase(), 'build', '--tag', name, '--label', `${imageLabel}=store`, folder],
     failure: `The Dockerfile in ${folder} could not be built`,

@@ -1,0 +1,57 @@
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { waitingFor } from '../core/waits.ts';
+import { breakSilence, reportWaits } from './silence.ts';
+
+let lines: string[];
+let reporter: Disposable;
+const pass = (seconds: number): void => void vi.advanceTimersByTime(seconds * 1000);
+
+function wait(...args: Parameters<typeof waitingFor>): void {
+  const registered = waitingFor(...args);
+  onTestFinished(() => registered[Symbol.dispose]());
+}
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  breakSilence();
+  lines = [];
+  reporter = reportWaits((text) => lines.push(text));
+});
+
+afterEach(() => {
+  reporter[Symbol.dispose]();
+  vi.useRealTimers();
+});
+
+test('short waits print nothing, even after a long silence', () => {
+  pass(60);
+  for (let count = 0; count < 5; count++) {
+    using _ = waitingFor('the nodes to start', 'start');
+    pass(9);
+  }
+  expect(lines).toEqual([]);
+});
+
+test('a long start names its most specific waits every 10 s', () => {
+  wait('the nodes to start', 'start');
+  let why: string | null = null;
+  wait(() => why && `n1 to become ready: ${why}`);
+  pass(11);
+  why = 'connection refused';
+  wait('init to finish');
+  pass(10);
+  expect(lines).toEqual([
+    'After 10 s, still waiting for the nodes to start',
+    'After 20 s, still waiting for n1 to become ready: connection refused\n  and for init to finish',
+  ]);
+});
+
+test('a phase is named only after 30 s without other output', () => {
+  wait('the final reads', 'run');
+  pass(25);
+  breakSilence();
+  pass(29);
+  expect(lines).toEqual([]);
+  pass(1);
+  expect(lines).toEqual(['After 54 s, still waiting for the final reads']);
+});

@@ -1,0 +1,36 @@
+/** Says what a command is waiting for whenever it has printed nothing for a while. */
+import { type Wait, listWaits } from '../core/waits.ts';
+
+/** The silence after which a wait is reported, in seconds. The phases of a run are routine, so they get more. */
+const maxSilence = (stage: Wait['stage']): number => (stage === 'run' ? 30 : 10);
+
+const maxShown = 3;
+
+let printedAt = 0;
+
+/** Must be called for all output of a command. */
+export function breakSilence(): void {
+  printedAt = performance.now();
+}
+
+/** Watches the waits of this thread until the result is disposed. */
+export function reportWaits(note: (text: string) => void): Disposable {
+  const firstSeen = new WeakMap<Wait, number>();
+  const timer = setInterval(() => {
+    const now = performance.now();
+    const secondsOf = (wait: Wait): number => (now - (firstSeen.get(wait) ?? now)) / 1000;
+    const waits = listWaits();
+    for (const wait of waits) if (!firstSeen.has(wait)) firstSeen.set(wait, now);
+    const silence = (now - printedAt) / 1000;
+    const due = waits.find((wait) => Math.min(silence, secondsOf(wait)) >= maxSilence(wait.stage));
+    if (due === undefined) return;
+    const details = waits.flatMap(({ describe, stage }) => (stage === undefined ? (describe() ?? []) : []));
+    const texts = [...new Set(details.length > 0 ? details : waits.flatMap(({ describe }) => describe() ?? []))];
+    if (texts.length === 0) return;
+    const more = texts.length > maxShown ? [`${texts.length - maxShown} more`] : [];
+    const list = [...texts.slice(0, maxShown), ...more].join('\n  and for ');
+    note(`After ${Math.round(secondsOf(due))} s, still waiting for ${list}`);
+    breakSilence();
+  }, 1000).unref();
+  return { [Symbol.dispose]: () => clearInterval(timer) };
+}
