@@ -24,6 +24,7 @@ import {
   faultName,
   claimStatus,
   formatVersion,
+  serviceNamer,
 } from './wording.ts';
 
 export const consoleReport: Reporter = {
@@ -45,7 +46,8 @@ export function summaryText(
   { folder, colour, verbose = false }: Pick<ReportFiles, 'folder' | 'colour' | 'verbose'>,
 ): string {
   const paint: Paint = (tone, text) => (colour ? styleText(styles[tone], text, { validateStream: false }) : text);
-  const format = (rows: readonly Row[]): string[] => rows.flatMap(([name, lines]) => block(name, lines, paint));
+  const format = (rows: readonly Row[], named = serviceNamer(run)): string[] =>
+    rows.flatMap(([name, lines]) => block(name, verbatimRows.has(name) ? lines : lines.map(named), paint));
   const [tone, mark] = marks[getVerdict(run)];
   const headline = `${paint(tone, mark)} ${paint('strong', sanitize(run.outcome.headline))}`;
   const report: Row = ['report', folder === null ? [] : [`${sanitize(folder)}/index.html`]];
@@ -70,6 +72,8 @@ export function summaryText(
 }
 
 const maxVerboseReasons = 12;
+
+const verbatimRows: ReadonlySet<string> = new Set(['output', 'errors', 'report', 'repeat']);
 
 /** With the verdict, the two links and the command's own lines, a failure takes at most ten lines. */
 function failureRows(run: RunReport): readonly Row[] {

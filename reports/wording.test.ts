@@ -13,6 +13,7 @@ import {
   tally,
   faultName,
   claimStatus,
+  serviceNamer,
 } from './wording.ts';
 import { valid } from './testing/runs.ts';
 
@@ -203,4 +204,12 @@ test('a model is claimed by the system, or required by the user', () => {
     'required by --claim',
     'not required',
   ]);
+});
+
+test('the first mention of a node gets its service, but a path or a value does not', () => {
+  const named = serviceNamer({ services: { n1: 'db-a', n2: 'db-b', n3: 'db-c' } });
+
+  expect(
+    ['See nodes/n1/node.log, "n1" and kill:n2.', 'n1, n10 and n3 (db-c) failed at n2.', 'n1 n3'].map(named),
+  ).toEqual(['See nodes/n1/node.log, "n1" and kill:n2.', 'n1 (db-a), n10 and n3 (db-c) failed at n2 (db-b).', 'n1 n3']);
 });

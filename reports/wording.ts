@@ -26,6 +26,22 @@ export function testedLines(rows: readonly Pick<RunSummary, 'system' | 'version'
   return texts.length === 0 ? [] : [`Tested: ${texts.join('; ')}`];
 }
 
+/**
+ * Returns a function that adds the Compose service to the first mention of each node, as in `n1 (db-a)`. Later texts
+ * of the same function do not repeat it.
+ */
+export function serviceNamer({ services = {} }: Pick<RunReport, 'services'>): (text: string) => string {
+  const unnamed = new Map(Object.entries(services));
+  return (text) =>
+    text.replaceAll(/(?<![\w/:.="-])(n\d+)(?![\w/-]|\.\w)( \([^)]*\))?/g, (whole, node: string, remark = '') => {
+      const service = unnamed.get(node);
+      unnamed.delete(node);
+      return service === undefined || remark === ` (${service})`
+        ? whole
+        : `${node} (${clip(printable(service), 40)})${remark}`;
+    });
+}
+
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
 /** Formats an ISO 8601 UTC timestamp as `20 Nov 2026, 13:45 UTC`. Other text is only made printable. */

@@ -4,14 +4,15 @@ import { formatDuration } from '../../src/core/time-format.ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
 import { startsFinalPhase } from '../operations/run-operations.ts';
-import { tally } from '../wording.ts';
+import { tally, serviceNamer } from '../wording.ts';
 import { fold } from './fold.ts';
 import { faultClass, mark, meter } from './marks.ts';
 import { type Content, type Markup, html } from './markup.ts';
 
 const maxRows = 100;
 
-export function faultsFold({ faults: all }: RunReport, history: readonly HistoryEvent[]): Content {
+export function faultsFold(run: RunReport, history: readonly HistoryEvent[]): Content {
+  const all = run.faults;
   if (all.length === 0) return null;
   const lastWriteAt = findLastWriteTime(history);
   const rows = all.slice(0, maxRows);
@@ -27,7 +28,7 @@ export function faultsFold({ faults: all }: RunReport, history: readonly History
       </tr>
     </thead>
     <tbody>
-      ${rows.map((fault) => row(fault, lastWriteAt))}
+      ${rows.map((fault) => row(fault, lastWriteAt, run))}
     </tbody>
   </table>`;
   return fold('Faults', summarize(all), [
@@ -67,7 +68,7 @@ function findLastWriteTime(history: readonly HistoryEvent[]): number {
   return time;
 }
 
-function row(fault: FaultReport, lastWriteAt: number): Markup {
+function row(fault: FaultReport, lastWriteAt: number, run: RunReport): Markup {
   const { nemesis, variant, kind, targets, label = targets, begunAt, endedAt, proof, healed, ...counts } = fault;
   const wasWriteAttempted = endedAt !== null && endedAt < lastWriteAt;
   return html`<tr>
@@ -75,7 +76,7 @@ function row(fault: FaultReport, lastWriteAt: number): Markup {
       <span class="fault"><span class="swatch ${faultClass(kind)}" aria-hidden="true"></span>${nemesis}</span
       >${variant !== '' && html`<div class="sub">${variant}</div>`}
     </td>
-    <td data-label="Targets"><span class="mono">${label}</span></td>
+    <td data-label="Targets"><span class="mono">${serviceNamer(run)(label)}</span></td>
     <td data-label="When">${interval(begunAt, endedAt)}</td>
     <td data-label="Confirmation">${confirmation(proof)}</td>
     <td data-label="Healed">${confirmation(healed)}</td>

@@ -5,7 +5,7 @@ import type { RunReport } from '../../src/report/run-report.ts';
 import { describeFailure, findCause } from '../failure-summary.ts';
 import { findDivergence } from '../incidents.ts';
 import { type Judged, type Verdict, getReasons, getVerdict } from '../verdict.ts';
-import { clip } from '../wording.ts';
+import { clip, serviceNamer } from '../wording.ts';
 import { type Note, firstScreen } from './first-screen.ts';
 import { runContext } from './incidents/context.ts';
 import { findFirstViolation, incidentBody } from './incidents/section.ts';
@@ -38,14 +38,14 @@ export const verdictLabel = (run: Judged): string => verdictLabels[getVerdict(ru
 
 export function verdictSection(run: RunReport, history: readonly HistoryEvent[]): Markup {
   const [tone, { headline }] = [verdictTone(run), run.outcome];
-  const incident = findFirstViolation(run);
+  const [incident, named] = [findFirstViolation(run), serviceNamer(run)];
   if (incident !== undefined) {
     const evidence = incidentBody(incident, run, history, true);
     return firstScreen({
       tone,
       headline,
-      sentence: describeFailure(incident),
-      notes: listNotes(incident, run),
+      sentence: named(describeFailure(incident)),
+      notes: listNotes(incident, run).map(({ label, text }) => ({ label, text: named(text) })),
       evidence,
     });
   }
@@ -55,7 +55,7 @@ export function verdictSection(run: RunReport, history: readonly HistoryEvent[])
     <h1 id="headline">${headline}</h1>
     ${getReasons(run)
       .slice(0, maxReasons)
-      .map((reason) => html`<p class="lede">${reason}</p>`)}
+      .map((reason) => html`<p class="lede">${named(reason)}</p>`)}
     ${divergence !== undefined && html`<p class="lede" data-divergence>${divergence.sentence} No enforced claim requires the replicas to agree.</p>`}
     ${runContext(run)}
   </section>`;

@@ -8,7 +8,7 @@ import type { RunSummary, ShrunkSummary } from '../../src/report/run-summary.ts'
 import { groupSuffix } from '../groups.ts';
 import { endedBefore, getIncidents, getIncidentFaults, incidentTime, isNeeded } from '../incidents.ts';
 import { getReasons, getVerdict } from '../verdict.ts';
-import { faultName } from '../wording.ts';
+import { faultName, serviceNamer } from '../wording.ts';
 import { parseIdentity } from './older-identity.ts';
 
 /**
@@ -25,6 +25,7 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
   const { plan, outcome, durations, startedAt } = run;
   const incidents = outcome.exitCode === 1 ? getIncidents(run).filter(({ promised }) => promised) : [];
   const [first] = incidents;
+  const sentence = first?.sentence ?? describeOutcome(run);
   return {
     ...identifyReport(run),
     ...(run.versions.store === undefined ? {} : { version: run.versions.store }),
@@ -36,7 +37,7 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
     kind: outcome.kind,
     exitCode: getVerdict(run) === 'valid' ? outcome.exitCode : rowExitCode(outcome, plan.bug),
     brief: first === undefined ? labelOutcome(run) : labelIncident(first),
-    sentence: first?.sentence ?? describeOutcome(run),
+    sentence: sentence && serviceNamer(run)(sentence),
     ...(first?.cause === undefined ? {} : { cause: first.cause }),
     failures: first === undefined ? 0 : incidents.reduce((sum, { keyCount }) => sum + Math.max(1, keyCount), 0),
     during: first === undefined ? null : describeCircumstances(first, run),

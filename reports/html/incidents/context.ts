@@ -16,7 +16,7 @@ import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
 import { describeClockError, formatOffsets } from '../../clock-error.ts';
 import { groupName, lostWriteLines, groupSuffix } from '../../groups.ts';
 import { endedBefore, getIncidentFaults, incidentTime, isNeeded } from '../../incidents.ts';
-import { formatOperation, clip, tally, faultName } from '../../wording.ts';
+import { formatOperation, clip, tally, faultName, serviceNamer } from '../../wording.ts';
 import { faultClass } from '../marks.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 
@@ -31,7 +31,7 @@ export function incidentContext(incident: Incident, run: RunReport, hint: string
   return contextList(
     html`<dt>${nodesTitle(incident)}</dt>
       <dd>
-        ${formatNodes(nodes.length > 0 ? nodes : run.plan.nodes)}${group !== undefined && ` in ${groupName(group)}`}<small
+        ${formatNodes(nodes.length > 0 ? nodes : run.plan.nodes, run)}${group !== undefined && ` in ${groupName(group)}`}<small
           >${formatIncidentTime(incident)}</small
         >
       </dd>
@@ -113,7 +113,7 @@ export function runContext(run: RunReport): Markup {
   return contextList(
     html`<dt>Nodes</dt>
       <dd>
-        ${formatNodes(plan.nodes)}<small
+        ${formatNodes(plan.nodes, run)}<small
           >${pluralize(run.counts.operations, 'operation')}, environment ${plan.environment}</small
         >
       </dd>`,
@@ -184,10 +184,11 @@ function clockContext({ clockError }: RunReport, offsets: Incident['clockOffsets
   </div>`;
 }
 
-export function formatNodes(nodes: readonly string[]): Content {
+/** With `run`, the names include the Compose services. */
+export function formatNodes(nodes: readonly string[], run: Pick<RunReport, 'services'> = {}): Content {
   const left = nodes.length - limits.nodes;
   const names = nodes.slice(0, limits.nodes).map((node) => clip(printable(node), 40));
-  return `${names.join(' ')}${left > 0 ? ` and ${left} more` : ''}`;
+  return `${serviceNamer(run)(names.join(' '))}${left > 0 ? ` and ${left} more` : ''}`;
 }
 
 const faultLabel = (fault: FaultReport): Markup =>

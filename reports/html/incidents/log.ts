@@ -7,7 +7,7 @@ import type { Incident, LogLine } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { getIncidentFaults } from '../../incidents.ts';
 import { type LogEntry, mergeLog } from '../../merged-log.ts';
-import { clip } from '../../wording.ts';
+import { clip, serviceNamer } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { fold } from '../fold.ts';
 import { faultClass } from '../marks.ts';
@@ -90,7 +90,7 @@ function filterControls(log: readonly LogLine[]): Markup {
  * Renders a note on the log text that the page omits, since the filter cannot find that text. The note links to the
  * full log files.
  */
-function omissions(log: readonly ShownLine[], leftOut: number, { files, plan }: RunReport): Markup {
+function omissions(log: readonly ShownLine[], leftOut: number, { files, plan, services = {} }: RunReport): Markup {
   const truncated = log.filter(({ isTruncated }) => isTruncated).length;
   const omitted = [
     ...(leftOut > 0 ? [`${pluralize(leftOut, 'more line')} of this period`] : []),
@@ -99,7 +99,7 @@ function omissions(log: readonly ShownLine[], leftOut: number, { files, plan }: 
   const links = plan.nodes.flatMap((node) => {
     const path = `nodes/${node}/node.log`;
     return /^[\w-]+$/.test(node) && files.some((file) => file.path === path)
-      ? html` <a href="${path}">${node}</a>`
+      ? html` <a href="${path}">${serviceNamer({ services })(node)}</a>`
       : [];
   });
   return html`<p class="left-out">

@@ -14,7 +14,7 @@ import { formatTime } from '../../../src/core/time-format.ts';
 import type { Incident, RoleChange, Interval, Evidence } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
 import { getIncidentFaults } from '../../incidents.ts';
-import { clip, faultName, formatValue, formatKey } from '../../wording.ts';
+import { clip, faultName, formatValue, formatKey, serviceNamer } from '../../wording.ts';
 import { faultClass } from '../marks.ts';
 import { formatRole } from './context.ts';
 import type { FaultBand, Item, Lane } from './scene.ts';
@@ -50,6 +50,7 @@ export const nodeLanes = (incident: Incident, run: RunReport, drawn: Interval): 
   drawnNodes(incident, run, drawn).map((node) => ({
     kind: 'node',
     name: laneName(node),
+    ...(run.services === undefined ? {} : { title: serviceNamer(run)(laneName(node)) }),
     offending:
       incident.nodes.length < run.plan.nodes.length && incident.nodes.includes(node) && isShown(incident, node),
     subtitle: '',

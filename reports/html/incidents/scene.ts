@@ -23,6 +23,8 @@ export interface Lane {
   /** Node lanes are drawn with less height than operation lanes. */
   readonly kind: 'operations' | 'node';
   readonly name: string;
+  /** Drawn in place of the name. Set for the node of a Compose service. */
+  readonly title?: string;
   /** Whether this is the lane of an offending node. */
   readonly offending: boolean;
   readonly subtitle: string;

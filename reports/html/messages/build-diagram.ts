@@ -12,7 +12,7 @@ import {
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { formatOffset } from '../../clock-error.ts';
 import { getIncidents } from '../../incidents.ts';
-import { clip } from '../../wording.ts';
+import { clip, serviceNamer } from '../../wording.ts';
 import { laneName } from '../incidents/node-lanes.ts';
 import { type Detail, type Diagram, type DiagramLane, type DiagramMessage, details, logTime } from './diagram.ts';
 import { findRepeatedSegments, findRepeats } from './repeats.ts';
@@ -179,7 +179,7 @@ function matchOperations(
 
 /** Gives each node a lane. Clients get their own lanes while there is room, starting with the clients in the story. */
 function chooseLanes(
-  { plan, shrunk, byzantine = [] }: RunReport,
+  { plan, shrunk, byzantine = [], services = {} }: RunReport,
   { messages, story }: MessageTrace,
   inStory: readonly Operation[],
   incident: Incident | undefined,
@@ -207,7 +207,7 @@ function chooseLanes(
   const lanes = actors.map((actor): DiagramLane => {
     const offset = offsets?.find(({ node, by }) => node === actor && by !== 0);
     return {
-      name: actorName(actor, plan.nodes),
+      name: serviceNamer({ services })(actorName(actor, plan.nodes)),
       isNode: plan.nodes.includes(actor),
       isOffending: offenders.includes(actor),
       ...(byzantine.includes(actor) ? { isByzantine: true } : {}),

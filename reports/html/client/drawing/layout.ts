@@ -63,7 +63,9 @@ export function layOut(scene: Scene, width: number, measure: Measure, maxWords: 
   const occupied = new Occupied();
   const labels = new Labels(occupied, measure, maxWords);
   const edge = narrow ? 10 : 28;
-  const names = scene.lanes.map(({ name, subtitle }) => Math.max(measure(name, 'name'), measure(subtitle, 'more')));
+  const names = scene.lanes.map(({ name, title = name, subtitle }) =>
+    Math.max(measure(title, 'name'), measure(subtitle, 'more')),
+  );
   const left = Math.min(width * 0.34, edge + Math.max(0, ...names) + (narrow ? 8 : 24));
   const right = width - (narrow ? 6 : 16);
   const items = scene.lanes.flatMap((lane) => lane.items);
@@ -89,8 +91,8 @@ export function layOut(scene: Scene, width: number, measure: Measure, maxWords: 
       if (looks.includes(bar.item.look)) placeLabel(bar, labels, plot);
   };
   for (const placed of lanes) {
-    const { name, offending, subtitle } = placed.lane;
-    labels.place(name, 'name', offending ? 'offending' : '', laneSpot(placed, subtitle === '' ? 4.5 : -3));
+    const { name, title = name, offending, subtitle } = placed.lane;
+    labels.place(title, 'name', offending ? 'offending' : '', laneSpot(placed, subtitle === '' ? 4.5 : -3));
   }
   label('impossible');
   label('operation');
