@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError, ignoreErrors, isUsageError, messageOf } from '../../../../core/errors.ts';
 import { inSeconds } from '../../../../core/time.ts';
+import { waitingFor } from '../../../../core/waits.ts';
 import type { ComposeProject } from '../../../../protocol/compose-project.ts';
 import { formatEntry } from '../../../../protocol/service-entries.ts';
 import type { ServiceSystem } from '../../../../protocol/system.ts';
@@ -18,7 +19,6 @@ import { decide } from './decide.ts';
 import { Prober } from './prober.ts';
 
 const roundIntervalMs = 300;
-const progressIntervalMs = 10_000;
 
 /** @throws UsageError if the project does not start, or if its nodes are unclear. */
 export async function discover(request: DiscoveryRequest, parts: DockerParts, signal: AbortSignal): Promise<Discovery> {
@@ -29,12 +29,9 @@ export async function discover(request: DiscoveryRequest, parts: DockerParts, si
   const platform = new ContainerPlatform({ system, options, nodes, bug: null, seed: 0, directory: null }, parts);
   const stopped = new AbortController();
   const ended = AbortSignal.any([signal, stopped.signal]);
-  const startedAt = performance.now();
   setMaxListeners(0, ended);
-  let status = 'the containers are being created';
-  const report = (): void =>
-    parts.progress(`Still finding the nodes after ${Math.round((performance.now() - startedAt) / 1000)} s: ${status}.`);
-  const timer = setInterval(report, progressIntervalMs);
+  let status: string | null = null;
+  using _ = waitingFor(() => (status === null ? 'the project to start' : `the nodes to be found: ${status}`));
   let restoreProxy: (() => void) | undefined;
   try {
     await platform.prepare(signal);
@@ -57,7 +54,6 @@ export async function discover(request: DiscoveryRequest, parts: DockerParts, si
     if (isSaved) parts.progress(where);
     throw signal.aborted ? signal.reason : error;
   } finally {
-    clearInterval(timer);
     stopped.abort();
     restoreProxy?.();
     for (const step of platform.cleanupSteps)
