@@ -3,8 +3,10 @@ import { posix, resolve } from 'node:path';
 import { UsageError, isUsageError, messageOf } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
+import { addSecrets } from '../core/secrets.ts';
 import { seconds } from '../core/time.ts';
 import type { ComposeProject } from '../protocol/compose-project.ts';
+import { listSecrets } from '../protocol/compose-project.ts';
 import type { ConnectionContext, Endpoint, ServiceLaunch, LaunchContext } from '../protocol/service.ts';
 import { type Claim, type ServiceSystem, type Violation, isQueueModel, plainClaim } from '../protocol/system.ts';
 import { clientScope } from './address-translation.ts';
@@ -381,12 +383,17 @@ function serviceSettings({ project }: ComposeFields, service: string | undefined
 }
 
 function toStoreAddress(
-  store: Pick<StoreDefinition, 'name' | 'roles' | 'claim' | 'promise' | 'isolation'> & ComposeFields,
+  store: Pick<StoreDefinition, 'name' | 'roles' | 'options' | 'claim' | 'promise' | 'isolation'> & ComposeFields,
   endpoint: Endpoint,
   { node, nodes, options, run, log, addresses }: ConnectionContext,
 ): StoreAddress {
   const { role, service } = locateNode(store, node);
   const { values, claim } = options;
+  // The clients of a simulated store run in a process that has not planned the run.
+  const secrets = normalizeOptions(store.options).flatMap(({ name, secret }) =>
+    secret === true ? String(values[name] ?? '') : [],
+  );
+  addSecrets([...secrets, ...listSecrets(store.project)]);
   const located =
     nodes && withRoles(store, nodes).map((one) => ({ ...withUrl(one), ...serviceSettings(store, one.service) }));
   return {

@@ -2,6 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { subscribe } from 'node:diagnostics_channel';
 import { messageOf } from '../core/errors.ts';
+import { redact } from '../core/secrets.ts';
 import type { Endpoint } from '../protocol/service.ts';
 
 /** Thrown by a client when the operation definitely did not take effect and never will. */
@@ -44,7 +45,14 @@ const listCauses = ({ cause }: Error): readonly unknown[] => (cause instanceof A
 /** Returns the message of an error followed by those of its causes, since `fetch failed` alone is not informative. */
 export function formatErrorChain(error: unknown): string {
   const causes = error instanceof Error && error.cause !== undefined ? listCauses(error).map(messageOf) : [];
-  return [...new Set([messageOf(error), ...causes])].join(': ');
+  return redact([...new Set([messageOf(error), ...causes])].join(': '));
+}
+
+/** Rethrows an error of a client without the secrets in its message. It keeps its class and its other fields. */
+export function rethrowRedacted(error: unknown): never {
+  const message = redact(messageOf(error));
+  if (message === messageOf(error)) throw error;
+  throw error instanceof Error ? Object.defineProperty(error, 'message', { value: message }) : new Error(message);
 }
 
 /**

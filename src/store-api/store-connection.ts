@@ -8,7 +8,14 @@ import { type RequestBody, type ResponseBody, errorBody } from '../protocol/wire
 import type { ConnectionScope } from './address-translation.ts';
 import { isolated } from './isolation.ts';
 import type { StoreAddress, StoreClient } from './definition.ts';
-import { httpFailure, countRequests, formatErrorChain, isDefiniteFailure, isRedirect } from './failures.ts';
+import {
+  httpFailure,
+  countRequests,
+  formatErrorChain,
+  isDefiniteFailure,
+  isRedirect,
+  rethrowRedacted,
+} from './failures.ts';
 
 /** For each client function, a handler that calls it and converts the result into a response. */
 const functions: {
@@ -168,7 +175,7 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Ser
     const client = await new Promise<C>((resolve, reject) => {
       const owner = (error: unknown): void => (connection === null ? reject(error) : connection.#lose(error));
       isolated(owner, () => scope(async () => await make(address))).then(resolve, reject);
-    });
+    }).catch(rethrowRedacted);
     return (connection = new StoreConnection(client, address, prefix, numbers, scope));
   }
 
@@ -207,7 +214,7 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Ser
       )
         .then(resolve, reject)
         .finally(() => this.#pendingRejects.delete(reject));
-    });
+    }).catch(rethrowRedacted);
   }
 
   /** Like `run`, but errors include `name`, the hook of the store definition that failed. */

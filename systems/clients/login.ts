@@ -1,5 +1,6 @@
 /** Finds the credentials for a node: in the options, in the variables of the Compose services, or in the defaults. */
 import { UsageError, messageOf } from '../../src/core/errors.ts';
+import { addSecrets } from '../../src/core/secrets.ts';
 import type { DescribedOption, ServiceSettings, StoreAddress } from '../../src/store-api/definition.ts';
 
 export interface Login {
@@ -68,6 +69,7 @@ function listLogins(method: Authentication<unknown>, address: StoreAddress): rea
   const found = [...(address.nodes ?? []), address].flatMap(({ environment = {}, command = [] }) =>
     method.find({ environment, command }),
   );
+  addSecrets(found.map(({ password }) => password));
   const logins = [...found, method.fallback].map((login) => {
     const field = (name: keyof Login): string | undefined =>
       String(address.options[name] ?? '') || login[name] || undefined;

@@ -8,10 +8,8 @@ import { type UsageError, isUsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
-import { addSecrets, redact } from '../../core/secrets.ts';
 import { inMilliseconds } from '../../core/time.ts';
 import type { Attempt } from '../../protocol/client.ts';
-import { listSecrets } from '../../protocol/compose-project.ts';
 import { codes } from '../../protocol/outcomes.ts';
 import {
   type ConnectionContext,
@@ -107,14 +105,13 @@ class ServiceChannel implements Channel {
       }
       isSent = true;
       const answer = await this.#answer(connection, body);
-      if (!this.#closed) receiver.reply(attempt, redactError(answer));
+      if (!this.#closed) receiver.reply(attempt, answer);
     } catch (error) {
-      if (isUsageError(error)) this.#ends.onUsageError(redactMessage(error));
+      if (isUsageError(error)) this.#ends.onUsageError(error);
       // A connection that has failed once is not used again.
       this.#drop(opened);
       const source = !isSent && body.type === 'harness/ready' ? 'the client function failed: ' : '';
-      if (!this.#closed)
-        receiver.undeliverable(attempt, isSent ? 'after' : 'before', source + redact(messageOf(error)));
+      if (!this.#closed) receiver.undeliverable(attempt, isSent ? 'after' : 'before', source + messageOf(error));
     } finally {
       pending.delete(request);
     }
@@ -142,19 +139,13 @@ class ServiceChannel implements Channel {
   async #connect(): Promise<ServiceConnection> {
     const { host, port } = requireTcp(this.#address(this.#ends.node));
     const connectTimeout = Math.max(maxCallTimeout, this.#system.failoverWithin ?? 0) / 1e6;
-    const place = this.#place();
-    // The clients of a simulated store run in a process that has not planned the run.
-    const secrets = this.#system.options.flatMap(({ name, secret }) =>
-      secret === true ? String(place.options.values[name] ?? '') : [],
-    );
-    addSecrets([...secrets, ...listSecrets(this.#system.project)]);
-    const dialled = this.#system.connect(host, port, place);
+    const dialled = this.#system.connect(host, port, this.#place());
     const connection = await withTimeout(connectTimeout, dialled);
     if (connection !== null) return connection;
     // If the connection still opens after the timeout, close it.
     dialled.then(
       (late) => late.close(),
-      (error: unknown) => isUsageError(error) && this.#ends.onUsageError(redactMessage(error)),
+      (error: unknown) => isUsageError(error) && this.#ends.onUsageError(error),
     );
     throw new Error(`connecting timed out after ${connectTimeout} ms`);
   }
@@ -217,11 +208,6 @@ class ServiceChannel implements Channel {
     return errorBody(codes.notSupported, `${this.#system.name} does not support ${body.type}`);
   }
 }
-
-const redactError = (body: ResponseBody): ResponseBody =>
-  typeof body['text'] === 'string' ? { ...body, text: redact(body['text']) } : body;
-
-const redactMessage = (error: UsageError): UsageError => Object.assign(error, { message: redact(error.message) });
 
 export function requireTcp(address: Address): Address & { readonly kind: 'tcp' } {
   if (address.kind === 'tcp') return address;
