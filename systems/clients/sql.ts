@@ -19,7 +19,7 @@ export function isolationLevel({ options: { level = 'auto' }, claims = [] }: Sto
   const isClaimed = (models: RegExp): boolean => claims.some((claim) => models.test(claim));
   if (isClaimed(/serializable|repeatable-read/)) return 'serializable';
   if (isClaimed(/snapshot|read-atomic/)) return 'repeatable read';
-  return isClaimed(/^read-(?:un)?committed$/) ? 'read committed' : 'serializable';
+  return isClaimed(/committed/) ? 'read committed' : 'serializable';
 }
 
 export interface Statements {

@@ -214,7 +214,10 @@ function findParts(request: PlanRequest, catalogue: Catalogue): Pick<Test, 'syst
   const system = find('system', request.system, catalogue.systems);
   const bug = request.bug === undefined ? null : findBug(system, request.bug);
   const preferred = isQueueModel(request.claim) ? 'queue' : (bug?.workload ?? system.workload);
-  const name = request.workload ?? preferred ?? defaultWorkload(system, catalogue.workloads);
+  const name =
+    request.workload ??
+    preferred ??
+    defaultWorkload(system, catalogue.workloads, system.kind === 'service' ? request.claim : undefined);
   const workload = find('workload', name, catalogue.workloads);
   return { system: systemFor(system, workload), bug, workload };
 }

@@ -33,6 +33,16 @@ it('the default workload uses a transaction data model that the store supports',
   );
 });
 
+it('the default workload can check a transactional claim', () => {
+  const append: Workload = {
+    ...workload('append', 'txn'),
+    decides: [{ model: 'serializable', dataModel: 'lists', operations: ['txn'] }],
+  };
+  const store = { name: 'mykv', operations: ['read', 'write', 'txn'] };
+  expect(defaultWorkload(store, { ...workloads, append }, 'serializable')).toBe('append');
+  expect(defaultWorkload(store, { ...workloads, append }, 'linearizable')).toBe('register');
+});
+
 it('lists the functions of each workload if none is supported', () => {
   expect(() => defaultWorkload({ name: 'mykv', operations: ['add'] }, workloads)).toThrow(
     'No workload can test mykv, which supports only add. Implement the functions of one of these workloads: register (read, write); set (add, elements).',

@@ -1,8 +1,9 @@
 /** Matches workloads against the operations that a system supports. */
+import { standardModelName } from 'knossos-ts';
 import { UsageError } from '../../core/errors.ts';
 import type { OptionValues, Workload } from '../../generators/workload.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
-import type { System } from '../../protocol/system.ts';
+import { type System, anyTransactionModels } from '../../protocol/system.ts';
 import type { Catalogue } from './catalogue.ts';
 import { workloadFallbacks } from './options.ts';
 
@@ -37,19 +38,25 @@ export const supportedBy = ({ operations, transactions }: Capabilities): readonl
 const transactionsOver = (types: readonly string[]): string => `txn over ${[...new Set(types)].join(' and ')}`;
 
 /**
- * Returns the first workload that the system supports. If there is none, throws a UsageError that lists what each
+ * Returns the first workload that the system supports, with transactions if `claim` is an isolation level. If there
+ * is none, throws a UsageError that lists what each
  * workload needs.
  */
 export function defaultWorkload(
   system: Pick<System, 'name' | 'operations' | 'transactions'>,
   workloads: Catalogue['workloads'],
+  claim: string = '',
 ): string {
   const needs = Object.entries(workloads).map(([name, workload]) => ({
     name,
     workload,
     values: workloadFallbacks(workload, system),
   }));
-  const first = needs.find(({ workload, values }) => unsupported(workload, system, values).length === 0);
+  const supported = needs.filter(({ workload, values }) => unsupported(workload, system, values).length === 0);
+  const isTransactional = anyTransactionModels.some((model) => standardModelName(model) === standardModelName(claim));
+  const first =
+    supported.find(({ workload, values }) => isTransactional && workload.functions(values).includes('txn')) ??
+    supported[0];
   if (first !== undefined) return first.name;
   const all = needs
     .map(({ name, workload, values }) => `${name} (${workload.functions(values).join(', ')})`)

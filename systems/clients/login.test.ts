@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import type { StoreAddress } from '../../src/store-api/definition.ts';
+import { authenticate, findFlag, fromVariables } from './login.ts';
+
+const node = { host: 'h', port: 1, url: 'http://h:1' };
+const address: StoreAddress = {
+  ...node,
+  node: 'n2',
+  options: { user: '', password: '' },
+  environment: { PASSWORD: 'old' },
+  nodes: [{ ...node, name: 'n1', client: '', peer: '', environment: { USER: 'app', PASSWORD: 'right' } }],
+};
+
+const connect = authenticate({
+  find: fromVariables([['USER', 'PASSWORD']]),
+  fallback: { user: 'root' },
+  open: async (login) => (login.password === 'right' ? login : await Promise.reject(new Error('denied'))),
+  isDenied: () => true,
+});
+
+test("a node may use another node's login, and options override it", async () => {
+  expect(await connect(address)).toEqual({ user: 'app', password: 'right' });
+  expect(await connect({ ...address, options: { user: 'me' } })).toEqual({ user: 'me', password: 'right' });
+  await expect(connect({ ...address, options: { password: 'wrong' } })).rejects.toThrow('--set password=');
+});
+
+test.each([
+  [['redis-server', '--requirepass', 'a b'], {}, 'a b'],
+  [['sh', '-c', 'exec redis-server --requirepass "$$SECRET" --port 1'], { SECRET: 'x' }, 'x'],
+  [['sh', '-c', "redis-server --requirepass '$x'"], { x: 'y' }, '$x'],
+  [[], { REDIS_ARGS: '--requirepass y' }, 'y'],
+  [['redis-server'], {}, undefined],
+])('finds a flag in %j', (command, environment, expected) => {
+  expect(findFlag({ command, environment }, 'requirepass')).toBe(expected);
+});
