@@ -70,8 +70,18 @@ export const connect: (address: StoreAddress) => Promise<Client> = authenticate(
 const aborted = ['40001', '40P01', '55P03', '42P01'];
 const readOnly = '25006';
 
-/** Runs a statement, and throws `Refused` if it definitely had no effect. */
-export async function execute(connection: Client, text: string, values: readonly unknown[] = []): Promise<QueryResult> {
+/** The latest statement of each connection. Hooks overlap, and the library has deprecated its own queue. */
+const latest = new WeakMap<Client, Promise<unknown>>();
+
+/** Runs a statement after the earlier ones, and throws `Refused` if it definitely had no effect. */
+export function execute(connection: Client, text: string, values: readonly unknown[] = []): Promise<QueryResult> {
+  const start = () => executeNow(connection, text, values);
+  const result = latest.get(connection)?.then(start, start) ?? start();
+  latest.set(connection, result);
+  return result;
+}
+
+async function executeNow(connection: Client, text: string, values: readonly unknown[]): Promise<QueryResult> {
   // If the wait for a synchronous standby is canceled, the server reports success, and only warns that the commit may
   // not be replicated. A failover can still undo it.
   let warning: string | undefined;

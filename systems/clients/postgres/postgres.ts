@@ -26,12 +26,12 @@ export interface PostgresClient extends Required<Pick<StoreClient, (typeof funct
 }
 
 const isStandby = async (connection: Client): Promise<boolean> =>
-  (await connection.query('select pg_is_in_recovery() as standby')).rows[0].standby;
+  (await execute(connection, 'select pg_is_in_recovery() as standby')).rows[0].standby;
 
 /** Returns the address of the primary that a standby follows, if it is connected and the user may see it. */
 async function findFollowed(connection: Client): Promise<string | null> {
   const sender = "select sender_host || ':' || sender_port as sender from pg_stat_wal_receiver";
-  return (await connection.query(sender).catch(() => null))?.rows[0]?.sender ?? null;
+  return (await execute(connection, sender).catch(() => null))?.rows[0]?.sender ?? null;
 }
 
 async function client(address: StoreAddress): Promise<PostgresClient> {
@@ -107,12 +107,12 @@ export const postgres: ClientDefinition<PostgresClient> = {
   transactions: ['list-append', 'key-value'],
   load: loadPg,
   client,
-  ready: async ({ connection }) => (await connection.query('select 1')).rowCount === 1,
+  ready: async ({ connection }) => (await execute(connection, 'select 1')).rowCount === 1,
   setup: atPrimary(client, (own) =>
     own.query(`create table if not exists ${own.table} (key text primary key, value jsonb)`),
   ),
   teardown: atPrimary(client, (own) => own.query(`drop table if exists ${own.table}`)),
-  version: async ({ connection }) => (await connection.query('show server_version')).rows[0].server_version,
+  version: async ({ connection }) => (await execute(connection, 'show server_version')).rows[0].server_version,
   status: async ({ connection }) => ({ leader: !(await isStandby(connection)) }),
   peek: (own, key) => own.peek(key),
   likelyCause: ({ failover }) =>

@@ -6,12 +6,13 @@
  */
 import type { Client } from 'pg';
 import type { StoreNode } from '../../../src/store-api/definition.ts';
+import { execute } from '../../clients/postgres/connection.ts';
 import { type Connect, clientEndpoint, standbyNames } from './server.ts';
 
 /** Returns the names of the primary and its synchronous standbys. */
 export async function listMembers(primary: Client): Promise<readonly string[]> {
   const names = `select current_setting('cluster_name') as own, current_setting('synchronous_standby_names') as others`;
-  const { own, others } = (await primary.query(names)).rows[0];
+  const { own, others } = (await execute(primary, names)).rows[0];
   return [own, ...(/\((.*)\)/.exec(others)?.[1]?.split(',') ?? [])];
 }
 

@@ -1,6 +1,7 @@
 /** PostgreSQL with synchronous replication: the primary waits until one standby has each commit. */
 import type { AnyTransactionModel, ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
+import { execute } from '../../clients/postgres/connection.ts';
 import { postgres as client, readsOption } from '../../clients/postgres/postgres.ts';
 import { password, withLogin } from '../password.ts';
 import { listMembers, setMembers } from './failover.ts';
@@ -45,7 +46,7 @@ export const postgres: ServiceSystem = defineStore({
   },
   functions: ['read', 'write', 'cas', 'txn'],
   clock: async ({ connection }) =>
-    Number((await connection.query('select extract(epoch from clock_timestamp()) * 1000 as now')).rows[0].now),
+    Number((await execute(connection, 'select extract(epoch from clock_timestamp()) * 1000 as now')).rows[0].now),
   async members({ connection, address }) {
     const primary = await followed(connection);
     if (primary === null) return await listMembers(connection);

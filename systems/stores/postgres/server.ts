@@ -2,7 +2,7 @@
 import type { Client, ClientConfig } from 'pg';
 import { type Endpoint, translateAddress } from '../../../src/protocol/service.ts';
 import type { StartedNode, StoreAddress, StoreNode } from '../../../src/store-api/definition.ts';
-import { open } from '../../clients/postgres/connection.ts';
+import { execute, open } from '../../clients/postgres/connection.ts';
 import { isStartedByHarness, password, withVariables } from '../password.ts';
 
 export function clientEndpoint({ client }: StoreNode): Endpoint {
@@ -87,7 +87,7 @@ const role = `select pg_is_in_recovery() as follows, sender_host as host, sender
 
 /** Returns the address of the primary that this node follows, or null if this node is the primary. */
 export async function followed(own: Client): Promise<Endpoint | null> {
-  const { follows, host, port } = (await own.query(role)).rows[0];
+  const { follows, host, port } = (await execute(own, role)).rows[0];
   if (follows && host === null) throw new Error('the standby has no connection to its primary');
   return follows ? { host, port } : null;
 }
