@@ -42,10 +42,10 @@ export class Markers {
   /** The last error of each service. */
   readonly problems: Map<string, string> = new Map();
   readonly #system: ServiceSystem;
-  /** For each target through which a marker was written, the targets that have returned it. */
-  readonly #holders = new Map<Target, Set<Target>>();
-  /** For each target that has redirected a call, the node that it named, if any. */
-  readonly #redirects = new Map<Target, unknown>();
+  /** The marker that was written through each target, with the targets that have returned it. */
+  readonly #markers = new Map<Target, { readonly key: string; readonly holders: Set<Target> }>();
+  /** For each target that has redirected a call, the nodes that it named. */
+  readonly #redirects = new Map<Target, Set<unknown>>();
   #isSetUp = false;
   #round = 0;
 
@@ -63,12 +63,14 @@ export class Markers {
       const joined = new Set([...groups.filter(isJoined).flat(), ...members]);
       groups = [...groups.filter((group) => !isJoined(group)), [...joined]].toSorted((a, b) => b.length - a.length);
     };
-    for (const holders of this.#holders.values()) if (holders.size > 0) join([...holders]);
-    for (const [target, to] of this.#redirects) {
-      const placed = groups.flat();
-      const named = placed.find(({ node }) => node === to) ?? (placed.includes(target) ? undefined : placed[0]);
-      if (named !== undefined) join([target, named]);
+    for (const { holders } of this.#markers.values()) if (holders.size > 0) join([...holders]);
+    for (const [target, nodes] of this.#redirects) {
+      const named = [...nodes].flatMap((name) => targets.find(({ node }) => node === name) ?? []);
+      if (named.length > 0) join([target, ...named]);
     }
+    const [placed, [largest]] = [groups.flat(), groups];
+    if (largest !== undefined)
+      join([...largest, ...[...this.#redirects.keys()].filter((one) => !placed.includes(one))]);
     return groups;
   }
 
@@ -83,13 +85,18 @@ export class Markers {
     // An unrelated store needs a setup of its own.
     if (groups.length > 0 && round % 5 === 4) await this.#setUp(unplaced, round, setUpTimeoutsMs.later);
     const writers = [...unplaced, ...groups.flatMap((group) => group[round % group.length] ?? [])];
-    await Promise.all(writers.filter((one) => !this.#holders.has(one)).map((one) => this.#write(one, write)));
-    for (const [writer, holders] of this.#holders) {
+    const mark = async (writer: Target): Promise<void> => {
+      // Each attempt has a new key, because another shard may own the last one.
+      const key = `marker-${writer.node}-${writer.port}-${round}`;
+      if (await this.#write(writer, write, key)) this.#markers.set(writer, { key, holders: new Set() });
+    };
+    await Promise.all(writers.filter((one) => !this.#markers.has(one)).map(mark));
+    for (const [writer, { key, holders }] of this.#markers) {
       const known = this.groups(targets).find((group) => group.some((one) => holders.has(one))) ?? [];
       const look = async (reader: Target): Promise<void> => {
         // A read consumes the marker of a queue.
-        if (write === 'enqueue') await this.#write(writer, write);
-        if (await this.#finds(reader, read, keyOf(writer))) holders.add(reader);
+        if (write === 'enqueue') await this.#write(writer, write, key);
+        if (await this.#finds(reader, read, key)) holders.add(reader);
       };
       await Promise.all(targets.filter((one) => !known.includes(one)).map(look));
     }
@@ -103,14 +110,13 @@ export class Markers {
     return (await target?.call(setUp, nodes, timeoutMs).catch(this.#record(target, 'setup'))) === true;
   }
 
-  async #write(target: Target, type: string): Promise<void> {
-    const key = keyOf(target);
+  async #write(target: Target, type: string, key: string): Promise<boolean> {
     const part = this.#system.transactions?.includes('list-append') === true ? 'append' : 'write';
     const body = type === 'txn' ? { type, txn: [[part, key, value]] } : { type, key, value };
     const reply = await target
       .call((connection) => this.#request(target, connection, body))
       .catch(this.#record(target, type));
-    if (reply?.type === `${type}_ok` && !this.#holders.has(target)) this.#holders.set(target, new Set());
+    return reply?.type === `${type}_ok`;
   }
 
   /** Prefers `peek`, because a client may send its reads to another node. */
@@ -132,7 +138,7 @@ export class Markers {
 
   async #request(target: Target, connection: ServiceConnection, body: RequestBody): Promise<ResponseBody> {
     const reply = await connection.request(body);
-    if ('redirect' in reply) this.#redirects.set(target, reply['redirect'] ?? this.#redirects.get(target));
+    if ('redirect' in reply) this.#redirects.set(target, new Set(this.#redirects.get(target)).add(reply['redirect']));
     else if (reply.type === 'error') throw new Error(reply['text'] as string);
     return reply;
   }
@@ -145,5 +151,3 @@ export class Markers {
     };
   }
 }
-
-const keyOf = ({ node, port }: Target): string => `marker-${node}-${port}`;
