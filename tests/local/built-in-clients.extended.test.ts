@@ -19,6 +19,7 @@ import { withClient } from '../../systems/clients/primary.ts';
 import { stores } from '../../systems/stores/index.ts';
 import { password } from '../../systems/stores/password.ts';
 import { TempProject, program } from '../integration/temp-project.ts';
+import { minio, rabbitmq } from './extra-stores.ts';
 import { ledgerNode } from './programs.ts';
 
 interface Case<C extends StoreClient = StoreClient> {
@@ -116,6 +117,29 @@ const cases: readonly Case[] = [
     write: /PUB \$KV\./,
     list: async ({ manager }) => await manager.streams.names().next(),
   }),
+  row({
+    name: 's3',
+    client: clients.s3,
+    store: minio,
+    nodeCount: 1,
+    login: { user: 'harness', password },
+    claim: 'linearizable',
+    write: /^PUT \S+-k\d/,
+    list: async ({ api }) => ((await api.listBuckets()).Buckets ?? []).map(({ Name = '' }) => Name),
+  }),
+  row({
+    name: 'amqp',
+    client: clients.amqp,
+    store: rabbitmq,
+    nodeCount: 1,
+    login: { user: 'harness', password },
+    claim: 'total-queue',
+    // The class and method of basic.publish are 60 and 40.
+    // oxlint-disable-next-line no-control-regex
+    write: /\0<\0\(/,
+    // AMQP cannot list queues. A test below covers their removal.
+    list: async () => [],
+  }),
 ];
 
 /** Starts a TCP server on loopback. Disposing of it also closes its connections. */
@@ -194,7 +218,7 @@ describe.each(cases)('$name', needs(whyNoLinux), (one) => {
     nodes = connects.mock.lastCall?.[2].nodes ?? [];
     await use(async (own) => {
       await client.setup?.(own, first());
-      await own.write?.('foreign-k1', 7);
+      await own[name === 'amqp' ? 'enqueue' : 'write']?.('foreign-k1', 7);
     });
   }, 240_000);
 
@@ -210,7 +234,11 @@ describe.each(cases)('$name', needs(whyNoLinux), (one) => {
     const holds = (request: string): boolean => one.write.test(request) && ++writes >= 2 && writes <= 5;
     // In reverse order, so that the setup is given a replica.
     const proxies = await Promise.all(nodes.toReversed().map((node) => proxy(node, holds)));
-    const load = '--concurrency 1 --set keys=1,cas=0,read=8 --rate 50 --attempt-timeout 1 --time-limit 10';
+    const [write, read, mix] =
+      name === 'amqp'
+        ? (['enqueue', 'dequeue', 'dequeue-fraction=0.8'] as const)
+        : (['write', 'read', 'cas=0,read=8'] as const);
+    const load = `--concurrency 1 --set keys=1,${mix} --rate 50 --attempt-timeout 1 --time-limit 10`;
     const result = await project.harness(...flags(proxies), ...load.split(' '));
     for (const opened of proxies) opened[Symbol.dispose]();
     expect(result).toMatchObject({ code: 0 });
@@ -220,10 +248,10 @@ describe.each(cases)('$name', needs(whyNoLinux), (one) => {
       lines
         .map((line) => JSON.parse(line) as Event)
         .flatMap((event) => (event.type === type && event.f === f ? [event.value] : []));
-    expect(values('info', 'write').length).toBeGreaterThanOrEqual(4);
-    expect(values('info', 'write').filter((value) => values('ok', 'read').includes(value))).not.toEqual([]);
+    expect(values('info', write).length).toBeGreaterThanOrEqual(4);
+    expect(values('info', write).filter((value) => values('ok', read).includes(value))).not.toEqual([]);
     expect(await list()).toEqual(before);
-    expect(await use(async (own) => await own.read?.('foreign-k1'))).toBe(7);
+    expect(await use(async (own) => await own[read]?.('foreign-k1'))).toBe(7);
   });
 
   test('each function does what its name says', async () => {
@@ -268,6 +296,49 @@ describe.each(cases)('$name', needs(whyNoLinux), (one) => {
     test('a wrong password names the option', async () => {
       await expect(client.client(first({ password: 'wrong' }))).rejects.toThrow(/rejected the login.*--set password=/);
     });
+
+  if (name === 'amqp') {
+    const open = async () => await clients.amqp.client(first());
+
+    test('a message comes again if its call timed out', async () => {
+      await withClient(open(), async (own) => {
+        await own.enqueue('foreign-late', 1);
+        // The harness closes a client at the timeout, which may be just before the call returns.
+        await withClient(open(), (late) => late.dequeue('foreign-late'));
+        await withClient(open(), (late) => late.drain('foreign-late'));
+        expect([await own.drain('foreign-late'), await own.drain('foreign-late')]).toEqual([[1], []]);
+      });
+    });
+
+    test('concurrent drains wait for a message that a dead client holds, and return thousands', async () => {
+      const values = Array.from({ length: 5000 }, (_, index) => index);
+      const [holder, earlier, other] = await Promise.all([open(), open(), open()]);
+      await holder.enqueue('foreign-held', 0);
+      const { channel } = await holder.session();
+      await channel.get('harness-foreign-held');
+      for (const value of values.slice(1)) channel.sendToQueue('harness-foreign-held', Buffer.from(String(value)));
+      await channel.waitForConfirms();
+      const drained = Promise.all([earlier, other].map((own) => own.drain('foreign-held')));
+      await expect
+        .poll(() => channel.checkQueue('harness-foreign-held'), { timeout: 60_000 })
+        .toMatchObject({ messageCount: 0, consumerCount: 2 });
+      holder.close();
+      expect(new Set((await drained).flat())).toEqual(new Set(values));
+      for (const own of [earlier, other]) own.close();
+    });
+
+    test("an unroutable message is refused, and the teardown removes only the run's queues", async () => {
+      await withClient(open(), async (own) => {
+        for (const key of ['mine-k1', 'other-k1']) await own.enqueue(key, 1);
+        await (await own.session()).channel.deleteQueue('harness-mine-k1');
+        await expect(own.enqueue('mine-k1', 2)).rejects.toSatisfy(isRefused);
+        await own.enqueue('mine-k2', 1);
+        await clients.amqp.teardown?.(own, { ...first(), run: 'mine' });
+        expect(await own.dequeue('other-k1')).toBe(1);
+        await expect((await own.session()).channel.checkQueue('harness-mine-k2')).rejects.toThrow('NOT-FOUND');
+      });
+    });
+  }
 
   if (name === 'postgres') {
     test('an interrupted run leaves nothing behind', async () => {

@@ -80,10 +80,12 @@ export class Control {
   /** Resolves if a service node is ready to serve after its first start, and rejects otherwise. */
   async ready(node: NodeId): Promise<void> {
     const waited = this.#world.now() - (this.#firstReadyAt ??= this.#world.now());
-    await this.#request(node, { type: 'harness/ready' }, Math.ceil(inMilliseconds(retryTimeout(waited)))).catch((error: unknown) => {
-      this.unready.set(node, clauseOf(error));
-      throw error;
-    });
+    await this.#request(node, { type: 'harness/ready' }, Math.ceil(inMilliseconds(retryTimeout(waited)))).catch(
+      (error: unknown) => {
+        this.unready.set(node, clauseOf(error));
+        throw error;
+      },
+    );
     this.unready.delete(node);
   }
 

@@ -1,0 +1,190 @@
+/** The client for S3 over plain HTTP. Each key is an object in the run's bucket. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { S3, S3ClientConfig } from '@aws-sdk/client-s3';
+import { ignoreErrors, messageOf } from '../../../src/core/errors.ts';
+import type { Json } from '../../../src/core/json.ts';
+import type { ClientDefinition, StoreAddress, StoreClient } from '../../../src/store-api/definition.ts';
+import { Refused } from '../../../src/store-api/failures.ts';
+import { library } from '../library.ts';
+import { authenticate, connectTimeoutMs, fromVariables, loginOptions } from '../login.ts';
+
+export interface S3Client extends Required<Pick<StoreClient, 'read' | 'write' | 'delete' | 'close'>> {
+  readonly api: S3;
+  readonly bucket: string;
+  /** Present once `setup` has seen the store honor `If-Match`. */
+  readonly cas?: NonNullable<StoreClient['cas']>;
+}
+
+const load = library('@aws-sdk/client-s3', () => {
+  // The library would print eight lines about the Node versions of its future releases.
+  process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
+  return import('@aws-sdk/client-s3');
+});
+
+/** The library takes each of these from ~/.aws, the environment or an instance metadata service unless it is set. */
+const fixedSettings = {
+  maxAttempts: 1,
+  retryMode: 'standard',
+  defaultsMode: 'legacy',
+  authSchemePreference: [],
+  sigv4aSigningRegionSet: [],
+  disableClockSkewCorrection: true,
+  disableS3ExpressSessionAuth: true,
+  useArnRegion: false,
+  useDualstackEndpoint: false,
+  useFipsEndpoint: false,
+  userAgentAppId: 'harness',
+  // Many stores reject the checksums that the library sends by default.
+  requestChecksumCalculation: 'WHEN_REQUIRED',
+  responseChecksumValidation: 'WHEN_REQUIRED',
+} satisfies S3ClientConfig;
+
+const nameOf = (error: unknown): string => (error instanceof Error ? error.name : '');
+
+const statusOf = (error: unknown): number | undefined =>
+  (error as { readonly $metadata?: { readonly httpStatusCode?: number } }).$metadata?.httpStatusCode;
+
+/**
+ * Only a failure to connect is definite. A proxy such as nginx may send a request again, so even a 412 can be the
+ * answer to a second attempt after the first took effect.
+ */
+function classify(error: unknown): never {
+  if ((error as NodeJS.ErrnoException).syscall === 'connect') throw new Refused(messageOf(error));
+  throw statusOf(error) === undefined ? error : new Error(`${nameOf(error)} (HTTP ${statusOf(error)})`);
+}
+
+/** Rejects unless an S3 API answers. A web console may answer any request with status 200. */
+async function listBuckets(api: S3): Promise<true> {
+  const { Buckets, Owner } = await api.listBuckets({}, { abortSignal: AbortSignal.timeout(connectTimeoutMs) });
+  if ((Buckets ?? Owner) === undefined) throw new Error('the response is not from an S3 API');
+  return true;
+}
+
+/** The logins that have worked. A new connection does not test them again, because that may need a quorum. */
+const verified = new Set<string>();
+
+const connect = authenticate<S3>({
+  find: fromVariables([
+    ['MINIO_ROOT_USER', 'MINIO_ROOT_PASSWORD'],
+    ['MINIO_ACCESS_KEY', 'MINIO_SECRET_KEY'],
+    ['RUSTFS_ACCESS_KEY', 'RUSTFS_SECRET_KEY'],
+    ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'],
+  ]),
+  fallback: { user: 'minioadmin', password: 'minioadmin' },
+  isDenied: (error) => ['InvalidAccessKeyId', 'SignatureDoesNotMatch', 'AccessDenied'].includes(nameOf(error)),
+  async open({ user = '', password = '' }, { url, run, options, environment = {} }) {
+    const api = new (await load()).S3({
+      ...fixedSettings,
+      endpoint: url,
+      forcePathStyle: true,
+      region: String(
+        options['region'] || environment['MINIO_SITE_REGION'] || environment['MINIO_REGION'] || 'us-east-1',
+      ),
+      credentials: { accessKeyId: user, secretAccessKey: password },
+    });
+    const login = JSON.stringify([run, url, user, password]);
+    try {
+      if (!verified.has(login)) await listBuckets(api);
+    } catch (error) {
+      api.destroy();
+      throw error;
+    }
+    verified.add(login);
+    return api;
+  },
+});
+
+/** The buckets whose store honors `If-Match`. */
+const conditional = new Set<string>();
+
+async function client(address: StoreAddress): Promise<S3Client> {
+  const api = await connect(address);
+  const Bucket = `harness-${address.run}`;
+  const get = (Key: string) =>
+    api.getObject({ Bucket, Key }).then(
+      async ({ Body, ETag }) => ({ text: (await Body?.transformToString()) ?? '', ETag }),
+      (error: unknown) => (nameOf(error) === 'NoSuchKey' ? null : classify(error)),
+    );
+  const put = (Key: string, value: Json, IfMatch?: string) =>
+    api.putObject({ Bucket, Key, Body: JSON.stringify(value), IfMatch }).catch(classify);
+  async function cas(key: string, from: Json, to: Json): Promise<boolean> {
+    const found = await get(key).catch((error: unknown) => Promise.reject(new Refused(messageOf(error))));
+    if (found?.text !== JSON.stringify(from)) return false;
+    if (found.ETag === undefined) throw new Refused('the object has no ETag');
+    await put(key, to, found.ETag);
+    return true;
+  }
+  const own = {
+    api,
+    bucket: Bucket,
+    async read(key: string) {
+      const found = await get(key);
+      // An object that is not JSON is a value that was never written, which the checker must see.
+      return found && (ignoreErrors(() => JSON.parse(found.text) as Json) ?? found.text);
+    },
+    write: (key: string, value: Json) => put(key, value),
+    delete: (Key: string) => api.deleteObject({ Bucket, Key }).catch(classify),
+    close: () => api.destroy(),
+  };
+  return Object.defineProperty(own, 'cas', {
+    enumerable: true,
+    get: () => (conditional.has(Bucket) ? cas : undefined),
+  });
+}
+
+/** Whether a write with an outdated ETag is rejected, and one with the current ETag is not. Some stores ignore it. */
+async function honorsIfMatch({ api, bucket: Bucket }: S3Client): Promise<boolean> {
+  const put = async (Body: string, IfMatch?: string) =>
+    (await api.putObject({ Bucket, Key: 'if-match', Body, IfMatch })).ETag;
+  const [outdated, current] = [await put('1'), await put('2')];
+  const tryPut = (tag: string | undefined) => put('3', tag).then(() => 200, statusOf);
+  return (await tryPut(outdated)) === 412 && (await tryPut(current)) === 200;
+}
+
+const [setupAttempts, setupPauseMs] = [25, 1_000];
+
+/** Retries, because a gateway may list buckets before its storage nodes accept writes. */
+async function setup(own: S3Client, attempt: number = 1): Promise<void> {
+  try {
+    await own.api.createBucket({ Bucket: own.bucket }).catch((error: unknown) => {
+      if (!nameOf(error).startsWith('BucketAlready')) throw error;
+    });
+    if (await honorsIfMatch(own)) conditional.add(own.bucket);
+  } catch (error) {
+    if (attempt === setupAttempts || (statusOf(error) ?? 500) < 500) throw error;
+    await sleep(setupPauseMs);
+    await setup(own, attempt + 1);
+  }
+}
+
+async function teardown({ api, bucket: Bucket }: S3Client): Promise<void> {
+  try {
+    for (let isTruncated = true; isTruncated;) {
+      const { Contents = [], IsTruncated = false } = await api.listObjectsV2({ Bucket });
+      await Promise.all(Contents.map(({ Key }) => api.deleteObject({ Bucket, Key })));
+      isTruncated = IsTruncated;
+    }
+    await api.deleteBucket({ Bucket });
+  } catch (error) {
+    if (nameOf(error) !== 'NoSuchBucket') throw error;
+  }
+}
+
+export const s3: ClientDefinition<S3Client> = {
+  usualPorts: [9000, 8333, 3900, 7480, 7070, 80],
+  usualClaims: ['linearizable'],
+  options: {
+    user: { ...loginOptions.user, summary: 'Access key. Default: from the variables of the Compose service.' },
+    password: { ...loginOptions.password, summary: 'Secret key. Default: from the variables of the Compose service.' },
+    region: { value: '', summary: 'Region. Default: from the variables of the Compose service, or us-east-1.' },
+  },
+  load,
+  client,
+  ready: ({ api }) => listBuckets(api),
+  setup: (own) => setup(own),
+  teardown,
+  likelyCause: ({ functions }) =>
+    functions.includes('cas')
+      ? 'The store may check If-Match and write in separate steps. If it does not guarantee atomic conditional writes, add --set cas=0.'
+      : undefined,
+};
