@@ -46,7 +46,7 @@ export function selectClient(given: LoadOptions): ClientSource | undefined {
 }
 
 export const findClient = (name: string): ClientDefinition | undefined =>
-  Object.entries<ClientDefinition>(clients).find(([known]) => known === name)?.[1];
+  Object.entries(clients).find(([known]) => known === name)?.[1];
 
 /** Returns a valid name for the store in this folder. */
 export const nameAfterFolder = (folder: string): string =>

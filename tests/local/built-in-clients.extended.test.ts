@@ -14,7 +14,15 @@ import type { ServiceSystem } from '../../src/protocol/system.ts';
 import type { ClientDefinition, Options, StoreAddress, StoreClient } from '../../src/store-api/definition.ts';
 import { isRefused } from '../../src/store-api/failures.ts';
 import { defaultOptions } from '../../src/store-api/options.ts';
-import { clients } from '../../systems/clients/index.ts';
+import { amqp } from '../../systems/clients/amqp/amqp.ts';
+import { etcd } from '../../systems/clients/etcd/etcd.ts';
+import { mongodb } from '../../systems/clients/mongodb/mongodb.ts';
+import { mysql } from '../../systems/clients/mysql/mysql.ts';
+import { nats } from '../../systems/clients/nats/nats.ts';
+import { postgres } from '../../systems/clients/postgres/postgres.ts';
+import { redis } from '../../systems/clients/redis/redis.ts';
+import { s3 } from '../../systems/clients/s3/s3.ts';
+import { zookeeper } from '../../systems/clients/zookeeper/zookeeper.ts';
 import { withClient } from '../../systems/clients/primary.ts';
 import { stores } from '../../systems/stores/index.ts';
 import { password } from '../../systems/stores/password.ts';
@@ -41,7 +49,7 @@ const row = <C extends StoreClient>(one: Case<C>): Case => one;
 const cases: readonly Case[] = [
   row({
     name: 'postgres',
-    client: clients.postgres,
+    client: postgres,
     store: stores['postgres'],
     nodeCount: 2,
     login: { user: 'harness', password },
@@ -54,7 +62,7 @@ const cases: readonly Case[] = [
   }),
   row({
     name: 'mysql',
-    client: clients.mysql,
+    client: mysql,
     store: stores['galera'],
     nodeCount: 1,
     login: { user: 'harness', password, database: 'harness' },
@@ -64,7 +72,7 @@ const cases: readonly Case[] = [
   }),
   row({
     name: 'redis',
-    client: clients.redis,
+    client: redis,
     store: stores['redis'],
     nodeCount: 2,
     login: { password },
@@ -74,7 +82,7 @@ const cases: readonly Case[] = [
   }),
   row({
     name: 'etcd',
-    client: clients.etcd,
+    client: etcd,
     store: stores['etcd'],
     nodeCount: 1,
     login: {},
@@ -86,7 +94,7 @@ const cases: readonly Case[] = [
   }),
   row({
     name: 'mongodb',
-    client: clients.mongodb,
+    client: mongodb,
     store: stores['mongodb'],
     nodeCount: 1,
     login: {},
@@ -97,7 +105,7 @@ const cases: readonly Case[] = [
   }),
   row({
     name: 'zookeeper',
-    client: clients.zookeeper,
+    client: zookeeper,
     store: stores['zookeeper'],
     nodeCount: 1,
     login: {},
@@ -109,7 +117,7 @@ const cases: readonly Case[] = [
   }),
   row({
     name: 'nats',
-    client: clients.nats,
+    client: nats,
     store: stores['nats'],
     nodeCount: 3,
     login: {},
@@ -119,7 +127,7 @@ const cases: readonly Case[] = [
   }),
   row({
     name: 's3',
-    client: clients.s3,
+    client: s3,
     store: minio,
     nodeCount: 1,
     login: { user: 'harness', password },
@@ -129,7 +137,7 @@ const cases: readonly Case[] = [
   }),
   row({
     name: 'amqp',
-    client: clients.amqp,
+    client: amqp,
     store: rabbitmq,
     nodeCount: 1,
     login: { user: 'harness', password },
@@ -298,7 +306,7 @@ describe.each(cases)('$name', needs(whyNoLinux), (one) => {
     });
 
   if (name === 'amqp') {
-    const open = async () => await clients.amqp.client(first());
+    const open = async () => await amqp.client(first());
 
     test('a message comes again if its call timed out', async () => {
       await withClient(open(), async (own) => {
@@ -333,7 +341,7 @@ describe.each(cases)('$name', needs(whyNoLinux), (one) => {
         await (await own.session()).channel.deleteQueue('harness-mine-k1');
         await expect(own.enqueue('mine-k1', 2)).rejects.toSatisfy(isRefused);
         await own.enqueue('mine-k2', 1);
-        await clients.amqp.teardown?.(own, { ...first(), run: 'mine' });
+        await amqp.teardown?.(own, { ...first(), run: 'mine' });
         expect(await own.dequeue('other-k1')).toBe(1);
         await expect((await own.session()).channel.checkQueue('harness-mine-k2')).rejects.toThrow('NOT-FOUND');
       });
@@ -355,7 +363,7 @@ describe.each(cases)('$name', needs(whyNoLinux), (one) => {
     });
 
     test('a commit whose wait for a standby is canceled is indeterminate', async () => {
-      const open = async () => await clients.postgres.client(first());
+      const open = async () => await postgres.client(first());
       await withClient(open(), async (admin) => {
         await admin.query("alter system set synchronous_standby_names = 'absent'");
         await admin.query('select pg_reload_conf()');
