@@ -14,7 +14,7 @@ import type { RunReport } from '../report/run-report.ts';
 import type { ShrunkSummary } from '../report/run-summary.ts';
 import type { FinishedRun } from '../run/run.ts';
 import { withoutDrawnAdvice } from '../campaigns/explore/drawn-advice.ts';
-import { moreTimeAdvice } from '../run/judge/timing-report.ts';
+import { isRerunAdvice } from '../run/judge/timing-report.ts';
 
 const maxReasons = 5;
 const maxSymptoms = 20;
@@ -348,4 +348,4 @@ export const savedFailures = (
   );
 
 const listProblems = ({ outcome }: RunReport): readonly string[] =>
-  outcome.reasons.filter((reason) => !reason.startsWith(moreTimeAdvice));
+  outcome.reasons.filter((reason) => !isRerunAdvice(reason));

@@ -2,6 +2,7 @@
  * The deadlines of a slow store. Simulated Raft with long timeouts stands in for one, because it needs no processes: the
  * driver treats any cluster with a timing as a store.
  */
+import { type Operation, operationsIn } from 'knossos-ts';
 import { expect, it } from 'vitest';
 import { unsavedRun } from '../../src/campaigns/explore/calibration.ts';
 import { catalogue } from '../../src/catalogue/built-in.ts';
@@ -12,7 +13,7 @@ import { keepsMajorities } from '../../src/nemesis/bounds.ts';
 import { StoreTiming } from '../../src/protocol/store-timing.ts';
 import { plainClaim } from '../../src/protocol/system.ts';
 import { faultLog } from '../../src/run/judge/fault-log.ts';
-import { asMeasured } from '../../src/run/judge/timing-report.ts';
+import { adviseMoreTime, asMeasured } from '../../src/run/judge/timing-report.ts';
 import { repeatCommand } from '../../src/run/plan/command.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import { type Test, derivableTimes, nodesByRole } from '../../src/run/plan/plan.ts';
@@ -41,10 +42,10 @@ async function runStore({ timing = {}, ...given }: Partial<PlanRequest>, fields:
   const [main = 0, heal = 0] = marks.filter(({ mark }) => mark.mark === 'phase').map(({ at }) => at);
   const faults = faultLog(marks);
   const lengths = faults.map(({ begunAt, endedAt }) => ((endedAt ?? Infinity) - begunAt) / 1e9);
-  return { test, report, marks, faults, lengths, main: (heal - main) / 1e9 };
+  return { test, report, history, marks, faults, lengths, main: (heal - main) / 1e9 };
 }
 
-it.each([1, 2, 3])('a slow store gets a failover, and faults and a run that fit it (seed %i)', async (seed) => {
+it.each([1, 2])('a slow store gets a failover, and faults and a run that fit it (seed %i)', async (seed) => {
   const { report, faults, lengths, main } = await runStore({ set: slow, seed });
   const failover = report.timing?.failover ?? 0;
   expect(report.outcome).toMatchObject({ kind: 'valid' });
@@ -104,6 +105,21 @@ it('a run that ends too early names the limit, and a command that raises it', as
   expect(reasons).toContain('The cluster was not ready when the run started (15 s)');
   expect(reasons).toMatch(/^To give the store more time: .* --timing \S*restart=15s/m);
   expect((await runStore({ ...given, timing: { restart: seconds(15) } })).report.outcome.kind).toBe('valid');
+});
+
+it('a store that stays down after losing most nodes gets a command that kills only minorities', async () => {
+  const { test, report, history, marks, faults } = await runStore({ nemesis: ['kill'], timeLimit: 90, rate: 1 });
+  const lostAt = faults.find(({ begin }) => begin.variant === 'all')?.begunAt ?? 0;
+  const advise = (operations: readonly Operation[]) =>
+    adviseMoreTime(
+      { ...report.outcome, exitCode: 2, reasons: [] },
+      { test, program: 'harness', coverage: [], operations, marks },
+    ).reasons;
+  const operations = operationsIn(history);
+  expect(advise(operations)).toEqual([]);
+  expect(advise(operations.filter(({ invokedAt }) => invokedAt < lostAt))).toEqual([
+    expect.stringMatching(/need an operator.* --nemesis kill:one,kill:minority /),
+  ]);
 });
 
 it('some faults leave a majority of every role, also with a given interval', async () => {

@@ -12,7 +12,7 @@ import { formatElapsed } from '../../core/time-format.ts';
 import type { Choices } from '../../core/choices.ts';
 import { Interruption } from '../../core/errors.ts';
 import { isLeading } from '../../core/inspection.ts';
-import { type Cancel, type Duration, type Instant, inSeconds, plus, seconds, since } from '../../core/time.ts';
+import { type Cancel, type Duration, type Instant, inSeconds, instant, plus, seconds, since } from '../../core/time.ts';
 import type { Cluster, PendingRestart, World } from '../../environments/environment.ts';
 import type { Faults, Done } from '../../environments/faults.ts';
 import { checkGroupTargets } from '../schedule/named-targets.ts';
@@ -121,6 +121,7 @@ class Driver {
   /** The claimed time within which `System.atRest` must hold. Null until that claim applies. */
   #settlesWithin: Duration | null = null;
   #hasStalled = false;
+  #hasRecovered = false;
   /** Whether the store's `afterRestart` function missed the deadline for recovery. */
   #hasLateRestart = false;
   #final: FinalPhase | null = null;
@@ -388,6 +389,7 @@ class Driver {
 
   #isReady(late: boolean, message: string, isFinding = false): boolean {
     const state = this.#watch.atRest(this.#test, this.#injector.corrupted);
+    this.#hasRecovered = state.ready;
     if (state.ready || !late) return state.ready;
     const { unsettled } = state;
     const { reportsRoles, advice } = capabilitiesOf(this.#test.system);
@@ -472,7 +474,10 @@ class Driver {
     const within = recoversWithin(this.#test, this.#cluster);
     this.#mustRecover = within !== null && this.#injector.isHealed;
     this.#settlesWithin = this.#injector.isHealed ? settlesWithin(this.#test, this.#cluster) : null;
-    this.#enter('quiesce', Math.max(within ?? this.#recoveryLimit, this.#settlesWithin ?? 0) as Duration);
+    // A store's recovery may have started long before the main phase ended.
+    const spent = Math.min(this.#timing?.recoveringFor(this.#world.now()) ?? 0, this.#recoveryLimit - readyLimit);
+    this.#enter('quiesce', Math.max(within ?? this.#recoveryLimit - spent, this.#settlesWithin ?? 0) as Duration);
+    this.#enteredAt = instant(this.#enteredAt - spent);
     this.#watch.reset();
   }
 
@@ -490,7 +495,7 @@ class Driver {
       corrupted: this.#injector.corrupted,
       done: () => this.#converge(),
     });
-    this.#enter('final', Math.max(this.#final.limit, this.#recoveryLimit) as Duration);
+    this.#enter('final', Math.max(this.#final.limit, this.#hasRecovered ? this.#recoveryLimit : 0) as Duration);
     this.#final.start();
   }
 

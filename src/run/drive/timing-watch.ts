@@ -131,6 +131,11 @@ export class TimingWatch implements Pacing {
     );
   }
 
+  /** The time for which the cluster has been recovering from its last fault. */
+  recoveringFor(now: Instant): number {
+    return now - (this.#healed?.at ?? now);
+  }
+
   holdsUntil(fault: FaultId, now: Instant): Instant {
     if (this.#waits && this.#failover?.fault === fault) return instant(now + tick);
     return instant(this.#waits && this.#held?.fault === fault ? this.#held.until : 0);

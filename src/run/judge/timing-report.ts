@@ -1,12 +1,20 @@
 /** Reports what a run has measured of a store's speed, and how to give an inconclusive run more time. */
 import type { Operation } from 'knossos-ts';
 import { type Duration, inSeconds, nanoseconds } from '../../core/time.ts';
-import { type Timing, deadlinesOf, maxCallTimeout, maxRecovery, roundTime } from '../../protocol/store-timing.ts';
+import {
+  type Timing,
+  deadlinesOf,
+  maxCallTimeout,
+  maxFailoverWait,
+  maxRecovery,
+  roundTime,
+} from '../../protocol/store-timing.ts';
 import type { CoverageItem, RunOutcome, RunReport } from '../../report/run-report.ts';
 import { repeatCommand } from '../plan/command.ts';
 import { type RunPlan, type Test, durationLimits } from '../plan/plan.ts';
 import { givenTiming, isSlow, withTiming } from '../plan/timing.ts';
 import type { MarkEvent, MarkOf } from '../results/marks.ts';
+import { type LoggedFault, faultLog } from './fault-log.ts';
 
 const findMark = (marks: readonly MarkEvent[]): MarkOf<'timing'> | undefined =>
   marks.findLast(({ mark }) => mark.mark === 'timing')?.mark as MarkOf<'timing'> | undefined;
@@ -45,20 +53,40 @@ interface Inconclusive {
   readonly marks: readonly MarkEvent[];
 }
 
-export const moreTimeAdvice = 'To give the store more time:';
+const advice = {
+  time: 'To give the store more time:',
+  majority: 'The store may need an operator after it has lost most nodes. To kill only minorities:',
+};
 
-/** Adds to an inconclusive outcome of a store the command that gives it more of the time that it lacked. */
+export const isRerunAdvice = (reason: string): boolean => Object.values(advice).some((text) => reason.startsWith(text));
+
+/** Adds to an inconclusive outcome of a store a command that avoids the cause, usually by giving it more time. */
 export function adviseMoreTime(outcome: RunOutcome, run: Inconclusive): RunOutcome {
   const { test, program, customResultsFolder, coverage, marks } = run;
   const unmet = coverage.filter(({ met }) => !met);
   const isCutShort = unmet.some(({ name }) => name === 'whole run');
   if (outcome.exitCode !== 2 || isCutShort || findMark(marks) === undefined || test.plan.script !== undefined)
     return outcome;
-  const plan = planMoreTime(run, unmet);
+  const sparing = planWithMajority(run);
+  const plan = sparing ?? planMoreTime(run, unmet);
   if (plan === null) return outcome;
-  const advice = `${moreTimeAdvice} ${repeatCommand({ ...test, plan }, program, customResultsFolder)}`;
+  const command = repeatCommand({ ...test, plan }, program, customResultsFolder);
+  const text = `${sparing === null ? advice.time : advice.majority} ${command}`;
   const { reasons } = outcome;
-  return { ...outcome, reasons: reasons.toSpliced(reasons.indexOf(unmet.at(-1)?.text ?? '') + 1, 0, advice) };
+  return { ...outcome, reasons: reasons.toSpliced(reasons.indexOf(unmet.at(-1)?.text ?? '') + 1, 0, text) };
+}
+
+/** Returns null unless the store has served nothing for long after a kill of most nodes had ended. */
+function planWithMajority({ test: { plan }, operations, marks }: Inconclusive): RunPlan | null {
+  const servedAt = operations.findLast(({ type }) => type === 'ok')?.invokedAt ?? Infinity;
+  const isFatal = ({ begin, endedAt }: LoggedFault): boolean =>
+    begin.fault.kind === 'kill' &&
+    2 * begin.nodes.length > plan.nodes.length &&
+    endedAt !== null &&
+    servedAt < endedAt &&
+    (marks.at(-1)?.at ?? 0) - endedAt > maxFailoverWait;
+  if (plan.nodes.length < 3 || !plan.nemeses.includes('kill') || !faultLog(marks).some(isFatal)) return null;
+  return { ...plan, nemeses: plan.nemeses.flatMap((name) => (name === 'kill' ? ['kill:one', 'kill:minority'] : name)) };
 }
 
 /** The coverage items that a slow recovery leaves unmet, and those that only need a longer run. */
