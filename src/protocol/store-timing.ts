@@ -51,7 +51,7 @@ export function deadlinesOf(timing: Timing): Deadlines {
     call,
     poll: clamp(call, maxCallTimeout, start / 20),
     hook: clamp(seconds(10), maxRecovery, 10 * call, failover, restart),
-    recovery: clamp(seconds(15), maxRecovery, 3 * start, 3 * failover, 3 * restart),
+    recovery: clamp(seconds(15), maxRecovery, 2 * start, 3 * failover, 3 * restart),
     outage: nanoseconds(Math.max(seconds(10), 3 * failover, 2 * restart)),
     interval: nanoseconds(Math.max(2 * failover, restart)),
   };

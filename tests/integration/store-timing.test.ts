@@ -33,7 +33,7 @@ async function runStore({ timing = {}, ...given }: Partial<PlanRequest>, fields:
   const test: Test = Object.keys(timing).length === 0 ? open : { ...open, plan: withTiming(open, timing) };
   const deploy: Environment['deploy'] = async (deployment, signal) => {
     const cluster = await sim.deploy(deployment, signal);
-    Object.assign(cluster.world, { timing: new StoreTiming({ start: seconds(10), ...timing }) });
+    Object.assign(cluster.world, { timing: new StoreTiming({ start: seconds(20), ...timing }) });
     return cluster;
   };
   const environment = { ...sim, deploy };
@@ -88,7 +88,7 @@ it('a given failover is not measured', async () => {
 
 it('waits a bounded time for a failover that does not come', async () => {
   const set = { electionMin: 100_000, electionMax: 140_000, heartbeat: 5_000 };
-  const { report, lengths } = await runStore({ set, nemesis: ['partition'], timing: { start: seconds(40) } });
+  const { report, lengths } = await runStore({ set, nemesis: ['partition'], timing: { start: seconds(80) } });
   expect(report.timing?.failover).toBeNull();
   expect(Math.round(lengths[0] ?? 0)).toBe(60);
 });
@@ -108,7 +108,7 @@ it('a run that ends too early names the limit, and a command that raises it', as
 });
 
 it('a store that stays down after losing most nodes gets a command that kills only minorities', async () => {
-  const { test, report, history, marks, faults } = await runStore({ nemesis: ['kill'], timeLimit: 90, rate: 1 });
+  const { test, report, history, marks, faults } = await runStore({ nemesis: ['kill'], timeLimit: 120, rate: 2 });
   const lostAt = faults.find(({ begin }) => begin.variant === 'all')?.begunAt ?? 0;
   const advise = (operations: readonly Operation[]) =>
     adviseMoreTime(
