@@ -78,7 +78,7 @@ function describe({ name, state, listening, problem, candidate }: Observation): 
   if (state !== 'running') return `${name} has exited`;
   if (candidate === undefined) return `${name} is still running`;
   if (listening.length === 0) return `${name} listens on no port that other containers can reach`;
-  return `${name} listens on ${listening.join(', ')}${problem === undefined ? '' : ` (${problem})`}`;
+  return `${name} listens on ${listening.join(', ')}${problem === undefined ? '' : ` (${problem.replace(/\n.*/s, '')})`}`;
 }
 
 function isFatal(one: Observation, answering: readonly Observation[], survey: Survey): boolean {
