@@ -26,8 +26,8 @@ type Input<Value> =
   : Value extends TimeBudget ? number | string
   : Value extends Shard ? `${number}/${number}`
   : Value extends FaultPattern ? string
-  : 'failover' extends keyof Value ? string
   : string extends keyof Value ? string | Partial<Settings>
+  : 'failover' extends keyof Value ? string
   : 'unit' extends keyof Value ? number | string
   : 'isPath' extends keyof Value ? Path
   : 'isJson' extends keyof Value ? Json
