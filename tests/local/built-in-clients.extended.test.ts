@@ -305,6 +305,11 @@ describe.each(cases)('$name', needs(whyNoLinux), (one) => {
       await expect(client.client(first({ password: 'wrong' }))).rejects.toThrow(/rejected the login.*--set password=/);
     });
 
+  if (name === 's3')
+    test('the setup has found that MinIO honors If-Match', async () => {
+      expect(await use(async (own) => own.cas !== undefined)).toBe(true);
+    });
+
   if (name === 'amqp') {
     const open = async () => await amqp.client(first());
 

@@ -132,13 +132,17 @@ async function client(address: StoreAddress): Promise<S3Client> {
   });
 }
 
-/** Whether a write with an outdated ETag is rejected, and one with the current ETag is not. Some stores ignore it. */
+/** Whether a write with the current ETag succeeds, and one with an outdated ETag fails. Some stores ignore it. */
 async function honorsIfMatch({ api, bucket: Bucket }: S3Client): Promise<boolean> {
-  const put = async (Body: string, IfMatch?: string) =>
-    (await api.putObject({ Bucket, Key: 'if-match', Body, IfMatch })).ETag;
-  const [outdated, current] = [await put('1'), await put('2')];
-  const tryPut = (tag: string | undefined) => put('3', tag).then(() => 200, statusOf);
-  return (await tryPut(outdated)) === 412 && (await tryPut(current)) === 200;
+  const Key = 'if-match';
+  const { ETag: IfMatch } = await api.putObject({ Bucket, Key, Body: '1' });
+  const replace = (Body: string) =>
+    api.putObject({ Bucket, Key, Body, IfMatch }).then(
+      () => 200,
+      (error: unknown) => statusOf(error) ?? Promise.reject(error),
+    );
+  // The rejected write comes last, because MinIO closes the connection after it.
+  return (await replace('2')) === 200 && (await replace('3')) === 412;
 }
 
 const [setupAttempts, setupPauseMs] = [25, 1_000];
