@@ -2,7 +2,7 @@
  * Runs one test: creates its folder, deploys the cluster, drives it through all phases, analyzes the history and writes
  * the reports.
  */
-import { existsSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type HistoryEvent, formatEdnLines } from 'knossos-ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
@@ -13,6 +13,7 @@ import {
   StartupError,
   UnsupportedError,
   UsageError,
+  ignoreErrors,
   messageOf,
 } from '../core/errors.ts';
 import { MachineError, inResultsFolder } from '../core/machine-error.ts';
@@ -66,6 +67,8 @@ export interface RunSettings {
   readonly resultsFolder: string | null;
   /** The result of `savePlan`, if the run's folder exists already. */
   readonly folder?: RunFolder | undefined;
+  /** Where a run that is not saved keeps the logs of its nodes. The caller removes the folder. */
+  readonly logFolder?: string | undefined;
   readonly version: string;
   /** How the user invokes the harness, such as `./bin/harness`. Used in the repeat command. */
   readonly program: string;
@@ -316,7 +319,7 @@ const runFiles: RunReport['files'] = [
   { path: 'harness.log', summary: 'the log of the harness' },
 ];
 
-function toDeployment(planned: Test, folder: RunFolder | null, choices: Choices | undefined): Deployment {
+function toDeployment(planned: Test, directory: string | null, choices: Choices | undefined): Deployment {
   const { plan, system, bug } = planned;
   return {
     system,
@@ -336,7 +339,7 @@ function toDeployment(planned: Test, folder: RunFolder | null, choices: Choices 
     ),
     clockOffsets: boundedClocks(planned)?.offsets,
     watchesSuspicions: assumesNoFalseSuspicion(planned),
-    directory: folder === null ? null : join(folder.path, 'nodes'),
+    directory,
     quickChecks: hasShortFaults(plan),
     networkProfile: plan.network,
     choices,
@@ -347,7 +350,7 @@ async function deploy(environment: Environment, deployment: Deployment, signal: 
   using _ = waitingFor('the nodes to start', 'start');
   return await environment.deploy(deployment, signal).catch((cause: unknown) => {
     const { directory } = deployment;
-    if (!signal.aborted || directory === null || !existsSync(directory)) throw cause;
+    if (!signal.aborted || directory === null || !ignoreErrors(() => readdirSync(directory).length)) throw cause;
     throw new InterruptedStart(`Interrupted during the start. The logs are in ${directory}`, { cause });
   });
 }
@@ -365,11 +368,12 @@ interface Recorded {
 }
 
 async function record(
-  { test: planned, completed, environment, resultsFolder, recorder, signal, onProgress, onProgramLine }: RunSettings,
+  settings: RunSettings,
   folder: RunFolder | null,
   log: RunLog,
   onVersion: (found: Partial<RunReport['versions']>) => void,
 ): Promise<Recorded> {
+  const { test: planned, completed, environment, resultsFolder, recorder, signal, onProgramLine } = settings;
   const { plan } = planned;
   const startTime = performance.now();
   const warnings: string[] = [];
@@ -381,7 +385,8 @@ async function record(
   );
   const choices = recorder ?? (plan.script && new ScriptedChoices(plan.script, plan));
   setAssertionsEnabled(plan.assertions !== false);
-  const cluster = await deploy(environment, { ...toDeployment(planned, folder, choices), onProgramLine }, signal);
+  const directory = folder === null ? (settings.logFolder ?? null) : join(folder.path, 'nodes');
+  const cluster = await deploy(environment, { ...toDeployment(planned, directory, choices), onProgramLine }, signal);
   let latest: Progress | undefined;
   using _ = waitingFor(() => (latest === undefined ? null : describeProgress(latest)), 'run');
   try {
@@ -402,7 +407,7 @@ async function record(
         const { ok, fail, info } = (latest = progress).counts;
         limitHeapGrowth(2 * (ok + fail + info));
         log.follow(progress);
-        onProgress?.(progress);
+        settings.onProgress?.(progress);
       },
     });
     warnings.push(...(cluster.warnings?.() ?? []));

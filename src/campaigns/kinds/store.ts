@@ -1,5 +1,8 @@
 /** A store runs under the supervisor. Its messages are opaque, and it may take long to start and to fail over. */
-import { StartupError, UnsupportedError } from '../../core/errors.ts';
+import { randomBytes } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { InterruptedStart, StartupError, UnsupportedError } from '../../core/errors.ts';
 import { inMilliseconds, inSeconds, milliseconds, seconds } from '../../core/time.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import {
@@ -48,7 +51,7 @@ async function prepareSearch(setup: Setup, policy: SearchPolicy, signal: AbortSi
   using grace = new GracePeriod(signal, test.system);
   const settings = { test, completed, environment: grace.cuttingOff, signal };
   const method = { maxWait: whyNoFailover === null ? maxFailoverWait : seconds(0), skipsStartup: true };
-  const observed = await observeElections(settings, method).catch((error: unknown) => {
+  const observed = await observeWithLogs(setup, settings, method).catch((error: unknown) => {
     if (!(error instanceof StartupError || error instanceof UnsupportedError)) throw error;
     // Repeat the failed run to save its logs.
     return observeElections({ ...savingSettings(setup), ...settings }, method);
@@ -85,6 +88,20 @@ async function prepareSearch(setup: Setup, policy: SearchPolicy, signal: AbortSi
     moreTime,
     remarks: [...timeout, ...describeRecoveryTime(request, test, policy, measured)],
   };
+}
+
+/** Keeps the logs of the calibration only if its start is interrupted. */
+async function observeWithLogs({ store: results }: Setup, ...[settings, method]: Parameters<typeof observeElections>) {
+  const logFolder = join(results, `calibration-${randomBytes(4).toString('hex')}`);
+  let isKept = false;
+  try {
+    return await observeElections({ ...settings, logFolder }, method);
+  } catch (error) {
+    isKept = error instanceof InterruptedStart;
+    throw error;
+  } finally {
+    if (!isKept) rmSync(logFolder, { recursive: true, force: true });
+  }
 }
 
 /** Returns null if a failover of the store can be observed. */
