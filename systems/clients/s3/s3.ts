@@ -141,8 +141,10 @@ async function honorsIfMatch({ api, bucket: Bucket }: S3Client): Promise<boolean
       () => 200,
       (error: unknown) => statusOf(error) ?? Promise.reject(error),
     );
-  // The rejected write comes last, because MinIO closes the connection after it.
-  return (await replace('2')) === 200 && (await replace('3')) === 412;
+  const isHonored = (await replace('2')) === 200 && (await replace('3')) === 412;
+  // MinIO closes the connection after a 412 without saying so. The next request opens a new one.
+  api.destroy();
+  return isHonored;
 }
 
 const [setupAttempts, setupPauseMs] = [25, 1_000];
