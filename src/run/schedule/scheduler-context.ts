@@ -2,13 +2,13 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Duration, Instant } from '../../core/time.ts';
 import type { FaultId } from '../../environments/faults.ts';
 import type { ActiveFault, Assumptions, BoundedClocks } from '../../nemesis/nemesis.ts';
-import type { Deadlines } from '../../protocol/store-timing.ts';
 
 /** How long faults follow the measured speed of a store. */
 export interface Pacing {
   /** Replaces the interval of the schedule. */
   readonly interval: Duration;
-  readonly deadlines: Deadlines;
+  /** The timeouts of a status request and of an admin call. */
+  readonly deadlines: { readonly poll: Duration; readonly hook: Duration };
   /** Whether the next fault should take out the leader, or a single node of a store without one. */
   readonly aimsAtLeader: boolean;
   /**
