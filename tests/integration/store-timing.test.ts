@@ -93,6 +93,12 @@ it('waits a bounded time for a failover that does not come', async () => {
   expect(Math.round(lengths[0] ?? 0)).toBe(60);
 });
 
+it('faults continue after a restart that has outlasted the default time limit', async () => {
+  const { report, faults } = await runStore({ set: slow, nemesis: ['kill:all'], rate: 4 });
+  expect(report.timing?.restart).toBeGreaterThan(20);
+  expect(faults.length).toBeGreaterThan(1);
+});
+
 it('the timeout of a call follows the latency', async () => {
   const { report } = await runStore({ nemesis: ['none'], network: { client: 700 }, operationTimeout: 5 });
   expect(report.timing?.latency).toBeGreaterThan(1.3);

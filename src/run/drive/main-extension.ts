@@ -36,9 +36,9 @@ export class MainExtension {
   continues(
     now: Instant,
     events: readonly HistoryEvent[],
-    timing?: Pick<TimingWatch, 'mainLength' | 'isRecovering'>,
+    timing?: Pick<TimingWatch, 'mainLength' | 'isRecovering' | 'staysDown'>,
   ): boolean {
-    if (!mayExtend(this.#test)) return false;
+    if (!mayExtend(this.#test) || timing?.staysDown(now) === true) return false;
     if (now < this.#nextCheckAt) return true;
     const isNeeded = (): boolean => timing?.isRecovering(now) === true || needsOperations(this.#test, events);
     if (!this.#injector.awaitsWrite && (this.#checks >= maxChecks || !isNeeded())) return false;

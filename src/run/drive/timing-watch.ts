@@ -121,14 +121,19 @@ export class TimingWatch implements Pacing {
     return now - healed.at < this.#bound(this.deadlines.recovery);
   }
 
-  /** Whether no write has succeeded since the last fault ended, for so long that this would count as an outage. */
+  /** Whether no write has succeeded since the last fault ended. */
+  get #isDown(): boolean {
+    return this.#waits && this.#healed !== null && this.#wroteAt < this.#healed.at;
+  }
+
+  /** Whether the store is down, and has been for so long that this would count as an outage. */
   isRecovering(now: Instant): boolean {
-    return (
-      this.#waits &&
-      this.#healed !== null &&
-      this.#wroteAt < this.#healed.at &&
-      now - this.#wroteAt > this.deadlines.outage
-    );
+    return this.#isDown && now - this.#wroteAt > this.deadlines.outage;
+  }
+
+  /** Whether the store has missed its deadline for recovery, so that a longer main phase would not help. */
+  staysDown(now: Instant): boolean {
+    return this.#isDown && this.recoveringFor(now) >= this.deadlines.recovery;
   }
 
   /** The time for which the cluster has been recovering from its last fault. */
@@ -144,7 +149,7 @@ export class TimingWatch implements Pacing {
   /** The length of the main phase, as far as it is known now. */
   mainLength(now: Instant): Duration {
     if (!this.#hasLongFaults || !this.#open.includes('timeLimit')) return this.#test.plan.timeLimit;
-    const isMeasuring = this.#waits && this.#failover !== null;
+    const isMeasuring = this.#waits && (this.#failover !== null || (this.#isDown && this.#awaitsRestart(now)));
     return nanoseconds(Math.max(this.#current.timeLimit + this.#lost, isMeasuring ? now + tick - this.#mainAt : 0));
   }
 
