@@ -20,6 +20,7 @@ import { type Test, derivableTimes, nodesByRole } from '../../src/run/plan/plan.
 import { withTiming } from '../../src/run/plan/timing.ts';
 import { marksOf } from '../../src/run/results/marks.ts';
 import { run } from '../../src/run/run.ts';
+import { etcd } from '../../systems/stores/etcd/etcd.ts';
 
 const slow = { electionMin: 20_000, electionMax: 30_000, heartbeat: 2_000 };
 
@@ -103,6 +104,15 @@ it('the timeout of a call follows the latency', async () => {
   const { report } = await runStore({ nemesis: ['none'], network: { client: 700 }, operationTimeout: 5 });
   expect(report.timing?.latency).toBeGreaterThan(1.3);
   expect(report.counts.ok / report.counts.operations).toBeGreaterThan(0.7);
+});
+
+it('a derived timeout of a call stays within a given --operation-timeout, so that the repeat command is valid', () => {
+  const [timing, local] = [{ latency: seconds(1) }, { ...simulation(), name: 'local', reason: '' } as const];
+  const request = { system: 'etcd', seed: 1, operationTimeout: 2 };
+  const stores = { ...catalogue, systems: { etcd } };
+  const measured = withTiming(expand(request, local, stores), timing);
+  const repeated = expand({ ...request, timing }, local, stores).plan;
+  expect([measured.attemptTimeout, repeated.attemptTimeout]).toEqual([seconds(2), seconds(2)]);
 });
 
 it('a run that ends too early names the limit, and a command that raises it', async () => {

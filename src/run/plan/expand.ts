@@ -100,8 +100,7 @@ export interface EnvironmentChoice extends EnvironmentFaults {
 /** Fills in the defaults and validates the result. Throws a UsageError if the request cannot be run. */
 export function expand(request: PlanRequest, environment: EnvironmentChoice, catalogue: Catalogue): Test {
   const { system, bug, workload } = findParts(request, catalogue);
-  const given = { timing: request.timing, timeLimit: seconds(request.timeLimit ?? Infinity) };
-  const defaults = defaultsForSystem(system, { ...given, environment: environment.name });
+  const defaults = defaultsForSystem(system, { ...givenTimes(request), environment: environment.name });
   const timeLimit = checkDuration('time-limit', request.timeLimit ?? defaults.timeLimit);
   const nodeCount = checkInteger(
     '--node-count',
@@ -169,6 +168,12 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   validate(test);
   return test;
 }
+
+const givenTimes = ({ timing, timeLimit = Infinity, operationTimeout = Infinity }: PlanRequest): Partial<RunPlan> => ({
+  timing,
+  timeLimit: seconds(timeLimit),
+  operationTimeout: seconds(operationTimeout),
+});
 
 function readTiming(request: PlanRequest, system: System): Pick<RunPlan, 'timing' | 'derived'> {
   const { timing } = request;

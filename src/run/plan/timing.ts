@@ -18,8 +18,9 @@ export const givenTiming = ({ system, plan }: Pick<Test, 'system' | 'plan'>): Ti
  */
 export function defaultsForSystem(
   { failoverWithin }: Test['system'],
-  { environment, timing = {}, timeLimit = seconds(Infinity) }: Pick<RunPlan, 'environment'> & Partial<RunPlan>,
+  plan: Pick<RunPlan, 'environment'> & Partial<RunPlan>,
 ): Defaults {
+  const { environment, timing = {}, timeLimit = seconds(Infinity), operationTimeout = seconds(Infinity) } = plan;
   const defaults = defaultsOf(environment);
   const declared = failoverWithin === undefined ? 0 : inSeconds(failoverWithin);
   const deadlines = deadlinesOf(timing);
@@ -30,7 +31,7 @@ export function defaultsForSystem(
     ...defaults,
     timeLimit: length,
     nemesisInterval: Math.max(defaults.nemesisInterval, 2 * declared, Math.min(interval, fitting)),
-    attemptTimeout: Math.max(defaults.attemptTimeout, declared, call),
+    attemptTimeout: Math.max(defaults.attemptTimeout, declared, Math.min(call, inSeconds(operationTimeout))),
     operationTimeout: Math.max(defaults.operationTimeout, declared, 2 * call),
   };
 }
@@ -49,7 +50,7 @@ export function withTiming(test: Pick<Test, 'system' | 'plan'>, measured: Timing
   const { failover, ...others } = measured;
   const timing = failover === system.failoverWithin && plan.timing?.failover === undefined ? others : measured;
   const open = openTimes(test);
-  const fixed = open.includes('timeLimit') ? {} : { timeLimit: plan.timeLimit };
+  const fixed = Object.fromEntries(derivableTimes.flatMap((name) => (open.includes(name) ? [] : [[name, plan[name]]])));
   const defaults = defaultsForSystem(system, { environment: plan.environment, timing, ...fixed });
   return { ...plan, timing, ...Object.fromEntries(open.map((name) => [name, seconds(defaults[name])])) };
 }
