@@ -13,7 +13,7 @@ import { chooseEnvironment, openEnvironment, rejectCustomProtocolOnRealNodes, un
 import { type Observer, note } from './events.ts';
 import { GracePeriod } from './grace-period.ts';
 import { type TestOptions, defaultResultsFolder } from './options.ts';
-import { buildRequest, requireClaim, requireProgram, requireSafeSeeds } from './request.ts';
+import { buildRequest, requireProgram, requireSafeSeeds } from './request.ts';
 import { type Setup, planTest, runTest } from './run-test.ts';
 import { type BatchResult, runBatch } from './seeds/run-batch.ts';
 import { SeedPool } from './seeds/seed-pool.ts';
@@ -39,7 +39,6 @@ export async function test(
 ): Promise<TestResult> {
   const { catalogue } = definitions;
   const { seeds = 1, store = defaultResultsFolder, keepData } = options;
-  requireClaim(options, definitions);
   const asked = { ...buildRequest(options, definitions), schedule: loadSchedule(options) };
   const onProgramLine = followProgram(options, definitions, observer);
   const pull = resolvePullPolicy(options.pull);

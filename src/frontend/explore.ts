@@ -1,6 +1,7 @@
 /** Runs `explore`, prints its events and its result, and records the result. */
 import type { Observer } from '../campaigns/events.ts';
 import { type ExploreEvent, type ExploreResult, explore, willShrink } from '../campaigns/explore/explore.ts';
+import { requireClaim } from '../campaigns/request.ts';
 import { kindOf } from '../campaigns/kinds/kind-of.ts';
 import { formatRunCommand, planTest } from '../campaigns/run-test.ts';
 import type { SeedTotals } from '../campaigns/seeds/seed-totals.ts';
@@ -36,6 +37,7 @@ export async function showExplore(given: ExploreArguments, terminal: Terminal, {
   const loaded = await loadDefinitions(given, builtIn);
   const options = withDefaults(given, loaded, (flag) => isConfigurable(flag, loaded));
   requireSharedSeed(options);
+  requireClaim(options, loaded);
   const definitions = await withNodes(loaded, { ...options, env: options.env ?? 'sim' }, terminal);
   const rows = createCommandRows('explore', options, terminal);
   // In CI, the run folders may not be preserved, so the log gets the statistics and the full commands.

@@ -6,6 +6,7 @@ import { defaultResultsFolder } from '../campaigns/options.ts';
 import { formatRepeat, formatRunCommand, identifyTest, planTest } from '../campaigns/run-test.ts';
 import { representativeSeed } from '../campaigns/seeds/batch.ts';
 import { campaignRow, savedRunRow } from '../campaigns/seeds/campaign-row.ts';
+import { requireClaim } from '../campaigns/request.ts';
 import { type TestEvent, type TestResult, test } from '../campaigns/test.ts';
 import { catalogue as builtIn } from '../catalogue/built-in.ts';
 import { describeServices } from '../catalogue/compose-store.ts';
@@ -40,6 +41,7 @@ export async function showTest(
   const loaded = await loadDefinitions(given, builtIn);
   checkDefaults(loaded);
   const options = withDefaults(given, loaded);
+  requireClaim(options, loaded);
   const definitions = await withNodes(loaded, options, terminal);
   const { json = false, store = defaultResultsFolder, seeds = 1 } = options;
   const rows = createCommandRows('test', options, terminal);

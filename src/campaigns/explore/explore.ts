@@ -16,7 +16,7 @@ import { programName } from '../installation.ts';
 import { kindOf } from '../kinds/kind-of.ts';
 import type { Kind, Preparation } from '../kinds/kind.ts';
 import { type ExploreOptions, defaultResultsFolder, maxSeeds } from '../options.ts';
-import { buildRequest, requireClaim, requireSafeSeeds } from '../request.ts';
+import { buildRequest, requireSafeSeeds } from '../request.ts';
 import { type Setup, planTest } from '../run-test.ts';
 import { type CampaignResult, type Campaign, runCampaign } from '../seeds/campaign.ts';
 import { selectExamples } from '../seeds/failure-groups.ts';
@@ -117,7 +117,6 @@ function planSearch(options: Search['options'], definitions: Definitions, observ
     throw new UsageError(
       'In harness explore, each seed draws its own pattern, so --fault-pattern takes only timeout=TIME. To change the mix, use --search.',
     );
-  requireClaim(options, definitions);
   const request = buildRequest({ ...options, nemesis, liveness }, definitions, listReadySystems(catalogue));
   const setup = { request, chosen: simulated(), catalogue, store, keepData, observer };
   requireFolder(store, '--store');
