@@ -7,9 +7,10 @@ import {
   type TopologyDescription,
 } from 'mongodb';
 import { expect, test, vi } from 'vitest';
-import type { Options } from '../../src/store-api/definition.ts';
+import type { Options, StoreAddress } from '../../src/store-api/definition.ts';
 import { isRedirect, isRefused } from '../../src/store-api/failures.ts';
 import { createClient } from '../../systems/clients/mongodb/client.ts';
+import { mongodb } from '../../systems/clients/mongodb/mongodb.ts';
 
 /** Returns a client whose driver is a mock of a primary. */
 function mockClient(options: Options = {}) {
@@ -104,4 +105,9 @@ test.each([
   expect(await outcomeOf(client.read?.('k'))).toBe(first);
   Object.assign(hello, { isWritablePrimary: false, secondary: true });
   expect(await outcomeOf(client.read?.('k'))).toBe(second);
+});
+
+test('the setup rejects linearizable reads without a replica set, where each of them would fail', async () => {
+  const address = { options: { readConcern: 'linearizable' } as Options } as StoreAddress;
+  await expect(mongodb.setup?.(mockClient().client, address)).rejects.toThrow('--set readConcern=local');
 });

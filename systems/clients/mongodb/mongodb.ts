@@ -1,5 +1,6 @@
 /** The client for MongoDB: a replica set, a router or a single server. */
 import type { MongoClientOptions } from 'mongodb';
+import { UsageError } from '../../../src/core/errors.ts';
 import type { ClientDefinition, StoreAddress } from '../../../src/store-api/definition.ts';
 import { library } from '../library.ts';
 import { authenticate, connectTimeoutMs, databaseOption, fromVariables, loginOptions } from '../login.ts';
@@ -78,6 +79,15 @@ const client = authenticate({
   isDenied: (error) => hasCode(error, codes.unauthorized, codes.authenticationFailed),
 });
 
+async function isStandalone(own: MemberClient): Promise<boolean> {
+  const { setName, isreplicaset, msg } = await own.admin({ hello: 1 });
+  return (setName ?? isreplicaset ?? msg) === undefined;
+}
+
+const createCollection = atPrimary(client, ({ documents: { db, collectionName } }) =>
+  classified(db.createCollection(collectionName)).catch(ignore(codes.namespaceExists)),
+);
+
 export const concernOptions: NonNullable<ClientDefinition['options']> = {
   w: {
     value: 'majority',
@@ -106,9 +116,13 @@ export const mongodb: ClientDefinition<MemberClient> = {
   load,
   client,
   ready: async (own) => (await own.admin({ ping: 1 }))['ok'] === 1,
-  setup: atPrimary(client, ({ documents: { db, collectionName } }) =>
-    classified(db.createCollection(collectionName)).catch(ignore(codes.namespaceExists)),
-  ),
+  async setup(own, address) {
+    if (address.options['readConcern'] === 'linearizable' && (await isStandalone(own)))
+      throw new UsageError(
+        'MongoDB has the read concern linearizable only in a replica set. Add --set readConcern=local.',
+      );
+    await createCollection(own, address);
+  },
   teardown: atPrimary(client, ({ documents }) => classified(documents.drop()).catch(ignore(codes.namespaceNotFound))),
   async status(own) {
     try {
