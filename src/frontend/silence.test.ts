@@ -46,6 +46,12 @@ test('a long start names its most specific waits every 10 s', () => {
   ]);
 });
 
+test('an unchanged wait is repeated only once a minute', () => {
+  wait('init to finish');
+  pass(75);
+  expect(lines).toEqual([10, 70].map((time) => `After ${time} s, still waiting for init to finish`));
+});
+
 test('a phase is named only after 30 s without other output', () => {
   wait('the final reads', 'run');
   pass(25);

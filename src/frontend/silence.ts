@@ -4,6 +4,9 @@ import { type Wait, listWaits } from '../core/waits.ts';
 /** The silence after which a wait is reported, in seconds. The phases of a run are routine, so they get more. */
 const maxSilence = (stage: Wait['stage']): number => (stage === 'run' ? 30 : 10);
 
+/** The silence after which an unchanged report is repeated, in seconds. */
+const repeatAfter = 60;
+
 const maxShown = 3;
 
 let printedAt = 0;
@@ -16,6 +19,7 @@ export function breakSilence(): void {
 /** Watches the waits of this thread until the result is disposed. */
 export function reportWaits(note: (text: string) => void): Disposable {
   const firstSeen = new WeakMap<Wait, number>();
+  let reported = '';
   const timer = setInterval(() => {
     const now = performance.now();
     const secondsOf = (wait: Wait): number => (now - (firstSeen.get(wait) ?? now)) / 1000;
@@ -29,6 +33,8 @@ export function reportWaits(note: (text: string) => void): Disposable {
     if (texts.length === 0) return;
     const more = texts.length > maxShown ? [`${texts.length - maxShown} more`] : [];
     const list = [...texts.slice(0, maxShown), ...more].join('\n  and for ');
+    if (list === reported && silence < repeatAfter) return;
+    reported = list;
     note(`After ${Math.round(secondsOf(due))} s, still waiting for ${list}`);
     breakSilence();
   }, 1000).unref();
