@@ -1,5 +1,5 @@
 /** Finds the credentials for a node: in the options, in the variables of the Compose services, or in the defaults. */
-import { UsageError, messageOf } from '../../src/core/errors.ts';
+import { UsageError, clauseOf } from '../../src/core/errors.ts';
 import { addSecrets } from '../../src/core/secrets.ts';
 import type { DescribedOption, ServiceSettings, StoreAddress } from '../../src/store-api/definition.ts';
 
@@ -53,9 +53,9 @@ export function authenticate<T>(method: Authentication<T>): (address: StoreAddre
         denial ??= error;
       }
     const names = ['user', 'password', 'database'].filter((name) => name in address.options);
-    const advice =
-      names.length === 0 ? '' : ` Set the right one with ${names.map((name) => `--set ${name}=...`).join(' ')}`;
-    const message = `${address.service ?? address.node} rejected the login (${messageOf(denial)}).${advice}`;
+    const settings = names.map((name) => `${name}=${name === 'password' ? 'TEXT' : 'NAME'}`).join();
+    const advice = names.length === 0 ? '' : ` Set the right one with --set ${settings}`;
+    const message = `${address.service ?? address.node} rejected the login (${clauseOf(denial)}).${advice}`;
     // A node that is still starting may not have its accounts yet, so only a running cluster fails at once.
     throw address.addresses === undefined ? new UsageError(message) : new Error(message);
   };

@@ -302,7 +302,9 @@ describe.each(cases)('$name', needs(whyNoLinux), (one) => {
 
   if ('password' in login)
     test('a wrong password names the option', async () => {
-      await expect(client.client(first({ password: 'wrong' }))).rejects.toThrow(/rejected the login.*--set password=/);
+      await expect(client.client(first({ password: 'wrong' }))).rejects.toThrow(
+        /rejected the login.*--set \S*password=/,
+      );
     });
 
   if (name === 's3')
