@@ -120,14 +120,25 @@ export const isJob = ({ name, exits }: ComposeService, all: readonly ComposeServ
     dependencies.some(({ service, condition }) => service === name && condition === 'service_completed_successfully'),
   );
 
-/** Returns the values of the services' variables that are named like credentials. */
+/** Matches a flag and its value, in a command or in a variable such as REDIS_ARGS. */
+const flagPattern = /(?<!\S)--([\w-]+)[= ]+(?!--)(?:"([^"]*)"|'([^']*)'|([^\s;]+))/g;
+
+/** Returns the values of the services' variables and flags that are named like credentials. */
 export const listSecrets = (project: ComposeProject | undefined): readonly string[] =>
-  (project?.services ?? []).flatMap(({ environment }) =>
-    Object.entries(environment).flatMap(([name, value]) =>
-      // A switch such as ALLOW_EMPTY_PASSWORD holds no credential.
-      isSecretName(name) && !/^(?:yes|no|true|false|[01])$/i.test(value) ? value : [],
-    ),
-  );
+  (project?.services ?? []).flatMap(({ environment, entrypoint, command }) => {
+    // Quote an argument that follows a flag, because it may contain spaces.
+    const words = [...(entrypoint ?? []), ...(command ?? [])].map((word, at, all) =>
+      /^--[\w-]+$/.test(all[at - 1] ?? '') && word.includes(' ') ? `"${word}"` : word,
+    );
+    const flags = [words.join(' '), ...Object.values(environment)]
+      .flatMap((text) => [...text.matchAll(flagPattern)])
+      .flatMap(([, name = '', ...values]) =>
+        isSecretName(name) || /^(?:requirepass|(?:master|primary)?auth)$/.test(name) ? values.join('') : [],
+      );
+    const variables = Object.entries(environment).flatMap(([name, value]) => (isSecretName(name) ? value : []));
+    // A switch such as ALLOW_EMPTY_PASSWORD holds no credential.
+    return [...variables, ...flags].filter((value) => !/^(?:yes|no|true|false|[01])$/i.test(value));
+  });
 
 const unreachable: Endpoint = { host: '127.0.0.1', port: noPort };
 

@@ -1,0 +1,12 @@
+import { expect, test } from 'vitest';
+import { type ComposeProject, listSecrets } from './compose-project.ts';
+
+test.each([
+  [['redis-server', '--requirepass', 'a b', '--masterauth', 'c', '--port', '1'], {}, ['a b', 'c']],
+  [['sh', '-c', "exec server --password='d' --user app"], {}, ['d']],
+  [['mongod', '--auth', '--replSet', 'rs0'], { ALLOW_EMPTY_PASSWORD: 'yes' }, []],
+  [null, { DB_PASSWORD: 'e', REDIS_ARGS: '--requirepass f' }, ['e', 'f']],
+])('finds the secrets in %j and %j', (command, environment, expected) => {
+  const project = { services: [{ entrypoint: null, command, environment }] } as unknown as ComposeProject;
+  expect(listSecrets(project)).toEqual(expected);
+});
