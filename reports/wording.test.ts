@@ -212,4 +212,5 @@ test('the first mention of a node gets its service, but a path or a value does n
   expect(
     ['See nodes/n1/node.log, "n1" and kill:n2.', 'n1, n10 and n3 (db-c) failed at n2.', 'n1 n3'].map(named),
   ).toEqual(['See nodes/n1/node.log, "n1" and kill:n2.', 'n1 (db-a), n10 and n3 (db-c) failed at n2 (db-b).', 'n1 n3']);
+  expect(serviceNamer({ services: { n1: 'db-a' } })('n1 (leader) was cut off')).toBe('n1 (db-a, leader) was cut off');
 });

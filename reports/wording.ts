@@ -36,9 +36,8 @@ export function serviceNamer({ services = {} }: Pick<RunReport, 'services'>): (t
     text.replaceAll(/(?<![\w/:.="-])(n\d+)(?![\w/-]|\.\w)( \([^)]*\))?/g, (whole, node: string, remark = '') => {
       const service = unnamed.get(node);
       unnamed.delete(node);
-      return service === undefined || remark === ` (${service})`
-        ? whole
-        : `${node} (${clip(printable(service), 40)})${remark}`;
+      if (service === undefined || remark === ` (${service})`) return whole;
+      return `${node} (${clip(printable(service), 40)}${remark === '' ? ')' : `, ${remark.slice(2)}`}`;
     });
 }
 

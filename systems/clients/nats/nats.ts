@@ -14,6 +14,7 @@ import { expectGreeting } from '../greeting.ts';
 import { library } from '../library.ts';
 import { authenticate, connectTimeoutMs, findFlag, fromVariables, loginOptions } from '../login.ts';
 import { retryRefused } from '../primary.ts';
+import { swap } from './swap.ts';
 
 export interface NatsClient extends Required<Pick<StoreClient, 'read' | 'write' | 'cas' | 'close'>> {
   readonly connection: NatsConnection;
@@ -72,14 +73,7 @@ async function client(address: StoreAddress): Promise<NatsClient> {
     create: () => buckets.create(bucket, { ...settings }),
     read,
     write: (key, value) => values.put(key, JSON.stringify(value)),
-    async cas(key, from, to) {
-      const found = await values.get(key);
-      if (found === null || found.string() !== JSON.stringify(from)) return false;
-      // "wrong last sequence" is not a definite failure. The update reaches every node that considers itself the
-      // leader, and the first reply wins, so a deposed leader can reject an update that its successor commits.
-      await values.update(key, JSON.stringify(to), found.revision);
-      return true;
-    },
+    cas: (key, from, to) => swap(values, key, from, to),
     close: () => connection.close(),
   };
 }
