@@ -49,3 +49,6 @@ export async function transact(
   await statements.query('commit');
   return done;
 }
+
+/** A replica reports no status until it has the table. An early failover would otherwise leave nothing to test. */
+export const unreplicatedTable = "the run's table has not been replicated to it yet";

@@ -5,8 +5,9 @@ import type { ClientDefinition, StoreAddress, StoreClient } from '../../../src/s
 import { Redirect } from '../../../src/store-api/failures.ts';
 import { databaseOption, loginOptions } from '../login.ts';
 import { atPrimary } from '../primary.ts';
-import { type Statements, isolationLevel, levelOption, tableOf, transact } from '../sql.ts';
+import { type Statements, isolationLevel, levelOption, tableOf, transact, unreplicatedTable } from '../sql.ts';
 import { type Session, classify, connect, errnoOf, loadMariadb } from './connection.ts';
+import { messageOf } from '../../../src/core/errors.ts';
 
 const functions = ['read', 'write', 'cas', 'delete', 'insert', 'add', 'elements', 'increment', 'count', 'txn'] as const;
 
@@ -175,7 +176,13 @@ export const mysql: ClientDefinition<MysqlClient> = {
     return own.isGalera ? `${await galeraState(own, 'wsrep_provider_version')} on ${version}` : version;
   },
   async status(own) {
-    if (!own.isGalera) return { leader: !(await isReplica(own.connection)) };
+    if (!own.isGalera) {
+      if (!(await isReplica(own.connection))) return { leader: true };
+      await own.connection.query(`select 1 from ${own.table} limit 0`).catch((error: unknown) => {
+        throw new Error(`${unreplicatedTable}: ${messageOf(error)}`);
+      });
+      return { leader: false };
+    }
     if ((await galeraState(own, 'wsrep_ready')) !== 'ON') throw new Error('the node is outside the primary component');
     // Galera has no leader.
     return [];

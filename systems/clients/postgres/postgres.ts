@@ -10,7 +10,7 @@ import type {
 import { Redirect } from '../../../src/store-api/failures.ts';
 import { databaseOption, loginOptions } from '../login.ts';
 import { atPrimary } from '../primary.ts';
-import { isolationLevel, levelOption, tableOf, transact } from '../sql.ts';
+import { isolationLevel, levelOption, tableOf, transact, unreplicatedTable } from '../sql.ts';
 import { codeOf, connect, execute, loadPg } from './connection.ts';
 
 const functions = ['read', 'write', 'cas', 'delete', 'insert', 'add', 'elements', 'increment', 'count', 'txn'] as const;
@@ -113,7 +113,12 @@ export const postgres: ClientDefinition<PostgresClient> = {
   ),
   teardown: atPrimary(client, (own) => own.query(`drop table if exists ${own.table}`)),
   version: async ({ connection }) => (await execute(connection, 'show server_version')).rows[0].server_version,
-  status: async ({ connection }) => ({ leader: !(await isStandby(connection)) }),
+  async status({ connection, table }) {
+    const query = 'select pg_is_in_recovery() as standby, to_regclass($1) is null as lacks';
+    const [{ standby, lacks }] = (await execute(connection, query, [table])).rows;
+    if (standby && lacks) throw new Error(unreplicatedTable);
+    return { leader: !standby };
+  },
   peek: (own, key) => own.peek(key),
   likelyCause: ({ failover }) =>
     failover
