@@ -189,7 +189,7 @@ class Driver {
     for (const warning of warnings.toSorted((one, other) => one.at - other.at))
       this.#mark({ mark: 'warning', warning });
     for (const member of this.#members.values()) this.#mark(member);
-    if (this.#timing !== undefined) this.#mark(this.#timing.toMark(this.#world.now()));
+    if (this.#timing !== undefined) this.#mark(this.#timing.toMark());
     const counters = this.#cluster.counters?.() ?? this.#watch.counters;
     if (counters !== null) this.#mark({ mark: 'counters', counters });
     const lag = this.#cluster.fellBehind?.() === true ? { fellBehind: true } : {};

@@ -146,11 +146,19 @@ export class TimingWatch implements Pacing {
     return instant(this.#waits && this.#held?.fault === fault ? this.#held.until : 0);
   }
 
-  /** The length of the main phase, as far as it is known now. */
+  get #isExtendable(): boolean {
+    return this.#hasLongFaults && this.#open.includes('timeLimit');
+  }
+
+  get #timeLimit(): Duration {
+    return this.#isExtendable ? nanoseconds(this.#current.timeLimit + this.#lost) : this.#test.plan.timeLimit;
+  }
+
+  /** The length of the main phase, as far as it is known now. It does not end during a measurement. */
   mainLength(now: Instant): Duration {
-    if (!this.#hasLongFaults || !this.#open.includes('timeLimit')) return this.#test.plan.timeLimit;
-    const isMeasuring = this.#waits && (this.#failover !== null || (this.#isDown && this.#awaitsRestart(now)));
-    return nanoseconds(Math.max(this.#current.timeLimit + this.#lost, isMeasuring ? now + tick - this.#mainAt : 0));
+    const isMeasuring = this.#failover !== null || (this.#isDown && this.#awaitsRestart(now));
+    const needed = this.#isExtendable && this.#waits && isMeasuring ? now + tick - this.#mainAt : 0;
+    return nanoseconds(Math.max(this.#timeLimit, needed));
   }
 
   /** A final call gets longer the longer it has been retried. One that may write, such as a drain, is never retried. */
@@ -266,7 +274,7 @@ export class TimingWatch implements Pacing {
   }
 
   /** Returns the record of the measurements, for the end of the history. */
-  toMark(now: Instant): Mark {
-    return { mark: 'timing', ...this.#timing.current, timeLimit: this.mainLength(now) };
+  toMark(): Mark {
+    return { mark: 'timing', ...this.#timing.current, timeLimit: this.#timeLimit };
   }
 }
