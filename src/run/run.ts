@@ -105,8 +105,8 @@ const commandOf = ({ test, program, customResultsFolder }: PlanSettings): string
     : `${program} replay ${scriptFile}`;
 
 /** Creates the folder of a run with only its plan, which is all that `replay` and `shrink` need for a simulated run. */
-export function savePlan(resultsFolder: string, settings: PlanSettings): RunFolder {
-  const [started, { plan }] = [new Date(), settings.test];
+export function savePlan(resultsFolder: string, settings: PlanSettings, started: Date = new Date()): RunFolder {
+  const { plan } = settings.test;
   const versions = { harness: settings.version, node: process.versions.node };
   const stored = { schema: 1, startedAt: started.toISOString(), versions, command: commandOf(settings), plan } as const;
   const name = runName(plan);
@@ -127,7 +127,7 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
       { schema: 1, startedAt, versions, command: commandOf({ ...settings, test }), plan: test.plan },
       join(resultsFolder ?? '', planned, formatFolderTime(started)),
     );
-  let folder = resultsFolder === null ? null : (settings.folder ?? savePlan(resultsFolder, settings));
+  let folder = resultsFolder === null ? null : (settings.folder ?? savePlan(resultsFolder, settings, started));
   const log = folder === null ? silentLog : fileLog(() => folder?.path ?? '');
   try {
     const { plan } = settings.test;
