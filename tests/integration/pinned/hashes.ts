@@ -81,5 +81,7 @@ function toStored({ plan, system, workload }: Test): unknown {
   const systemOptions = changed(plan.systemOptions, system.options);
   const workloadOptions = changed(plan.workloadOptions, workload.options);
   const stored = { schema: 1, startedAt: '', versions: { harness: '', node: '' }, command: '' } as const;
-  return JSON.parse(formatStoredPlan({ ...stored, plan: { ...plan, systemOptions, workloadOptions } }, '.'));
+  // `derived` only names the times that the seed has not drawn.
+  const drawn = { ...plan, systemOptions, workloadOptions, derived: undefined };
+  return JSON.parse(formatStoredPlan({ ...stored, plan: drawn }, '.'));
 }
