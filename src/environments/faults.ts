@@ -214,6 +214,16 @@ export function affectedNodes(fault: Fault): readonly NodeId[] {
 export const stoppedNodes = (fault: Fault): readonly NodeId[] =>
   fault.kind === 'kill' || fault.kind === 'pause' ? fault.nodes : [];
 
+/** Returns how a fault crashes its nodes, or null if it does not. */
+export function crashOf(fault: Fault): 'kill' | 'power' | null {
+  if (fault.kind === 'kill') return fault.power === true ? 'power' : 'kill';
+  return fault.kind === 'disk' && fault.trouble.type === 'torn' ? 'power' : null;
+}
+
+/** Whether a fault makes disk calls return errors, after which a server may exit or refuse to start. */
+export const failsDiskCalls = (fault: Fault): boolean =>
+  fault.kind === 'disk' && fault.trouble.type !== 'slow' && crashOf(fault) === null;
+
 /**
  * Returns the fault with its nodes renamed. If `rename` returns null, the node and its links are removed. Returns null if
  * the fault then affects no node.
