@@ -68,7 +68,7 @@ export class NodeFaults implements FaultHandler<NodeFault> {
       if (fault.power === true) for (const node of nodes) servers?.powerOff(node);
       for (const node of nodes) this.kill(id, node);
       if (fault.power !== true || servers === undefined) return this.#confirmSilent(nodes, 'killed', done);
-      const lost = describePowerLosses(nodes.map((node) => servers.disk(node).losePower(false)));
+      const lost = describePowerLosses(nodes.map((node) => servers.disk(node).losePower('random')));
       return this.#confirmSilent(nodes, 'lost power', (silent) => done(combineResults([silent, success(lost)])));
     }
     for (const node of nodes) {

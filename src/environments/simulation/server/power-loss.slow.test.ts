@@ -94,7 +94,7 @@ describe('a power loss', needs(whyNoServers), () => {
         script.push(random.chance(0.08) ? `fsync ${random.below(3)}` : drawOperation(random));
       for (const operation of script) if ((probed.run(operation)[0] ?? -1) >= 0) oracle.observe(probed, operation);
       const before = JSON.stringify(probed.files());
-      const { paths } = probed.losePower(random.chance(0.2));
+      const { paths } = probed.losePower(random.pick(['random', 'random', 'random', 'tear', 'all', 'data']));
       const after = JSON.stringify(probed.files());
       const isValid = oracle.allows(probed.files()) && (after === before || paths.length > 0);
       expect(isValid ? null : { seed, script, after, paths }).toBeNull();

@@ -38,11 +38,21 @@ const sectorBytes = 512;
 const blockBytes = 4096;
 const maxNamedFiles = 3;
 
-/** Simulates a power loss. With `tearing`, the last unsynced write of each file is torn or lost. */
-export function losePower(folder: string, changes: UnsyncedChanges, random: Random, tearing: boolean): PowerLoss {
+/**
+ * Selects the unsynced changes that a power loss undoes.
+ *
+ * - `all`: every change.
+ * - `data`: the journal is committed, and every write that need not precede one of its entries is lost.
+ * - `tear`: the journal is committed, and the last write of each file is torn or lost.
+ * - `random`: a random selection.
+ */
+export type PowerLossStyle = 'all' | 'data' | 'tear' | 'random';
+
+export function losePower(folder: string, changes: UnsyncedChanges, random: Random, wanted: PowerLossStyle): PowerLoss {
   // Usually lose all unsynced changes. That is the most common case in practice, and it exposes the most bugs.
-  const style = tearing ? 'tear' : random.chance(0.5) ? 'all' : 'some';
-  if (style !== 'all') changes.commit(tearing ? changes.journal.length : random.below(changes.journal.length + 1));
+  const style = wanted === 'random' && random.chance(0.5) ? 'all' : wanted;
+  const { length } = changes.journal;
+  if (style !== 'all') changes.commit(style === 'random' ? random.below(length + 1) : length);
   const rollback = new Rollback(folder, changes.files, changes.journal[0]?.position ?? Infinity);
   for (const entry of changes.journal.toReversed()) rollback.undoEntry(entry);
   for (const [inode, path] of listFiles(folder)) {
@@ -94,13 +104,8 @@ type DrawSurvivors = (writes: readonly Write[], unitAt: UnitAt) => Survivors;
 
 const roundDown = (offset: number, unit: number): number => offset - (offset % unit);
 
-function drawSurvivors(
-  writes: readonly Write[],
-  unitAt: UnitAt,
-  style: 'all' | 'some' | 'tear',
-  random: Random,
-): Survivors {
-  if (style === 'all') return { count: 0, end: 0, reached: null };
+function drawSurvivors(writes: readonly Write[], unitAt: UnitAt, style: PowerLossStyle, random: Random): Survivors {
+  if (style === 'all' || style === 'data') return { count: 0, end: 0, reached: null };
   const count = style === 'tear' ? writes.length - 1 : random.below(writes.length + 1);
   const { offset = 0, length = 0, oldSize = 0 } = writes[count] ?? {};
   const cuts: number[] = [];

@@ -89,7 +89,7 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
       timeline.after(nanoseconds(0), () => {
         this.#servers.powerOff(node);
         this.#nodes.kill(id, node);
-        done(success(`the power of ${node} was cut ${when}; ${describePowerLosses([disk.losePower(true)])}`));
+        done(success(`the power of ${node} was cut ${when}; ${describePowerLosses([disk.losePower('tear')])}`));
       });
     };
     const cancels = [

@@ -4,6 +4,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { milliseconds } from '../../../core/time.ts';
 import { whyNoServers } from '../../supervisor/testing/facilities.ts';
 import { needs } from '../../testing/needs.ts';
+import type { PowerLossStyle } from './power-loss.ts';
 import { useProbedDisks } from './testing/probed-disk.ts';
 
 const { ENOSPC, EIO } = constants.errno;
@@ -12,11 +13,11 @@ describe('the disk of a server', needs(whyNoServers), () => {
   const create = useProbedDisks();
 
   /** Returns all states in which power losses leave the folder. Long runs of a character are shown as `a*512`. */
-  function outcomes(script: string, seeds = 4, tearing = false): readonly string[] {
+  function outcomes(script: string, seeds = 4, style: PowerLossStyle = 'random'): readonly string[] {
     const states = Array.from({ length: seeds }, (_, seed) => {
       const probed = create(seed);
       expect(probed.run(script).filter((result) => result >= 0)).toHaveLength(script.split(',').length);
-      probed.losePower(tearing);
+      probed.losePower(style);
       const files = Object.entries(probed.files()).map(([path, text]) => `${path}=${text}`);
       return files.join(' ').replaceAll(/(.)\1{9,}/g, (run, letter: string) => `${letter}*${run.length}`);
     });
@@ -77,20 +78,25 @@ describe('the disk of a server', needs(whyNoServers), () => {
     expect(outcomes(`${script}, sleep 6`)).toEqual(['f=bb']);
   });
 
+  it('loses all unsynced changes, or only the data that no committed entry needs', () => {
+    const script = 'open 0 f s, write 0 a 2, open 1 g, write 1 b 2, rename g f, open 2 h, write 2 c 2, rename h i';
+    expect([outcomes(script, 4, 'all'), outcomes(script, 4, 'data')]).toEqual([['f=aa'], ['f=bb i=']]);
+  });
+
   it('cuts appended data only at a block', () => {
-    expect(outcomes('open 0 f a, write 0 a 9000', 12, true)).toEqual(['f=a*4096', 'f=a*8192']);
-    expect(outcomes('open 0 f s, write 0 a 4096, open 0 f a, write 0 b 4096', 8, true)).toEqual(['f=a*4096']);
-    expect(outcomes('open 0 f s, write 0 a 100, open 0 f a, write 0 b 5000', 8, true)).toEqual(['f=a*100b*3996']);
+    expect(outcomes('open 0 f a, write 0 a 9000', 12, 'tear')).toEqual(['f=a*4096', 'f=a*8192']);
+    expect(outcomes('open 0 f s, write 0 a 4096, open 0 f a, write 0 b 4096', 8, 'tear')).toEqual(['f=a*4096']);
+    expect(outcomes('open 0 f s, write 0 a 100, open 0 f a, write 0 b 5000', 8, 'tear')).toEqual(['f=a*100b*3996']);
   });
 
   it('tears preallocated space in any block, and overwritten data in any sector', () => {
-    expect(outcomes('open 0 f, fallocate 0 12288, write 0 a 9000', 40, true)).toEqual([
+    expect(outcomes('open 0 f, fallocate 0 12288, write 0 a 9000', 40, 'tear')).toEqual([
       'f=.*12288',
       'f=.*4096a*4096.*4096',
       'f=a*4096.*8192',
       'f=a*8192.*4096',
     ]);
-    expect(outcomes('open 0 f, write 0 b 1536, fsync 0, pwrite 0 a 1100 0', 40, true)).toEqual([
+    expect(outcomes('open 0 f, write 0 b 1536, fsync 0, pwrite 0 a 1100 0', 40, 'tear')).toEqual([
       'f=a*1024b*512',
       'f=a*512b*1024',
       'f=b*1536',
@@ -150,7 +156,7 @@ describe('the disk of a server', needs(whyNoServers), () => {
     probed.kill();
     probed.run('sleep 1');
     expect(probed.files()).toEqual({ d: '/', 'd/f': 'a'.repeat(5000) });
-    expect(probed.losePower(true)).toMatchObject({ metadataChanges: 0, tornWrites: 1, paths: ['d/f'] });
+    expect(probed.losePower('tear')).toMatchObject({ metadataChanges: 0, tornWrites: 1, paths: ['d/f'] });
   });
 
   it('may lose the pages of a shared mapping that have changed since msync', () => {

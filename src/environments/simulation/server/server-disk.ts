@@ -16,7 +16,7 @@ import {
   displayPath,
   encodeInodes,
 } from './disk-events.ts';
-import { type NodePowerLoss, losePower, unlockDirectories } from './power-loss.ts';
+import { type NodePowerLoss, type PowerLossStyle, losePower, unlockDirectories } from './power-loss.ts';
 import { UnsyncedChanges } from './unsynced-changes.ts';
 import { WrittenBytes } from './written-bytes.ts';
 
@@ -164,13 +164,13 @@ export class ServerDisk {
     return new Map([['outside', this.#describeOutside('wrote', outsidePath)], ...this.#warnings]);
   }
 
-  /** Discards unsynced changes. The server must be down. With `tearing`, the last write of each file is torn or lost. */
-  losePower(tearing: boolean): NodePowerLoss {
+  /** Discards unsynced changes. The server must be down. */
+  losePower(style: PowerLossStyle): NodePowerLoss {
     const { node, folder, timeline, random } = this.#options;
     this.use.hadFault = true;
     this.#changes.age(timeline.now());
     if (this.#options.volumes !== undefined) unlockDirectories(folder);
-    const loss = losePower(folder, this.#changes, random, tearing);
+    const loss = losePower(folder, this.#changes, random, style);
     timeline.trace(node, 'power', JSON.stringify(loss));
     if (this.#untrackedPath !== null)
       this.#warn(

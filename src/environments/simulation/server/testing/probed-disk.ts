@@ -11,7 +11,7 @@ import type { ProgramEnd } from '../../../program-process.ts';
 import { type Supervisor, supervise } from '../../../supervisor/supervised-process.ts';
 import { type RequestEvent, eventKinds, standardStreams } from '../../../supervisor/supervisor-channel.ts';
 import { Timeline } from '../../runtime/timeline.ts';
-import type { NodePowerLoss } from '../power-loss.ts';
+import type { NodePowerLoss, PowerLossStyle } from '../power-loss.ts';
 import { ServerDisk } from '../server-disk.ts';
 
 export class ProbedDisk {
@@ -55,9 +55,9 @@ export class ProbedDisk {
     this.#supervisor = null;
   }
 
-  losePower(tearing = false): NodePowerLoss {
+  losePower(style: PowerLossStyle = 'random'): NodePowerLoss {
     this.kill();
-    return this.disk.losePower(tearing);
+    return this.disk.losePower(style);
   }
 
   /** Returns the contents of the folder by path. Zero bytes are shown as dots. */
