@@ -1,9 +1,11 @@
 /** Finds and loads the user's configuration, and merges it with the built-in systems, workloads and nemeses. */
+import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { stores } from '../../systems/stores/index.ts';
 import { currentFlagName, renameKeys } from '../core/aliases.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
+import { compiledModules } from '../core/compiled-modules.ts';
 import { upgradeNemesis } from '../nemesis/nemesis.ts';
 import { labName } from '../protocol/maelstrom/lab-system.ts';
 import type { ProgramSystem, System } from '../protocol/system.ts';
@@ -272,9 +274,17 @@ export async function loadDefaultExport(path: string): Promise<unknown> {
   try {
     // Loaded here, because most commands need no configuration and should start fast.
     const { createJiti } = await import('jiti');
-    const jiti = createJiti(join(process.cwd(), 'harness'), {
+    const parent = join(process.cwd(), 'harness');
+    const compiler = createJiti(parent, { fsCache: false });
+    const jiti = createJiti(parent, {
       virtualModules: await loadPublicModules(),
       fsCache: false,
+      transform: (input) => {
+        const key = createHash('sha256').update(JSON.stringify(input)).digest('hex');
+        const code = compiledModules.get(key) ?? compiler.transform(input);
+        compiledModules.set(key, code);
+        return { code };
+      },
     });
     // Avoid `jiti.import`, which would leave .mjs files to Node. Node cannot resolve a globally installed harness.
     const loaded = await loadIsolated(path, async () =>

@@ -1,4 +1,5 @@
 /** End-to-end tests of real servers in simulation. Needs etcd, Python, a C compiler and user namespaces. */
+import { writeFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { beforeEach, expect, it } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
@@ -20,6 +21,27 @@ it('a violation is repeated for its diagram, although the client turned out to h
   replaceText(project, 'store.py', ...ignoreWrites);
   const { report } = await simulate(project, shortRun);
   expect([report.outcome.kind, 'messageTrace' in report]).toEqual(['violated', true]);
+});
+
+it('the client process compiles only the files that changed after harness loaded them, which does not affect the run', async () => {
+  using project = await projectWith('Python');
+  const probe = (version: number): string => `import { createRequire } from 'node:module';
+const compiled: boolean = Object.keys(createRequire('/').cache).some((path) => path.endsWith('/babel.cjs'));
+export const report = () => console.error('version ${version}, compiled:', compiled);
+export const largerThanAPipe = '${'x'.repeat(100_000)}';`;
+  writeFileSync(project.path('probe.ts'), probe(1));
+  replaceText(project, 'harness.config.mjs', 'const mystore', "import { report } from './probe.ts';\nconst mystore");
+  replaceText(project, 'harness.config.mjs', 'client: ({ url }) => (', 'client: ({ url }) => (report(), ');
+  const flags = '--node-count 1 --concurrency 1 --rate 10 --time-limit 0.5 --seed 1';
+  const first = await simulate(project, flags);
+  // This process keeps the module that it has already imported.
+  writeFileSync(project.path('probe.ts'), probe(2));
+  const second = await simulate(project, flags);
+  expect([first, second].map(({ repeatable }) => repeatable['nodes/client.log']?.split('\n')[0])).toEqual([
+    'version 1, compiled: false',
+    'version 2, compiled: true',
+  ]);
+  expect(second.repeatable['hash']).toBe(first.repeatable['hash']);
 });
 
 it('a violation after a refused UDP broadcast is inconclusive', async () => {

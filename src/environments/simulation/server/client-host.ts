@@ -13,6 +13,7 @@ import type { ClientId, RequestBody, ResponseBody } from '../../../protocol/wire
 import type { Address } from '../../os/address.ts';
 import { realClock } from '../../os/clock.ts';
 import type { ClientConnection, Deployment } from '../../environment.ts';
+import { compiledModules } from '../../../core/compiled-modules.ts';
 import { RealWorld } from '../../stores/real-world.ts';
 import { serviceChannels } from '../../stores/service-channel.ts';
 import { locateNodes } from '../../stores/service-start.ts';
@@ -30,6 +31,8 @@ export interface HostSettings {
   /** The working directory and the environment of harness, which the definition may read. */
   readonly directory: string;
   readonly variables: NodeJS.ProcessEnv;
+  /** The entries of `compiledModules` in harness. */
+  readonly modules: readonly (readonly [key: string, code: string])[];
 }
 
 export interface LaunchRequest {
@@ -97,6 +100,7 @@ export function serveClients(load: (settings: HostSettings) => Promise<ServiceSy
     seedRandomFunctions(settings.seed);
     process.chdir(settings.directory);
     Object.assign(process.env, settings.variables);
+    for (const [key, code] of settings.modules) compiledModules.set(key, code);
     host = new ClientHost(await load(settings), settings);
     emit({ kind: 'loaded' });
   };

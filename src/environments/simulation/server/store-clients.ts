@@ -20,6 +20,7 @@ import type { MessageObserver } from '../runtime/message-observer.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import type { ClientConnection, ClientReceiver } from '../../environment.ts';
 import { bundledPath } from '../../os/compiled-path.ts';
+import { compiledModules } from '../../../core/compiled-modules.ts';
 import { isControlClient } from '../../stores/control.ts';
 import {
   type HostAnswer,
@@ -110,11 +111,12 @@ export class StoreClients {
    * Loads the store's definition. Loading takes no virtual time, so that the run does not depend on which files are
    * loaded.
    */
-  load(settings: Omit<HostSettings, 'seed' | 'directory' | 'variables'>): void {
+  load(settings: Omit<HostSettings, 'seed' | 'directory' | 'variables' | 'modules'>): void {
     const variables = Object.fromEntries(Object.entries(process.env).filter(([name]) => !isProxyVariable(name)));
+    const modules = [...compiledModules];
     this.#ask({
       kind: 'load',
-      settings: { ...settings, seed: this.#options.seed, directory: process.cwd(), variables },
+      settings: { ...settings, seed: this.#options.seed, directory: process.cwd(), variables, modules },
     });
     this.#origin = maxAnswerTime;
     this.#schedule();
