@@ -224,6 +224,10 @@ export function crashOf(fault: Fault): 'kill' | 'power' | null {
 export const failsDiskCalls = (fault: Fault): boolean =>
   fault.kind === 'disk' && fault.trouble.type !== 'slow' && crashOf(fault) === null;
 
+/** Whether a fault may lose data that was written but not synced. Linux drops such data after a failed sync. */
+export const losesUnsyncedData = (fault: Fault): boolean =>
+  crashOf(fault) === 'power' || (fault.kind === 'disk' && fault.trouble.type === 'sync-error');
+
 /**
  * Returns the fault with its nodes renamed. If `rename` returns null, the node and its links are removed. Returns null if
  * the fault then affects no node.

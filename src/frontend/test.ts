@@ -17,6 +17,7 @@ import {
   type Test,
   faultNemesisNames,
   isProgramSource,
+  survivalRemarks,
   primaryTargets,
   randomPrimaryRemarks,
 } from '../run/plan/plan.ts';
@@ -104,7 +105,9 @@ function describeSelection(planned: Test, { nemeses }: Catalogue): string {
   );
   const skipped = ` Skipped: ${names.join(', ')} (unsupported, or beyond the claims' assumptions); name one with --nemesis to see why.`;
   const rest = names.length === 0 ? '' : skipped;
-  return `Faults in the environment ${environment}: ${selected.join(', ')}.${rest}`;
+  return [`Faults in the environment ${environment}: ${selected.join(', ')}.${rest}`, ...survivalRemarks(planned)].join(
+    ' ',
+  );
 }
 
 /**

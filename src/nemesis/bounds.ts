@@ -4,7 +4,7 @@
  * the claim is not checked.
  */
 import type { NodeId } from '../core/ids.ts';
-import type { Fault } from '../environments/faults.ts';
+import { type Fault, losesUnsyncedData } from '../environments/faults.ts';
 import type { Assumptions } from './nemesis.ts';
 
 export const noLimits: Assumptions = { maxDrift: null, maxDown: null };
@@ -17,6 +17,8 @@ export function explainExcess(assumes: Assumptions, active: readonly Fault[], no
   if (maxDown !== null && down > maxDown)
     return `${down} ${down === 1 ? 'node was' : 'nodes were'} down or cut off at once, and the claim assumes at most ${maxDown}`;
   if (noCrash && active.some(isCrash)) return 'a node crashed, and the claim assumes that none does';
+  if (assumes.noPowerLoss === true && active.some(losesUnsyncedData))
+    return 'a node lost power or had a failed sync, and the claim assumes that its data only has to survive kills';
   const spared = assumes.neverDown?.find((node) => active.some((fault) => unavailableNodes(fault).includes(node)));
   if (spared !== undefined) return `${spared} was down, and the claim assumes that it never is`;
   const drift = maxDrift === null ? 0 : largestDrift(active);
@@ -85,7 +87,7 @@ function unavailableNodes(fault: Fault): readonly NodeId[] {
 
 /** Whether the fault loses in-memory state or breaks the disk. */
 const isCrash = (fault: Fault): boolean =>
-  fault.kind === 'kill' || (fault.kind === 'disk' && fault.trouble.type !== 'slow');
+  fault.kind === 'kill' || fault.kind === 'corrupt' || (fault.kind === 'disk' && fault.trouble.type !== 'slow');
 
 /** Returns the links on which the fault blocks all delivery, as `from to`. */
 function blockedLinks(fault: Fault): readonly string[] {

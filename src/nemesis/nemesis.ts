@@ -167,6 +167,8 @@ export interface Assumptions {
   readonly maxDown: number | null;
   /** No node may be killed, and no disk may fail. Default: both are allowed. */
   readonly noCrash?: true;
+  /** No node may lose power, and no sync may fail. Default: both are allowed. */
+  readonly noPowerLoss?: true;
   /** No fault of any kind is allowed. Default: false. */
   readonly noFaults?: true;
   /**

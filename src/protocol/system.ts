@@ -135,6 +135,8 @@ export interface Claim {
     readonly neverDown?: readonly NodeId[];
     /** No node is killed, and no disk fails. Being cut off or paused is not a crash. */
     readonly noCrash?: true;
+    /** No node loses unsynced data, by a power loss or a failed sync. */
+    readonly noPowerLoss?: true;
     /** No faults are injected. */
     readonly noFaults?: true;
     /**
@@ -174,6 +176,17 @@ export interface Claim {
   /** The functions that must succeed while exactly these nodes are healthy and connected. */
   live(healthy: readonly NodeId[], nodes: readonly NodeId[]): readonly string[];
 }
+
+/** The worst crash after which acknowledged data must still exist. */
+export const survivals = ['nothing', 'kill', 'power'] as const;
+
+export type Survival = (typeof survivals)[number];
+
+export const survivalAssumptions: { readonly [survival in Survival]: Claim['assumes'] } = {
+  nothing: { noCrash: true },
+  kill: { noPowerLoss: true },
+  power: {},
+};
 
 /** A planted bug: a mistake seen in real implementations, reproduced as a one-line change that is enabled by name. */
 export interface Bug<NemesisName extends string = string> {
@@ -386,6 +399,10 @@ export interface ServiceSystem extends SystemBase {
   readonly project?: ComposeProject;
   /** How long a node may take to start. Default 30 s. */
   readonly startWithin?: Duration;
+  /** Default: `power`. */
+  survives?(options: SystemOptions): Survival;
+  /** Whether a node may need a manual repair before it starts again after a crash. Default: false. */
+  readonly mayNeedRepair?: boolean;
   launch(context: LaunchContext): ServiceLaunch;
   /** Loads the client's library. Rejects with a UsageError if it is not installed. */
   load?(): Promise<unknown>;

@@ -32,6 +32,8 @@ const refusals: readonly (readonly [change: object, message: string])[] = [
   [{ functions: 'read' }, 'The field functions of the store mykv must be a list; got "read".'],
   [{ functions: [] }, 'The field functions of the store mykv must list at least one function.'],
   [{ functions: [null] }, 'Unknown function of the store mykv "null".'],
+  [{ survives: 'kills' }, 'Unknown value of survives in the store mykv "kills". Did you mean kill?'],
+  [{ survives: () => undefined }, 'Unknown value of survives in the store mykv "undefined".'],
   [{ locksExpire: 1 }, 'The field locksExpire of the store mykv must be true or false; got 1.'],
   [
     { members: async () => [] },

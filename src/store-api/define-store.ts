@@ -8,7 +8,14 @@ import { seconds } from '../core/time.ts';
 import type { ComposeProject } from '../protocol/compose-project.ts';
 import { listSecrets } from '../protocol/compose-project.ts';
 import type { ConnectionContext, Endpoint, ServiceLaunch, LaunchContext } from '../protocol/service.ts';
-import { type Claim, type ServiceSystem, type Violation, isQueueModel, plainClaim } from '../protocol/system.ts';
+import {
+  type Claim,
+  type ServiceSystem,
+  type Violation,
+  isQueueModel,
+  plainClaim,
+  survivalAssumptions,
+} from '../protocol/system.ts';
 import { clientScope } from './address-translation.ts';
 import { AuxiliaryNodes } from './auxiliary-nodes.ts';
 import { type ComposeFields, assignNodes } from './compose-nodes.ts';
@@ -26,7 +33,7 @@ import type {
 import { recordDefinition } from './defining-files.ts';
 import { isRedirect } from './failures.ts';
 import { nodeCommand } from './node-command.ts';
-import { claimedIsolation, claimedModels, defaultOptions, normalizeOptions } from './options.ts';
+import { claimedIsolation, claimedModels, claimedSurvival, defaultOptions, normalizeOptions } from './options.ts';
 import { reach } from './reach.ts';
 import { adaptRoles, checkNodeCount, locateNode, roleFields } from './roles.ts';
 import { RoutingClient } from './routing-client.ts';
@@ -68,6 +75,8 @@ export function adaptStore<C extends StoreClient>(
     ...(store.packages === undefined ? {} : { packages: store.packages }),
     startWithin: seconds(store.startWithin ?? 30),
     startFirst: store.order ?? [],
+    survives: ({ values }) => claimedSurvival(store, values),
+    mayNeedRepair: store.mayNeedRepair === true,
     ...(store.status === undefined ? { leadership: 'unreported' } : {}),
     launch: (place) => buildLaunch(store, place),
     setOperations: (found) => void (operations = found),
@@ -414,7 +423,7 @@ function toStoreAddress(
 
 /** Converts the `claim` and `isolation` of a store into claims about its operations. */
 function storeClaims(
-  store: Pick<StoreDefinition, 'claim' | 'promise' | 'isolation' | 'locksExpire'>,
+  store: Pick<StoreDefinition, 'name' | 'claim' | 'promise' | 'isolation' | 'locksExpire' | 'survives'>,
   operations: readonly string[],
   options: Options,
 ): readonly Claim[] {
@@ -423,6 +432,7 @@ function storeClaims(
   const isExpiring = (f: string): boolean => locksExpire && (f === 'acquire' || f === 'release');
   const expiring = operations.filter(isExpiring);
   const isolationLevel = claimedIsolation(store, options);
+  const assumed = survivalAssumptions[claimedSurvival(store, options)];
   return [
     ...models.flatMap((model) => [
       plainClaim(
@@ -434,7 +444,7 @@ function storeClaims(
       ...(expiring.length === 0 ? [] : [{ ...plainClaim(model, expiring), assumes: { noFaults: true } as const }]),
     ]),
     ...(isolationLevel === undefined ? [] : [plainClaim(isolationLevel, ['txn'])]),
-  ];
+  ].map((claim) => ({ ...claim, assumes: { ...claim.assumes, ...assumed } }));
 }
 
 /** Calls the store's `likelyCause`. It never throws, because a faulty hint must not prevent the report. */

@@ -3,7 +3,7 @@ import type { Vocabulary } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
 import type { AddressMap } from '../protocol/service.ts';
 import type { ModelAlias } from 'knossos-ts';
-import type { AnyConsistencyModel, AnyTransactionModel, Violation } from '../protocol/system.ts';
+import type { AnyConsistencyModel, AnyTransactionModel, Survival, Violation } from '../protocol/system.ts';
 import type { TransactionPart } from '../protocol/transactions.ts';
 
 export type Options = { readonly [name: string]: string | number | boolean };
@@ -321,6 +321,16 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   readonly transactions?: readonly ('list-append' | 'key-value')[];
   /** The consistency model that the store claims. Required. Use a function if it depends on the options. */
   readonly claim?: ClaimedModels | ((options: Options) => ClaimedModels);
+  /**
+   * The worst crash that acknowledged data survives. With `kill`, the claims do not cover power losses and failed syncs.
+   * With `nothing`, they do not cover kills and disk errors either. Default: `power`.
+   */
+  readonly survives?: Survival | ((options: Options) => Survival);
+  /**
+   * Set this if the store documents a manual step, such as a repair tool or a bootstrap, that a node may need after a
+   * crash. A node that does not start again is then no finding. Default: false.
+   */
+  readonly mayNeedRepair?: boolean;
   /** The models to suggest if a built-in client is used without a claim. */
   readonly usualClaims?: readonly string[];
   /** @deprecated Use `claim`. */

@@ -1,18 +1,23 @@
 /** The options of a store definition, and the fields that depend on them. */
 import { isSecretName } from '../core/secrets.ts';
+import { unknownName } from '../core/suggest.ts';
 import {
   type AnyConsistencyModel,
   type AnyTransactionModel,
   type OptionDefinition,
+  type Survival,
   anyConsistencyModels,
   anyTransactionModels,
   findGuarantee,
+  survivals,
 } from '../protocol/system.ts';
 import type { ClaimedModels, DescribedOption, Options, StoreDefinition } from './definition.ts';
 
 /** Resolves a field that may be a function of the options. */
-const resolveField = <M extends ClaimedModels | undefined>(options: Options, field: M | ((options: Options) => M)): M =>
-  typeof field === 'function' ? field(options) : field;
+const resolveField = <M extends ClaimedModels | Survival | undefined>(
+  options: Options,
+  field: M | ((options: Options) => M),
+): M => (typeof field === 'function' ? field(options) : field);
 
 /** Returns the models that a store claims under these options, without duplicates. @throws UsageError */
 export const claimedModels = (
@@ -35,6 +40,17 @@ export function claimedIsolation(
 ): AnyTransactionModel | undefined {
   const name = resolveField(options, isolation);
   return name === undefined ? undefined : findGuarantee(name, anyTransactionModels, `isolation of ${title}`);
+}
+
+/** Returns the worst crash that a store's data survives under these options. @throws UsageError */
+export function claimedSurvival(
+  { name, survives = 'power' }: Pick<StoreDefinition, 'name' | 'survives'>,
+  options: Options,
+): Survival {
+  const given: unknown = resolveField(options, survives);
+  const survival = survivals.find((one) => one === given);
+  if (survival !== undefined) return survival;
+  throw unknownName(`value of survives in the store ${name}`, String(given), survivals);
 }
 
 type OptionFields = NonNullable<StoreDefinition['options']>;

@@ -3,7 +3,7 @@ import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import type { StoreDefinition, StoreRole } from './definition.ts';
 import { reservedRoles } from './compose-nodes.ts';
-import { claimedIsolation, claimedModels, defaultOptions, normalizeOptions } from './options.ts';
+import { claimedIsolation, claimedModels, claimedSurvival, defaultOptions, normalizeOptions } from './options.ts';
 import { checkNodeCount } from './roles.ts';
 import { functionNames } from './store-connection.ts';
 
@@ -52,6 +52,8 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   claim: 'string or list or function',
   promise: 'string or list or function',
   isolation: 'string or function',
+  survives: 'string or function',
+  mayNeedRepair: 'boolean',
   likelyCause: 'function',
   vocabulary: 'object',
 };
@@ -107,6 +109,7 @@ export function validateDefinition(given: object): void {
     );
   const claimed = claimedModels(store, options, title);
   claimedIsolation(store, options, title);
+  claimedSurvival({ name, ...store }, options);
   if (fields['command'] !== undefined && ports === undefined && store.roles === undefined)
     throw new UsageError(`The field ports of ${title} is missing.`);
   if ((fields['members'] === undefined) !== (fields['setMembers'] === undefined))

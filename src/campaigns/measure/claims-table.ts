@@ -34,7 +34,7 @@ const formatEach = (claims: readonly Claim[], text: (claim: Claim) => string): s
   claims.length === 0 ? '-' : claims.map(text).join('; ');
 
 export function formatAssumptions({
-  assumes: { maxDrift, maxClockError, maxDown, neverDown = [], noCrash, noFaults, noFalseSuspicion },
+  assumes: { maxDrift, maxClockError, maxDown, neverDown = [], noCrash, noPowerLoss, noFaults, noFalseSuspicion },
 }: Claim): string {
   const parts = [
     ...(maxDrift === undefined ? [] : [`clocks drift by at most ${Number((maxDrift * 100).toPrecision(3))}%`]),
@@ -44,6 +44,7 @@ export function formatAssumptions({
       : [`${neverDown.toSorted().join(' ')} ${neverDown.length === 1 ? 'stays' : 'stay'} up`]),
     ...(maxDown === undefined ? [] : [`at most ${maxDown} nodes are down or cut off`]),
     ...(noCrash === true ? ['no node crashes'] : []),
+    ...(noPowerLoss === true ? ['no node loses power and no sync fails'] : []),
     ...(noFaults === true ? ['there are no faults'] : []),
     ...(noFalseSuspicion === true ? ['no running node is presumed dead'] : []),
   ];

@@ -30,17 +30,15 @@ export function strictestAssumptions(claims: readonly Pick<Claim, 'assumes'>[]):
     const bounds = claims.flatMap(({ assumes }) => assumes[bound] ?? []);
     return bounds.length === 0 ? null : Math.min(...bounds);
   };
-  const noCrash = claims.some(({ assumes }) => assumes.noCrash === true);
-  const noFaults = claims.some(({ assumes }) => assumes.noFaults === true);
-  const noFalseSuspicion = claims.some(({ assumes }) => assumes.noFalseSuspicion === true);
+  const flags = (['noCrash', 'noPowerLoss', 'noFaults', 'noFalseSuspicion'] as const).filter((flag) =>
+    claims.some(({ assumes }) => assumes[flag] === true),
+  );
   const neverDown = [...new Set(claims.flatMap(({ assumes }) => assumes.neverDown ?? []))];
   const maxClockError = minimum('maxClockError');
   return {
     maxDrift: minimum('maxDrift'),
     maxDown: minimum('maxDown'),
-    ...(noCrash ? { noCrash } : {}),
-    ...(noFaults ? { noFaults } : {}),
-    ...(noFalseSuspicion ? { noFalseSuspicion } : {}),
+    ...Object.fromEntries(flags.map((flag) => [flag, true])),
     ...(neverDown.length === 0 ? {} : { neverDown }),
     ...(maxClockError === null ? {} : { maxClockError: nanoseconds(maxClockError) }),
   };

@@ -12,7 +12,7 @@ import type { FaultPattern } from '../schedule/real/pattern.ts';
 import type { ScriptedFault } from '../schedule/scripted-scheduler.ts';
 import type { NemesisSelection } from '../schedule/selection.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
-import { plainClaim, type Guarantee, type Bug, type Claim, type System } from '../../protocol/system.ts';
+import { plainClaim, type Guarantee, type Bug, type Claim, type Survival, type System } from '../../protocol/system.ts';
 import type { Shrinkage } from '../../report/shrinkage.ts';
 import type { Script } from '../script/script.ts';
 import { type PlannedNetwork, maxRoundTrip } from './network.ts';
@@ -230,6 +230,18 @@ export const assumesNoFalseSuspicion = (test: Pick<Test, 'system' | 'plan' | 'wo
   claimsOf({ ...test, plan: { ...test.plan, claim: undefined } }).some(
     ({ assumes }) => assumes.noFalseSuspicion === true,
   );
+
+/** The worst crash that the system's acknowledged data survives. Ignores `--claim`. */
+export function survivalOf({ system, plan }: Pick<Test, 'system' | 'plan'>): Survival {
+  if (system.kind === 'service') return system.survives?.(systemOptionsOf(plan)) ?? 'power';
+  return system.kind === 'program' ? 'kill' : 'power';
+}
+
+/** Returns a remark on the disk faults that `--nemesis all` leaves out because the data survives only kills. */
+export const survivalRemarks = (test: Test): readonly string[] =>
+  claimsOf(test).some(({ assumes }) => assumes.noPowerLoss === true)
+    ? ['The data survives only kills, so no node loses power and no sync fails.']
+    : [];
 
 /** Whether a claim guarantees that a key with an acknowledged write still exists at the end. */
 export const keepsKeys = (test: Test): boolean => claimsOf(test).some((claim) => claim.keepsKeys === true);
