@@ -17,6 +17,8 @@ void *resize(void *memory, size_t size);
 // Makes the buffer longer, and returns the new part.
 void *buffer_extend(Buffer *buffer, size_t length);
 void buffer_append(Buffer *buffer, const void *bytes, size_t length);
+// FNV-1a.
+uint64_t digest_bytes(const void *bytes, size_t length);
 
 // ticks.c
 

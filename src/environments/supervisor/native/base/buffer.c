@@ -22,3 +22,9 @@ void *buffer_extend(Buffer *buffer, size_t length) {
 void buffer_append(Buffer *buffer, const void *bytes, size_t length) {
   memcpy(buffer_extend(buffer, length), bytes, length);
 }
+
+uint64_t digest_bytes(const void *bytes, size_t length) {
+  uint64_t digest = 0xcbf29ce484222325;
+  for (size_t i = 0; i < length; i++) digest = (digest ^ ((const unsigned char *)bytes)[i]) * 0x100000001b3;
+  return digest;
+}

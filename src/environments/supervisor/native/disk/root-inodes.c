@@ -5,13 +5,10 @@
 #include "disk.h"
 
 #include <fcntl.h>
+#include <string.h>
 
-// FNV-1a, shortened so that a double holds it exactly.
-uint64_t root_inode_number(const char *path) {
-  uint64_t hash = 0xcbf29ce484222325;
-  for (; *path != '\0'; path++) hash = (hash ^ (unsigned char)*path) * 0x100000001b3;
-  return hash & (((uint64_t)1 << 52) - 1);
-}
+// The hash is shortened so that a double holds it exactly.
+uint64_t root_inode_number(const char *path) { return digest_bytes(path, strlen(path)) & (((uint64_t)1 << 52) - 1); }
 
 Inode root_inode(const Entry *entry) {
   const struct timespec real = entry->status.st_mtim;

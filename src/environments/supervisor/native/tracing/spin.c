@@ -36,10 +36,7 @@ static State read_state(const Thread *thread) {
   ptrace(PTRACE_GETFPREGS, thread->tid, 0, &all.vectors);
   memory_read(thread, all.registers.rsp - RED_ZONE_BYTES, all.stack, sizeof all.stack);
   all.registers.eflags &= ~(uint64_t)IGNORED_FLAGS;
-  // FNV-1a.
-  uint64_t digest = 0xcbf29ce484222325;
-  for (size_t i = 0; i < sizeof all; i++) digest = (digest ^ ((unsigned char *)&all)[i]) * 0x100000001b3;
-  return (State){all.registers.rip, digest};
+  return (State){all.registers.rip, digest_bytes(&all, sizeof all)};
 }
 
 // Executes one instruction. Returns false if the thread cannot be stepped. If it has stopped for another reason,

@@ -4,6 +4,8 @@
 
 #include "../isolation/isolation.h"
 
+#include <sys/stat.h>
+
 // tracee.c
 
 // The value of the register cs in 64-bit mode.
@@ -42,10 +44,50 @@ typedef struct {
 bool region_find_shared(const Thread *thread, Address start, Address end, Region *region);
 bool region_find(const Thread *thread, Address address, Region *region);
 
-// symbols.c
+// modules.c
 
-// Returns a phrase such as "spin_lock of libdb.so", which is valid until the next call.
-const char *symbols_describe(const Thread *thread, Address address);
+// A part of a mapped file. Reads past its end return 0.
+typedef struct {
+  const char *bytes;
+  size_t length;
+  Address address; // The address that the linker gave its first byte.
+} Span;
+
+typedef struct {
+  struct stat status;
+  Span file;
+  bool is_go;
+  uint64_t digest;    // Covers the first page, which holds the build id.
+  Span frame_index;   // .eh_frame_hdr
+  Span frame_records; // .eh_frame
+  Span go_table;
+} Module;
+
+// A position in a module. Unknown names are empty.
+typedef struct {
+  uint64_t offset; // In the file.
+  Address address; // As linked.
+  char file_name[100];
+  char function[200];
+} Location;
+
+Span span_from(Span span, uint64_t offset);
+Span span_cut(Span span, uint64_t length);
+uint64_t span_number(Span span, uint64_t offset, size_t size);
+// Searches sorted pairs of 32-bit numbers for the last pair whose first number is at most `key`.
+Span span_search(Span table, uint64_t count, int64_t key);
+// Returns null if the address is not in a readable file. The result is valid until the next call.
+const Module *module_locate(const Thread *thread, Address address, Location *location);
+
+// stack.c
+
+// Describes the stack of a thread that has stopped at a system call, innermost frame first and without repetitions.
+// Each frame is a line with four fields between tabs: the module's digest, the offset in its file, the file's name and
+// the function. The result is valid until the next call.
+const char *stack_describe(const Thread *thread);
+// Names the code that a stopped thread executes, as in "spin_lock of libdb.so". The result is valid until the next
+// call.
+const char *stack_describe_top(const Thread *thread);
 
 // waits.c
 

@@ -95,7 +95,7 @@ static const char *locate(Thread *thread) {
   syscall(SYS_tkill, thread->tid, SIGSTOP);
   while (waitpid(thread->tid, NULL, __WALL) < 0 && errno == EINTR) continue;
   registers_load(thread);
-  return symbols_describe(thread, thread->registers.rip);
+  return stack_describe_top(thread);
 }
 
 // Handles a thread that is blocked in the kernel. That happens if the pipe of standard output or standard error is

@@ -1,0 +1,72 @@
+/** Reads the stacks that the supervisor reports. `stack_describe` in `native/tracing/tracing.h` has the format. */
+import { createHash } from 'node:crypto';
+
+export interface CallStack {
+  /** A hash of the return addresses. It is equal for the same code path in the same binaries. */
+  readonly stack: string;
+  /** A hash of the binaries on the stack. */
+  readonly code: string;
+  /** The program's own functions, innermost first. Empty without symbols, and for an interpreted program. */
+  readonly functions: readonly string[];
+}
+
+const maxFunctions = 8;
+
+const runtimeFile = /^(ld|libc|libc\+\+|libstdc\+\+|libpthread|libuv)[-.]/;
+const interpreterFile = /^(lib(jvm|java|nio|ruby|perl)[-.]|beam\.|perl|php)|\.cpython-/;
+/** Matches the symbols that mark their whole binary as an interpreter. */
+const interpreterSymbol = /^(_?PyEval_|_ZN2v8|_ZN4node2fs|uv__fs_work)/;
+/** Matches the functions of a statically linked libc, and of the standard libraries of C++, Rust and Go. */
+const runtimeFunction =
+  /^(__|_IO_|new_do_write$|_start$|start_thread$|clone3?$|(std|core|alloc|tokio)::|golang\.org\/x\/sys\/|(archive|bufio|bytes|compress|encoding|fmt|internal|io|log|net|os|path|reflect|runtime|strings|sync|syscall|time)[./])/;
+
+export function readStack(text: string): CallStack {
+  const all = text.split('\n').flatMap((line) => {
+    const [binary = '', offset, file = '', symbol = ''] = line.split('\t');
+    return offset === undefined ? [] : [{ binary, offset, file, symbol }];
+  });
+  // The stack ends at an interpreter, whose frames change as it optimizes the program.
+  const interpreters = new Set(all.filter(({ symbol }) => interpreterSymbol.test(symbol)).map(({ file }) => file));
+  const end = all.findIndex(({ file }) => interpreters.has(file) || interpreterFile.test(file));
+  const frames = end < 0 ? all : all.slice(0, end);
+  const names = frames
+    .filter(({ file }) => !runtimeFile.test(file))
+    .map(({ symbol }) => demangle(symbol))
+    .filter((name) => name !== '' && !runtimeFunction.test(name));
+  return {
+    stack: hash(frames.map(({ offset }) => offset)),
+    code: hash([...new Set(frames.map(({ binary }) => binary))].toSorted()),
+    functions: [...new Set(names.map(shorten))].slice(0, maxFunctions),
+  };
+}
+
+const hash = (parts: readonly string[]): string => createHash('sha256').update(parts.join()).digest('hex').slice(0, 8);
+
+/** Reduces a C++ or Rust symbol to its qualified name, which ends at the first generic arguments. */
+function demangle(symbol: string): string {
+  if (/^_Z+N?[KRO]*S[a-z]/.test(symbol)) return 'std::';
+  const prefix = /^_Z+(N[KRO]*)?|^_R.*?C(s\w*?_)?(?=\d)/.exec(symbol);
+  if (prefix === null) return symbol;
+  const isRustV0 = symbol.startsWith('_R');
+  // In Rust's v0 scheme, a method's type follows its module, and refers back to that module.
+  const component = isRustV0 ? /^(?:I?N[a-z]|B[\da-zA-Z]*_|s[\da-zA-Z]*_)*([1-9]\d*)_?/ : /^L?(\d+)/;
+  const parts: string[] = [];
+  let rest = symbol.slice(prefix[0].length);
+  for (let match = component.exec(rest); match !== null; match = component.exec(rest)) {
+    const end = match[0].length + Number(match[1]);
+    parts.push(rest.slice(match[0].length, end));
+    rest = isRustV0 || prefix[1] !== undefined ? rest.slice(end) : '';
+  }
+  // Rust's legacy scheme ends with a hash, and escapes `<Type as Trait>`.
+  return parts
+    .filter((part) => !/^(h[\da-f]{16}$|_GLOBAL__N|_\$u7b\$)/.test(part))
+    .map((part) => part.replaceAll(/^_\$LT\$(\$\w+\$)*|\$.*/g, '').replaceAll('..', '::'))
+    .join('::');
+}
+
+/** Removes the suffixes that compilers add, and Go's import path. A Go method also loses its package. */
+const shorten = (name: string): string =>
+  name
+    .replaceAll(/\[.*\]|\.(cold|constprop|isra|llvm|lto_priv|part|abi0|func\d+|gowrap\d+|deferwrap\d+)\b.*|-fm$/g, '')
+    .replaceAll(/^.*\/|[(*)]/g, '')
+    .replace(/^.*\.(?=.*\.)/, '');
