@@ -18,7 +18,7 @@ const writeFaults = disk.variants.filter(({ kind }) => kind === undefined);
 const names = writeFaults.map(({ name }) => name);
 
 test('has the expected variants', () => {
-  expect(names).toEqual(['torn', 'sync-error', 'full', 'slow']);
+  expect(names).toEqual(['torn', 'sync-error', 'full', 'slow', 'call', 'nearly-full']);
 });
 
 test.for(names)('%s affects one node or a minority', (name) => {

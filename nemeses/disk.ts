@@ -2,6 +2,13 @@
  * Disks that fail on writes. Most disk bugs in otherwise careful stores are in the handling of such errors (Rebello et
  * al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020).
  */
+import {
+  type CallProblem,
+  blockBytes,
+  callEffects,
+  describeCallProblem,
+  isCrashEffect,
+} from '../src/core/disk-calls.ts';
 import { milliseconds } from '../src/core/time.ts';
 import { largestConnectedGroup } from '../src/nemesis/bounds.ts';
 import { choose, describeNodes, primary, untouchedBy, type TargetName } from '../src/nemesis/targets.ts';
@@ -71,6 +78,39 @@ const full: NemesisVariant = {
   plan: (view) => plan(view, { type: 'full' }, likelyWriters(view)),
 };
 
+const nearlyFull: NemesisVariant = {
+  name: 'nearly-full',
+  needs: 'disk:nearly-full',
+  summary: 'Leaves up to 64 KiB of free space, so that large writes fail or are cut while small ones succeed.',
+  minimumNodes: 1,
+  plan(view) {
+    const bytes = blockBytes * view.random.pick([0, 1, 2, 4, 16]);
+    const planned = plan(view, { type: 'nearly-full', bytes }, likelyWriters(view));
+    return planned && { ...planned, targets: `${planned.targets}: ${bytes} bytes left` };
+  },
+};
+
+const call: NemesisVariant = {
+  name: 'call',
+  needs: 'disk:call',
+  summary: 'Fails or shortens one disk call, or crashes the node right after it. Favors rare call sites.',
+  minimumNodes: 1,
+  favoured: true,
+  plan(view) {
+    const { random } = view;
+    const effect = random.pick(callEffects);
+    const persists = !isCrashEffect(effect) && random.chance(0.3);
+    const trouble: CallProblem = {
+      type: 'call',
+      occurrence: 1 + random.below(6),
+      effect,
+      ...(persists && { persists }),
+    };
+    const planned = plan(view, trouble, likelyWriters(view));
+    return planned && { ...planned, targets: `${planned.targets}: ${describeCallProblem(trouble)}` };
+  },
+};
+
 const slow: NemesisVariant = {
   name: 'slow',
   needs: 'disk:slow',
@@ -101,7 +141,7 @@ const corrupt: NemesisVariant = {
 
 export const disk: Nemesis = {
   name: 'disk',
-  summary: 'Tears writes, fails syncs, fills disks or slows them down.',
+  summary: 'Tears writes, fails syncs or single calls, fills disks or slows them down.',
   needs: ['disk'],
-  variants: [torn, syncError, full, slow, corrupt],
+  variants: [torn, syncError, full, slow, corrupt, call, nearlyFull],
 };

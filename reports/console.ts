@@ -8,7 +8,7 @@ import type { Incident } from '../src/report/incident.ts';
 import { coverageLabel, modelNoun, describeTiming } from '../src/report/labels.ts';
 import type { ModelReport, RunReport } from '../src/report/run-report.ts';
 import { describeClockError, formatOffsets } from './clock-error.ts';
-import { describeContext, describeFailure, findCause } from './failure-summary.ts';
+import { describeAffectedCall, describeContext, describeFailure, findCause } from './failure-summary.ts';
 import { describeGroup, describeLosses, groupName, lostWriteLines } from './groups.ts';
 import { endedBefore, findDivergence, getIncidentFaults, getIncidents, incidentTime, isNeeded } from './incidents.ts';
 import { notableModels } from './notable-models.ts';
@@ -104,8 +104,9 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
           ['lost', lostWriteLines(findLoss(run) ?? {}, 0).slice(0, 1)],
           ['also', others.length === 0 ? [] : [pluralize(others.length, 'more incident')]],
         ];
-  let left = maxLines;
-  return rows.flatMap(([name, lines]): Row[] => {
+  const call = optionalLine(describeAffectedCall(run));
+  let left = maxLines + call.length;
+  return [['fault', call] as const, ...rows].flatMap(([name, lines]): Row[] => {
     const shown = lines.slice(0, left);
     left -= shown.length;
     return shown.length === 0 ? [] : [[name, shown]];

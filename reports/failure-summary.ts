@@ -39,3 +39,9 @@ export function findCause(incident: Incident, run: RunReport): Cause | null {
   const state = gap === null ? 'was active' : `had ended ${formatDuration(gap)} earlier`;
   return { label: 'context', text: `The fault “${faultName(fault)}” ${state}.` };
 }
+
+/** Names the disk call at which the run's only fault of that kind took effect, or returns undefined. */
+export function describeAffectedCall({ faults }: Pick<RunReport, 'faults'>): string | undefined {
+  const [only, ...others] = faults.filter(({ affectsCall }) => affectsCall);
+  return others.length === 0 ? only?.proof.text : undefined;
+}

@@ -4,6 +4,7 @@
  */
 import type { NodeWarning } from '../core/node-warnings.ts';
 import type { Choices } from '../core/choices.ts';
+import type { DiskCall } from '../core/disk-calls.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { RoleChange } from '../core/inspection.ts';
 import type { Cancel, Duration, Instant } from '../core/time.ts';
@@ -11,7 +12,7 @@ import type { Attempt } from '../protocol/client.ts';
 import type { SystemOptions } from '../protocol/protocol.ts';
 import type { Bug, System } from '../protocol/system.ts';
 import type { ClientId, MessageCounters, RequestBody, ResponseBody } from '../protocol/wire.ts';
-import type { FaultKind, Faults, FaultVariant } from './faults.ts';
+import type { Fault, FaultKind, Faults, FaultVariant } from './faults.ts';
 import type { StoreTiming } from '../protocol/store-timing.ts';
 
 export type EnvironmentName = 'sim' | 'local' | 'docker' | 'attached';
@@ -127,6 +128,10 @@ export interface Deployment {
   readonly maxObservedMessages?: number;
   /** Called for each line that a node program reads or writes. */
   readonly onProgramLine?: ((line: ProgramLine) => void) | undefined;
+  /** Called before each call with which a simulated server or node program changes its disk. */
+  readonly onDiskCall?: ((node: NodeId, at: Instant, call: DiskCall) => void) | undefined;
+  /** The faults that take effect during the first start, before the schedule injects them. Simulation only. */
+  readonly startFaults?: readonly Fault[] | undefined;
   /** Records or overrides the random choices of the run. Simulation only. */
   readonly choices?: Choices | undefined;
 }

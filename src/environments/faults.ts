@@ -4,6 +4,7 @@
  * Faults may overlap: a link stays cut, and a node stays down or paused, until the last fault that affects it is
  * healed.
  */
+import { type CallProblem, isCrashEffect } from '../core/disk-calls.ts';
 import { messageOf } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
@@ -106,6 +107,7 @@ export type PacketInterference =
  * - `slow` makes every sync take at least `sync`.
  * - `sync-error` fails the next write, which crashes the node. Healing restarts the node.
  * - `full` fails every write until the fault is healed. The node crashes and is restarted after each failure.
+ * - `nearly-full` leaves `bytes` of free space, and `call` affects one system call. Only supervised nodes support them.
  *
  * For a simulated server, `torn` is a power loss, and the server decides whether it exits after a failure.
  */
@@ -113,7 +115,9 @@ export type DiskProblem =
   | { readonly type: 'torn' }
   | { readonly type: 'slow'; readonly sync: Duration }
   | { readonly type: 'sync-error' }
-  | { readonly type: 'full' };
+  | { readonly type: 'full' }
+  | { readonly type: 'nearly-full'; readonly bytes: number }
+  | CallProblem;
 
 export interface Corruption {
   /** Whether one bit is flipped, or the file is truncated. */
@@ -217,7 +221,10 @@ export const stoppedNodes = (fault: Fault): readonly NodeId[] =>
 /** Returns how a fault crashes its nodes, or null if it does not. */
 export function crashOf(fault: Fault): 'kill' | 'power' | null {
   if (fault.kind === 'kill') return fault.power === true ? 'power' : 'kill';
-  return fault.kind === 'disk' && fault.trouble.type === 'torn' ? 'power' : null;
+  if (fault.kind !== 'disk') return null;
+  const { trouble } = fault;
+  if (trouble.type === 'call' && isCrashEffect(trouble.effect)) return trouble.effect === 'kill' ? 'kill' : 'power';
+  return trouble.type === 'torn' ? 'power' : null;
 }
 
 /** Whether a fault makes disk calls return errors, after which a server may exit or refuse to start. */
@@ -225,8 +232,13 @@ export const failsDiskCalls = (fault: Fault): boolean =>
   fault.kind === 'disk' && fault.trouble.type !== 'slow' && crashOf(fault) === null;
 
 /** Whether a fault may lose data that was written but not synced. Linux drops such data after a failed sync. */
-export const losesUnsyncedData = (fault: Fault): boolean =>
-  crashOf(fault) === 'power' || (fault.kind === 'disk' && fault.trouble.type === 'sync-error');
+export function losesUnsyncedData(fault: Fault): boolean {
+  if (fault.kind !== 'disk' || crashOf(fault) !== null) return crashOf(fault) === 'power';
+  const { trouble } = fault;
+  if (trouble.type !== 'call') return trouble.type === 'sync-error';
+  // A persistent error reaches the syncs of its file.
+  return trouble.effect === 'eio' && (trouble.persists === true || (trouble.site?.call ?? 'sync') === 'sync');
+}
 
 /**
  * Returns the fault with its nodes renamed. If `rename` returns null, the node and its links are removed. Returns null if

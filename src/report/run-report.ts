@@ -365,6 +365,8 @@ export interface FaultReport {
   /** Whether a probe confirmed the fault, and what the probe observed. */
   readonly proof: { readonly held: boolean; readonly text: string };
   readonly healed: { readonly held: boolean; readonly text: string };
+  /** Set if the fault has affected a single disk call, which `proof` names. */
+  readonly affectsCall?: true;
   /** The operations invoked while the fault was active, by outcome. */
   readonly during: { readonly ok: number; readonly fail: number; readonly info: number };
   /**

@@ -54,6 +54,7 @@ import {
 import { StoreTiming } from '../protocol/store-timing.ts';
 import { givenTiming } from './plan/timing.ts';
 import { asMeasured } from './judge/timing-report.ts';
+import { listStartFaults } from './plan/scheduled-faults.ts';
 
 export interface RunSettings {
   readonly test: Test;
@@ -337,6 +338,7 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
     hasDiskFaults: planned.selections.some(
       ({ nemesis, variants }) => nemesis.needs.includes('disk') || variants.some(({ needs }) => needs === 'kill:power'),
     ),
+    startFaults: listStartFaults(plan),
     clockOffsets: boundedClocks(planned)?.offsets,
     watchesSuspicions: assumesNoFalseSuspicion(planned),
     directory,

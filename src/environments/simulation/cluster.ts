@@ -183,6 +183,7 @@ export class SimulatedCluster implements Cluster {
         clients,
         nodes: this.#nodes,
         servers,
+        startFaults: deployment.startFaults,
         inputWaiter,
         triggers,
         quickChecks: deployment.quickChecks === true,
@@ -436,7 +437,7 @@ export class SimulatedCluster implements Cluster {
     this.#clients.reset(node);
     const at = this.#timeline.now();
     if (error instanceof ProgramError) {
-      if (error.kind === 'exit' && this.faults.excuseExit(node)) return;
+      if (error.kind === 'exit' && this.faults.excuseExit(node, error.message)) return;
       if (error.kind !== 'unsupported') this.#findings.push({ kind: error.kind, node, at, text: error.message });
       else if (this.#failures.length === 0) this.#failures.push(error.message);
     } else if ((this.#programs ?? this.#servers) !== undefined)

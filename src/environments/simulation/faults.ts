@@ -30,6 +30,7 @@ import { PacketFaults } from './packet-faults.ts';
 import type { FaultHandler, SimulatedParts } from './parts.ts';
 import { ServerDiskFaults } from './server/server-disk-faults.ts';
 import { createServerMembership } from './server/server-membership.ts';
+import { CallFaults, isCallFault } from './server/call-faults.ts';
 
 type Handlers = { readonly [K in FaultKind]: FaultHandler<Extract<Fault, { kind: K }>> };
 
@@ -58,6 +59,7 @@ export class SimulatedFaults implements Faults {
   readonly #nodes: NodeFaults;
   /** Undefined unless the nodes are servers. */
   readonly #serverDisks: ServerDiskFaults | undefined;
+  readonly #calls: CallFaults | undefined;
   readonly #serverMembers: ServiceMembership | undefined;
   readonly #handlers: Handlers;
 
@@ -66,6 +68,8 @@ export class SimulatedFaults implements Faults {
     this.#active = new ActiveFaults(parts.nodes);
     this.#nodes = new NodeFaults(parts);
     this.#serverDisks = parts.servers && new ServerDiskFaults(parts, parts.servers, this.#nodes);
+    const blame = (id: FaultId, node: NodeId): void => this.#serverDisks?.blame(id, node);
+    this.#calls = parts.servers && new CallFaults(parts, parts.servers, this.#nodes, blame);
     this.#serverMembers = parts.servers && createServerMembership(parts, parts.servers, this.#nodes);
     const admin = parts.servers && new AdminCalls(parts.servers.world);
     const members =
@@ -106,7 +110,8 @@ export class SimulatedFaults implements Faults {
    * Must be called when a node's program has exited. Returns true if the node will restart, because a fault explains
    * the exit or a restart policy covers it.
    */
-  excuseExit(node: NodeId): boolean {
+  excuseExit(node: NodeId, text: string): boolean {
+    this.#calls?.exited(node, text);
     if (this.#serverMembers?.mayExit(node) === true) return true;
     if (this.#serverDisks?.excuseExit(node) === true) return true;
     const delay = this.#parts.servers?.restartDelay(node, this.#active.size > 0) ?? null;
@@ -159,6 +164,6 @@ export class SimulatedFaults implements Faults {
    * handler matches its member of the `Fault` union.
    */
   #handlerFor(fault: Fault): FaultHandler<Fault> {
-    return this.#handlers[fault.kind];
+    return isCallFault(fault) ? (this.#calls ?? onlyForStores) : this.#handlers[fault.kind];
   }
 }

@@ -4,7 +4,7 @@ import type { SimulatedClients } from './runtime/clients.ts';
 import type { SimulatedNetwork } from './runtime/network.ts';
 import type { SimulatedNode } from './runtime/node.ts';
 import type { Timeline } from './runtime/timeline.ts';
-import { combineResults, type Result, type Done, type FaultId } from '../faults.ts';
+import { combineResults, type Result, type Done, type Fault, type FaultId } from '../faults.ts';
 import type { InputWaiter } from './input-waiter.ts';
 import type { Servers } from './server/servers.ts';
 import type { TriggerDetector } from './triggers.ts';
@@ -16,6 +16,7 @@ export interface SimulatedParts {
   readonly nodes: ReadonlyMap<NodeId, SimulatedNode>;
   /** Set if the nodes are the servers of a store. */
   readonly servers?: Servers | undefined;
+  readonly startFaults?: readonly Fault[] | undefined;
   readonly inputWaiter: InputWaiter;
   readonly triggers: TriggerDetector;
   /** Whether faults are confirmed with brief checks. By default a check waits for the longest possible frame delay. */

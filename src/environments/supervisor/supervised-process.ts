@@ -14,6 +14,7 @@ import {
 import { supervisedEnvironment } from './supervised-environment.ts';
 import { buildSupervisor } from './supervisor-build.ts';
 import {
+  type Answerer,
   type Channel,
   Launcher,
   type RequestEvent,
@@ -125,11 +126,11 @@ export class Supervisor {
   }
 
   /** Sets the program's clocks, delivers the events, and blocks until all its threads are waiting. */
-  step({ monotonic, wall }: Now, input: readonly RequestEvent[]): SupervisorStep {
+  step({ monotonic, wall }: Now, input: readonly RequestEvent[], answer?: Answerer): SupervisorStep {
     if (this.#channel === null) return { events: [], next: null, end: this.#end };
     const sent = this.#startEvents === null ? input : [...this.#startEvents, ...input];
     this.#startEvents = null;
-    const response = this.#channel.exchange({ monotonic, wall, events: sent });
+    const response = this.#channel.exchange({ monotonic, wall, events: sent, answer });
     if (response === null) this.#end = { kind: 'unsupported', reason: 'its supervisor ended unexpectedly' };
     let events = response?.events ?? [];
     if (events.some(isRefusal)) {

@@ -62,7 +62,12 @@ interface Request {
   readonly monotonic: number;
   readonly wall: number;
   readonly events: readonly RequestEvent[];
+  /** Without it, the supervisor asks no questions before its response. */
+  readonly answer?: Answerer | undefined;
 }
+
+/** Answers a question of the supervisor in the middle of a step. It must not use any channel. */
+export type Answerer = (question: Buffer) => { readonly result: number; readonly halts: boolean };
 
 interface Response {
   /** The next deadline on the monotonic clock, or -1. */
@@ -73,6 +78,8 @@ interface Response {
 const requestHeaderBytes = 24;
 const responseHeaderBytes = 16;
 const eventHeaderBytes = 12;
+/** The value of `next` in a response that ends with a question. */
+const asking = -2;
 
 /** A shared buffer for every message that fits in it, which avoids an allocation per step. */
 const scratch = Buffer.allocUnsafeSlow(2 ** 16);
@@ -95,6 +102,18 @@ export class Channel {
 
   /** Sends a request and waits for the response. Returns null if the process at the other end has exited. */
   exchange(request: Request): Response | null {
+    let response = this.#exchange(request);
+    if (response?.next !== asking) return response;
+    const earlier: ResponseEvent[] = [];
+    while (response?.next === asking && request.answer !== undefined) {
+      for (const event of response.events.slice(0, -1)) earlier.push({ ...event, bytes: Buffer.from(event.bytes) });
+      const { result, halts } = request.answer((response.events.at(-1) as ResponseEvent).bytes);
+      response = this.#exchange({ monotonic: result, wall: Number(halts), events: [] });
+    }
+    return response && { next: response.next, events: [...earlier, ...response.events] };
+  }
+
+  #exchange(request: Request): Response | null {
     const message = encode(request);
     try {
       for (let sent = 0; sent < message.length;) sent += writeSync(this.#requests, message, sent);
@@ -137,7 +156,7 @@ export class Channel {
   }
 }
 
-function encode({ monotonic, wall, events }: Request): Buffer {
+function encode({ monotonic, wall, events, answer }: Request): Buffer {
   // A UTF-16 code unit takes at most three bytes in UTF-8.
   const bound = events.reduce((sum, { data }) => sum + eventHeaderBytes + 3 * data.length, requestHeaderBytes);
   const message = bound <= scratch.length ? scratch : Buffer.allocUnsafe(bound);
@@ -155,6 +174,7 @@ function encode({ monotonic, wall, events }: Request): Buffer {
   message.writeDoubleLE(monotonic, 0);
   message.writeDoubleLE(wall, 8);
   message.writeUInt32LE(end - requestHeaderBytes, 16);
+  message.writeUInt32LE(Number(answer !== undefined), 20);
   return message.subarray(0, end);
 }
 

@@ -89,3 +89,15 @@ export function overlapsAnyFault(faults: readonly LoggedFault[]): (operation: Op
 export const corruptedIn = (faults: readonly LoggedFault[]): readonly string[] => [
   ...new Set(faults.flatMap(({ begin: { fault } }) => (fault.kind === 'corrupt' ? fault.nodes : []))),
 ];
+
+/** Returns the evidence of a fault that has affected a single disk call, or null. It starts with the node's name. */
+export const findAffectedCall = ({
+  begin: { fault, nodes },
+  proof,
+}: Pick<LoggedFault, 'begin' | 'proof'>): string | null =>
+  fault.kind === 'disk' &&
+  (fault.trouble.type === 'call' || fault.trouble.type === 'nearly-full') &&
+  proof.held &&
+  nodes.some((node) => proof.text.startsWith(node))
+    ? proof.text
+    : null;

@@ -6,7 +6,7 @@ import { type Operation, effectsOf } from 'knossos-ts';
 import { findFirstIndex } from '../../core/binary-search.ts';
 import type { Link } from '../../environments/faults.ts';
 import type { FaultReport } from '../../report/run-report.ts';
-import { type LoggedFault, isWithin, overlapsAnyFault } from './fault-log.ts';
+import { findAffectedCall, type LoggedFault, isWithin, overlapsAnyFault } from './fault-log.ts';
 
 export function faultReports(
   faults: readonly LoggedFault[],
@@ -45,6 +45,7 @@ export function faultReports(
       endedAt,
       proof,
       healed,
+      ...(findAffectedCall(logged) !== null && { affectsCall: true }),
       during,
       served: servedDuring(active, around.near(active.from, active.to), normal),
       writes: { ...writes, againAfter: timeToNextWrite(logged, around) },

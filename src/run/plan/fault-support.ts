@@ -38,7 +38,10 @@ export const optInFaults = ({ kind }: System, environment: EnvironmentName): Rea
 export function faultSupport(system: System, environment: EnvironmentFaults): NemesisContext['environment'] {
   const { name } = environment;
   const { faults, limitations } = faultsByKind[system.kind].support(system, environment);
-  const { advice } = capabilitiesOf(system);
+  const { advice, isSupervised } = capabilitiesOf(system);
+  if (name !== 'sim' || !isSupervised)
+    for (const variant of ['disk:call', 'disk:nearly-full'] as const)
+      limitations.set(variant, `${variant} works only for stores and node programs, with --env sim.`);
   if (name === 'attached') {
     limitations.set('admin', 'Admin functions are not called on a running cluster. Remove admin from --nemesis.');
     limitations.set('corrupt', noCorruption);

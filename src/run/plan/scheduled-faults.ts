@@ -2,6 +2,8 @@
 import { type Duration, type Instant, inSeconds, instant, nanoseconds } from '../../core/time.ts';
 import { type ScriptedFault, openEnd } from '../schedule/scripted-scheduler.ts';
 import type { PlannedSchedule, RunPlan } from './plan.ts';
+import type { Fault } from '../../environments/faults.ts';
+import { faultsIn } from '../script/script.ts';
 
 type Timed = Pick<RunPlan, 'schedule' | 'timeLimit'>;
 
@@ -35,3 +37,9 @@ export const timeLimitFor = ({ faults }: PlannedSchedule): number =>
     const end = until === openEnd ? start + minOpenFault : Math.ceil(inSeconds(nanoseconds(until)));
     return Math.max(limit, start + 1, end);
   }, 0);
+
+/** The faults that take effect during the first start of the nodes. */
+export const listStartFaults = ({ schedule, script }: RunPlan): readonly Fault[] =>
+  (script === undefined ? (schedule?.faults ?? []) : faultsIn(script))
+    .map(({ fault }) => fault)
+    .filter((fault) => fault.kind === 'disk' && fault.trouble.type === 'call' && fault.trouble.atStart === true);

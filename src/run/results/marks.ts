@@ -32,6 +32,7 @@ import type { PendingRestart, Refusal } from '../../environments/environment.ts'
 import type { Fault } from '../../environments/faults.ts';
 import type { BrokenRing } from '../../report/run-report.ts';
 import type { Timing } from '../../protocol/store-timing.ts';
+import { callEffects, diskCallKinds } from '../../core/disk-calls.ts';
 
 export type Mark =
   | {
@@ -137,11 +138,29 @@ const packetEffect = v.variant('type', [
   v.object({ type: v.literal('hold'), only }),
   v.object({ type: v.literal('rate'), bytesPerSecond: number }),
 ]);
+const flag = v.optional(v.literal(true));
+const whole = (min: number) => v.pipe(number, v.safeInteger(), v.minValue(min));
+const callSite = v.object({
+  call: v.picklist(diskCallKinds),
+  file: text,
+  stack: text,
+  code: text,
+  functions: v.array(text),
+  previous: text,
+});
 const diskFault = v.variant('type', [
   v.object({ type: v.picklist(['torn', 'sync-error', 'full']) }),
   v.object({ type: v.literal('slow'), sync: number }),
+  v.object({ type: v.literal('nearly-full'), bytes: whole(0) }),
+  v.object({
+    type: v.literal('call'),
+    site: v.optional(callSite),
+    occurrence: whole(1),
+    effect: v.picklist(callEffects),
+    persists: flag,
+    atStart: flag,
+  }),
 ]);
-const flag = v.optional(v.literal(true));
 const faultSchema = v.variant('kind', [
   v.object({ kind: v.literal('partition'), cut: links, severs: flag }),
   v.object({ kind: v.literal('kill'), nodes: nodeNames, power: flag }),
@@ -153,7 +172,7 @@ const faultSchema = v.variant('kind', [
     kind: v.literal('corrupt'),
     nodes: nodeNames,
     damage: v.picklist(['flip', 'truncate']),
-    draw: v.pipe(number, v.safeInteger(), v.minValue(0)),
+    draw: whole(0),
   }),
   v.object({ kind: v.literal('admin'), nodes: nodeNames, name: text }),
   v.object({ kind: v.literal('membership'), node: text, leads: flag, hasty: flag, adds: flag }),

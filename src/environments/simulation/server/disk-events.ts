@@ -98,6 +98,9 @@ export interface InodeUpdate {
   readonly status: Buffer;
 }
 
+/** `halt` says that the supervisor has stopped all threads after a call, as the harness had asked. */
+type DiskEvent = FileEvent | DiskRequest | OutsideUse | InodeUpdate | { readonly kind: 'halt' };
+
 const kinds = [
   'write-request',
   'sync-request',
@@ -114,14 +117,16 @@ const kinds = [
   'outside',
   'inode',
   'store',
+  'halt',
 ] as const;
 
 const headerBytes = 40;
 const extentHeaderBytes = 16;
 
-export function decodeDiskEvent({ number, bytes }: ResponseEvent): FileEvent | DiskRequest | OutsideUse | InodeUpdate {
+export function decodeDiskEvent({ number, bytes }: ResponseEvent): DiskEvent {
   const kind = kinds[number];
   if (kind === undefined) throw new Error(`unknown disk event ${number}`);
+  if (kind === 'halt') return { kind };
   const inode = bytes.readBigUInt64LE(0);
   if (kind === 'inode')
     return { kind, inode, number: Number(bytes.readBigUInt64LE(8)), status: Buffer.from(bytes.subarray(8)) };

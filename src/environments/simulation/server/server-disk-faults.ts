@@ -10,7 +10,7 @@ import { formatElapsed } from '../../../core/time-format.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { type Cancel, type Duration, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
 import { describePowerLosses } from './power-loss.ts';
-import { type DiskCall, syncTime } from './server-disk.ts';
+import { type TimedCall, syncTime } from './server-disk.ts';
 import { type DiskProblem, type Done, type Fault, type FaultId, failure, success } from '../../faults.ts';
 import type { NodeFaults } from '../node-faults.ts';
 import { type FaultHandler, type SimulatedParts, collectResults, endedEarly, getNode } from '../parts.ts';
@@ -63,6 +63,11 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
     }
   }
 
+  /** Must be called when a fault has made a call of the node fail. */
+  blame(id: FaultId, node: NodeId): void {
+    this.#causes.set(node, id);
+  }
+
   /** Must be called when a server has exited. If a fault explains the exit, schedules a restart and returns true. */
   excuseExit(node: NodeId): boolean {
     const id = this.#causes.get(node);
@@ -103,10 +108,10 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
   }
 
   /** Fails all writes, or the next sync. */
-  #fail(id: FaultId, node: NodeId, call: DiskCall, done: Done<string>): Cancel {
+  #fail(id: FaultId, node: NodeId, call: TimedCall, done: Done<string>): Cancel {
     let isWaiting = true;
     const cancel = this.#servers.disk(node).fail(call, () => {
-      this.#causes.set(node, id);
+      this.blame(id, node);
       if (call === 'sync') cancel();
       if (isWaiting) done(success(`a ${call} of ${node} failed with ${errorNames[call]}`));
       isWaiting = false;
@@ -122,7 +127,7 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
     return cancel;
   }
 
-  #confirmFailing(node: NodeId, call: DiskCall, remark: string, done: Done<string>): void {
+  #confirmFailing(node: NodeId, call: TimedCall, remark: string, done: Done<string>): void {
     this.#servers.disk(node).probe(call, (hasFailed) => {
       if (hasFailed) done(success(`a ${call} on ${node} fails with ${errorNames[call]}${remark}`));
       else done(failure(`a ${call} on ${node} succeeded`));

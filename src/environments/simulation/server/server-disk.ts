@@ -3,10 +3,16 @@
  * writes and syncs take, and whether they fail. A write takes effect once its latency has elapsed.
  */
 import { constants } from 'node:os';
+import type { DiskCall } from '../../../core/disk-calls.ts';
 import type { Random } from '../../../core/random.ts';
 import { type Cancel, type Duration, microseconds, milliseconds, nanoseconds } from '../../../core/time.ts';
 import type { Supervisor } from '../../supervisor/supervised-process.ts';
-import { type RequestEvent, type ResponseEvent, eventKinds } from '../../supervisor/supervisor-channel.ts';
+import {
+  type Answerer,
+  type RequestEvent,
+  type ResponseEvent,
+  eventKinds,
+} from '../../supervisor/supervisor-channel.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import {
   type DiskRequest,
@@ -19,6 +25,7 @@ import {
 import { type NodePowerLoss, type PowerLossStyle, losePower, unlockDirectories } from './power-loss.ts';
 import { UnsyncedChanges } from './unsynced-changes.ts';
 import { WrittenBytes } from './written-bytes.ts';
+import { CallWatch, type CallWatcher } from './call-watch.ts';
 
 export interface ServerDiskOptions {
   readonly node: string;
@@ -33,9 +40,10 @@ export interface ServerDiskOptions {
   readonly send: (event: RequestEvent) => void;
   /** Called when a write has left unsynced data, and when a sync has started. */
   readonly onActivity: (kind: 'write' | 'sync') => void;
+  readonly onCall?: ((call: DiskCall) => void) | undefined;
 }
 
-export type DiskCall = 'write' | 'sync';
+export type TimedCall = 'write' | 'sync';
 
 type Range = readonly [min: Duration, max: Duration];
 
@@ -76,6 +84,9 @@ export class ServerDisk {
   readonly #written: WrittenBytes;
   readonly #options: ServerDiskOptions;
   readonly #changes = new UnsyncedChanges();
+  readonly #calls = new CallWatch(() => {
+    this.#hasFailed = true;
+  });
   readonly #maxQuickWrites: number;
   readonly #quickWriteTime: Duration;
   /** The timers of the current incarnation's requests. */
@@ -98,6 +109,13 @@ export class ServerDisk {
     this.#written = new WrittenBytes(options.folder);
     this.#maxQuickWrites = options.random.pick(quickRuns);
     this.#quickWriteTime = this.#draw(quickWriteTime);
+    const { onCall } = options;
+    if (onCall !== undefined) this.#calls.watch((call) => onCall(call) ?? null);
+  }
+
+  /** The argument for the supervisor's next step. */
+  get answerer(): Answerer | undefined {
+    return this.#calls.answerer;
   }
 
   /** Whether a call of the latest incarnation has failed because of a fault. */
@@ -114,6 +132,7 @@ export class ServerDisk {
   attach(): readonly RequestEvent[] {
     this.#hasFailed = false;
     this.#isServing = false;
+    this.#calls.restart();
     const data = encodeInodes(this.#changes.files.values());
     return [this.#grantWrites(0, 0), { kind: eventKinds.inodes, number: this.#maxInodeNumber, data }];
   }
@@ -127,6 +146,7 @@ export class ServerDisk {
   handle(encoded: ResponseEvent): void {
     const { node, timeline, onActivity } = this.#options;
     const event = decodeDiskEvent(encoded);
+    if (event.kind === 'halt') return this.#calls.halted();
     if ('thread' in event) return this.#serve(event);
     if (event.kind === 'outside') return this.#warnOutside(event);
     if (event.kind === 'inode') {
@@ -189,15 +209,21 @@ export class ServerDisk {
   }
 
   /** Makes writes fail with ENOSPC, or syncs with EIO. Calls `onFailure` whenever a call of the server has failed. */
-  fail(call: DiskCall, onFailure: () => void): Cancel {
+  fail(call: TimedCall, onFailure: () => void): Cancel {
     this.use.hadFault = true;
     this.#failures[call].add(onFailure);
     if (call === 'write') this.#options.send(this.#grantWrites(0, 0));
     return () => void this.#failures[call].delete(onFailure);
   }
 
-  isFailing(call: DiskCall): boolean {
+  isFailing(call: TimedCall): boolean {
     return this.#failures[call].size > 0;
+  }
+
+  /** Lets a fault intervene in the server's calls. */
+  watchCalls(watcher: CallWatcher): Cancel {
+    this.use.hadFault = true;
+    return this.#calls.watch(watcher);
   }
 
   /** Calls `watcher` during the server's step, whenever a write has left unsynced data. */
@@ -207,7 +233,7 @@ export class ServerDisk {
   }
 
   /** Simulates a write or sync without a file. It has the same latency and outcome as a call by the server. */
-  probe(call: DiskCall, done: (hasFailed: boolean) => void): void {
+  probe(call: TimedCall, done: (hasFailed: boolean) => void): void {
     this.#perform(call, false, done);
   }
 
@@ -228,7 +254,7 @@ export class ServerDisk {
     return `${node} ${verb} ${JSON.stringify(path)}, which is outside ${disk}. Power losses and disk faults do not affect that file.`;
   }
 
-  #perform(call: DiskCall, isClean: boolean, done: (hasFailed: boolean) => void): Cancel {
+  #perform(call: TimedCall, isClean: boolean, done: (hasFailed: boolean) => void): Cancel {
     const time =
       call === 'write' ? this.#draw(slowWriteTime) : this.#draw(isClean ? cleanSyncTime : syncTime) + this.slowness;
     return this.#options.timeline.after(nanoseconds(time), () => done(this.isFailing(call)));
@@ -239,7 +265,9 @@ export class ServerDisk {
     const call = kind === 'write-request' ? 'write' : 'sync';
     if (call === 'sync' && inode !== 0n) this.use.wasSynced = true;
     const finishSync = call === 'sync' ? this.#changes.startSync(inode) : null;
-    const cancel = this.#perform(call, this.#changes.isClean(inode), (hasFailed) => {
+    const mustFail = call === 'sync' && this.#calls.failsSync(thread);
+    const cancel = this.#perform(call, this.#changes.isClean(inode), (isFailing) => {
+      const hasFailed = isFailing || mustFail;
       this.#pending.delete(cancel);
       const error = hasFailed ? errors[call] : 0;
       send(call === 'write' ? this.#grantWrites(thread, error) : answer(thread, `${error}`));

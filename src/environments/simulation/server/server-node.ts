@@ -74,7 +74,7 @@ export class ServerNode implements Machine<ProtocolTypes> {
     this.#inbox = [];
     this.#isWaking = false;
     const clocks = { wall: instant(now.wall + this.#clockOffset), monotonic: now.monotonic };
-    const { events, next, end } = supervisor.step(clocks, inbox);
+    const { events, next, end } = supervisor.step(clocks, inbox, disk.answerer);
     for (const event of events) {
       if (event.kind === eventKinds.disk) disk.handle(event);
       else if (event.kind === eventKinds.executed) onExecuted(event.bytes.toString());

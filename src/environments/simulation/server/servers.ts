@@ -360,6 +360,7 @@ export class Servers {
       random: chosenStream(deployment.choices, `${node} files`, random.fork(`files ${node}`)),
       send: (event) => this.#server(node).machine?.send(event),
       onActivity: (kind) => this.#announce(node, kind),
+      onCall: deployment.onDiskCall && ((call) => deployment.onDiskCall?.(node, timeline.now(), call)),
     });
     this.#disks.push(disk);
     return {

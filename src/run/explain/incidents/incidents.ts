@@ -53,6 +53,7 @@ import {
   withKnownOnset,
 } from './symptoms.ts';
 import { withoutTeardown } from './teardown.ts';
+import { crashOf } from '../../../environments/faults.ts';
 
 export interface Failures {
   /** The model reports, with the counterexamples of all violated keys. */
@@ -464,7 +465,7 @@ function isWrittenAfterPowerLoss(missed: Operation | undefined, faults: readonly
 
 /** Returns the nemeses that a fault stands for. A torn write also counts as `power`, because a power loss causes it. */
 const nemesesOf = ({ begin: { nemesis, fault } }: LoggedFault): readonly string[] =>
-  fault.kind === 'disk' && fault.trouble.type === 'torn' ? [nemesis, 'power'] : [nemesis];
+  fault.kind === 'disk' && crashOf(fault) === 'power' ? [nemesis, 'power'] : [nemesis];
 
 const valuesRead = (operation: Operation): readonly Value[] => effectsOf(operation).reads.map(({ value }) => value);
 

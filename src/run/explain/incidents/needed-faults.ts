@@ -14,6 +14,7 @@ import { nameActor } from '../../../report/message-trace.ts';
 import type { Disturbance, Shrinkage } from '../../../report/shrinkage.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 import { joinNames } from './circumstances.ts';
+import { describeCallProblem } from '../../../core/disk-calls.ts';
 
 /** A needed fault or disturbance, described as `a ${noun} ${detail}`. The noun forms its plural with an `s`. */
 interface Need {
@@ -91,6 +92,8 @@ function faultNeed(fault: Fault): Need {
     case 'packets':
       return { noun: 'packet fault', detail: `(${packetEffects[fault.weather.type]} ${describeLinks(fault.links)})` };
     case 'disk':
+      if (fault.trouble.type === 'call')
+        return { noun: 'disk fault', detail: `on ${joinNames(fault.nodes)} (${describeCallProblem(fault.trouble)})` };
       return { noun: diskProblems[fault.trouble.type], detail: `on ${joinNames(fault.nodes)}` };
     case 'corrupt':
       return {
@@ -116,11 +119,12 @@ const packetEffects: { readonly [type in PacketInterference['type']]: string } =
   rate: 'limited bandwidth',
 };
 
-const diskProblems: { readonly [type in DiskProblem['type']]: string } = {
+const diskProblems: { readonly [type in Exclude<DiskProblem['type'], 'call'>]: string } = {
   torn: 'torn write',
   slow: 'slow disk',
   'sync-error': 'disk write error',
   full: 'full disk',
+  'nearly-full': 'nearly full disk',
 };
 
 function describeSkew(skew: ClockSkew): string {

@@ -5,7 +5,7 @@ import { formatElapsed } from '../../../core/time-format.ts';
 import type { ClockSkew, DiskProblem, Fault, PacketInterference } from '../../../environments/faults.ts';
 import { type FalseSuspicion, describePresumption, nameRole } from '../../../report/incident.ts';
 import type { MessageTrace } from '../../../report/message-trace.ts';
-import type { LoggedFault } from '../../judge/fault-log.ts';
+import { type LoggedFault, findAffectedCall } from '../../judge/fault-log.ts';
 import { joinNames } from '../incidents/circumstances.ts';
 import { findOffending } from '../incidents/summary.ts';
 import { findDataLoss, listLosses } from './focus.ts';
@@ -19,6 +19,8 @@ import {
   shorten,
 } from './story-event.ts';
 import { type StoryStyle, styleOf } from './story-style.ts';
+import { describeCallProblem } from '../../../core/disk-calls.ts';
+import { formatCount } from '../../../core/format.ts';
 
 interface Wording {
   readonly subject: string;
@@ -57,8 +59,10 @@ export function faultEvents(sources: StorySources): readonly StoryEvent[] {
   const score = (fault: LoggedFault): number =>
     (isShrunk ? scores.neededFault : scores.fault) - decay * (ranked.indexOf(fault) + 2 * isMinor(fault));
   const { falseSuspicion } = incident;
-  const described = faults.flatMap((fault) =>
-    startAndEnd(fault, fault.begin.id === falseSuspicion?.fault ? scores.neededFault : score(fault), sources),
+  const described = faults.flatMap(
+    (fault) =>
+      affectedCall(fault, sources) ??
+      startAndEnd(fault, fault.begin.id === falseSuspicion?.fault ? scores.neededFault : score(fault), sources),
   );
   return [...offsets, ...described, ...(falseSuspicion === undefined ? [] : [suspicionEvent(falseSuspicion)])];
 }
@@ -74,6 +78,15 @@ const suspicionEvent = (suspicion: FalseSuspicion): StoryEvent => ({
   action: describePresumption(suspicion),
   actors: [suspicion.node, suspicion.suspect],
 });
+
+/** Quotes the evidence of a fault at a disk call, which names the call. Returns null for other faults. */
+function affectedCall(fault: LoggedFault, { focus }: StorySources): readonly StoryEvent[] | null {
+  const [subject, ...rest] = findAffectedCall(fault)?.split(' ') ?? [];
+  if (subject === undefined) return null;
+  const { begin, active } = fault;
+  const at = Math.min(afterLines(active.from), focus.window.to);
+  return [{ at, score: scores.neededFault, subject, action: rest.join(' '), actors: begin.nodes, faults: [begin.id] }];
+}
 
 function startAndEnd(fault: LoggedFault, score: number, sources: StorySources): readonly StoryEvent[] {
   const { begin, begunAt, proof } = fault;
@@ -302,5 +315,7 @@ function describeSkew(skew: ClockSkew): string {
 
 function describeProblem(problem: DiskProblem, style: StoryStyle): string {
   if (problem.type === 'slow') return `started to take ${formatElapsed(problem.sync)} per sync`;
+  if (problem.type === 'nearly-full') return `had only ${formatCount(problem.bytes)} bytes left`;
+  if (problem.type === 'call') return `was set for a fault (${describeCallProblem(problem)})`;
   return problem.type === 'full' ? 'was full' : `was set to ${style.diskProblems[problem.type]}`;
 }

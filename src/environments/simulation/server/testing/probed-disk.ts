@@ -82,7 +82,7 @@ export class ProbedDisk {
   #step(input: readonly RequestEvent[]): void {
     if (this.#supervisor === null) return;
     const now = this.timeline.now();
-    const { events, next, end } = this.#supervisor.step({ monotonic: now, wall: now }, input);
+    const { events, next, end } = this.#supervisor.step({ monotonic: now, wall: now }, input, this.disk.answerer);
     this.end = end;
     for (const event of events) {
       if (event.kind === eventKinds.disk) this.disk.handle(event);

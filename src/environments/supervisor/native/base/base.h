@@ -77,6 +77,7 @@ typedef enum {
   // From the supervisor, when a server ends or a request has a negative time: an item of the list with the event's
   // number. That is a RecentKind, or RECENT_KINDS for the threads, whose items are a wait and a name on two lines.
   EVENT_DIAGNOSIS,
+  EVENT_QUESTION,
 } EventKind;
 
 // The number of the events of all UDP sockets.
@@ -108,6 +109,16 @@ bool channel_next_event(Event *event);
 void *channel_add_event(EventKind kind, uint32_t number, size_t length);
 void channel_respond(Time next);
 bool channel_is_closed(void);
+
+typedef struct {
+  long result;
+  bool halts;
+} Answer;
+
+// Whether the current request allows questions.
+bool channel_takes_questions(void);
+// Sends the events so far and a question, and waits for the answer. The step then continues.
+Answer channel_ask(const Buffer *question);
 
 // recent.c
 

@@ -1,7 +1,9 @@
 // The connection to harness: two pipes, which harness opens through /proc.
 //
 // Harness sends a request and blocks until the response arrives. Both consist of a header and a list of events. Times
-// are nanoseconds, encoded as doubles because JavaScript reads those fastest.
+// are nanoseconds, encoded as doubles because JavaScript reads those fastest. Before its response,
+// the supervisor may send questions. A question is the last event of a response with the time ASKING, and its answer
+// is a request header whose two times are the fields of Answer.
 #include "base.h"
 
 #include <errno.h>
@@ -14,7 +16,7 @@ typedef struct {
   double monotonic;
   double wall;
   uint32_t length; // Of the events, in bytes.
-  uint32_t padding;
+  uint32_t takes_questions;
 } RequestHeader;
 
 typedef struct {
@@ -29,13 +31,14 @@ typedef struct {
   uint32_t length; // Of the bytes that follow.
 } EventHeader;
 
-enum { ACCEPT_TIMEOUT_MS = 60000, READ_BYTES = 65536 };
+enum { ACCEPT_TIMEOUT_MS = 60000, READ_BYTES = 65536, ASKING = -2 };
 
 static int requests = -1;
 static int responses = -1;
 static Buffer request;
 static size_t request_offset;
 static Buffer response;
+static bool takes_questions;
 
 bool pipes_open(Pipes *pipes) {
   return pipe2(pipes->requests, O_CLOEXEC) == 0 && pipe2(pipes->responses, O_CLOEXEC) == 0;
@@ -79,6 +82,11 @@ static bool receive_at_least(size_t length) {
   return true;
 }
 
+static void start_response(void) {
+  response.length = 0;
+  buffer_extend(&response, sizeof(ResponseHeader));
+}
+
 bool channel_receive(Time *monotonic, Time *wall) {
   RequestHeader header;
   request.length = 0;
@@ -86,9 +94,9 @@ bool channel_receive(Time *monotonic, Time *wall) {
   memcpy(&header, request.bytes, sizeof header);
   *monotonic = (Time)header.monotonic;
   *wall = (Time)header.wall;
+  takes_questions = header.takes_questions != 0;
   request_offset = sizeof header;
-  response.length = 0;
-  buffer_extend(&response, sizeof(ResponseHeader));
+  start_response();
   return receive_at_least(sizeof header + header.length);
 }
 
@@ -115,6 +123,18 @@ void channel_respond(Time next) {
     if (count < 0 && errno != EINTR) return;
     if (count > 0) sent += count;
   }
+}
+
+bool channel_takes_questions(void) { return takes_questions; }
+
+Answer channel_ask(const Buffer *question) {
+  memcpy(channel_add_event(EVENT_QUESTION, 0, question->length), question->bytes, question->length);
+  channel_respond(ASKING);
+  start_response();
+  // The header arrives in one piece, because it is smaller than PIPE_BUF. It stays zero if the channel is closed.
+  RequestHeader header = {0};
+  while (read(requests, &header, sizeof header) < 0 && errno == EINTR) continue;
+  return (Answer){(long)header.monotonic, header.wall != 0};
 }
 
 bool channel_is_closed(void) {

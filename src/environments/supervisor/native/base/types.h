@@ -151,6 +151,7 @@ struct Thread {
   size_t messages; // The progress of sendmmsg or recvmmsg.
   bool waited_for_disk;
   int disk_error;
+  bool halts_after_call;
 };
 
 // Handles a system call at which a thread has stopped. A handler calls call_return to complete the call, or thread_wait

@@ -33,6 +33,7 @@ typedef struct Request {
   int eventfd; // -1 if there is none.
   Buffer data;
   bool is_syncing;
+  bool halts; // Whether the program halts once the request is complete.
   long result;
   struct Request *next;
 } Request;
@@ -98,6 +99,7 @@ static void complete(Request *request, long result) {
     eventfd_write(request->eventfd, 1);
     close(request->eventfd);
   }
+  if (request->halts) watch_halt();
   Request **link = &requests;
   while (*link != request) link = &(*link)->next;
   *link = request->next;
@@ -162,6 +164,22 @@ static int check_request(Thread *thread, const struct iocb *control, int file, V
   return 0;
 }
 
+// Starts a write or a sync on the disk.
+static void start_change(Thread *thread, Request *request, bool is_sync) {
+  const struct iocb *control = &request->control;
+  long error = is_sync ? watch_file_call(thread, request->file, (DiskCall){CALL_SYNC, .requester = request->number})
+                       : watch_write(thread, request->file, &request->data, control->aio_offset, control->aio_rw_flags,
+                                     request->number);
+  request->halts = thread->halts_after_call;
+  thread->halts_after_call = false;
+  if (is_sync)
+    start_sync(request);
+  else if (error < 0)
+    complete(request, error);
+  else
+    disk_report(REPORT_WRITE_REQUEST, (Report){.value = request->number}, "");
+}
+
 static void start_request(Thread *thread, Request *request, const Vector *vector, bool is_on_disk) {
   const struct iocb *control = &request->control;
   long call = equivalent_call(control);
@@ -171,11 +189,11 @@ static void start_request(Thread *thread, Request *request, const Vector *vector
     const uint64_t arguments[6] = {control->aio_fildes, control->aio_buf, control->aio_nbytes, control->aio_offset};
     complete(request, call == SYS_fsync ? 0 : call_inject(thread, call, arguments));
   } else if (call == SYS_fsync) {
-    start_sync(request);
+    start_change(thread, request, true);
   } else if (vector->bytes > DISK_BYTES) {
     disk_report_overflow();
   } else if (vector_gather(thread, vector, 0, buffer_extend(&request->data, vector->bytes), vector->bytes)) {
-    disk_report(REPORT_WRITE_REQUEST, (Report){.value = request->number}, "");
+    start_change(thread, request, false);
   } else {
     complete(request, -EFAULT);
   }

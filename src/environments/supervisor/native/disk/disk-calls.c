@@ -77,7 +77,12 @@ bool disk_handle(Thread *thread) {
   if (!disk_tracks_call(call_number(thread))) return false;
   // Discard any extents left over from a failed call.
   disk_discard_saved();
-  return handlers[call_number(thread)](thread);
+  bool is_handled = handlers[call_number(thread)](thread);
+  if (thread->halts_after_call && thread->state == RUNNABLE) {
+    thread->yields = true;
+    watch_halt();
+  }
+  return is_handled;
 }
 
 // The event's text is "ERRNO" or "ERRNO QUICK_WRITES QUICK_WRITE_NANOSECONDS". Its number identifies the thread or the

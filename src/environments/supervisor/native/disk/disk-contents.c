@@ -22,6 +22,11 @@ static void check_shared(int file) {
   if (readlink(link_to(file).text, path, sizeof path - 1) > 0) root_check_change(path);
 }
 
+off_t contents_write_start(int file, off_t offset, int options) {
+  if ((fcntl(file, F_GETFL) & O_APPEND) || (options & RWF_APPEND)) return status_of(file).st_size;
+  return offset == AT_POSITION ? lseek(file, 0, SEEK_CUR) : offset;
+}
+
 long contents_write(int file, const Buffer *data, off_t offset, int options) {
   if (data->length == 0) return 0;
   int flags = fcntl(file, F_GETFL);
@@ -29,8 +34,7 @@ long contents_write(int file, const Buffer *data, off_t offset, int options) {
   if (flags & O_DIRECT) fcntl(file, F_SETFL, flags & ~O_DIRECT);
   struct stat before = status_of(file);
   if (before.st_blocks * S_BLKSIZE > DISK_BYTES) disk_report_overflow();
-  bool appends = (flags & O_APPEND) || (options & RWF_APPEND);
-  off_t start = appends ? before.st_size : offset == AT_POSITION ? lseek(file, 0, SEEK_CUR) : offset;
+  off_t start = contents_write_start(file, offset, options);
   off_t end = start + (off_t)data->length;
   mappings_collect(before.st_ino, start, end);
   if (start < before.st_size) disk_save(link_to(file).text, start, end);

@@ -41,11 +41,17 @@ static bool handle_write(Thread *thread, int index, Writer *writer) {
   long result = file < 0 ? -EBADF : thread->disk_error != 0 ? -thread->disk_error : writer(thread, file);
   if (result > 0 && contents_needs_sync(file, write_options(thread))) {
     thread->written = result;
+    watch_file_call(thread, file, (DiskCall){.kind = CALL_SYNC});
     await_sync(thread, status_of(file).st_ino);
   } else {
     call_return(thread, result);
   }
   return true;
+}
+
+static long write_data(Thread *thread, int file, off_t offset, int options) {
+  long error = watch_write(thread, file, &data, offset, options, 0);
+  return error < 0 ? error : contents_write(file, &data, offset, options);
 }
 
 static long write_memory(Thread *thread, int file) {
@@ -59,7 +65,7 @@ static long write_memory(Thread *thread, int file) {
   if (vector.bytes > DISK_BYTES) disk_report_overflow();
   data.length = 0;
   if (!vector_gather(thread, &vector, 0, buffer_extend(&data, vector.bytes), vector.bytes)) return -EFAULT;
-  return contents_write(file, &data, offset, write_options(thread));
+  return write_data(thread, file, offset, write_options(thread));
 }
 
 // Handles write, writev, pwrite64, pwritev and pwritev2.
@@ -106,7 +112,7 @@ static long copy(Thread *thread, Cursor source, Cursor target, size_t length) {
   if (one.st_dev == other.st_dev && one.st_ino == other.st_ino && from < to + count && to < from + count)
     return -EINVAL;
   data.length = count;
-  long result = contents_write(target.file, &data, to, 0);
+  long result = write_data(thread, target.file, to, 0);
   if (result < 0) return result;
   move_cursor(thread, source, from + result);
   move_cursor(thread, target, to + result);
@@ -146,6 +152,12 @@ bool on_disk_truncate(Thread *thread) {
   }
   off_t size = (off_t)argument(thread, 1);
   if (!S_ISREG(entry.status.st_mode) || size < 0) return false;
+  const DiskCall call = {CALL_TRUNCATE, entry.path, .size = entry.status.st_size, .end = size};
+  long error = file < 0 ? watch_call(thread, call) : watch_file_call(thread, file, call);
+  if (error < 0) {
+    call_return(thread, error);
+    return true;
+  }
   contents_prepare_resize(file < 0 ? entry.path : link_to(file).text, &entry.status, size);
   int result = file < 0 ? truncate(entry.path, size) : ftruncate(file, size);
   call_return(thread, result == 0 ? 0 : -errno);
@@ -162,6 +174,8 @@ static long allocate(Thread *thread, int file) {
   bool keeps_size = argument(thread, 1) & FALLOC_FL_KEEP_SIZE;
   if (mode == FALLOC_FL_COLLAPSE_RANGE || mode == FALLOC_FL_INSERT_RANGE) report_refusal("fallocate that shifts data");
   if (mode != 0 && mode != FALLOC_FL_ZERO_RANGE && (mode != FALLOC_FL_PUNCH_HOLE || !keeps_size)) return -EOPNOTSUPP;
+  long error = watch_file_call(thread, file, (DiskCall){CALL_ALLOCATE, .end = mode == 0 ? offset + length : 0});
+  if (error < 0) return error;
   if (mode != 0) contents_punch_hole(file, offset, offset + length);
   struct stat before = status_of(file);
   off_t size = keeps_size || offset + length < before.st_size ? before.st_size : offset + length;
@@ -183,7 +197,7 @@ bool on_disk_close(Thread *thread) {
 }
 
 // Finds the file on the disk that is mapped in the range of an msync. Returns false if there is none.
-static bool find_mapped_file(const Thread *thread, ino_t *inode) {
+static bool find_mapped_file(const Thread *thread, ino_t *inode, char path[PATH_MAX]) {
   bool found = false;
   Address end = argument(thread, 0) + argument(thread, 1);
   for (Region region = {.end = argument(thread, 0)}; region_find_shared(thread, region.end, end, &region);) {
@@ -194,23 +208,23 @@ static bool find_mapped_file(const Thread *thread, ino_t *inode) {
     // no later than at msync.
     if (entry.exists && region.is_writable) inode_touch_contents(entry.status.st_ino, clock_wall());
     *inode = is_only_file ? entry.status.st_ino : ALL_FILES;
+    memcpy(path, entry.path, PATH_MAX);
     found = true;
   }
   return found;
 }
 
 // Finds the file that the current sync call applies to. Returns false if the call makes nothing on the disk durable.
-static bool find_synced_file(Thread *thread, ino_t *inode) {
+static bool find_synced_file(Thread *thread, ino_t *inode, char path[PATH_MAX]) {
   long number = call_number(thread);
   *inode = ALL_FILES;
   if (number == SYS_sync || number == SYS_syncfs) return true;
-  if (number == SYS_msync) return (argument(thread, 2) & MS_SYNC) && find_mapped_file(thread, inode);
+  if (number == SYS_msync) return (argument(thread, 2) & MS_SYNC) && find_mapped_file(thread, inode, path);
   if (number == SYS_sync_file_range) return false;
   int file = disk_descriptor(thread, 0);
-  if (file >= 0)
-    *inode = status_of(file).st_ino;
-  else
-    outside_check(thread, (int)argument(thread, 0), true);
+  if (file < 0) outside_check(thread, (int)argument(thread, 0), true);
+  if (file >= 0) *inode = status_of(file).st_ino;
+  if (file >= 0 && channel_takes_questions()) disk_relative_path(link_to(file).text, path);
   return file >= 0;
 }
 
@@ -232,9 +246,12 @@ static long check_sync(Thread *thread) {
 bool on_disk_sync(Thread *thread) {
   ino_t inode = ALL_FILES;
   long error = thread->wake != WAKE_NONE ? thread->disk_error : check_sync(thread);
-  if (thread->wake == WAKE_NONE && error == 0 && find_synced_file(thread, &inode))
+  char path[PATH_MAX] = ".";
+  if (thread->wake == WAKE_NONE && error == 0 && find_synced_file(thread, &inode, path)) {
+    watch_call(thread, (DiskCall){CALL_SYNC, .path = path});
     await_sync(thread, inode);
-  else
+  } else {
     call_return(thread, -error);
+  }
   return true;
 }

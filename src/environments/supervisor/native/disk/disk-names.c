@@ -27,6 +27,10 @@ bool on_disk_open(Thread *thread) {
   if (!disk_find(thread, path - 1, path, true, &entry) || (entry.exists && !S_ISREG(entry.status.st_mode)))
     return false;
   bool truncates = entry.exists && (flags & O_TRUNC);
+  bool changes = entry.exists ? truncates && !(flags & O_EXCL) : (flags & O_CREAT) != 0;
+  const DiskCall call = {truncates ? CALL_TRUNCATE : CALL_CREATE, entry.path,
+                         .size = truncates ? entry.status.st_size : 0};
+  if (changes && watch_fails_call(thread, call)) return true;
   if (truncates) contents_prepare_resize(entry.path, &entry.status, 0);
   long result = -1;
   if (flags & O_DIRECT) {
@@ -52,6 +56,7 @@ bool on_disk_create(Thread *thread) {
   bool has_directory = number == SYS_mkdirat || number == SYS_symlinkat || number == SYS_linkat;
   Entry entry;
   if (!disk_find(thread, has_directory ? path - 1 : -1, path, false, &entry)) return false;
+  if (!entry.exists && watch_fails_call(thread, (DiskCall){CALL_CREATE, .path = entry.path})) return true;
   if (call_succeeds(thread))
     report_creation(number == SYS_link || number == SYS_linkat ? REPORT_LINK : REPORT_CREATE, entry.path);
   return true;
@@ -66,11 +71,16 @@ static Report prepare_removal(const Entry *entry) {
   return (Report){status->st_ino, (double)status->st_size, .length = (double)other_names, .value = status->st_mode};
 }
 
+static off_t freed_bytes(const Entry *entry) {
+  return entry->exists && S_ISREG(entry->status.st_mode) && entry->status.st_nlink == 1 ? entry->status.st_size : 0;
+}
+
 // Handles unlink, unlinkat and rmdir.
 bool on_disk_remove(Thread *thread) {
   int path = call_number(thread) == SYS_unlinkat ? 1 : 0;
   Entry entry;
   if (!disk_find(thread, path - 1, path, false, &entry) || !entry.exists) return false;
+  if (watch_fails_call(thread, (DiskCall){CALL_REMOVE, entry.path, .size = freed_bytes(&entry)})) return true;
   Report report = prepare_removal(&entry);
   if (!call_succeeds(thread)) return true;
   disk_report(REPORT_REMOVE, report, entry.path);
@@ -95,6 +105,7 @@ bool on_disk_rename(Thread *thread) {
     return true;
   }
   if (!from.exists || (to.exists && to.status.st_ino == from.status.st_ino)) return false;
+  if (watch_fails_call(thread, (DiskCall){CALL_RENAME, from.path, to.path, .size = freed_bytes(&to)})) return true;
   mappings_collect(from.status.st_ino, 0, from.status.st_size);
   Report removal = to.exists ? prepare_removal(&to) : (Report){0};
   if (!call_succeeds(thread)) return true;

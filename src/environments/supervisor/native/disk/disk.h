@@ -28,6 +28,7 @@ typedef enum {
   REPORT_OUTSIDE,
   REPORT_INODE, // Consists of an Inode instead of a Report.
   REPORT_STORE,
+  REPORT_HALT,
 } ReportKind;
 
 // The header of an EVENT_DISK from the supervisor. It is followed by a path, and then by the extents that disk_save has
@@ -101,6 +102,30 @@ void disk_grant_writes(long count, Time latency);
 void disk_count_usage(off_t bytes);
 _Noreturn void disk_report_overflow(void);
 
+// disk-watch.c
+
+// A call that is about to change the disk. `call-sites.ts` describes the kinds and the fields.
+typedef struct {
+  enum { CALL_WRITE, CALL_SYNC, CALL_CREATE, CALL_TRUNCATE, CALL_ALLOCATE, CALL_RENAME, CALL_REMOVE } kind;
+  const char *path;
+  const char *target;
+  off_t size, start, end;
+  uint32_t requester; // The number of an asynchronous request, or 0 for the thread.
+} DiskCall;
+
+// These three functions return a negative errno if the call must fail. A sync fails only later, when harness answers
+// the request for it. They set the thread's `halts_after_call`.
+long watch_call(Thread *thread, DiskCall call);
+// Fills in the path and the size from a descriptor of the supervisor.
+long watch_file_call(Thread *thread, int file, DiskCall call);
+// May shorten the data.
+long watch_write(Thread *thread, int file, Buffer *data, off_t offset, int options, uint32_t requester);
+// Completes the current call if it must fail.
+bool watch_fails_call(Thread *thread, DiskCall call);
+// Lets no thread run again.
+void watch_halt(void);
+bool watch_is_halted(void);
+
 // disk-inodes.c
 
 typedef struct {
@@ -154,6 +179,7 @@ DiskHandler on_disk_mmap;
 // The flags of pwritev2 and of asynchronous writes.
 enum { KNOWN_OPTIONS = RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_NOWAIT | RWF_APPEND };
 
+off_t contents_write_start(int file, off_t offset, int options);
 // Returns the number of written bytes, or a negative errno.
 long contents_write(int file, const Buffer *data, off_t offset, int options);
 bool contents_needs_sync(int file, int options);

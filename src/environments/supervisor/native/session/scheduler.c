@@ -134,7 +134,7 @@ static void run_turn(Thread *thread) {
   if (thread->wake != WAKE_NONE || thread->call_postponed) handle_call(thread);
   thread->call_postponed = false;
   int signal = 0;
-  thread->yields = false;
+  thread->yields = watch_is_halted();
   while (thread->state == RUNNABLE && !thread->yields) {
     if (thread->clone_result != 0) {
       finish_clone(thread);
@@ -209,7 +209,7 @@ Time scheduler_run(void) {
   // call.
   bool check_waits = true;
   pid_t last_id = 0;
-  while (clock_lead() < MAX_LEAD) {
+  while (clock_lead() < MAX_LEAD && !watch_is_halted()) {
     Time earliest = check_waits ? wake_threads() : NEVER;
     Thread *thread = check_waits ? signals_wake_thread() : NULL;
     if (thread == NULL) thread = pick_runnable();
@@ -228,6 +228,11 @@ Time scheduler_run(void) {
       if (!is_any_throttled()) watchdog_idle();
       return clock_step_for(earliest);
     }
+  }
+  if (watch_is_halted()) {
+    // Deliver what the program has sent before its last call.
+    while (poll_streams_and_threads()) continue;
+    return NEVER;
   }
   // Reset the count if time passed with only a few stops, as it does when a thread spins on the clock. Only the
   // watchdog limits such a thread.

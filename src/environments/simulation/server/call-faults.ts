@@ -1,0 +1,163 @@
+/**
+ * Faults at single disk calls, and disks with little space left. Such a fault is confirmed when it has affected a call.
+ * Healing lifts it and restarts the affected nodes, because a store may disable its storage for good after an error.
+ */
+import type { NodeId } from '../../../core/ids.ts';
+import { formatElapsed } from '../../../core/time-format.ts';
+import { type Cancel, nanoseconds, seconds } from '../../../core/time.ts';
+import { type CallEffect, isCrashEffect } from '../../../core/disk-calls.ts';
+import { type DiskProblem, type Done, type Fault, type FaultId, failure, success } from '../../faults.ts';
+import type { NodeFaults } from '../node-faults.ts';
+import { type SimulatedParts, getNode } from '../parts.ts';
+import { interveneAtCall, limitSpace } from './call-interventions.ts';
+import { describePowerLosses } from './power-loss.ts';
+import type { Servers } from './servers.ts';
+
+export type CallFault = Extract<Fault, { kind: 'disk' }> & {
+  readonly trouble: Extract<DiskProblem, { type: 'call' | 'nearly-full' }>;
+};
+
+export const isCallFault = (fault: Fault): fault is CallFault =>
+  fault.kind === 'disk' && (fault.trouble.type === 'call' || fault.trouble.type === 'nearly-full');
+
+/** How long a fault waits for a given site, and for any call. */
+const timeouts = { site: seconds(5), any: seconds(1) };
+
+/** The id of the faults at the first start, until the schedule injects them. */
+const startId: FaultId = -1;
+
+interface ArmedFault {
+  id: FaultId;
+  /** What the fault has done to each node so far. */
+  readonly evidence: Map<NodeId, string>;
+  /** How the nodes have ended after the error. */
+  readonly exits: Map<NodeId, string>;
+  readonly cancels: Cancel[];
+  onFired: () => void;
+}
+
+export class CallFaults {
+  readonly #parts: SimulatedParts;
+  readonly #servers: Servers;
+  readonly #nodes: NodeFaults;
+  readonly #onError: (id: FaultId, node: NodeId) => void;
+  readonly #armed = new Map<FaultId, ArmedFault>();
+  /** The faults at the first start, by their JSON. */
+  readonly #early = new Map<string, ArmedFault>();
+
+  /** `onError` is called when a fault has first failed a call of a node. */
+  constructor(
+    parts: SimulatedParts,
+    servers: Servers,
+    nodes: NodeFaults,
+    onError: (id: FaultId, node: NodeId) => void,
+  ) {
+    this.#parts = parts;
+    this.#servers = servers;
+    this.#nodes = nodes;
+    this.#onError = onError;
+    for (const fault of (parts.startFaults ?? []).filter(isCallFault))
+      this.#early.set(JSON.stringify(fault), this.#arm(startId, fault));
+  }
+
+  /** What the faults at the first start have done so far. */
+  get startEvidence(): readonly string[] {
+    return [...this.#early.values()].flatMap(({ evidence }) => [...evidence.values()]);
+  }
+
+  inject(id: FaultId, fault: CallFault, done: Done<string>): void {
+    const { nodes, trouble } = fault;
+    const early = this.#early.get(JSON.stringify(fault));
+    const armed = early ?? this.#arm(id, fault);
+    armed.id = id;
+    this.#armed.set(id, armed);
+    const hasSite = trouble.type === 'call' && trouble.site !== undefined;
+    const timeout = hasSite ? timeouts.site : timeouts.any;
+    const report = (): void => {
+      armed.onFired = () => {};
+      cancel();
+      const missed = nodes.filter((node) => !armed.evidence.has(node)).join(', ');
+      const when = early === undefined ? `within ${formatElapsed(timeout)}` : 'during the start';
+      const silence = missed === '' ? [] : [`${missed} made no such call ${when}`];
+      const text = [...armed.evidence.values(), ...silence].join('; ');
+      // Like a full disk, a fault without a site is in effect for whichever call comes next.
+      done(
+        armed.evidence.size > 0 ? success(text) : hasSite ? failure(text) : success(`the fault is set, but ${text}`),
+      );
+    };
+    const cancel = this.#parts.timeline.after(early === undefined ? timeout : nanoseconds(0), report);
+    armed.onFired = () => armed.evidence.size === nodes.length && report();
+    if (early !== undefined) for (const stop of armed.cancels) stop();
+  }
+
+  heal(id: FaultId, { trouble }: CallFault, done: Done<string>): void {
+    const { evidence, exits, cancels } = this.#armed.get(id) as ArmedFault;
+    this.#armed.delete(id);
+    for (const cancel of cancels) cancel();
+    const nodes = [...evidence.keys()];
+    if (nodes.length === 0) return done(success('no call was affected'));
+    const isCrash = trouble.type === 'call' && isCrashEffect(trouble.effect);
+    const reactions = (isCrash ? [] : nodes).flatMap((node) => {
+      const reaction = exits.get(node) ?? (getNode(this.#parts, node).running ? 'kept running' : 'was down');
+      this.#nodes.kill(id, node);
+      return [`${node} ${reaction}`];
+    });
+    this.#nodes.release(id, nodes, () =>
+      this.#nodes.confirmResponding(nodes, 'restarted', (result) =>
+        done(result.ok ? success([...reactions, result.value].join('; ')) : result),
+      ),
+    );
+  }
+
+  /** Must be called when a node has exited after an error. `text` says how, and ends with the node's last output. */
+  exited(node: NodeId, text: string): void {
+    for (const { evidence, exits } of [...this.#armed.values(), ...this.#early.values()])
+      if (evidence.has(node) && !exits.has(node)) exits.set(node, describeExit(node, text));
+  }
+
+  #arm(id: FaultId, { nodes, trouble }: CallFault): ArmedFault {
+    const { timeline } = this.#parts;
+    const armed: ArmedFault = { id, evidence: new Map(), exits: new Map(), cancels: [], onFired: () => {} };
+    const overdueAt = timeline.now() + timeouts.any / 2;
+    const effect = trouble.type === 'call' ? trouble.effect : 'enospc';
+    for (const node of nodes) {
+      const onFired = (evidence: string): void => {
+        if (!isCrashEffect(effect)) {
+          armed.evidence.set(node, evidence);
+          this.#onError(armed.id, node);
+        }
+        // Defer the rest, because this is the middle of the node's step.
+        timeline.after(nanoseconds(0), () => {
+          if (isCrashEffect(effect)) armed.evidence.set(node, this.#crash(armed.id, node, effect, evidence));
+          armed.onFired();
+        });
+      };
+      const watcher =
+        trouble.type === 'call'
+          ? interveneAtCall(node, trouble, () => timeline.now() >= overdueAt, onFired)
+          : limitSpace(node, trouble.bytes, onFired);
+      armed.cancels.push(this.#servers.disk(node).watchCalls(watcher));
+    }
+    return armed;
+  }
+
+  #crash(id: FaultId, node: NodeId, effect: CallEffect, when: string): string {
+    if (effect !== 'kill') this.#servers.powerOff(node);
+    this.#nodes.kill(id, node);
+    const loss = effect === 'kill' ? null : this.#servers.disk(node).losePower(effect === 'power' ? 'all' : 'data');
+    // The start cannot wait for the schedule, and a fault may have been healed during the call.
+    if (!this.#armed.has(id)) this.#nodes.release(id, [node], () => {});
+    const own = when.replace(`${node}'s`, 'its');
+    return loss === null ? `${node} was killed ${own}` : `${node} lost power ${own}; ${describePowerLosses([loss])}`;
+  }
+}
+
+/** The signs of an invalid memory access or an unhandled null, as opposed to a deliberate exit or panic. */
+const crashSigns = /\bSIG(?:SEGV|BUS|ILL|FPE)\b|runtime error: |NullPointerException/;
+
+function describeExit(node: NodeId, text: string): string {
+  const sign = crashSigns.exec(text);
+  if (sign === null) return (/^\S+ (.*?)(?:[.:]|$)/m.exec(text)?.[1] ?? 'exited').replace(`${node} `, '');
+  const line = text.slice(sign.index).split('\n', 1).join('');
+  return `crashed (${line.replace(/[.:]? ?(?:Its .*)?$/, '')})`;
+}

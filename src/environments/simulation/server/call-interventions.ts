@@ -1,0 +1,88 @@
+/** Decides which disk calls of one node a fault affects, and describes what it did to them. */
+import { formatCount } from '../../../core/format.ts';
+import {
+  type CallProblem,
+  type DiskCall,
+  blockBytes,
+  canAffect,
+  firstCut,
+  identifySite,
+  isAtSite,
+  isCrashEffect,
+  nameCall,
+  nameFunctions,
+} from '../../../core/disk-calls.ts';
+import type { CallWatcher, Intervention } from './call-watch.ts';
+
+/** Receives a sentence such as ``n2's write to `1.cpd` failed with ENOSPC, in `makeupDiff` ``, once. */
+type OnFired = (evidence: string) => void;
+
+const noSpace: Intervention = { kind: 'fail', error: 'ENOSPC' };
+
+function describe(node: string, { site, path, target, start, end }: DiskCall, intervention: Intervention): string {
+  const call = `${node}'s ${nameCall(site, path, target)}`;
+  if (intervention.kind === 'halt') return `right after ${call}${nameFunctions(site)}`;
+  const outcome =
+    intervention.kind === 'fail'
+      ? `failed with ${intervention.error}`
+      : `was cut to ${formatCount(intervention.length)} of ${formatCount(end - start)} bytes`;
+  return `${call} ${outcome}${nameFunctions(site)}`;
+}
+
+/**
+ * Returns the watcher for a fault at one call. Without a site, `isOverdue` makes it take the next call, because the node
+ * may have fewer sites than the fault waits for. For a crash, the evidence starts with `right after`.
+ */
+export function interveneAtCall(
+  node: string,
+  { site, occurrence, effect, persists }: CallProblem,
+  isOverdue: () => boolean,
+  onFired: OnFired,
+): CallWatcher {
+  const seen = new Set<string | number>();
+  let failedPath: string | null = null;
+  const error: Intervention = effect === 'eio' ? { kind: 'fail', error: 'EIO' } : noSpace;
+  return (call) => {
+    if (failedPath !== null)
+      return persists === true && call.path === failedPath && canAffect(effect === 'eio' ? effect : 'enospc', call)
+        ? error
+        : null;
+    if (!canAffect(effect, call) || (site !== undefined && !isAtSite(call.site, site))) return null;
+    seen.add(site === undefined ? identifySite(call.site) : seen.size);
+    if (seen.size < occurrence && !(site === undefined && isOverdue())) return null;
+    failedPath = call.path;
+    if (isCrashEffect(effect)) {
+      const halt: Intervention = { kind: 'halt', onHalt: () => onFired(describe(node, call, halt)) };
+      return halt;
+    }
+    const intervention: Intervention =
+      effect === 'short' ? { kind: 'shorten', length: firstCut(call) - call.start } : error;
+    onFired(describe(node, call, intervention));
+    return intervention;
+  };
+}
+
+const countBlocks = (bytes: number): number => Math.ceil(bytes / blockBytes);
+
+/** Returns the watcher for a disk with `bytes` of free space. Removing and truncating files frees space again. */
+export function limitSpace(node: string, bytes: number, onFired: OnFired): CallWatcher {
+  let free = Math.floor(bytes / blockBytes);
+  let hasFired = false;
+  return (call) => {
+    const { site, size, start, end } = call;
+    if (site.call === 'remove' || site.call === 'rename' || site.call === 'truncate')
+      free += Math.max(0, countBlocks(size) - countBlocks(end));
+    if (site.call !== 'write' && site.call !== 'allocate') return null;
+    // A write beyond the end of the file leaves a hole, which takes no space.
+    const firstNew = Math.max(countBlocks(size), Math.floor(start / blockBytes));
+    const needed = Math.max(0, countBlocks(end) - firstNew);
+    const length = (firstNew + free) * blockBytes - start;
+    const fits = needed <= free;
+    free = Math.max(0, free - needed);
+    if (fits) return null;
+    const intervention: Intervention = site.call === 'write' && length > 0 ? { kind: 'shorten', length } : noSpace;
+    if (!hasFired) onFired(describe(node, call, intervention));
+    hasFired = true;
+    return intervention;
+  };
+}

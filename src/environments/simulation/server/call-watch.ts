@@ -1,0 +1,89 @@
+/** Answers the questions that a supervisor asks before each call that changes a node's disk (`disk-watch.c`). */
+import { constants } from 'node:os';
+import type { Cancel } from '../../../core/time.ts';
+import { type CallSite, type DiskCall, diskCallKinds } from '../../../core/disk-calls.ts';
+import type { Answerer } from '../../supervisor/supervisor-channel.ts';
+import { readStack } from './call-stack.ts';
+
+export type Intervention =
+  | { readonly kind: 'fail'; readonly error: 'ENOSPC' | 'EIO' }
+  | { readonly kind: 'shorten'; readonly length: number }
+  /** Lets the call complete, and then stops all threads. `onHalt` must kill the node. */
+  | { readonly kind: 'halt'; readonly onHalt: () => void };
+
+/** Called in the middle of the node's step. Returns null to leave the call alone. */
+export type CallWatcher = (call: DiskCall) => Intervention | null;
+
+export class CallWatch {
+  readonly #watchers = new Set<CallWatcher>();
+  readonly #onFailure: () => void;
+  /** The threads and asynchronous requests whose next sync fails. */
+  readonly #failingSyncs = new Set<number>();
+  #onHalt: (() => void)[] = [];
+  #previous = '';
+
+  /** `onFailure` is called whenever a call fails or is shortened. */
+  constructor(onFailure: () => void) {
+    this.#onFailure = onFailure;
+  }
+
+  /** The argument for the supervisor's next step. */
+  get answerer(): Answerer | undefined {
+    return this.#watchers.size === 0 ? undefined : (question) => this.#answer(question);
+  }
+
+  /** If several watchers intervene in a call, the first one decides, and the others do not see the call. */
+  watch(watcher: CallWatcher): Cancel {
+    this.#watchers.add(watcher);
+    return () => void this.#watchers.delete(watcher);
+  }
+
+  /** Must be called for each sync request. */
+  failsSync(requester: number): boolean {
+    return this.#failingSyncs.delete(requester);
+  }
+
+  /** Must be called when the supervisor reports that it has halted the node. */
+  halted(): void {
+    for (const onHalt of this.#onHalt.splice(0)) onHalt();
+  }
+
+  /** Must be called when the node starts. */
+  restart(): void {
+    this.#failingSyncs.clear();
+    this.#onHalt = [];
+    this.#previous = '';
+  }
+
+  #answer(question: Buffer): ReturnType<Answerer> {
+    const [numbers = '', ...texts] = question.toString().split('\0');
+    const [kind = 0, requester = 0, size = 0, start = 0, end = 0] = numbers.split(' ').map(Number);
+    const [path = '', target = ''] = texts.slice(0, 2).map((text) => text.slice('./'.length));
+    const [call = 'write', file] = [diskCallKinds[kind], generalizePath(path)];
+    const site: CallSite = { call, file, ...readStack(texts[2] ?? ''), previous: this.#previous };
+    this.#previous = `${call} ${file}`;
+    for (const watcher of this.#watchers) {
+      const intervention = watcher({ site, path, target, size, start, end });
+      if (intervention !== null) return this.#intervene(intervention, call === 'sync' ? requester : null);
+    }
+    return { result: 0, halts: false };
+  }
+
+  #intervene(intervention: Intervention, syncRequester: number | null): ReturnType<Answerer> {
+    if (intervention.kind === 'halt') {
+      this.#onHalt.push(intervention.onHalt);
+      return { result: 0, halts: true };
+    }
+    this.#onFailure();
+    if (syncRequester !== null) this.#failingSyncs.add(syncRequester);
+    const result = intervention.kind === 'shorten' ? intervention.length : -constants.errno[intervention.error];
+    return { result, halts: false };
+  }
+}
+
+/** Replaces sequence numbers, hashes and the random parts of temporary names by `*`. */
+export const generalizePath = (path: string): string =>
+  path
+    .replaceAll(/\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b|(?<=\btmp)\w{6,}/gi, '*')
+    .replaceAll(/[a-z\d]{6,}/gi, (word) => (/\d[a-z]|^[\da-f]{8,}$/i.test(word) ? '*' : word))
+    .replaceAll(/[\d*]+(?:[-_][\d*]+)*/g, '*');

@@ -1,0 +1,54 @@
+// Asks harness before each call that changes the disk, in the steps for which harness has requested that. Harness may
+// fail the call, shorten it, or halt the program right after it. The question itself does not affect the program.
+#include "disk.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static bool is_halted;
+
+long watch_call(Thread *thread, DiskCall call) {
+  if (!channel_takes_questions()) return 0;
+  char numbers[128];
+  snprintf(numbers, sizeof numbers, "%d %u %ld %ld %ld", call.kind, call.requester != 0 ? call.requester : thread->id,
+           call.size, call.start, call.end);
+  const char *parts[] = {numbers, call.path, call.target != NULL ? call.target : "", stack_describe(thread)};
+  static Buffer question;
+  question.length = 0;
+  for (size_t i = 0; i < COUNT(parts); i++) buffer_append(&question, parts[i], strlen(parts[i]) + 1);
+  const Answer answer = channel_ask(&question);
+  if (answer.halts) thread->halts_after_call = true;
+  return answer.result;
+}
+
+long watch_file_call(Thread *thread, int file, DiskCall call) {
+  if (!channel_takes_questions()) return 0;
+  char path[PATH_MAX];
+  call.path = path;
+  const struct stat status = status_of(file);
+  call.size = status.st_size;
+  // No change to an unlinked file outlives the program.
+  return status.st_nlink > 0 && disk_relative_path(link_to(file).text, path) ? watch_call(thread, call) : 0;
+}
+
+long watch_write(Thread *thread, int file, Buffer *data, off_t offset, int options, uint32_t requester) {
+  if (!channel_takes_questions() || data->length == 0) return 0;
+  off_t start = contents_write_start(file, offset, options);
+  const DiskCall call = {CALL_WRITE, .start = start, .end = start + (off_t)data->length, .requester = requester};
+  long result = watch_file_call(thread, file, call);
+  if (result > 0) data->length = result;
+  return result < 0 ? result : 0;
+}
+
+bool watch_fails_call(Thread *thread, DiskCall call) {
+  long result = watch_call(thread, call);
+  if (result < 0) call_return(thread, result);
+  return result < 0;
+}
+
+void watch_halt(void) {
+  is_halted = true;
+  disk_report(REPORT_HALT, (Report){0}, "");
+}
+
+bool watch_is_halted(void) { return is_halted; }
