@@ -135,6 +135,12 @@ export type ExploreOptions = RunOptions &
     shrink: boolean;
     /** The number of seeds that run twice, to compare their steps. */
     checkDeterminism: number;
+    /** Runs one seed many times, each time with a fault at another disk call of a store or a node program. */
+    sweep: boolean;
+    /** The only call sites to sweep: names from the table of a sweep, or parts of the names of files or functions. */
+    site: readonly string[];
+    /** The call sites to leave out of a sweep, given like `site`. */
+    skipSite: readonly string[];
   }>;
 
 export type MatrixOptions = Omit<RunOptions, 'workload' | 'set' | 'bug' | 'nemesis' | 'topology'> &

@@ -44,7 +44,7 @@ export function formatBatch(report: BatchReport, seconds: number, nemesis: strin
 }
 
 /** The first lines of an exploration's result. They do not depend on saved runs, so they can be printed at once. */
-export function formatVerdict({ outcome, failures }: Exploration): string {
+export function formatVerdict({ outcome, failures }: Pick<Exploration, 'outcome' | 'failures'>): string {
   const reasons = failures.length === 0 ? outcome.reasons.slice(0, maxReasons) : [];
   return [`${statusMark(outcome)} ${outcome.headline}`, ...reasons.map(indent)].join('\n');
 }
@@ -146,7 +146,7 @@ function formatFailure(failure: SeedResult, details: ExplorationDetails, hasSumm
   const explanation = saved?.explanation?.map(([label, lines]) => field(label, lines.join('\n')));
   if (saved?.shrunk !== undefined)
     return [
-      ...formatShrunkRun(saved.shrunk, explanation, runCommand),
+      ...formatSavedFailure(saved, runCommand),
       ...output,
       ...(verbose ? [field('original', `${saved.path}/index.html`), field('repeat', fullCommand(seed))] : []),
     ];
@@ -165,6 +165,14 @@ function formatFailure(failure: SeedResult, details: ExplorationDetails, hasSumm
     ...(verbose && !hasSummary ? [field('repeat', fullCommand(seed))] : []),
     ...(!verbose && saved === undefined ? [field('repeat', shortCommand(seed))] : []),
   ];
+}
+
+/** Returns the explanation of a saved failure, and its links. */
+export function formatSavedFailure(saved: SavedFailure, runCommand: RunCommandFormat): readonly string[] {
+  const explanation = saved.explanation?.map(([label, lines]) => field(label, lines.join('\n')));
+  return saved.shrunk === undefined
+    ? [...(explanation ?? []), ...formatLinks(saved.path, runCommand, saved.isUnfinished)]
+    : formatShrunkRun(saved.shrunk, explanation, runCommand);
 }
 
 const formatShrunkRun = (
@@ -304,7 +312,7 @@ const formatCounts = (counts: readonly (readonly [string, number])[]): readonly 
 const labelWidth = 12;
 
 /** A labeled value. Further lines of the value are aligned with its first line. */
-const field = (label: string, value: string): string =>
+export const field = (label: string, value: string): string =>
   indent(label.padEnd(labelWidth) + value.replaceAll('\n', `\n${' '.repeat(labelWidth)}`));
 
 const indent = (text: string): string => `  ${text.replaceAll('\n', '\n  ')}`;

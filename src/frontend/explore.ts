@@ -8,6 +8,7 @@ import type { SeedTotals } from '../campaigns/seeds/seed-totals.ts';
 import { catalogue as builtIn } from '../catalogue/built-in.ts';
 import { describeServices } from '../catalogue/compose-store.ts';
 import { type Definitions, loadDefinitions } from '../catalogue/configuration.ts';
+import { UsageError } from '../core/errors.ts';
 import { pluralize } from '../core/format.ts';
 import { formatSettings } from '../core/settings.ts';
 import { type Test, faultNemesisNames, primaryTargets, randomPrimaryRemarks } from '../run/plan/plan.ts';
@@ -30,6 +31,7 @@ import { withNodes } from './nodes.ts';
 import { createCommandRows } from './records/row-reporters.ts';
 import { Summaries, showSeed } from './run-reports.ts';
 import { campaignRemarks, showEvents } from './show-events.ts';
+import { showSweep } from './sweep.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 import type { Result } from './result.ts';
 
@@ -37,6 +39,8 @@ export async function showExplore(given: ExploreArguments, terminal: Terminal, {
   const loaded = await loadDefinitions(given, builtIn);
   const options = withDefaults(given, loaded, (flag) => isConfigurable(flag, loaded));
   requireSharedSeed(options);
+  if (options.sweep !== true && (options.site ?? options.skipSite) !== undefined)
+    throw new UsageError('--site and --skip-site select the call sites of a sweep. Add --sweep.');
   requireClaim(options, loaded);
   const definitions = await withNodes(loaded, { ...options, env: options.env ?? 'sim' }, terminal);
   const rows = createCommandRows('explore', options, terminal);
@@ -57,6 +61,7 @@ export async function showExplore(given: ExploreArguments, terminal: Terminal, {
   // JSON includes the trace hash of each failure, and a shard's result may be merged into JSON.
   const hashesFailures = options.json === true || options.shard !== undefined;
   const work = async (signal: AbortSignal): Promise<Result> => {
+    if (options.sweep === true) return await showSweep(view, signal);
     const result = await explore({ ...options, hashesFailures }, definitions, await observe(view, signal), signal);
     printResult(view, result);
     return await recordExploration(view, result);

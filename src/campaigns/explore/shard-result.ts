@@ -10,6 +10,7 @@ import { type SeedTotals, mergeTotals, emptyTotals } from '../seeds/seed-totals.
 import { writeAtomically } from '../../run/results/atomic-write.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
+import type { SweepResults } from '../sweep/results.ts';
 
 export interface ShardResult {
   readonly schema: 1;
@@ -25,6 +26,8 @@ export interface ShardResult {
   readonly isOutOfTime?: boolean;
   /** The outcome of the run without faults, if the program never worked and so no seed was run. */
   readonly neverWorked?: RunReport['outcome'] | undefined;
+  /** Set for a sweep, which has no seeds. */
+  readonly sweep?: SweepResults;
   /** The commands that repeat the failures, by seed. */
   readonly commands: { readonly [seed: string]: string };
 }

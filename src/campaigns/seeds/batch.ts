@@ -38,7 +38,7 @@ export const representativeSeed = (
   { undecided, doubts, first }: SeedTotals,
 ): number => failing?.seed ?? (outcome.exitCode === 0 ? undefined : (undecided[0]?.seed ?? doubts[0]?.first)) ?? first;
 
-const minConclusiveFraction = 0.8;
+export const minConclusiveFraction = 0.8;
 
 /**
  * Matches the supervisor's report of a node that never waits. That is no finding, because on Linux another thread might

@@ -29,6 +29,10 @@ export interface SeedResult {
   readonly findings: readonly string[];
   /** Sorted by time. Absent if there are none. */
   readonly warnings?: readonly NodeWarning[];
+  /** The last fault that has affected a single disk call, and how its nodes reacted. */
+  readonly affectedCall?: { readonly evidence: string; readonly reaction: string };
+  /** Set if a node refused to start after a disk error. */
+  readonly refusedToStart?: true;
   readonly trace: RunReport['trace'];
   /** Whether the seed was run twice, in different threads, to compare trace hashes. */
   readonly compared: boolean;
@@ -82,6 +86,7 @@ export function seedResult(
   const { ok, fail, info } = counts;
   const undecided =
     outcome.kind === 'inconclusive' ? models.filter(({ judged, valid }) => judged && valid === 'unknown') : [];
+  const atCall = faults.findLast(({ affectsCall }) => affectsCall);
   return {
     seed: plan.seed,
     kind: outcome.kind,
@@ -100,6 +105,7 @@ export function seedResult(
     inputs: inputs ?? {},
     findings: findings.map(({ kind }) => kind),
     ...(report.warnings === undefined ? {} : { warnings: report.warnings }),
+    ...(atCall && { affectedCall: { evidence: atCall.proof.text, reaction: atCall.healed.text } }),
     trace,
     compared: false,
   };

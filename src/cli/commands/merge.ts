@@ -31,6 +31,7 @@ import { pluralize } from '../../core/format.ts';
 import { machineError, inResultsFolder } from '../../core/machine-error.ts';
 import {
   type SavedFailure,
+  field,
   formatDetails,
   formatJson,
   formatVerdict,
@@ -49,6 +50,8 @@ import { linkRuns } from '../../run/results/run-folders.ts';
 import { mergeFlags } from '../flag-definitions.ts';
 import { readString } from '../flag-values.ts';
 import { showMatrix } from './matrix.ts';
+import { judgeSweep } from '../../campaigns/sweep/results.ts';
+import { formatSweep, sweepRow } from '../../frontend/sweep.ts';
 
 export async function mergeCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   const stores = parseInputs(flags['stores']);
@@ -137,6 +140,13 @@ function explorationWork(store: string, { id, shard }: StoredShard['record']): W
       `${store} is missing parts/${id}.json, the result of shard ${formatShard(shard)}. Copy the whole results folder, or ` +
         'rerun the shard.',
     );
+  if (part.sweep !== undefined) {
+    const { cases, planned, isOutOfTime } = part.sweep;
+    return {
+      asked: part.asked,
+      left: isOutOfTime || cases.length === planned ? null : pluralize(planned - cases.length, 'case'),
+    };
+  }
   const left = countRemainingSeeds(part, shard);
   return { asked: part.asked, left: left === 0 ? null : hasTimeBudget(part) ? 'some time' : pluralize(left, 'seed') };
 }
@@ -169,7 +179,7 @@ async function judgeShards(
   rows.removeOldFiles();
   const json = flags['json'] === true;
   if (command !== 'matrix')
-    return await judgeExplorationShards(relocated, group, rows, timing, {
+    return await (isSweep(relocated) ? judgeSweepShards : judgeExplorationShards)(relocated, group, rows, timing, {
       store: target,
       verbose: flags['verbose'] === true || rows.isQuiet,
       json: json ? terminal.print : null,
@@ -219,16 +229,47 @@ async function judgeMatrixShards(
   return await rows.end(progress.exitCode, complete);
 }
 
+interface Output {
+  readonly store: string;
+  readonly verbose: boolean;
+  /** Prints the result as JSON. Null for text. */
+  readonly json: ((text: string) => void) | null;
+}
+
+const isSweep = (shards: RelocatedShards): boolean => readResults(shards).next().value?.sweep !== undefined;
+
+async function judgeSweepShards(
+  shards: RelocatedShards,
+  group: ShardGroup,
+  rows: CommandRows,
+  timing: Timing,
+  { json }: Output,
+): Promise<number> {
+  const parts = [...readResults(shards)];
+  const own = shards.flatMap(({ record }) => record.rows);
+  const [[part], row] = [parts, own.find(({ exitCode }) => exitCode === 1) ?? own[0]];
+  if (part === undefined || row === undefined) return 2;
+  const sweeps = parts.flatMap(({ sweep }) => sweep ?? []);
+  const results = {
+    cases: sweeps.flatMap(({ cases }) => cases),
+    planned: sweeps.reduce((sum, { planned }) => sum + planned, 0),
+    isOutOfTime: sweeps.some(({ isOutOfTime }) => isOutOfTime),
+  };
+  const outcome = part.neverWorked ?? judgeSweep(results, remainingShards(group, part, 0)?.why);
+  const repeat = (site?: string): string => formatCommand('explore', part.asked, site === undefined ? {} : { site });
+  if (json === null)
+    rows.print(formatSweep(results, outcome, timing.seconds, ({ siteId }) => [field('repeat', repeat(siteId))]));
+  else json(JSON.stringify({ schema: 1, outcome, ...results, seconds: timing.seconds }, null, 2));
+  rows.add(sweepRow({ ...row, repeat: repeat() }, outcome));
+  return (await rows.end(outcome.exitCode, (whole) => ({ ...whole, ...timing }))).exitCode;
+}
+
 async function judgeExplorationShards(
   shards: RelocatedShards,
   group: ShardGroup,
   rows: CommandRows,
   timing: Timing,
-  {
-    store,
-    verbose,
-    json,
-  }: { readonly store: string; readonly verbose: boolean; readonly json: ((text: string) => void) | null },
+  { store, verbose, json }: Output,
 ): Promise<number> {
   const { totals, seconds, commands } = mergeShardResults(readResults(shards));
   const [part] = readResults(shards);
@@ -285,7 +326,7 @@ function remainingShards(group: ShardGroup, { asked, wanted }: ShardResult, done
   };
 }
 
-function* readResults(shards: RelocatedShards): Generator<ShardResult> {
+function* readResults(shards: RelocatedShards): Generator<ShardResult, undefined> {
   for (const { store, record } of shards) {
     const part = readShardResult(store, record.id);
     if (part !== null) yield part;

@@ -296,6 +296,11 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): FlagsFor
     ),
     'recovery-time': withTime(`${recoverySummary} (default: at least 40 of its timeouts)`),
   }),
+  ...inGroup('Sweep', {
+    sweep: toggle('instead of random faults, crash or fail each disk call of a store or a node program once'),
+    site: withReader(asNames, 'SITES', 'sweep only these call sites: names from the table, files or functions'),
+    'skip-site': withReader(asNames, 'SITES', 'leave these call sites out of the sweep'),
+  }),
   ...inGroup('Load', {
     'time-limit': withTime(`length of the main phase, in virtual time ${perSeed}`),
     concurrency: clients(`number of clients, such as 10, or 2n for two per node ${perSeed}`),

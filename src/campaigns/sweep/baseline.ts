@@ -1,0 +1,140 @@
+/**
+ * The run whose disk calls a sweep lists: the workload, each admin function on each node, and then a kill and a restart
+ * of all nodes. Each case of the sweep repeats this run up to its own fault.
+ */
+import { pairOperations } from 'knossos-ts';
+import type { DiskCall } from '../../core/disk-calls.ts';
+import type { NodeId } from '../../core/ids.ts';
+import { type Duration, inSeconds, instant, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
+import type { Environment } from '../../environments/environment.ts';
+import type { Fault } from '../../environments/faults.ts';
+import { adminFunctions } from '../../protocol/system.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import type { Test } from '../../run/plan/plan.ts';
+import { mainPhaseStart, marksOf } from '../../run/results/marks.ts';
+import { type FinishedRun, run } from '../../run/run.ts';
+import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
+import { unsavedRun } from '../explore/calibration.ts';
+import { userSettings } from '../explore/draw-options.ts';
+import { GracePeriod } from '../grace-period.ts';
+import { type Setup, planTest } from '../run-test.ts';
+
+export interface ListedCall extends DiskCall {
+  readonly node: NodeId;
+  /** Nanoseconds since the start of the main phase. Negative during the first start. */
+  readonly at: number;
+}
+
+export interface Baseline {
+  readonly request: PlanRequest;
+  readonly nodes: readonly NodeId[];
+  readonly calls: readonly ListedCall[];
+  /** When all nodes are killed, since the start of the main phase. */
+  readonly killedAt: number;
+  readonly pace: Pace;
+  readonly run: FinishedRun;
+}
+
+export interface Pace {
+  /** The time for one admin call. */
+  readonly admin: Duration;
+  /** The time after the start or a restart until the clients are served. */
+  readonly recovery: Duration;
+}
+
+/** How long the clients write before each step of a run, and how long a killed node stays down. */
+export const pause: Duration = milliseconds(400);
+
+const firstPace: Pace = { admin: milliseconds(500), recovery: seconds(1) };
+
+/** A store may treat its first snapshot or compaction differently from the later ones. */
+const minAdminCalls = 3;
+
+/** Keys are replaced after a few writes, so that no later write hides a loss from the final reads. */
+const workloadSettings = { keys: 3, 'operations-per-key': 8, read: 0, write: 100, cas: 0 };
+
+/** Runs the baseline. Runs it again if the system was too slow for the first schedule. */
+export async function runBaseline(setup: Setup, signal: AbortSignal): Promise<Baseline> {
+  const first = await listCalls(setup, firstPace, signal);
+  const pace = measurePace(first);
+  if (pace.admin <= firstPace.admin && pace.recovery <= firstPace.recovery) return { ...first, pace };
+  return signal.aborted ? first : await listCalls(setup, pace, signal);
+}
+
+/** `at` and `until` count from the start of the main phase. */
+export const schedule = (fault: Fault & { nodes: readonly NodeId[] }, at: number, until: number): ScriptedFault => ({
+  nemesis: fault.kind,
+  variant: fault.kind === 'admin' ? fault.name : fault.kind === 'disk' ? fault.trouble.type : 'scheduled',
+  targets: `${fault.kind === 'admin' ? `${fault.name} on ` : ''}${fault.nodes.join(' ')}`,
+  nodes: fault.nodes,
+  fault,
+  at: instant(at),
+  until: instant(until),
+});
+
+/** Returns the request for a run that injects `faults`, and whose main phase ends at `end`. */
+export const withFaults = (request: PlanRequest, faults: readonly ScriptedFault[], end: number): PlanRequest => ({
+  ...request,
+  schedule: { file: 'the sweep', timesFrom: 'main-phase', faults },
+  timeLimit: Math.ceil(10 * inSeconds(nanoseconds(end))) / 10,
+});
+
+function withLoad(setup: Setup): PlanRequest {
+  const { request } = setup;
+  const test = planTest(setup, request.seed);
+  const given = userSettings(request, test).workload;
+  const names = test.workload.options.map(({ name }) => name);
+  const own = Object.entries(workloadSettings).filter(([name]) => names.includes(name) && !Object.hasOwn(given, name));
+  return {
+    ...request,
+    workload: test.plan.workload,
+    rate: request.rate ?? 40,
+    concurrency: request.concurrency ?? '3n',
+    set: { ...request.set, ...Object.fromEntries(own.map(([name, value]) => [`workload.${name}`, value])) },
+  };
+}
+
+function planFaults({ system, plan: { nodes } }: Test, pace: Pace): readonly ScriptedFault[] {
+  const round = adminFunctions(system).flatMap((name) => nodes.map((node) => ({ name, node })));
+  const calls = round.length === 0 ? [] : Array.from({ length: Math.ceil(minAdminCalls / round.length) }, () => round);
+  const admin = calls.flat().map(({ name, node }, index) => {
+    const at = 2 * pause + index * pace.admin;
+    return schedule({ kind: 'admin', nodes: [node], name }, at, at);
+  });
+  const killedAt = Math.max(4 * pause, (admin.at(-1)?.at ?? 0) + pace.admin + pause);
+  return [...admin, schedule({ kind: 'kill', nodes }, killedAt, killedAt + pause)];
+}
+
+async function listCalls(setup: Setup, pace: Pace, signal: AbortSignal): Promise<Baseline> {
+  const { seed, timeLimit } = setup.request;
+  const faults = planFaults(planTest(setup, seed), pace);
+  // `--time-limit` prolongs the workload before the faults.
+  const delay = timeLimit === undefined ? 0 : seconds(timeLimit);
+  const delayed = faults.map((one) => ({ ...one, at: instant(one.at + delay), until: instant(one.until + delay) }));
+  const killedAt = delayed.at(-1)?.at ?? 0;
+  const end = killedAt + pause + pace.recovery + pause;
+  // The workload of a store depends on its client's functions, which are known only once it has started.
+  const request = (): PlanRequest => withFaults(withLoad(setup), delayed, end);
+  const completed = (): Test => planTest({ ...setup, request: request() }, seed);
+  const test = completed();
+  using grace = new GracePeriod(signal, test.system);
+  const listed: ListedCall[] = [];
+  const deploy: Environment['deploy'] = (deployment, own) =>
+    grace.cuttingOff.deploy(
+      { ...deployment, onDiskCall: (node, at, call) => void listed.push({ ...call, node, at }) },
+      own,
+    );
+  const finished = await run({ ...unsavedRun, test, completed, environment: { ...grace.cuttingOff, deploy }, signal });
+  const mainAt = mainPhaseStart(marksOf(finished.history)) ?? Infinity;
+  const calls = listed.map((call) => ({ ...call, at: call.at - mainAt })).filter(({ at }) => at < end);
+  return { request: request(), nodes: test.plan.nodes, calls, killedAt, pace, run: finished };
+}
+
+function measurePace({ run: { report, history } }: Baseline): Pace {
+  const calls = report.faults.filter(({ kind, proof }) => kind === 'admin' && proof.held);
+  const restartedAt = report.faults.find(({ kind }) => kind === 'kill')?.endedAt ?? Infinity;
+  const served = pairOperations(history).filter(({ type, completedAt }) => type === 'ok' && completedAt > restartedAt);
+  const recovery = served.length === 0 ? 0 : Math.min(...served.map(({ completedAt }) => completedAt)) - restartedAt;
+  const admin = Math.max(firstPace.admin, ...calls.map(({ begunAt, endedAt }) => (endedAt ?? begunAt) - begunAt));
+  return { admin: nanoseconds(admin), recovery: nanoseconds(Math.ceil(1.2 * recovery)) };
+}

@@ -1,0 +1,198 @@
+/**
+ * `explore --sweep`: lists the disk calls of one simulated run, and repeats that run with one fault at one call site
+ * each time, as SQLite's I/O error tests do.
+ */
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { type Definitions, listReadySystems } from '../../catalogue/configuration.ts';
+import { nameCall } from '../../core/disk-calls.ts';
+import { UsageError, messageOf } from '../../core/errors.ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import { type Test, survivalOf } from '../../run/plan/plan.ts';
+import { type FinishedRun, savePlan } from '../../run/run.ts';
+import { simulated } from '../environments.ts';
+import { type Observer, note } from '../events.ts';
+import { startClock } from '../explore/time-budget.ts';
+import { GracePeriod } from '../grace-period.ts';
+import { type ExploreOptions, defaultResultsFolder } from '../options.ts';
+import { buildRequest } from '../request.ts';
+import { type Setup, planTest, runTest, savingSettings } from '../run-test.ts';
+import { type SavedRun, saveRuns } from '../seeds/campaign.ts';
+import { runSeeds } from '../seeds/run-seeds.ts';
+import { SeedPool } from '../seeds/seed-pool.ts';
+import type { SeedResult } from '../seeds/seed-result.ts';
+import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
+import { requireFolder } from '../writable.ts';
+import { type Baseline, runBaseline } from './baseline.ts';
+import { type SweepCase, planCases } from './cases.ts';
+import { type CaseResult, type SweepResults, countSites, groupFailedCases, toCaseResult } from './results.ts';
+
+export type SweepEvent =
+  | { readonly type: 'planned'; readonly test: Test }
+  | { readonly type: 'listed'; readonly calls: number; readonly sites: number; readonly cases: number }
+  | { readonly type: 'case-finished'; readonly result: CaseResult }
+  /** Saving the failures and shrinking the first one come next. */
+  | { readonly type: 'judged'; readonly results: SweepResults };
+
+export interface SweepResult {
+  readonly setup: Setup;
+  readonly results: SweepResults;
+  /** The run without a fault at a call. If it has not passed, it is saved, and no case was run. */
+  readonly baseline: FinishedRun;
+  /** The first failure of some sites, by the name of the site. */
+  readonly saved: ReadonlyMap<string, SavedRun>;
+  readonly shrunk: ShrunkFailure | null;
+  readonly seconds: number;
+}
+
+const maxSavedRuns = 5;
+
+export async function sweep(
+  options: ExploreOptions,
+  definitions: Definitions,
+  observer: Observer<SweepEvent>,
+  signal: AbortSignal,
+): Promise<SweepResult> {
+  const isOutOfTime = options.for && startClock(options.for);
+  const start = performance.now();
+  const { setup, test } = planSweep(options, definitions, observer);
+  observer.emit({ type: 'planned', test });
+  const whole = await runBaseline(setup, signal);
+  if (whole.run.report.outcome.exitCode !== 0 || signal.aborted) {
+    const baseline = signal.aborted ? whole.run : await save(setup, whole, signal);
+    const results = { cases: [], planned: 0, isOutOfTime: false };
+    return { setup, results, baseline, saved: new Map(), shrunk: null, seconds: (performance.now() - start) / 1000 };
+  }
+  const baselines = [...(await runAlone(setup, test, options, signal)), whole];
+  const all = baselines.flatMap((one) => planCases(one, survivalOf(test) === 'power'));
+  const cases = selectCases(all, options);
+  observer.emit({ type: 'listed', calls: whole.calls.length, sites: countSites(cases), cases: cases.length });
+  await using pool = new SeedPool(setup.chosen.reason, options.jobs ?? availableParallelism());
+  const finished = new Map<CaseResult, SeedResult>();
+  const caseOf = (index: number): SweepCase => cases[index] as SweepCase;
+  // The pool numbers its runs by seed. All cases have the same seed, so their indexes take its place.
+  const runners = pool
+    .runners((index) => caseOf(index).request, undefined, { signal })
+    .map((run) => async (index: number) => ({ ...(await run(index)), seed: index }));
+  const onResult = (seed: SeedResult): void => {
+    const result = toCaseResult(caseOf(seed.seed), seed);
+    finished.set(result, seed);
+    observer.emit({ type: 'case-finished', result });
+  };
+  await runSeeds({ first: 0, count: cases.length, keepGoing: true, isOutOfTime }, runners, onResult, signal, (error) =>
+    note(observer, `The remaining cases could not be run. ${messageOf(error)}`),
+  );
+  const results = { cases: [...finished.keys()], planned: cases.length, isOutOfTime: isOutOfTime?.() === true };
+  const seconds = (performance.now() - start) / 1000;
+  observer.emit({ type: 'judged', results });
+  const failures = groupFailedCases(results.cases).flatMap(([first]) => finished.get(first) ?? []);
+  const runs = await saveRuns(failures.slice(0, maxSavedRuns), (index) => save(setup, caseOf(index), signal));
+  const saved = new Map(runs.map((one) => [caseOf(one.result.seed).siteId, one]));
+  const [first] = options.shrink === false ? [] : runs;
+  const shrunk = first === undefined ? null : await shrinkCase(setup, caseOf(first.result.seed), first, pool, signal);
+  return { setup, results, baseline: whole.run, saved, shrunk, seconds };
+}
+
+const excludedOptions = {
+  nemesis: '--nemesis',
+  nemesisInterval: '--nemesis-interval',
+  faultPattern: '--fault-pattern',
+  search: '--search',
+  seeds: '--seeds',
+  recoveryTime: '--recovery-time',
+  checkDeterminism: '--check-determinism',
+} as const;
+
+function planSweep(options: ExploreOptions, definitions: Definitions, observer: Observer) {
+  const { catalogue } = definitions;
+  const pattern = Object.values(options.faultPattern ?? {}).find((value) => value !== undefined);
+  const chosen = { ...options, faultPattern: pattern };
+  for (const [name, flag] of Object.entries(excludedOptions))
+    if (chosen[name as keyof typeof excludedOptions] !== undefined)
+      throw new UsageError(`--sweep chooses its own faults for one seed. Remove ${flag}.`);
+  const { store = defaultResultsFolder, keepData } = options;
+  const given = buildRequest({ ...options, liveness: false }, definitions, listReadySystems(catalogue));
+  const system = catalogue.systems[given.system];
+  const hasProject = system?.kind === 'service' && system.project !== undefined;
+  const request = { ...given, nodeCount: given.nodeCount ?? system?.nodeCount ?? (hasProject ? undefined : 3) };
+  const setup: Setup = { request, chosen: simulated(), catalogue, store, keepData, observer };
+  requireFolder(store, '--store');
+  const test = planTest(setup, request.seed);
+  if (!capabilitiesOf(test.system).isSupervised)
+    throw new UsageError(
+      `--sweep needs a store or a node program, because ${given.system} has no real files. Remove --sweep, and add --nemesis disk.`,
+    );
+  if (survivalOf(test) === 'nothing')
+    throw new UsageError(
+      `With these options, the data of ${given.system} need not survive a kill, so a sweep has nothing to check. Turn persistence on, or correct survives in its definition.`,
+    );
+  return { setup, test };
+}
+
+/** Replicas hide the damage to one node's files, so a cluster of one node is swept too, if the store allows one. */
+async function runAlone(setup: Setup, test: Test, { nodeCount }: ExploreOptions, signal: AbortSignal) {
+  if (nodeCount !== undefined || test.plan.nodes.length === 1) return [];
+  const skip = (reason: string): [] => {
+    note(setup.observer, `A cluster of one node is not swept. ${reason.split('\n', 1).join('')}`);
+    return [];
+  };
+  const alone = { ...setup, request: { ...setup.request, nodeCount: 1 } };
+  try {
+    planTest(alone, alone.request.seed);
+  } catch (error) {
+    if (error instanceof UsageError) return [];
+    throw error;
+  }
+  return await runBaseline(alone, signal).then(
+    (one) => (one.run.report.outcome.exitCode === 0 ? [one] : skip(one.run.report.outcome.headline)),
+    (error: unknown) => (error instanceof UsageError ? skip(error.message) : Promise.reject(error)),
+  );
+}
+
+const matches = ({ siteId, problem: { site: own } }: SweepCase, text: string): boolean =>
+  siteId === text || [nameCall(own, own.file), ...own.functions].some((name) => name.includes(text));
+
+/** Sorts the cases, and applies `--site`, `--skip-site` and `--shard`. Each shard gets cases of every rank. */
+function selectCases(all: readonly SweepCase[], { site, skipSite = [], shard }: ExploreOptions): readonly SweepCase[] {
+  if (all.length === 0)
+    throw new UsageError(
+      'The nodes changed no file in their data folders, so there is nothing to sweep. Keep the data in me.folder, or in a volume of a Compose project.',
+    );
+  const unknown = [...(site ?? []), ...skipSite].find((text) => !all.some((one) => matches(one, text)));
+  if (unknown !== undefined)
+    throw new UsageError(
+      `No call site matches "${unknown}". Give a name from the table of a sweep, or a part of a file's or a function's name.`,
+    );
+  return all
+    .filter((one) => (site?.some((text) => matches(one, text)) ?? true) && !skipSite.some((text) => matches(one, text)))
+    .toSorted((one, other) => one.rank - other.rank)
+    .filter((_, index) => shard === undefined || index % shard.count === shard.index - 1);
+}
+
+/** Simulated runs write nothing to disk, so a run is saved by repeating it. */
+async function save(setup: Setup, { request }: Pick<Baseline, 'request'>, signal: AbortSignal): Promise<FinishedRun> {
+  const test = planTest({ ...setup, request }, request.seed);
+  const folder = savePlan(setup.store, { ...savingSettings(setup), test });
+  // The run writes this file, so that its repeat command works.
+  const schedule = request.schedule && { ...request.schedule, file: join(folder.path, 'schedule.json') };
+  using grace = new GracePeriod(signal, test.system);
+  const chosen = { ...setup.chosen, environment: grace.abandoning };
+  const own = { ...setup, request: { ...request, schedule }, chosen, folder };
+  // The run gets no signal, because a partial run would have a different verdict.
+  const run = await runTest(own, planTest(own, request.seed), new AbortController().signal);
+  await setup.observer.writeReports(run, 'seed');
+  return run;
+}
+
+async function shrinkCase(
+  setup: Setup,
+  { siteId, request }: SweepCase,
+  { result, run }: SavedRun,
+  pool: SeedPool,
+  signal: AbortSignal,
+): Promise<ShrunkFailure | null> {
+  if (run === null) return null;
+  const { plan } = planTest({ ...setup, request }, request.seed);
+  const name = `the failure at site ${siteId}`;
+  return await shrinkFailure(setup, { name, result, run, plan, pool, budget: 'explore' }, signal);
+}
