@@ -78,6 +78,8 @@ export interface DiskRequest {
   readonly kind: 'write-request' | 'sync-request';
   readonly thread: number;
   readonly inode: bigint;
+  /** Identifies the process and the file descriptor of a sync. It is 0 for an asynchronous request. */
+  readonly descriptor: number;
 }
 
 /** The server has synced a file in its own `/tmp` or `/dev/shm`, or has synced or written one in its image's root. */
@@ -138,7 +140,7 @@ export function decodeDiskEvent({ number, bytes }: ResponseEvent): DiskEvent {
   switch (kind) {
     case 'write-request':
     case 'sync-request':
-      return { kind, inode, thread: value };
+      return { kind, inode, thread: value, descriptor: offset };
     case 'write':
       return { kind, inode, offset, length, digest: value, oldSize, destroyed };
     case 'store':
@@ -187,6 +189,24 @@ export function describeFileEvent(event: FileEvent): string {
   if (event.kind === 'write') return `write ${event.offset} ${event.length} ${event.digest}`;
   if (event.kind === 'resize') return `resize ${event.size}`;
   return 'path' in event ? `${event.kind} ${event.path}` : event.kind;
+}
+
+export const blockBytes = 4096;
+
+/** Returns the writes to each block, by the block's offset. */
+export function groupByBlock(writes: readonly Write[]): Map<number, Write[]> {
+  const blocks = new Map<number, Write[]>();
+  for (const write of writes)
+    for (
+      let start = write.offset - (write.offset % blockBytes);
+      start < write.offset + write.length;
+      start += blockBytes
+    ) {
+      const own = blocks.get(start) ?? [];
+      own.push(write);
+      blocks.set(start, own);
+    }
+  return blocks;
 }
 
 /** Converts a path of an event to the form that users see. */

@@ -18,7 +18,7 @@ import {
 } from 'node:fs';
 import { pluralize } from '../../../core/format.ts';
 import type { Random } from '../../../core/random.ts';
-import { type Removal, type Resize, type Write, displayPath } from './disk-events.ts';
+import { type Removal, type Resize, type Write, blockBytes, displayPath, groupByBlock } from './disk-events.ts';
 import type { JournalEntry, TrackedFile, UnsyncedChanges } from './unsynced-changes.ts';
 
 interface PowerLoss {
@@ -32,10 +32,13 @@ interface PowerLoss {
   readonly paths: readonly string[];
 }
 
-export type NodePowerLoss = PowerLoss & { readonly node: string };
+export type NodePowerLoss = PowerLoss & {
+  readonly node: string;
+  /** The evidence of the blocks that were lost because of a failed sync. */
+  readonly dropped: string | null;
+};
 
 const sectorBytes = 512;
-const blockBytes = 4096;
 const maxNamedFiles = 3;
 
 /**
@@ -66,7 +69,7 @@ export function losePower(folder: string, changes: UnsyncedChanges, random: Rand
 
 /** Returns the evidence of power losses: `n1 lost 600 unsynced bytes (1 torn write) in wal/0.log`. */
 export function describePowerLosses(losses: readonly NodePowerLoss[]): string {
-  const texts = losses.filter(({ paths }) => paths.length > 0).map(describe);
+  const texts = losses.flatMap((loss) => [loss.paths.length > 0 ? describe(loss) : [], loss.dropped ?? []].flat());
   return texts.length === 0 ? 'the disk kept all completed writes' : texts.join('; ');
 }
 
@@ -128,24 +131,36 @@ function drawSurvivors(writes: readonly Write[], unitAt: UnitAt, style: PowerLos
  * between sectors. Any other block is written atomically.
  */
 function findUnits(descriptor: number, writes: readonly Write[]): UnitAt {
-  const writesByBlock = new Map<number, Write[]>();
-  for (const write of writes)
-    for (let start = roundDown(write.offset, blockBytes); start < write.offset + write.length; start += blockBytes) {
-      const own = writesByBlock.get(start) ?? [];
-      own.push(write);
-      writesByBlock.set(start, own);
-    }
   const hasData = new Set<number>();
-  for (const [start, own] of writesByBlock) {
-    const block = Buffer.alloc(blockBytes);
-    readSync(descriptor, block, 0, blockBytes, start);
-    for (const write of own.toReversed()) {
-      const [from, to] = [Math.max(start, write.offset), Math.min(start + blockBytes, write.offset + write.length)];
-      readDestroyed(write, from, to).copy(block, from - start);
-    }
-    if (block.some((byte) => byte !== 0)) hasData.add(start);
-  }
+  for (const [start, own] of groupByBlock(writes))
+    if (readOldBlock(descriptor, start, own).some((byte) => byte !== 0)) hasData.add(start);
   return (offset) => (hasData.has(roundDown(offset, blockBytes)) ? sectorBytes : blockBytes);
+}
+
+/** Returns the contents of a block before its latest writes, up to the present end of the file. */
+function readOldBlock(descriptor: number, start: number, writes: readonly Write[]): Buffer {
+  const block = Buffer.alloc(blockBytes);
+  const length = readSync(descriptor, block, 0, blockBytes, start);
+  for (const write of writes.toReversed()) {
+    const [from, to] = [Math.max(start, write.offset), Math.min(start + blockBytes, write.offset + write.length)];
+    readDestroyed(write, from, to).copy(block, from - start);
+  }
+  return block.subarray(0, length);
+}
+
+/** Restores the blocks that failed syncs have left only in the page cache. Returns the evidence for each file. */
+export function dropCache(folder: string, changes: UnsyncedChanges): readonly string[] {
+  return [...listFiles(folder)].flatMap(([inode, path]) => {
+    const blocks = changes.files.get(inode)?.failedSync?.blocks;
+    if (blocks === undefined || blocks.size === 0) return [];
+    withFile(realPath(folder, path), (descriptor) => {
+      for (const [start, writes] of blocks)
+        writeSync(descriptor, readOldBlock(descriptor, start, writes), 0, undefined, start);
+    });
+    const evidence = `${pluralize(blocks.size, 'block')} of ${displayPath(path)}`;
+    blocks.clear();
+    return [evidence];
+  });
 }
 
 class Rollback {

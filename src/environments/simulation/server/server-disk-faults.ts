@@ -149,7 +149,8 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
       const words = hasFailed ? 'is still affected by another disk fault' : `can ${call} again`;
       const restart = (): void => {
         if (disk.hasFailed) this.#nodes.kill(id, node);
-        this.#restart(id, node, getNode(this.#parts, node).running ? words : `restarted, and ${words}`, done);
+        const state = getNode(this.#parts, node).running ? words : `restarted, and ${words}`;
+        this.#restart(id, node, [state, disk.dropCache() ?? []].flat().join('; '), done);
       };
       if (!disk.hasFailed || !getNode(this.#parts, node).running) restart();
       else this.#parts.timeline.after(this.#callTimeout, restart);

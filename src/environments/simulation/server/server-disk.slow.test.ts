@@ -4,22 +4,27 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { milliseconds } from '../../../core/time.ts';
 import { whyNoServers } from '../../supervisor/testing/facilities.ts';
 import { needs } from '../../testing/needs.ts';
-import type { PowerLossStyle } from './power-loss.ts';
-import { useProbedDisks } from './testing/probed-disk.ts';
+import { type PowerLossStyle, describePowerLosses } from './power-loss.ts';
+import { type ProbedDisk, useProbedDisks } from './testing/probed-disk.ts';
 
 const { ENOSPC, EIO } = constants.errno;
+
+/** Long runs of a character are shown as `a*512`. */
+function describeFiles(probed: ProbedDisk): string {
+  const files = Object.entries(probed.files()).map(([path, text]) => `${path}=${text}`);
+  return files.join(' ').replaceAll(/(.)\1{9,}/g, (run, letter: string) => `${letter}*${run.length}`);
+}
 
 describe('the disk of a server', needs(whyNoServers), () => {
   const create = useProbedDisks();
 
-  /** Returns all states in which power losses leave the folder. Long runs of a character are shown as `a*512`. */
+  /** Returns all states in which power losses leave the folder. */
   function outcomes(script: string, seeds = 4, style: PowerLossStyle = 'random'): readonly string[] {
     const states = Array.from({ length: seeds }, (_, seed) => {
       const probed = create(seed);
       expect(probed.run(script).filter((result) => result >= 0)).toHaveLength(script.split(',').length);
       probed.losePower(style);
-      const files = Object.entries(probed.files()).map(([path, text]) => `${path}=${text}`);
-      return files.join(' ').replaceAll(/(.)\1{9,}/g, (run, letter: string) => `${letter}*${run.length}`);
+      return describeFiles(probed);
     });
     return [...new Set(states)].toSorted();
   }
@@ -200,6 +205,45 @@ describe('the disk of a server', needs(whyNoServers), () => {
     expect(probed.run('write 0 b 1, write 1 b 1')).toEqual([1, -EIO]);
     heal[1]?.();
     expect([probed.run('fsync 0'), probed.files()]).toEqual([[0], { f: 'b', g: 'b' }]);
+  });
+
+  /** Fails a sync of descriptor 0 between two scripts, and returns the files once the page cache is gone. */
+  function failSync(
+    before: string,
+    after: string,
+    drop = (probed: ProbedDisk): unknown => probed.run('sleep 0'),
+  ): string {
+    const probed = create(1);
+    probed.run(`open 0 f, open 1 f, write 0 a 5000, fsync 0, ${before}`);
+    const [heal, cached] = [probed.disk.fail('sync', () => {}), probed.files()];
+    expect([probed.run('fsync 0'), probed.files()]).toEqual([[-EIO], cached]);
+    heal();
+    expect(probed.run(`${after}, fsync 0`).filter((result) => result < 0)).toEqual([]);
+    probed.kill();
+    drop(probed);
+    return describeFiles(probed);
+  }
+
+  it.each([
+    ['write 0 b 5000', 'sleep 60', 'f=a*5000.*5000'],
+    ['pwrite 0 b 10 0, pwrite 0 c 20 0', 'rename f g', 'g=a*5000'],
+    ['write 0 b 5000', 'write 0 c 10', 'f=a*5000.*3192b*1808c*10'],
+    ['write 0 b 5000', 'ftruncate 0 6000', 'f=a*5000b*1000'],
+    ['write 0 b 5000', 'unlink f, open 2 f, write 2 c 9000', 'f=c*9000'],
+    ['write 0 b 5000', 'fsync 1', 'f=a*5000b*5000'],
+    ['write 0 b 5000, sleep 31', 'sleep 0', 'f=a*5000b*5000'],
+    ['mmap 0, store b', 'store b', 'f=ba*4999'],
+  ])('after %s, a failed sync, %s and a restart has %s', (before, after, files) => {
+    expect(failSync(before, after)).toBe(files);
+  });
+
+  it('reports the blocks that a failed sync has lost at a power loss', () => {
+    const files = failSync('write 0 b 5000', 'sleep 0', (probed) =>
+      expect(describePowerLosses([probed.losePower('all')])).toBe(
+        'n1 lost 2 blocks of f that a failed sync had not written',
+      ),
+    );
+    expect(files).toBe('f=a*5000.*5000');
   });
 
   it('finishes a sync quickly if it has nothing to write', () => {

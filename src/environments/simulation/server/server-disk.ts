@@ -22,7 +22,7 @@ import {
   displayPath,
   encodeInodes,
 } from './disk-events.ts';
-import { type NodePowerLoss, type PowerLossStyle, losePower, unlockDirectories } from './power-loss.ts';
+import { type NodePowerLoss, type PowerLossStyle, dropCache, losePower, unlockDirectories } from './power-loss.ts';
 import { UnsyncedChanges } from './unsynced-changes.ts';
 import { WrittenBytes } from './written-bytes.ts';
 import { CallWatch, type CallWatcher } from './call-watch.ts';
@@ -100,6 +100,7 @@ export class ServerDisk {
   #hasMappings = false;
   /** The first warning of each kind. */
   readonly #warnings = new Map<string, string>();
+  readonly #dropped: string[] = [];
   #hasFailed = false;
   #isServing = false;
   #maxInodeNumber = 0;
@@ -130,6 +131,8 @@ export class ServerDisk {
 
   /** Returns the events to send to the supervisor of a new incarnation, so that it tracks changes to the folder. */
   attach(): readonly RequestEvent[] {
+    // Exiting is the accepted reaction to a failed sync, so a new incarnation must not build on unwritten blocks.
+    this.#dropCache();
     this.#hasFailed = false;
     this.#isServing = false;
     this.#calls.restart();
@@ -190,6 +193,7 @@ export class ServerDisk {
     this.use.hadFault = true;
     this.#changes.age(timeline.now());
     if (this.#options.volumes !== undefined) unlockDirectories(folder);
+    const dropped = this.dropCache();
     const loss = losePower(folder, this.#changes, random, style);
     timeline.trace(node, 'power', JSON.stringify(loss));
     if (this.#untrackedPath !== null)
@@ -197,7 +201,24 @@ export class ServerDisk {
         'mapped',
         `Power losses kept all writes to large memory-mapped files, such as ${displayPath(this.#untrackedPath)}, because the simulation cannot track them.`,
       );
-    return { node, ...loss };
+    return { node, dropped, ...loss };
+  }
+
+  /**
+   * Loses the blocks that failed syncs have not written. A server whose call has failed must be down. Returns the
+   * evidence of all such losses since the last call.
+   */
+  dropCache(): string | null {
+    this.#dropCache();
+    const losses = this.#dropped.splice(0).join(' and ');
+    return losses === '' ? null : `${this.#options.node} lost ${losses} that a failed sync had not written`;
+  }
+
+  #dropCache(): void {
+    if (!this.#hasFailed) return;
+    const { folder, volumes } = this.#options;
+    if (volumes !== undefined) unlockDirectories(folder);
+    this.#dropped.push(...dropCache(folder, this.#changes));
   }
 
   /** Adds `sync` to the latency of every sync that starts from now on. */
@@ -260,18 +281,21 @@ export class ServerDisk {
     return this.#options.timeline.after(nanoseconds(time), () => done(this.isFailing(call)));
   }
 
-  #serve({ kind, thread, inode }: DiskRequest): void {
+  #serve({ kind, thread, inode, descriptor }: DiskRequest): void {
     const { send, onActivity } = this.#options;
     const call = kind === 'write-request' ? 'write' : 'sync';
     if (call === 'sync' && inode !== 0n) this.use.wasSynced = true;
-    const finishSync = call === 'sync' ? this.#changes.startSync(inode) : null;
+    const finishSync = call === 'sync' ? this.#changes.startSync(inode, descriptor) : null;
     const mustFail = call === 'sync' && this.#calls.failsSync(thread);
     const cancel = this.#perform(call, this.#changes.isClean(inode), (isFailing) => {
       const hasFailed = isFailing || mustFail;
       this.#pending.delete(cancel);
       const error = hasFailed ? errors[call] : 0;
       send(call === 'write' ? this.#grantWrites(thread, error) : answer(thread, `${error}`));
-      if (!hasFailed) return finishSync?.();
+      // A failed sync cannot lose the writes that the kernel has already written back.
+      if (hasFailed && call === 'sync') this.#changes.age(this.#options.timeline.now());
+      finishSync?.(hasFailed);
+      if (!hasFailed) return;
       this.#hasFailed = true;
       for (const onFailure of this.#failures[call]) onFailure();
     });

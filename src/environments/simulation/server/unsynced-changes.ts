@@ -13,9 +13,20 @@
  * - Each overwritten sector of 512 bytes survives in any state that it has had since it was last durable.
  * - Writes through a shared mapping are treated alike. If the file is too large for the supervisor to track them, no
  *   write to it is lost, and its name and size are durable at once. Changes to permissions are never lost either.
+ * - A failed sync marks the file's dirty blocks as clean without writing them (Rebello et al., "Can Applications Recover
+ *   from fsync Failures?", ATC 2020). They get their old contents back once the page cache is dropped, unless they are
+ *   written again. The file keeps its size. After a failed sync of a mapped file, of all files or through AIO,
+ *   the blocks stay dirty.
  */
 import { type Instant, instant, seconds } from '../../../core/time.ts';
-import type { FileEvent, InodeUpdate, NameChange, Resize, Write } from './disk-events.ts';
+import {
+  type FileEvent,
+  type InodeUpdate,
+  type NameChange,
+  type Resize,
+  type Write,
+  groupByBlock,
+} from './disk-events.ts';
 
 interface Stamp {
   /** The sequence number of the change. It increases with each change. */
@@ -29,6 +40,10 @@ export interface TrackedFile {
   readonly writes: (Stamp & { readonly change: Write })[];
   /** Whether the file has a mapping whose writes are not reported. */
   isUntracked: boolean;
+  /** Whether the file has had a writable mapping, through which a block can become dirty without a change. */
+  wasMapped: boolean;
+  /** The blocks that failed syncs through one descriptor have not written, each with the writes that it would lose. */
+  failedSync: { readonly descriptor: number; readonly blocks: Map<number, Write[]> } | null;
   /** Whether the file has been truncated to length 0 since it was last closed. */
   wasEmptied: boolean;
   /** The file's virtual inode number and timestamps. Null if the supervisor has not reported them. */
@@ -65,7 +80,10 @@ export class UnsyncedChanges {
   record(event: FileEvent, at: Instant): boolean {
     // Do not flush just before a rename, which may be the second half of an atomic replacement.
     if (event.kind === 'flush' || (this.#bytes > maxBytes && event.kind !== 'rename')) this.flush();
-    if (event.kind === 'flush' || event.inode === 0n || (event.kind === 'map' && event.isTracked)) return false;
+    if (event.kind === 'flush' || event.inode === 0n) return false;
+    if (event.kind === 'map') this.#find(event.inode).wasMapped = true;
+    this.#redirty(event);
+    if (event.kind === 'map' && event.isTracked) return false;
     const stamp = { position: ++this.#position, at };
     if (event.kind === 'close') {
       const file = this.files.get(event.inode);
@@ -108,17 +126,27 @@ export class UnsyncedChanges {
   }
 
   /** Starts a sync of a file, or of all files if the inode is 0. Returns the function that completes it. */
-  startSync(inode: bigint): () => void {
+  startSync(inode: bigint, descriptor: number): (hasFailed: boolean) => void {
     const position = this.#position;
     const files = inode === 0n ? [...this.files.values()] : [this.files.get(inode)];
-    return () => {
+    return (hasFailed) => {
+      if (
+        hasFailed &&
+        (inode === 0n || descriptor === 0 || files[0]?.wasMapped !== false || files[0].writes.length === 0)
+      )
+        return;
       this.#commitWhile((entry) => entry.position <= position);
-      for (const file of files) if (file !== undefined) this.#writeBack(file, position);
+      for (const file of files.filter((one) => one !== undefined)) {
+        // Linux also reports the error to other open descriptors, so a success there means that the blocks were written.
+        if (file.failedSync?.descriptor !== descriptor) file.failedSync = null;
+        const writes = this.#writeBack(file, position);
+        if (hasFailed) this.#markClean(file, writes, descriptor);
+      }
     };
   }
 
   flush(): void {
-    this.startSync(0n)();
+    this.startSync(0n, 0)(false);
   }
 
   /** Makes changes durable once they are old enough for the kernel to have written them back. */
@@ -162,9 +190,27 @@ export class UnsyncedChanges {
     this.commit(this.journal.findLastIndex(isDurable) + 1);
   }
 
-  #writeBack({ writes }: TrackedFile, position: number): void {
+  #markClean(file: TrackedFile, writes: readonly Write[], descriptor: number): void {
+    const blocks = new Map([...(file.failedSync?.blocks ?? []), ...groupByBlock(writes)]);
+    file.failedSync = { descriptor, blocks };
+    // Apply the changes that arrived during the sync.
+    for (const { change } of [...file.writes, ...this.journal.filter((entry) => entry.file === file)])
+      this.#redirty({ ...change, inode: file.inode });
+  }
+
+  /** Forgets the blocks of a failed sync that an event may have made dirty again. */
+  #redirty(event: FileEvent): void {
+    const blocks = this.files.get(event.inode)?.failedSync?.blocks;
+    if (blocks === undefined) return;
+    if (event.kind === 'resize' || event.kind === 'map') blocks.clear();
+    if (event.kind === 'write') for (const start of groupByBlock([event]).keys()) blocks.delete(start);
+  }
+
+  #writeBack({ writes }: TrackedFile, position: number): readonly Write[] {
     const count = writes.findLastIndex((write) => write.position <= position) + 1;
-    for (const { change } of writes.splice(0, count)) this.#bytes -= memoryOf(change);
+    const written = writes.splice(0, count).map(({ change }) => change);
+    for (const change of written) this.#bytes -= memoryOf(change);
+    return written;
   }
 }
 
@@ -172,6 +218,8 @@ const unchangedFile = (inode: bigint): TrackedFile => ({
   inode,
   writes: [],
   isUntracked: false,
+  wasMapped: false,
+  failedSync: null,
   wasEmptied: false,
   status: null,
 });

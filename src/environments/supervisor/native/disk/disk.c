@@ -108,7 +108,8 @@ void disk_await_write(Thread *thread) {
 }
 
 void disk_await_sync(Thread *thread, ino_t inode) {
-  disk_report(REPORT_SYNC_REQUEST, (Report){.inode = inode, .value = thread->id}, "");
+  uint64_t descriptor = (uint64_t)thread->process->id << 20 | (argument(thread, 0) & 0xfffff);
+  disk_report(REPORT_SYNC_REQUEST, (Report){.inode = inode, .offset = (double)descriptor, .value = thread->id}, "");
   await(thread, NO_DEADLINE);
 }
 
