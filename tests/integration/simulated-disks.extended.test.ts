@@ -42,7 +42,7 @@ it('a store that syncs its writes passes, although it exits when its disk fails'
       "a write of n1 failed with ENOSPC",
       "n1 can write again",
       "a sync of n1 failed with EIO",
-      "n1 can sync again",
+      "n1 can sync again; n1 lost N block of log that a failed sync had not written",
       "a sync on n1 takes N ms",
       "a sync on n1 takes N ms",
     ]

@@ -100,7 +100,7 @@ export class CallFaults {
     const reactions = (isCrash ? [] : nodes).flatMap((node) => {
       const reaction = exits.get(node) ?? (getNode(this.#parts, node).running ? 'kept running' : 'was down');
       this.#nodes.kill(id, node);
-      return [`${node} ${reaction}`];
+      return [`${node} ${reaction}`, this.#servers.disk(node).dropCache() ?? []].flat();
     });
     this.#nodes.release(id, nodes, () =>
       this.#nodes.confirmResponding(nodes, 'restarted', (result) =>
