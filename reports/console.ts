@@ -430,7 +430,7 @@ const maxOutputLines = 20;
 
 /** Returns the output that the first finding quotes: the offending line of a program, or the end of a node's log. */
 export function outputLines({ findings: [first] }: RunReport): readonly string[] {
-  if (first?.kind !== 'protocol' && first?.kind !== 'exit') return [];
+  if (first === undefined || !['protocol', 'exit', 'no-restart'].includes(first.kind)) return [];
   const quoted = first.text
     .split('\n')
     .slice(1)

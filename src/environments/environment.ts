@@ -66,6 +66,17 @@ export interface Refusal {
   readonly at: number;
 }
 
+/** A node of a store that has not been ready since it crashed or had a disk error. */
+export interface UnstartedNode {
+  readonly node: NodeId;
+  /** How often it has exited. All exits during faults count as one. */
+  readonly exits: number;
+  /** Whether the node listens, but no client has sent it anything. */
+  readonly isClientStuck: boolean;
+  /** Describes the last exit, or else why the node is not ready. */
+  readonly text: string;
+}
+
 /** A running node for which the store's `afterRestart` function has not succeeded yet. */
 export interface PendingRestart {
   readonly node: string;
@@ -228,6 +239,8 @@ export interface Cluster extends AsyncDisposable {
   /** Returns the warnings from the messages and logs of node programs and simulated stores. */
   nodeWarnings?(): readonly NodeWarning[];
   pendingRestarts?(): readonly PendingRestart[];
+  /** Simulation only. */
+  unstartedNodes?(): readonly UnstartedNode[];
   /** Returns the problems of the environment that do not end the run, in whole sentences. */
   warnings?(): readonly string[];
   /** Describes a node that is running but does not respond, with what it waits for. Null if there is none. */

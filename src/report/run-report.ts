@@ -69,6 +69,8 @@ export interface RunReport {
   readonly clockError?: ClockErrorReport;
   /** The Byzantine nodes. Missing if there were none. */
   readonly byzantine?: readonly string[];
+  /** The nodes that did not start again, and need not, for example after a disk error. Missing if there were none. */
+  readonly refusedToStart?: readonly string[];
   /** Set if the nodes form a ring, and it did not stabilize after the last fault. */
   readonly brokenRing?: BrokenRing;
   /** The replication groups, such as shards. Missing if the nodes reported none. */

@@ -61,6 +61,8 @@ const findingNouns: ReadonlyMap<string, string> = new Map([
   ['storm', 'a message storm'],
   ['runaway', 'an endless loop or allocation'],
   ['client', 'a client failure'],
+  ['no-restart', 'a node that does not start again'],
+  ['unreadable', 'unreadable data'],
 ]);
 
 const listFailures = ({ models, findings, falseSuspicions }: Verdicts): readonly Failure[] => [
@@ -83,6 +85,6 @@ function isSameFailure(one: Failure, other: Failure): boolean {
     return one.model === other.model && one.hasFalseSuspicion === other.hasFalseSuspicion;
   if (one.kind !== 'crash' || other.kind !== 'crash') return one.kind === other.kind;
   // All runaway steps count as the same failure, because where a loop is stopped, and by which limit, varies between
-  // runs.
-  return (one.finding === 'runaway' && other.finding === 'runaway') || isSameCrash(one, other);
+  // runs. So do the keys and errors of unreadable data.
+  return (one.finding === other.finding && ['runaway', 'unreadable'].includes(one.finding)) || isSameCrash(one, other);
 }

@@ -39,6 +39,7 @@ import type {
   Sequencer,
   StoreVersion,
   Suspicion,
+  UnstartedNode,
   World,
 } from '../environment.ts';
 import { Membership } from '../membership.ts';
@@ -255,6 +256,10 @@ export class SimulatedCluster implements Cluster {
 
   pendingRestarts(): readonly PendingRestart[] {
     return this.#servers?.pendingRestarts() ?? [];
+  }
+
+  unstartedNodes(): readonly UnstartedNode[] {
+    return this.#servers?.unstartedNodes() ?? [];
   }
 
   coverageGaps(): readonly string[] {

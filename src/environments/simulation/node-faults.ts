@@ -113,6 +113,7 @@ export class NodeFaults implements FaultHandler<NodeFault> {
   /** Prevents the node from restarting while the fault is active. The caller must take the node down. */
   keepDown(id: FaultId, node: NodeId): void {
     this.#down.add(node, id);
+    if (!this.#corrupted.has(node)) this.#parts.servers?.expectRecovery(node);
   }
 
   /** Undoes `keepDown`. The nodes restart after a short delay, unless another fault keeps them down. */
@@ -173,7 +174,9 @@ export class NodeFaults implements FaultHandler<NodeFault> {
     const expected = ids.filter(free);
     if (expected.length === 0) return done({ ok: true, value: `${ids.join(', ')} still affected by another fault` });
     this.#inspectAll(expected, (responded) => {
-      const silent = expected.filter((id) => !responded.includes(id) && free(id) && !this.#corrupted.has(id));
+      // A server that exits at its start is judged at the end of the run.
+      const exiting = this.#parts.servers?.unstartedNodes().flatMap(({ node, exits }) => (exits > 0 ? node : [])) ?? [];
+      const silent = expected.filter((id) => ![...responded, ...exiting, ...this.#corrupted].includes(id) && free(id));
       if (silent.length === 0) done({ ok: true, value: `${expected.join(', ')} ${words}` });
       else if (left > 1) this.confirmResponding(ids, words, done, left - 1);
       else done({ ok: false, error: `${silent.join(', ')} did not respond` });

@@ -26,6 +26,7 @@ import { type Mark, markEvent } from '../results/marks.ts';
 import { checkFailovers } from '../script/recorded-failure.ts';
 import type { ScriptRecorder } from '../script/recorder.ts';
 import { ConvergenceCheck } from './convergence.ts';
+import { DurabilityCheck } from './durability.ts';
 import { FaultInjector, createSchedule } from './fault-injector.ts';
 import { FinalPhase } from './final-phase.ts';
 import { GroupWatch } from './group-watch.ts';
@@ -125,6 +126,8 @@ class Driver {
   /** Whether the store's `afterRestart` function missed the deadline for recovery. */
   #hasLateRestart = false;
   #final: FinalPhase | null = null;
+  /** Null until the faults have healed, and unless the system is a store. */
+  #durability: DurabilityCheck | null = null;
   /** Cancels the time-limit timer. A pending timer would keep a real process alive. */
   #cancelLimit: Cancel = () => {};
   #cancelTick: Cancel = () => {};
@@ -363,7 +366,7 @@ class Driver {
         return;
       case 'quiesce':
         if (this.#interrupted) return this.#end();
-        if (this.#awaitsRestart(late)) return;
+        if (this.#awaitsStart(late) || this.#awaitsRestart(late)) return;
         if (this.#isReady(late, 'The cluster did not recover in time', this.#mustRecover)) this.#startFinalReads();
         return;
       case 'final':
@@ -379,6 +382,14 @@ class Driver {
 
   #pendingRestarts(): readonly PendingRestart[] {
     return (this.#cluster.pendingRestarts?.() ?? []).filter(({ node }) => !this.#injector.corrupted.has(node));
+  }
+
+  #awaitsStart(late: boolean): boolean {
+    const state = this.#durability?.checkStarts(late) ?? 'proceed';
+    if (state === 'failed') this.#end();
+    // The cluster still gets its time to recover once the node has started.
+    if (state === 'wait' && late) this.#deadline = plus(this.#world.now(), this.#recoveryLimit);
+    return state !== 'proceed';
   }
 
   #awaitsRestart(late: boolean): boolean {
@@ -466,7 +477,8 @@ class Driver {
     if (--this.#pending > 0 || this.#phase !== 'heal') return;
     const { script, recoveryTime } = this.#test.plan;
     // Waiting for a stalled program or store once more would cost much CPU time.
-    if (script?.ending.kind === 'stop' || (this.#hasStalled && recoveryTime !== undefined)) this.#end();
+    const isOver = script?.ending.kind === 'stop' || (this.#hasStalled && recoveryTime !== undefined);
+    if (isOver && this.#cluster.unstartedNodes?.().some(({ exits }) => exits > 0) !== true) this.#end();
     else this.#quiesce();
   }
 
@@ -479,11 +491,24 @@ class Driver {
     this.#enter('quiesce', Math.max(within ?? this.#recoveryLimit - spent, this.#settlesWithin ?? 0) as Duration);
     this.#enteredAt = instant(this.#enteredAt - spent);
     this.#watch.reset();
+    if (this.#test.system.kind === 'service')
+      this.#durability = new DurabilityCheck({
+        test: this.#test,
+        cluster: this.#cluster,
+        world: this.#world,
+        operations: this.#operations,
+        injector: this.#injector,
+        journal: this.#journal,
+        recovery: this.#recoveryLimit,
+        startWithin: this.#test.system.startWithin ?? 0,
+        report: (kind, node, text) => this.#addFinding(kind, node, this.#world.now(), text),
+      });
   }
 
   #startFinalReads(): void {
     // Skip the final reads if a scripted run has stalled. They would take long and add nothing to a shrunk run.
     if (this.#hasStalled && this.#player !== null && this.#test.plan.stopsEarly === true) return this.#end();
+    if (this.#test.plan.script?.ending.kind === 'stop') return this.#end();
     const [test, cluster, world, operations] = [this.#test, this.#cluster, this.#world, this.#operations];
     const requirement = serviceRequirement(test, cluster, this.#injector);
     this.#final = new FinalPhase({
@@ -493,10 +518,18 @@ class Driver {
       operations,
       requirement,
       corrupted: this.#injector.corrupted,
-      done: () => this.#converge(),
+      done: () => this.#checkReads(),
     });
     this.#enter('final', Math.max(this.#final.limit, this.#hasRecovered ? this.#recoveryLimit : 0) as Duration);
     this.#final.start();
+  }
+
+  #checkReads(): void {
+    if (this.#durability === null || this.#interrupted) return this.#converge();
+    [this.#final, this.#deadline] = [null, instant(Infinity)];
+    this.#durability.checkReads(this.#enteredAt, this.#hasRecovered, (hasFailed) =>
+      hasFailed ? this.#end() : this.#converge(),
+    );
   }
 
   #converge(): void {
@@ -519,13 +552,14 @@ class Driver {
   }
 
   #stopFinal(late: boolean): void {
-    const violation = late ? (this.#final?.describeViolation() ?? null) : null;
+    if (this.#final === null) return this.#end();
+    const violation = late ? this.#final.describeViolation() : null;
     if (violation !== null) return this.#fail('liveness', violation);
     // If only retries were left at the timeout, add no note: the coverage check reports the reads that never succeeded.
-    if (late && this.#final?.isRetrying !== true)
+    if (late && !this.#final.isRetrying)
       this.#mark({ mark: 'note', text: `The final reads did not finish in time${this.#describeLimit()}.` });
     this.#deadline = plus(this.#world.now(), finalLimit);
-    this.#final?.stop();
+    this.#final.stop();
   }
 
   /** Records a finding, unless `text` is null, and ends the run. */
@@ -545,6 +579,7 @@ class Driver {
     this.#cancelLimit();
     this.#cancelTick();
     this.#final?.close();
+    this.#durability?.close();
     this.#convergence?.stop();
     this.#operations.close();
     this.#injector.close();

@@ -48,7 +48,7 @@ export interface FaultInjectorOptions extends Pick<ScheduleEffects, 'finished'> 
 }
 
 export class FaultInjector {
-  /** The nodes whose data has been corrupted. They need not recover. */
+  /** The nodes that need not recover: their data was corrupted, or they rightly refuse to start. */
   readonly corrupted: Set<string> = new Set();
   readonly #options: FaultInjectorOptions;
   readonly #effects: ScheduleEffects;

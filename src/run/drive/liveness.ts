@@ -58,7 +58,7 @@ export interface LivenessOptions {
   readonly faults: Pick<Faults, 'inject' | 'heal'>;
   readonly injector: Pick<FaultInjector, 'active' | 'stop' | 'unhealed'>;
   readonly world: Pick<World, 'now' | 'after'>;
-  readonly cluster: Pick<Cluster, 'findings' | 'pendingRestarts' | 'stabilizeNetwork' | 'trace'>;
+  readonly cluster: Pick<Cluster, 'findings' | 'pendingRestarts' | 'unstartedNodes' | 'stabilizeNetwork' | 'trace'>;
   readonly clients: Pick<Operations, 'pauseClients'>;
   /** The history before the phase. */
   readonly events: readonly HistoryEvent[];
@@ -237,7 +237,11 @@ export class Liveness {
     if (this.#isSupervised) this.#relieve(this.#settledAt);
     if (!late) return 'running';
     // The failed restart is reported instead.
-    if (this.#options.cluster.pendingRestarts?.().some(({ node }) => this.#healthy.some((one) => one === node)))
+    const { cluster } = this.#options;
+    const exiting = cluster.unstartedNodes?.().filter(({ exits }) => exits > 0) ?? [];
+    if (
+      [...(cluster.pendingRestarts?.() ?? []), ...exiting].some(({ node }) => this.#healthy.some((one) => one === node))
+    )
       return 'done';
     if (this.#needsMoreTries()) {
       this.#periods++;
@@ -360,7 +364,7 @@ function committedWrite({ f, key, value }: Call, { type, ...rest }: Outcome): bo
   return attempts.length > 0 && !refused;
 }
 
-const pastFaults = ({ events }: LivenessOptions): readonly Fault[] =>
+export const pastFaults = ({ events }: Pick<LivenessOptions, 'events'>): readonly Fault[] =>
   marksOf(events).flatMap(({ mark }) => (mark.mark === 'begin' ? [mark.fault] : []));
 
 /** A script counts as working, because shrinking removes the calls that succeeded. */

@@ -34,6 +34,12 @@ function explainObstruction(test: Test): string | null {
   return null;
 }
 
+/** Whether the network lets a correct system recover after the faults have healed. */
+export const isUnobstructed = (test: Test): boolean =>
+  test.plan.recoveryTime === undefined
+    ? explainObstruction(test) === null
+    : recoveryGuarantee(test).kind === 'guaranteed';
+
 export function recoveryGuarantee(test: Test): Recovery {
   const { recoveryTime, script, nodes } = test.plan;
   if (recoveryTime !== undefined) {

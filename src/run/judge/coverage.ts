@@ -11,7 +11,7 @@ import { codes } from '../../protocol/outcomes.ts';
 import type { CoverageItem } from '../../report/run-report.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { type FaultCoverageInput, checkFaultCoverage } from './fault-coverage.ts';
-import { corruptedIn, overlapsAnyFault } from './fault-log.ts';
+import { overlapsAnyFault } from './fault-log.ts';
 import { GroupHistory } from './group-history.ts';
 import { joinNames } from '../explain/incidents/circumstances.ts';
 import { deadlinesOf } from '../../protocol/store-timing.ts';
@@ -68,6 +68,7 @@ const recoveryTime = deadlinesOf({}).outage;
 
 type OperationsInput = Pick<
   CoverageInput,
+  | 'corrupted'
   | 'events'
   | 'operations'
   | 'faults'
@@ -388,8 +389,9 @@ function tallyOperations({
   faults,
   finalFrom,
   recoveryFrom = finalFrom,
+  corrupted = [],
 }: OperationsInput): (f: string) => FunctionTally {
-  const [overlaps, corrupted] = [overlapsAnyFault(faults), corruptedIn(faults)];
+  const overlaps = overlapsAnyFault(faults);
   // Corruption is never repaired, so it explains the failures of its node.
   const overlapsFault = (one: Operation): boolean =>
     overlaps(one) || (one.type !== 'ok' && corrupted.includes(one.node ?? ''));

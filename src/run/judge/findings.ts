@@ -17,6 +17,10 @@ export interface CrashIdentity {
   readonly message: string;
 }
 
+/** Whether the finding says that a store did not come back after its faults (drive/durability.ts). */
+export const isDurabilityKind = (kind: string): kind is 'no-restart' | 'unreadable' =>
+  kind === 'no-restart' || kind === 'unreadable';
+
 /** Matches the source position at the end of a crash summary (see `crashSummary`). */
 const trailingLocation = / \(([^()]+:\d+)\)$/;
 

@@ -7,7 +7,7 @@ import { modelNoun } from '../../report/labels.ts';
 import type { CoverageItem, FindingReport, ModelReport, RunOutcome } from '../../report/run-report.ts';
 import { toleranceItem } from './corruption.ts';
 import { restartItem } from './failed-restarts.ts';
-import { type Repeats, failedNodes, firstLine, groupFindings } from './findings.ts';
+import { type Repeats, failedNodes, firstLine, groupFindings, isDurabilityKind } from './findings.ts';
 import { refusalReason } from './refusals.ts';
 
 export interface OutcomeInput {
@@ -39,6 +39,7 @@ export interface OutcomeInput {
    * The system calls that the simulation refused before a failure. Such a failure does not count against the system.
    */
   readonly refusedCalls?: readonly string[] | undefined;
+  readonly refusedToStart?: readonly string[];
   /** Whether the system cannot run as local processes. */
   readonly needsDocker?: boolean;
 }
@@ -68,6 +69,7 @@ export function judge({
   hasResults = true,
   unserved,
   refusedCalls,
+  refusedToStart = [],
   needsDocker,
 }: OutcomeInput): RunOutcome {
   const judged = models.filter((model) => model.judged);
@@ -93,12 +95,11 @@ export function judge({
     return { kind: 'unknown', exitCode: 2, headline, reasons: unmet };
   }
   if (refusedCalls !== undefined) {
-    const headline = `Inconclusive: ${midSentence(subject)} failed after the simulation had refused ${refusedCalls.join(' and ')}.`;
-    const reasons = [refusalReason(refusedCalls, needsDocker), ...notes];
-    return { kind: 'inconclusive', exitCode: 2, headline, reasons };
+    const why = `${midSentence(subject)} failed after the simulation had refused ${refusedCalls.join(' and ')}.`;
+    return inconclusive(why, [refusalReason(refusedCalls, needsDocker), ...notes]);
   }
   const excuse = findExcuse(subject, coverage);
-  if (excuse !== null) return { kind: 'inconclusive', exitCode: 2, headline: excuse, reasons: [...unmet, ...notes] };
+  if (excuse !== null) return inconclusive(excuse, [...unmet, ...notes]);
   if (undecided.some(({ model }) => decidable.includes(model))) {
     const headline = `Undecided: the checker could not determine whether ${midSentence(subject)} satisfies ${listModels(undecided)}.`;
     const reasons = [...undecided.map(({ model, summary }) => `${model}: ${summary}.`), ...unmet, ...notes];
@@ -107,33 +108,36 @@ export function judge({
   if (judged.length === 0 && models.some(({ exceeded }) => exceeded !== undefined))
     return exceededOutcome(subject, models, [...notes, ...unmet]);
   const gaps = [...undecided.map(({ model, summary }) => `Could not check ${modelNoun(model)}: ${summary}.`), ...unmet];
-  if (claimsNothing && !isScript) {
-    const headline = `Inconclusive: ${midSentence(subject)} has no claim to check.`;
-    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [noClaimReason, ...gaps, ...notes] };
-  }
+  if (claimsNothing && !isScript)
+    return inconclusive(`${midSentence(subject)} has no claim to check.`, [noClaimReason, ...gaps, ...notes]);
   if (judged.length === 0 && !isScript && (hasResults || gaps.length === 0))
     gaps.unshift(
       unclaimed.length === 0
         ? `No claim of ${midSentence(subject)} applies to this run. Use --claim MODEL to enforce a model regardless of its assumptions.`
         : `${subject} makes no claim about ${unclaimed.join(', ')}, so there was nothing to check.`,
     );
-  if (gaps.length > 0) {
-    const headline = neverWorked
-      ? `Inconclusive: ${midSentence(subject)} ${neverWorked}`
-      : `Inconclusive: this run did not test ${midSentence(subject)} thoroughly enough.`;
-    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [...gaps, ...notes] };
-  }
-  return passedOutcome({ subject, bug, isScript, notes }, judged);
+  if (gaps.length > 0 && refusedToStart.length > 0)
+    return inconclusive(`${refusedToStart.join(', ')} refused to start again.`, [...notes, ...gaps]);
+  if (gaps.length === 0) return passedOutcome({ subject, bug, isScript, notes }, judged);
+  const untested = `this run did not test ${midSentence(subject)} thoroughly enough.`;
+  return inconclusive(neverWorked ? `${midSentence(subject)} ${neverWorked}` : untested, [...gaps, ...notes]);
 }
+
+const inconclusive = (why: string, reasons: readonly string[]): RunOutcome => ({
+  kind: 'inconclusive',
+  exitCode: 2,
+  headline: `Inconclusive: ${why}`,
+  reasons,
+});
 
 /** Lowercases the article of a title such as "The solution". */
 const midSentence = (subject: string): string => subject.replace(/^The /, 'the ');
 
-/** Returns the headline of a run whose failures cannot count against the store, or null for any other run. */
+/** Returns the reason why the run's failures cannot count against the store, or null if they do. */
 function findExcuse(subject: string, coverage: readonly CoverageItem[]): string | null {
   const has = (item: string): boolean => coverage.some(({ name }) => name === item);
-  if (has(restartItem)) return `Inconclusive: the afterRestart function of ${midSentence(subject)} kept failing.`;
-  return has(toleranceItem) ? `Inconclusive: ${midSentence(subject)} need not tolerate this corruption.` : null;
+  if (has(restartItem)) return `the afterRestart function of ${midSentence(subject)} kept failing.`;
+  return has(toleranceItem) ? `${midSentence(subject)} need not tolerate this corruption.` : null;
 }
 
 function passedOutcome(
@@ -156,18 +160,13 @@ function exceededOutcome(subject: string, models: readonly ModelReport[], remark
   const broken = excused.filter(({ valid }) => valid === false);
   const [shown] = [...broken, ...excused];
   const advice = `Use --claim ${shown?.model} to enforce the model regardless of its assumptions.`;
-  return {
-    kind: 'inconclusive',
-    exitCode: 2,
-    headline: `Inconclusive: this run exceeded an assumption of ${midSentence(subject)}.`,
-    reasons: [
-      ...new Set(excused.map(({ exceeded = '' }) => `${capitalize(exceeded)}.`)),
-      broken.length === 0
-        ? `No claim applies to such a run. ${advice}`
-        : `The history violates ${listModels(broken)}, which is not claimed for such a run. ${advice}`,
-      ...remarks,
-    ],
-  };
+  return inconclusive(`this run exceeded an assumption of ${midSentence(subject)}.`, [
+    ...new Set(excused.map(({ exceeded = '' }) => `${capitalize(exceeded)}.`)),
+    broken.length === 0
+      ? `No claim applies to such a run. ${advice}`
+      : `The history violates ${listModels(broken)}, which is not claimed for such a run. ${advice}`,
+    ...remarks,
+  ]);
 }
 
 /** Returns a reason such as `crash on n1, n2 (12 times): an entry is missing`. */
@@ -175,6 +174,7 @@ function describeRepeats(repeats: Repeats): string {
   const [{ kind, text }] = repeats;
   // These findings are described in full sentences.
   if (kind === 'liveness' || kind === 'availability' || kind === 'unsettled') return firstLine(text);
+  if (isDurabilityKind(kind) && repeats.length === 1) return firstLine(text);
   const nodes = failedNodes(repeats).join(', ');
   const times = repeats.length === 1 ? '' : ` (${pluralize(repeats.length, 'time')})`;
   return `${kind}${nodes === '' ? '' : ` on ${nodes}`}${times}: ${firstLine(text)}`;
@@ -188,6 +188,8 @@ const findingVerbs: ReadonlyMap<string, string> = new Map([
   ['runaway', 'looped or allocated without end'],
   ['client', 'had a client failure'],
   ['liveness', 'stalled'],
+  ['no-restart', 'did not start again after a crash'],
+  ['unreadable', 'left acknowledged data unreadable'],
   ['unsettled', 'did not stabilize'],
   ['availability', 'missed the availability target'],
   ['divergence', 'ended with diverged replicas'],
@@ -201,7 +203,7 @@ function summarizeFindings(groups: readonly Repeats[]): string {
     const own = groups.filter(([first]) => first.kind === kind);
     const times = own.flat().length;
     // Give no count for a stall, because one stall may miss several deadlines.
-    if (times === 1 || kind === 'liveness') return verb;
+    if (times === 1 || kind === 'liveness' || kind === 'no-restart') return verb;
     const errors = own.length === 1 ? 'the same error' : `${formatCount(own.length)} different errors`;
     return `${verb} ${pluralize(times, 'time')} with ${errors}`;
   }).join(' and ');

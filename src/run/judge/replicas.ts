@@ -132,14 +132,12 @@ export function checkReplicaCoverage(
   return [{ name: 'replicas compared', met: keys > 0, text }];
 }
 
-/**
- * Returns the registers that must exist at the end: a write was acknowledged, and no operation may have written null.
- */
-export function findKeptKeys(operations: readonly Operation[]): readonly string[] {
+/** Returns the keys that must exist at the end: a write was acknowledged, and no operation may have written null. */
+export function findKeptKeys(operations: readonly Operation[], onlyRegisters = true): readonly string[] {
   const [written, cleared] = [new Set<Value>(), new Set<Value>()];
   for (const operation of operations) {
     const effects = effectsOf(operation);
-    if (effects.target !== 'register') continue;
+    if (onlyRegisters && effects.target !== 'register') continue;
     for (const { key, value } of effects.writes)
       if (value === null) cleared.add(key);
       else if (operation.type === 'ok') written.add(key);

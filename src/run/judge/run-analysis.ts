@@ -37,6 +37,7 @@ import { describeSuspicion, findFalseSuspicions } from './false-suspicions.ts';
 import { failoverRemark, type FaultCoverageInput, unreachedRemarks, unservedRemarks } from './fault-coverage.ts';
 import { type LoggedFault, corruptedIn, faultLog, withinAnyFault } from './fault-log.ts';
 import { faultReports } from './fault-reports.ts';
+import { isDurabilityKind } from './findings.ts';
 import { GroupHistory } from './group-history.ts';
 import { labelFaults, nameTargets } from '../explain/names.ts';
 import { type Failures, findIncidents } from '../explain/incidents/incidents.ts';
@@ -47,6 +48,7 @@ import { checkOutages } from './outage-coverage.ts';
 import { type OutcomeInput, judge, memoryItem } from './outcome.ts';
 import { checkProperty, checkSettlement } from './property.ts';
 import { type AfterRefusals, excuseAfterRefusals } from './refusals.ts';
+import { excuseRefusedStarts } from './refused-starts.ts';
 import { checkConvergence, checkReplicaCoverage, stalenessReport } from './replicas.ts';
 import { checkFixCoverage, checkScriptCoverage, scriptRemarks } from './script-coverage.ts';
 import { findDecider } from './transactions.ts';
@@ -73,6 +75,9 @@ export interface Recording {
   /** Set if Maelstrom recorded the history. The plan then describes only the workload and the claim. */
   readonly imported?: { readonly hasFinalPhase: boolean; readonly hasFinalFlags: boolean };
 }
+
+/** `damaged` are the nodes that need not recover, because they were corrupted or rightly refused to start. */
+type InjectedRun = FaultCoverageInput & { readonly damaged: readonly string[] };
 
 /** The minimum checking time per operation, in milliseconds. This raises the time limit for long runs. */
 const timePerOperation = 0.02;
@@ -102,16 +107,17 @@ export async function analyze(
   const end = marks.findLast(({ mark }) => isEnd(mark))?.mark as MarkOf<'phase'> | undefined;
   const isComplete = end !== undefined && end.interrupted !== true && findMemoryStop(marks) === undefined;
   const finalFrom = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity;
-  const { replicas, ...eventual } = checkEventual(test, operations, marks, faults, { isComplete, finalFrom });
+  const { findings: recorded, refusedToStart, ...excuses } = extractFindings(test, marks, conditions, operations);
+  const damaged = [...corruptedIn(faults), ...refusedToStart];
+  const { replicas, ...eventual } = checkEventual(test, operations, marks, damaged, { isComplete, finalFrom });
   const judgedFrom = isComplete ? finite(finalFrom) : null;
   const { property, ...figures } = checkProperty(test.workload, operations, judgedFrom, end?.fellBehind === true);
   // Drop the convergence result if the script stops after its last call, because the replicas had no time to converge.
   const checked = (await modelReports({ test, events, ...conditions, limits, property, ...eventual })).filter(
     ({ model }) => model !== 'eventual' || plan.script?.ending.kind !== 'stop',
   );
-  const { findings: recorded, excused } = extractFindings(test, marks, conditions);
-  const { advice } = capabilitiesOf(test.system);
-  const injected = { nemeses: faultNemesisNames(test), operations, faults, marks, schedule: plan.schedule, advice };
+  const requested = { nemeses: faultNemesisNames(test), schedule: plan.schedule };
+  const injected = { ...requested, operations, faults, marks, damaged, advice: capabilitiesOf(test.system).advice };
   const counted = countFailures(test, injected, { models: checked, findings: recorded }, isComplete);
   const { models, findings, refusedCalls } = counted;
   const compared = checkReplicaCoverage(replicas, models, plan.nodes.length);
@@ -121,19 +127,15 @@ export async function analyze(
   const found = { ...conditions, models, findings, operations, marks, shrunk, readLogs };
   const divergence = { peeks: replicas?.divergent ?? [], divergence: replicas?.found.refutation?.sentence };
   const { incidents, roles } = await explainFailures(test, { ...found, ...divergence }, clocks);
-  const notes = [
-    ...new Set(models.flatMap(({ note }) => note ?? [])),
-    ...counted.notes,
-    ...assumptionNotes(test, conditions, incidents, excused),
-    ...remarks,
-  ];
+  const excused = [...excuses.notes, ...assumptionNotes(test, conditions, incidents, excuses.excused)];
+  const notes = [...new Set(models.flatMap(({ note }) => note ?? [])), ...counted.notes, ...excused, ...remarks];
   const subject = describeTest(test, operations, replicas !== null, isComplete || findings.length > 0);
   const facts = { ...subject, models, anomaly: findAnomaly(incidents), findings, coverage, notes, refusedCalls };
   return {
     schema: 1,
     ...identifyRun(recording),
     ...describeRepeat(recording),
-    outcome: adviseMoreTime(judge(facts), { ...recording, coverage, operations, marks }),
+    outcome: adviseMoreTime(judge({ ...facts, refusedToStart }), { ...recording, coverage, operations, marks }),
     incidents,
     roles,
     ...describeCluster(test, conditions, marks),
@@ -150,6 +152,7 @@ export async function analyze(
     coverage,
     faults: labelFaults(faultReports(faults, operations, plan.nodes), test.system.vocabulary),
     findings,
+    ...(refusedToStart.length > 0 && { refusedToStart }),
     durations: measureDurations(recording, checkStart),
     leaderChanges: countLeaderChanges(marks),
     trace: end?.trace ?? null,
@@ -192,22 +195,22 @@ function violatesClockFreeClaim(test: Test, models: RunReport['models']): boolea
 /** Keeps the failures that count against the system, and explains the others. */
 function countFailures(
   test: Test,
-  run: FaultCoverageInput,
+  run: InjectedRun,
   { models, findings }: Pick<RunReport, 'models' | 'findings'>,
   isComplete: boolean,
 ): AfterRefusals & Pick<RunReport, 'coverage'> {
   // Check availability only if there is no other finding. A finding may end the run early and abort the calls in
   // progress. Corrupted nodes need not be available.
   const corruption = judgeCorruption(test, run, { models, findings });
-  const corrupted = corruptedIn(run.faults);
+  const { damaged } = run;
   const operations =
-    corrupted.length === 0 ? run.operations : run.operations.filter(({ node = '' }) => !corrupted.includes(node));
+    damaged.length === 0 ? run.operations : run.operations.filter(({ node = '' }) => !damaged.includes(node));
   const failed =
     isComplete && corruption.findings.length === 0
       ? checkAvailability(operations, test.plan.availability)
       : corruption.findings;
   const refusals = excuseAfterRefusals(run.marks, corruption.models, failed);
-  const restarts = excuseFailedRestarts(run, corrupted, refusals);
+  const restarts = excuseFailedRestarts(run, damaged, refusals);
   return {
     ...refusals,
     ...restarts,
@@ -225,7 +228,7 @@ function checkEventual(
   test: Test,
   operations: readonly Operation[],
   marks: readonly MarkEvent[],
-  faults: readonly LoggedFault[],
+  damaged: readonly string[],
   { isComplete, finalFrom }: { readonly isComplete: boolean; readonly finalFrom: number },
 ): { readonly replicas: ReturnType<typeof checkConvergence> } & ReturnType<typeof checkSettlement> {
   const { workload } = test;
@@ -233,8 +236,7 @@ function checkEventual(
   // Do not enforce `keepsKeys` if the cluster missed a deadline without violating a claim. A missing key may then still
   // be in transit.
   const options = { isComplete, onlyCompare, keepsKeys: keepsKeys(test) && missedDeadlines(marks).length === 0 };
-  const corrupted = corruptedIn(faults);
-  const intact = honestNodes(test).filter((node) => !corrupted.includes(node));
+  const intact = honestNodes(test).filter((node) => !damaged.includes(node));
   const replicas = checkConvergence(operations, marks, intact, options);
   // Agreement proves nothing if no node held a value, for example because all nodes abstained.
   const isVacuous =
@@ -245,21 +247,21 @@ function checkEventual(
   return { replicas: null, ...checkSettlement(workload, operations, isComplete, finalFrom) };
 }
 
-/** Whether a stall ended the run of a program or a store. Advice on how to test more would then mislead. */
+/** Whether a program or a store ended the run by not recovering. Advice on how to test more would then mislead. */
 const endedAtStall = ({ recoveryTime }: RunPlan, findings: readonly FindingReport[]): boolean =>
-  recoveryTime !== undefined && findings.some(({ kind }) => kind === 'liveness');
+  findings.some(({ kind }) => (recoveryTime !== undefined && kind === 'liveness') || isDurabilityKind(kind));
 
 const finite = (index: number): number | null => (index === Infinity ? null : index);
 
 function findCoverage(
   { test, imported, events }: Recording,
-  injected: FaultCoverageInput,
+  injected: InjectedRun,
   end: MarkOf<'phase'> | undefined,
   finalFrom: number,
   { models, findings }: Pick<RunReport, 'models' | 'findings'>,
 ): RunReport['coverage'] {
   const { plan, system, workload } = test;
-  const { operations, faults, marks } = injected;
+  const { operations, faults, marks, damaged } = injected;
   const ended = end !== undefined;
   const interrupted = end?.interrupted === true;
   // Skip the coverage checks if a finding ended the run early, because the finding explains the missing coverage. A
@@ -281,7 +283,7 @@ function findCoverage(
     namedTargets: namedTargets(test),
     events,
     clients: plan,
-    corrupted: corruptedIn(faults),
+    corrupted: damaged,
     servers: servingNodes(test),
     mayFailOften: workload.mayFailOften === true,
     imported,
@@ -301,7 +303,7 @@ function findCoverage(
   // Quorum churn leaves a working majority, so it excuses no outage. Protocol systems are exempt: they may need all
   // their nodes, and the liveness phase checks their claimed availability.
   const keepsMajority =
-    plan.quorumChurn !== undefined && !capabilitiesOf(system).claimsLiveness && corruptedIn(faults).length === 0;
+    plan.quorumChurn !== undefined && !capabilitiesOf(system).claimsLiveness && damaged.length === 0;
   const recovery = deadlinesOf(findTiming(test, marks)).outage;
   const outages = main === null ? [] : [checkOutages({ operations, faults, main, keepsMajority, recovery })];
   return [...common, ...outages, ...checkByzantineCoverage(byzantineNodes(test), findCounters(marks)?.counters)];
@@ -545,13 +547,16 @@ function extractFindings(
   test: Test,
   marks: readonly MarkEvent[],
   conditions: RunConditions,
-): ReturnType<typeof excuseFindings> {
+  operations: readonly Operation[],
+): ReturnType<typeof excuseFindings> & ReturnType<typeof excuseRefusedStarts> {
   const recorded = marks.flatMap(({ mark }) => {
     if (mark.mark !== 'finding' || mark.kind === 'memory') return [];
     const { kind, node, at, text } = mark;
     return [{ kind, node, at, text }];
   });
-  return excuseFindings(recorded, claimsOf(test), test.workload.functions(test.plan.workloadOptions), conditions);
+  const functions = test.workload.functions(test.plan.workloadOptions);
+  const { findings, excused } = excuseFindings(recorded, claimsOf(test), functions, conditions);
+  return { excused, ...excuseRefusedStarts(test, { ...conditions, operations }, findings) };
 }
 
 /** Returns the fields of the report that only some kinds of systems have. */

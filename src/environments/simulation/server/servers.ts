@@ -8,7 +8,7 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import { type Json, sameJson } from '../../../core/json.ts';
 import type { Random } from '../../../core/random.ts';
-import { type Duration, inSeconds, milliseconds } from '../../../core/time.ts';
+import { type Duration, inSeconds, milliseconds, seconds } from '../../../core/time.ts';
 import type { NodeContext, Protocol, ProtocolTypes } from '../../../protocol/protocol.ts';
 import type { ServiceNode } from '../../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
@@ -25,7 +25,7 @@ import type { MessageObserver } from '../runtime/message-observer.ts';
 import type { SimulatedNetwork } from '../runtime/network.ts';
 import type { NodeState, SimulatedNode } from '../runtime/node.ts';
 import type { Timeline } from '../runtime/timeline.ts';
-import type { Deployment, Executable, PendingRestart, StoreVersion, World } from '../../environment.ts';
+import type { Deployment, Executable, PendingRestart, StoreVersion, UnstartedNode, World } from '../../environment.ts';
 import { type Corruption, type Done, type Result, failure, success } from '../../faults.ts';
 import { corruptFolder } from '../../corruption.ts';
 import { Control } from '../../stores/control.ts';
@@ -95,6 +95,8 @@ interface Server {
   hasExitedCleanly: boolean;
   /** Whether the restart policy has covered the last exit. */
   isRestarted: boolean;
+  /** Set from a crash or a disk error until the node is ready again. */
+  recovery: { exits: number; isReached: boolean } | null;
 }
 
 const unknownRole: Inspection = { role: 'up' };
@@ -126,6 +128,8 @@ export class Servers {
   readonly #restartHook: RestartHook;
   readonly #poller: StatusPoller;
   readonly #project: SimulatedProject | undefined;
+  /** A warning for each node that has exited during a recovery, and has started after all. */
+  readonly #lateStarts = new Map<NodeId, string>();
   #hasStarted = false;
 
   constructor(options: ServersOptions) {
@@ -248,6 +252,7 @@ export class Servers {
     const { folder, disk, container, provided } = this.#server(node);
     const isData = (path: string): boolean =>
       !provided.has(path) && (container === undefined || !isUnchangedCopy(path));
+    this.#server(node).recovery = null;
     // Flush first, so that no later power loss undoes writes to the damaged file.
     disk.flush();
     try {
@@ -291,18 +296,30 @@ export class Servers {
   warnings(): readonly string[] {
     // Warnings of the same kind differ only in their example, so keep only the first node's.
     const all = this.#disks.toReversed().flatMap((disk) => [...disk.warnings()]);
-    return [...new Map(all).values(), ...(this.#project?.warnings() ?? [])];
+    return [...new Map(all).values(), ...this.#lateStarts.values(), ...(this.#project?.warnings() ?? [])];
   }
 
   /** Describes the first node that is running, but does not listen for clients or has failed its last status poll. */
   describeSilentNode(): string | null {
-    for (const [node, { machine, host }] of this.#servers) {
-      const port = `:${portsOf(this.#options.system, node).clients}`;
-      const responds = this.status(node).ok && this.#streams.listeners(host).some((one) => one.endsWith(port));
-      if (machine !== null && !responds)
+    for (const [node, { machine }] of this.#servers)
+      if (machine !== null && !(this.status(node).ok && this.#listensForClients(node)))
         return this.#describeSilence(node, `${node} did not respond at the end of the run`);
-    }
     return null;
+  }
+
+  /** Must be called when a fault takes the node down. */
+  expectRecovery(node: NodeId): void {
+    this.#server(node).recovery ??= { exits: 0, isReached: false };
+  }
+
+  unstartedNodes(): readonly UnstartedNode[] {
+    return [...this.#servers].flatMap(([node, { recovery, exit, log }]) => {
+      const status = this.status(node);
+      if (recovery === null || status.ok) return [];
+      const { exits, isReached } = recovery;
+      const text = exits > 0 ? (exit ?? '') : withOutput(`It is not ready (${status.error})`, log.tail, true);
+      return { node, exits, text, isClientStuck: !isReached && this.#listensForClients(node) };
+    });
   }
 
   nodeWarnings(): readonly NodeWarning[] {
@@ -322,11 +339,21 @@ export class Servers {
     return this.#project?.isLooping === true;
   }
 
-  /** Must be called when a server has exited. Returns the delay after which its restart policy restarts it, or null. */
+  /**
+   * Must be called when a server has exited. Returns the delay after which it restarts, or null. A recovering server is
+   * retried even without a restart policy, because it may have to wait for a peer or for a lease to expire.
+   */
   restartDelay(node: NodeId, hasFaults: boolean): Duration | null {
     const server = this.#server(node);
-    const exit = { isSuccess: server.hasExitedCleanly, hasFaults, text: server.exit ?? '' };
-    const delay = this.#project?.restartDelay(node, exit) ?? null;
+    const { recovery } = server;
+    if (recovery !== null) recovery.exits = hasFaults ? 1 : recovery.exits + 1;
+    const exit = {
+      isSuccess: server.hasExitedCleanly,
+      hasFaults: hasFaults || recovery !== null,
+      text: server.exit ?? '',
+    };
+    const backoff = recovery && seconds(Math.min(20, 1.5 ** (recovery.exits - 1)));
+    const delay = this.#project?.restartDelay(node, exit) ?? backoff;
     server.isRestarted = delay !== null;
     return delay;
   }
@@ -346,6 +373,11 @@ export class Servers {
 
   #server(node: NodeId): Server {
     return this.#servers.get(node) as Server;
+  }
+
+  #listensForClients(node: NodeId): boolean {
+    const port = `:${portsOf(this.#options.system, node).clients}`;
+    return this.#streams.listeners(this.#server(node).host).some((one) => one.endsWith(port));
   }
 
   #createServer(host: StreamHost, container: Container | undefined): Server {
@@ -376,6 +408,7 @@ export class Servers {
       exit: null,
       hasExitedCleanly: false,
       isRestarted: false,
+      recovery: null,
     };
   }
 
@@ -483,6 +516,12 @@ export class Servers {
 
   #onStatus(node: NodeId): void {
     const [server, status] = [this.#server(node), this.status(node)];
+    if (status.ok && (server.recovery?.exits ?? 0) > 0)
+      this.#lateStarts.set(
+        node,
+        `${node} had to be started more than once after a crash. ${server.exit?.split('\n')[0]}`,
+      );
+    if (status.ok) server.recovery = null;
     const before = server.role;
     server.role = status.ok && status.value.role !== 'node' ? status.value : unknownRole;
     if (sameJson(before as Json, server.role as Json)) return;
@@ -492,6 +531,8 @@ export class Servers {
   }
 
   #onData(stage: 'sent' | 'delivered', from: StreamHost, to: StreamHost): void {
+    const recovery = stage === 'delivered' && !from.isNode ? this.#servers.get(to.name as NodeId)?.recovery : null;
+    if (recovery) recovery.isReached = true;
     if (!from.isNode || from === to) return;
     const sender = from.name as NodeId;
     if (stage === 'sent' && !to.isNode) {

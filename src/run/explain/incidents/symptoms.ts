@@ -8,7 +8,14 @@ import { groupBy } from '../../../core/group-by.ts';
 import { type Incident, keyEvidence } from '../../../report/incident.ts';
 import type { ModelReport, Refutation, FindingReport } from '../../../report/run-report.ts';
 import type { MarkEvent } from '../../results/marks.ts';
-import { type Repeats, failedNodes, findSourceLocation, firstLine, groupFindings } from '../../judge/findings.ts';
+import {
+  type Repeats,
+  failedNodes,
+  findSourceLocation,
+  firstLine,
+  groupFindings,
+  isDurabilityKind,
+} from '../../judge/findings.ts';
 import { valueId } from '../../judge/value-id.ts';
 import { type KeyHistory, nameKeyAnomaly, nameTransactionAnomaly } from './anomalies.ts';
 import { explainCycle } from './cycle-reasons.ts';
@@ -240,6 +247,8 @@ const findingNames: ReadonlyMap<string, string> = new Map([
   ['client', 'client failure'],
   ['divergence', divergedReplicas],
   ['unsettled', 'no stabilization'],
+  ['no-restart', 'no restart'],
+  ['unreadable', 'unreadable data'],
 ]);
 
 /**
@@ -260,7 +269,7 @@ function crashSymptom(repeats: Repeats, lastFaultAt: number): Symptom {
     onset: at,
     models: [],
     promised: true,
-    window: { from: kind === 'unsettled' ? lastFaultAt : Math.max(0, at - leadTime), to: at },
+    window: { from: kind === 'unsettled' || isDurabilityKind(kind) ? lastFaultAt : Math.max(0, at - leadTime), to: at },
     keys: [],
     nodes: failedNodes(repeats),
     evidence: { kind: 'crash', text, line: findSourceLocation(text) },
@@ -329,7 +338,8 @@ function stalledNodes(text: string, all: readonly string[]): readonly string[] {
 const verbs: { readonly [kind: string]: string } = { crash: 'crashed', exit: 'exited', client: 'The client failed' };
 
 function describeFinding({ kind, node, text }: FindingReport): string {
-  if (kind === 'unsettled' || (node !== '' && text.startsWith(`${node} `))) return firstLine(text);
+  if (kind === 'unsettled' || kind === 'unreadable' || (node !== '' && text.startsWith(`${node} `)))
+    return firstLine(text);
   const verb = verbs[kind] ?? 'failed';
   return `${node === '' ? verb : `${node} ${verb}`}: ${firstLine(text)}`;
 }

@@ -1,0 +1,157 @@
+/**
+ * Checks that a store comes back after all faults have healed: crashed nodes must start again, and acknowledged data
+ * must be readable. A store claims no recovery time, so both get a deadline far beyond its measured timing. Only the
+ * simulation is judged, because a real machine may simply be slow.
+ */
+import { type Operation, effectsOf, operationsIn } from 'knossos-ts';
+import { groupBy } from '../../core/group-by.ts';
+import { pluralize } from '../../core/format.ts';
+import { formatElapsed } from '../../core/time-format.ts';
+import { type Cancel, type Instant, nanoseconds, seconds } from '../../core/time.ts';
+import type { Cluster, UnstartedNode, World } from '../../environments/environment.ts';
+import type { Fault } from '../../environments/faults.ts';
+import { readAt } from '../../generators/final-reads.ts';
+import type { Call } from '../../protocol/client.ts';
+import { noKey } from '../../core/ids.ts';
+import { exceedsSurvival, whyMayStayDown } from '../judge/refused-starts.ts';
+import { findKeptKeys } from '../judge/replicas.ts';
+import type { Test } from '../plan/plan.ts';
+import type { Journal } from '../results/journal.ts';
+import type { FaultInjector } from './fault-injector.ts';
+import { pastFaults } from './liveness.ts';
+import type { Operations } from './operations.ts';
+import { isUnobstructed } from './recovery.ts';
+
+export interface DurabilityOptions {
+  readonly test: Test;
+  readonly cluster: Pick<Cluster, 'unstartedNodes' | 'pendingRestarts' | 'findings' | 'trace'>;
+  readonly world: Pick<World, 'now' | 'after'>;
+  readonly operations: Pick<Operations, 'runGenerator' | 'close'>;
+  readonly injector: Pick<FaultInjector, 'isHealed' | 'corrupted'>;
+  readonly journal: Pick<Journal, 'events'>;
+  /** The store's usual deadlines for a recovery and for the first start. */
+  readonly recovery: number;
+  readonly startWithin: number;
+  readonly report: (kind: 'no-restart' | 'unreadable', node: string, text: string) => void;
+}
+
+/** A node that may stay down is given up after this many exits and this much time. */
+const refusal = { exits: 3, time: seconds(2) };
+/** The number of keys that one retry reads, since each read may have to time out. */
+const maxRetriedKeys = 3;
+/** After these faults, a correct store may stay unavailable: a timer may be set far ahead, or a quorum may be gone. */
+const lastingKinds: readonly Fault['kind'][] = ['clock', 'corrupt', 'membership'];
+
+export class DurabilityCheck {
+  readonly #options: DurabilityOptions;
+  readonly #faults: readonly Fault[];
+  readonly #healedAt: Instant;
+  readonly #limit: number;
+  /** Cancels the next retry. */
+  close: Cancel = () => {};
+
+  /** Must be created when the faults have healed. */
+  constructor(options: DurabilityOptions) {
+    this.#options = options;
+    this.#faults = pastFaults(options.journal);
+    this.#healedAt = options.world.now();
+    this.#limit = Math.max(seconds(120), 4 * options.recovery);
+  }
+
+  /**
+   * Must be polled before the final reads. `late` is set after the usual deadline. A node that may stay down is reported
+   * early, and from then on treated as corrupted.
+   */
+  checkStarts(late: boolean): 'proceed' | 'wait' | 'failed' {
+    const { cluster, injector, world, startWithin } = this.#options;
+    const waited = world.now() - this.#healedAt;
+    const unstarted = cluster.unstartedNodes?.() ?? [];
+    const allowed = unstarted.filter(({ node }) => this.#mayStayDown(node));
+    for (const one of allowed.filter(({ node }) => !injector.corrupted.has(node)))
+      if (late || (one.exits >= refusal.exits && waited >= refusal.time))
+        injector.corrupted.add(this.#reportStart(one));
+    // The other nodes may depend on a node that stays down.
+    if (allowed.length > 0 || !this.#isUndisturbed) return 'proceed';
+    const exited = unstarted.filter(({ exits }) => exits > 0);
+    const failed =
+      exited.length > 0 || !this.#mustServe ? exited : unstarted.filter(({ isClientStuck }) => !isClientStuck);
+    if (failed.length === 0) return 'proceed';
+    if (waited < Math.max(this.#limit, startWithin)) return 'wait';
+    for (const one of failed) this.#reportStart(one);
+    return 'failed';
+  }
+
+  /** Retries the acknowledged keys that no node has served since `since`, the start of the final reads. */
+  checkReads(since: Instant, isReady: boolean, done: (hasFailed: boolean) => void): void {
+    const { test, cluster, injector, world, operations, journal, report } = this.#options;
+    const isExcused =
+      injector.corrupted.size + (cluster.unstartedNodes?.().length ?? 0) > 0 ||
+      (!isReady && test.plan.nodes.some((node) => this.#mayStayDown(node)));
+    if (isExcused || !this.#isUndisturbed || !this.#mustServe) return done(false);
+    const unread = findUnreadKeys(operationsIn(journal.events), since);
+    if (unread.length === 0) return done(false);
+    const retried = unread.slice(0, maxRetriedKeys);
+    const end = since + this.#limit;
+    const confirmed = retried.filter(({ last }) => last.invokedAt >= end);
+    const [first] = confirmed;
+    if (first !== undefined) {
+      // A call that fails in no time has not left the client.
+      if (first.last.completedAt === first.last.invokedAt) return done(false);
+      const others = unread.length - confirmed.length;
+      const keys =
+        confirmed.map(({ key }) => key).join(', ') + (others > 0 ? ` and ${pluralize(others, 'other key')}` : '');
+      const error = journal.events.findLast((event) => event.error !== undefined)?.error?.text.replace(/\.$/, '');
+      report(
+        'unreadable',
+        '',
+        `The acknowledged data of ${keys} was still unreadable ${formatElapsed(this.#limit)} after all faults had healed. Last error: ${error}.`,
+      );
+      return done(true);
+    }
+    const reads = test.plan.nodes.flatMap((node) => retried.map(({ call }) => ({ node, call })));
+    this.close = world.after(nanoseconds(Math.max(0, Math.min(world.now() - since, end - world.now()))), () => {
+      // Reconnect, because a client may have lost its session.
+      operations.close();
+      operations.runGenerator(readAt(reads), () => this.checkReads(since, isReady, done));
+    });
+  }
+
+  get #isUndisturbed(): boolean {
+    const { test, cluster, injector } = this.#options;
+    return cluster.trace() !== null && injector.isHealed && cluster.findings().length === 0 && isUnobstructed(test);
+  }
+
+  get #mustServe(): boolean {
+    const { test, cluster } = this.#options;
+    const isLasting = this.#faults.some(({ kind }) => lastingKinds.includes(kind));
+    return !isLasting && !exceedsSurvival(test, this.#faults) && cluster.pendingRestarts?.().length === 0;
+  }
+
+  #mayStayDown(node: string): boolean {
+    return whyMayStayDown(this.#options.test, this.#faults, node) !== null;
+  }
+
+  #reportStart({ node, exits, text }: UnstartedNode): string {
+    const waited = formatElapsed(this.#options.world.now() - this.#healedAt);
+    const attempts = exits === 0 ? '' : `, in ${pluralize(exits, 'attempt')}`;
+    this.#options.report('no-restart', node, `${node} did not start again within ${waited}${attempts}. ${text}`);
+    return node;
+  }
+}
+
+/** Returns the keys with an acknowledged write whose reads since a time have all failed, each with its last read. */
+function findUnreadKeys(
+  all: readonly Operation[],
+  since: number,
+): readonly { key: string; call: Call; last: Operation }[] {
+  const reads = all.filter((one) => effectsOf(one).readOnly);
+  // If no read has ever returned a value, the client is more likely to be wrong than the store.
+  const hasRead = reads.some((one) => effectsOf(one).reads.some(({ value }) => value !== null));
+  const kept = new Set(hasRead ? findKeptKeys(all, false) : []);
+  const final = reads.filter(({ invokedAt }) => invokedAt >= since);
+  return [...groupBy(final, (one) => effectsOf(one).keys[0] as string)].flatMap(([key, own]) => {
+    const last = own.at(-1) as Operation;
+    const call = { f: last.f, key: last.key ?? noKey, value: last.input } as Call;
+    return kept.has(key) && own.every(({ type }) => type !== 'ok') ? { key, call, last } : [];
+  });
+}

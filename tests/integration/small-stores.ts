@@ -1,0 +1,21 @@
+/** A project with the stores of tests/fixtures/small-stores. */
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { TempProject } from './temp-project.ts';
+
+const builds: { readonly [store: string]: readonly [string, ...string[]] } = {
+  'short-write': ['cc', '-o', 'short-write', 'short-write.c'],
+  'truncate-then-write': ['cc', '-o', 'truncate-then-write', 'truncate-then-write.c'],
+  'retried-fsync': ['go', 'build', 'retried-fsync.go'],
+};
+
+/** Compiles the program of `store`, if it needs that. */
+export function smallStores(store = ''): TempProject {
+  const project = new TempProject();
+  const folder = join(import.meta.dirname, '../fixtures/small-stores');
+  for (const name of readdirSync(folder)) copyFileSync(join(folder, name), project.path(name.replace(/\.txt$/, '')));
+  const [compiler, ...args] = builds[store] ?? [];
+  if (compiler !== undefined) execFileSync(compiler, args, { cwd: project.folder });
+  return project;
+}
