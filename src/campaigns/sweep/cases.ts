@@ -113,8 +113,9 @@ function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly
 }
 
 /**
- * Repeats the baseline until the fault is healed, which restarts its nodes. The clients then write again, and the nodes
- * are killed once more, because some damage shows only in the second recovery. `all` are the calls of the site.
+ * Repeats the baseline until the fault is healed, which restarts its nodes. `all` are the calls of the site. If the fault
+ * may leave a partial record, the clients write again and the nodes are killed once more, because a store that appends
+ * after such a record loses the new data only in its next recovery.
  */
 function planCase(
   { request, pace }: Baseline,
@@ -136,11 +137,12 @@ function planCase(
   // After an error, the admin call that it may have hit must be able to finish.
   const until = Math.max(pause, latest.at) + pause + (isCrashEffect(effect.effect) ? 0 : pace.admin);
   const fault = schedule({ kind: 'disk', nodes, trouble: problem }, Math.max(0, from), until);
-  const killedAt = until + pace.recovery + pause;
   const faults = [
     ...(request.schedule?.faults ?? []).filter(({ at }) => at <= latest.at),
     { ...fault, targets: `${fault.targets}: ${describeCallProblem(problem)}` },
-    schedule({ kind: 'kill', nodes }, killedAt, killedAt + pause / 4),
   ];
-  return { siteId: nameSite(first.site), problem, request: withFaults(request, faults, killedAt + pause / 4) };
+  const mayTear = first.site.call === 'write' && effect.effect !== 'enospc' && effect.effect !== 'eio';
+  const end = mayTear ? until + pace.recovery + pause : until;
+  if (mayTear) faults.push(schedule({ kind: 'kill', nodes }, end - 1, end));
+  return { siteId: nameSite(first.site), problem, request: withFaults(request, faults, end) };
 }
