@@ -86,6 +86,7 @@ function failureRows(run: RunReport): readonly Row[] {
 export function explanationRows(run: RunReport, maxLines: number): readonly Row[] {
   const [first, ...others] = getIncidents(run);
   const cause = first === undefined ? null : findCause(first, run);
+  const call = optionalLine(describeAffectedCall(run));
   const notes: Row = ['note', paragraph(reasonLines(run, 3))];
   const rows: readonly Row[] =
     first === undefined
@@ -104,7 +105,6 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
           ['lost', lostWriteLines(findLoss(run) ?? {}, 0).slice(0, 1)],
           ['also', others.length === 0 ? [] : [pluralize(others.length, 'more incident')]],
         ];
-  const call = optionalLine(describeAffectedCall(run));
   let left = maxLines + call.length;
   return [['fault', call] as const, ...rows].flatMap(([name, lines]): Row[] => {
     const shown = lines.slice(0, left);

@@ -26,6 +26,9 @@ export interface Cause {
 
 /** Returns the best available explanation of an incident, or null if there is none. */
 export function findCause(incident: Incident, run: RunReport): Cause | null {
+  // A fault at one disk call explains more than the messages or the other faults do.
+  if (describeAffectedCall(run) !== undefined)
+    return incident.cause === undefined ? null : { label: 'cause', text: incident.cause };
   const story = incident === run.incidents?.[0] ? run.messageTrace?.story : undefined;
   const decisive = story?.find(({ isDecisive }) => isDecisive);
   if (decisive !== undefined) return { label: 'key step', text: decisive.text };

@@ -239,6 +239,8 @@ export interface Cluster extends AsyncDisposable {
   /** Returns the warnings from the messages and logs of node programs and simulated stores. */
   nodeWarnings?(): readonly NodeWarning[];
   pendingRestarts?(): readonly PendingRestart[];
+  /** Set if one of the `startFaults` has kept the cluster from starting. `run` then handles no events. */
+  readonly hasFailedStart?: boolean;
   /** Simulation only. */
   unstartedNodes?(): readonly UnstartedNode[];
   /** Returns the problems of the environment that do not end the run, in whole sentences. */
@@ -311,7 +313,7 @@ export interface Finding {
    * A `memory` finding does not count against the system, which may just have a large state. It makes the run
    * inconclusive.
    */
-  readonly kind: 'crash' | 'exit' | 'storm' | 'runaway' | 'memory' | 'protocol';
+  readonly kind: 'crash' | 'exit' | 'storm' | 'runaway' | 'no-restart' | 'memory' | 'protocol';
   /** The node that failed. Empty if no single node is responsible. */
   readonly node: NodeId | '';
   readonly at: Instant;

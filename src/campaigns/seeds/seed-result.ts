@@ -106,6 +106,7 @@ export function seedResult(
     findings: findings.map(({ kind }) => kind),
     ...(report.warnings === undefined ? {} : { warnings: report.warnings }),
     ...(atCall && { affectedCall: { evidence: atCall.proof.text, reaction: atCall.healed.text } }),
+    ...(report.refusedToStart !== undefined && { refusedToStart: true }),
     trace,
     compared: false,
   };

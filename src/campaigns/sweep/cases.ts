@@ -136,7 +136,7 @@ function planCase(
   const nodes = targets.map(({ node }) => node).toSorted();
   // After an error, the admin call that it may have hit must be able to finish.
   const until = Math.max(pause, latest.at) + pause + (isCrashEffect(effect.effect) ? 0 : pace.admin);
-  const fault = schedule({ kind: 'disk', nodes, trouble: problem }, Math.max(0, from), until);
+  const fault = schedule({ kind: 'disk', nodes, trouble: problem }, atStart ? 0 : from, until);
   const faults = [
     ...(request.schedule?.faults ?? []).filter(({ at }) => at <= latest.at),
     { ...fault, targets: `${fault.targets}: ${describeCallProblem(problem)}` },

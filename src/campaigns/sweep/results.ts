@@ -44,7 +44,11 @@ export function toCaseResult({ siteId, problem, scope }: SweepCase, result: Seed
   const { evidence: fault = null, reaction = '' } = affectedCall ?? {};
   const [outcome, text] = ((): readonly [CaseOutcome, string] => {
     if (isFailing(result)) return ['failed', headline];
-    if (result.refusedToStart === true) return ['refused', reaction];
+    if (result.refusedToStart === true)
+      return [
+        'refused',
+        (reasons.find((one) => one.startsWith('Not a finding')) ?? headline).replace(/^Not a finding.*?: /, ''),
+      ];
     if (fault === null) return ['missed', reasons[0] ?? ''];
     if (!isConclusive(result)) return ['undecided', reasons[0] ?? headline];
     return [

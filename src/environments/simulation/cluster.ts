@@ -58,6 +58,7 @@ import { RunawayDetector } from './runaway.ts';
 import { type StoreImages, provideImages } from './server/container/store-images.ts';
 import { Servers, type ServersOptions } from './server/servers.ts';
 import { StormDetector } from './storm.ts';
+import { SetupError } from '../stores/service-start.ts';
 
 /** Settings of the event loop. On virtual time, they do not affect the simulated events. */
 export type LoopOptions = { readonly launcher: ProgramLauncher } & (VirtualLoop | { readonly kind: 'real' });
@@ -79,6 +80,7 @@ export class SimulatedCluster implements Cluster {
   readonly world: World;
   readonly faults: SimulatedFaults;
   readonly sequencer: Sequencer | undefined;
+  hasFailedStart = false;
   readonly #loop: RealTime | (VirtualLoop & { readonly storm: StormDetector });
   /**
    * Detects endless steps. Undefined unless the system is a protocol, because the supervisor enforces the limits for
@@ -355,7 +357,19 @@ export class SimulatedCluster implements Cluster {
     await this.#runUntil(() => state.isSettled || this.#failures.length > 0 || signal.aborted);
     if (signal.aborted) throw new Interruption('Interrupted while the nodes were starting.');
     if (this.#failures[0] !== undefined) throw new UnsupportedError(this.#failures[0]);
-    this.#version = await started;
+    this.#version = await started.catch((error: unknown) => this.#judgeFailedStart(error));
+  }
+
+  /** Rethrows the error, unless a fault has disturbed the start. That failure is the result of the run. */
+  #judgeFailedStart(error: unknown): null {
+    const { affectedAtStart } = this.faults;
+    const node = this.unstartedNodes().find(({ exits }) => exits > 0)?.node ?? affectedAtStart[0];
+    if (node === undefined || !(error instanceof StartupError)) throw error;
+    // The setup is the definition's code, which need not survive a fault.
+    if (error.cause instanceof SetupError) this.#failures.push(error.message);
+    else this.#findings.push({ kind: 'no-restart', node, at: this.#timeline.now(), text: error.message });
+    this.#isAborted = this.hasFailedStart = true;
+    return null;
   }
 
   #createServers(

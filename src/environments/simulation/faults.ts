@@ -94,6 +94,11 @@ export class SimulatedFaults implements Faults {
     };
   }
 
+  /** The nodes that a fault has affected during the first start. */
+  get affectedAtStart(): readonly NodeId[] {
+    return this.#calls?.affectedAtStart ?? [];
+  }
+
   inject(id: FaultId, fault: Fault, done: Done<string>): void {
     const added = this.#active.add(id, fault);
     if (!added.ok) return done(added);

@@ -174,6 +174,8 @@ class Driver {
   }
 
   start(): void {
+    // This records the faults that are due at once, among them the one that has ended the start.
+    if (this.#cluster.hasFailedStart === true) return this.#injector.start();
     this.#player?.start();
     this.#tick();
   }

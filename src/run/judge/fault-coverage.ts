@@ -11,7 +11,7 @@ import type { PlannedSchedule } from '../plan/plan.ts';
 import { scheduledFaults, timeLimitFor } from '../plan/scheduled-faults.ts';
 import { type MarkEvent, mainPhaseStart } from '../results/marks.ts';
 import { checkAdminCoverage, isAdminCall } from './admin-coverage.ts';
-import { type LoggedFault, withinAnyFault } from './fault-log.ts';
+import { type LoggedFault, findAffectedCall, withinAnyFault } from './fault-log.ts';
 import { GroupHistory } from './group-history.ts';
 import { joinNames } from '../explain/incidents/circumstances.ts';
 import type { SystemCapabilities } from '../../protocol/system-capabilities.ts';
@@ -160,6 +160,8 @@ function servedDuringFaults(input: FaultCoverageInput): CoverageItem {
 /** Returns a remark if no operation succeeded during any fault, but the coverage check did not require it. */
 export function unservedRemarks(input: FaultCoverageInput): readonly string[] {
   const hadFault = input.faults.some((fault) => fault.proof.held && !isAdminCall(fault));
+  // A fault at a disk call is meant to test recovery.
+  if (input.faults.some((fault) => findAffectedCall(fault) !== null)) return [];
   if (!hadFault || isServed(input) || missedLeaders(input).length > 0) return [];
   return [
     `No operation succeeded during any fault, so only recovery was tested. If the system should stay available during faults, make the faults longer.${input.advice?.failover ?? ''}`,

@@ -7,6 +7,7 @@ import { explainExcess } from '../../nemesis/bounds.ts';
 import { survivalAssumptions } from '../../protocol/system.ts';
 import type { FindingReport } from '../../report/run-report.ts';
 import { type Test, survivalOf } from '../plan/plan.ts';
+import { listStartFaults } from '../plan/scheduled-faults.ts';
 import { strictestAssumptions } from './assumptions.ts';
 import type { FaultCoverageInput } from './fault-coverage.ts';
 import { firstLine } from './findings.ts';
@@ -34,11 +35,7 @@ export function excuseRefusedStarts(
   const excuses = recorded.map(({ kind, node, at }) => {
     const healed = faults.filter(({ active }) => active.to <= at);
     const why = (one: string, after = healed): string | null =>
-      whyMayStayDown(
-        test,
-        after.map(({ begin }) => begin.fault),
-        one,
-      );
+      whyMayStayDown(test, [...listStartFaults(test.plan), ...after.map(({ begin }) => begin.fault)], one);
     if (kind === 'liveness') return test.plan.nodes.flatMap((one) => why(one) ?? [])[0] ?? null;
     if (kind !== 'exit') return kind === 'no-restart' ? why(node) : null;
     // An exit is a refusal to start only if the node has served no call since the fault.

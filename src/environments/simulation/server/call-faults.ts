@@ -60,9 +60,9 @@ export class CallFaults {
       this.#early.set(JSON.stringify(fault), this.#arm(startId, fault));
   }
 
-  /** What the faults at the first start have done so far. */
-  get startEvidence(): readonly string[] {
-    return [...this.#early.values()].flatMap(({ evidence }) => [...evidence.values()]);
+  /** The nodes that a fault has affected during the first start. */
+  get affectedAtStart(): readonly NodeId[] {
+    return [...this.#early.values()].flatMap(({ evidence }) => [...evidence.keys()]);
   }
 
   inject(id: FaultId, fault: CallFault, done: Done<string>): void {
@@ -70,12 +70,14 @@ export class CallFaults {
     const early = this.#early.get(JSON.stringify(fault));
     const armed = early ?? this.#arm(id, fault);
     armed.id = id;
+    for (const stop of early?.cancels ?? []) stop();
     this.#armed.set(id, armed);
     const hasSite = trouble.type === 'call' && trouble.site !== undefined;
     const timeout = hasSite ? timeouts.site : timeouts.any;
+    let cancel: Cancel | undefined;
     const report = (): void => {
       armed.onFired = () => {};
-      cancel();
+      cancel?.();
       const missed = nodes.filter((node) => !armed.evidence.has(node)).join(', ');
       const when = early === undefined ? `within ${formatElapsed(timeout)}` : 'during the start';
       const silence = missed === '' ? [] : [`${missed} made no such call ${when}`];
@@ -85,9 +87,9 @@ export class CallFaults {
         armed.evidence.size > 0 ? success(text) : hasSite ? failure(text) : success(`the fault is set, but ${text}`),
       );
     };
-    const cancel = this.#parts.timeline.after(early === undefined ? timeout : nanoseconds(0), report);
+    if (early !== undefined) return report();
+    cancel = this.#parts.timeline.after(timeout, report);
     armed.onFired = () => armed.evidence.size === nodes.length && report();
-    if (early !== undefined) for (const stop of armed.cancels) stop();
   }
 
   heal(id: FaultId, { trouble }: CallFault, done: Done<string>): void {

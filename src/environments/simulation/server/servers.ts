@@ -309,7 +309,9 @@ export class Servers {
 
   /** Must be called when a fault takes the node down. */
   expectRecovery(node: NodeId): void {
-    this.#server(node).recovery ??= { exits: 0, isReached: false };
+    const server = this.#server(node);
+    server.recovery ??= { exits: 0, isReached: false };
+    server.isRestarted = true;
   }
 
   unstartedNodes(): readonly UnstartedNode[] {
