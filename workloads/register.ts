@@ -43,6 +43,13 @@ const options: readonly OptionDefinition[] = [
     range: [0, 1],
     fractions: true,
   },
+  {
+    name: 'value-bytes',
+    summary:
+      'Size to which the values of a store are padded, so that they span disk blocks. With 0, they stay numbers.',
+    fallback: 0,
+    range: [0, 1_000_000],
+  },
 ];
 
 interface Weights {

@@ -56,6 +56,8 @@ export interface SystemOptions {
   readonly byzantine?: readonly NodeId[];
   /** The value of `--claim`, from which the client of a store may choose its isolation level. */
   readonly claim?: string;
+  /** The size to which the client of a store pads its values (`--set value-bytes`). Default: no padding. */
+  readonly valueBytes?: number;
 }
 
 export interface Protocol<D extends ProtocolTypes> {

@@ -61,8 +61,9 @@ export function adaptStore<C extends StoreClient>(
   // If the definition does not list the client's functions, assume all of them until a client has connected to a
   // running node and they can be detected.
   let operations: readonly string[] = store.functions ?? functionNames;
-  const numbers = new WrittenNumbers();
+  const numbersBySize: Record<number, WrittenNumbers> = {};
   const roles = adaptRoles(store);
+  const servesClients = (node: NodeId): boolean => roles.servesClients?.(node) ?? true;
   const asConnection = (connection: unknown): StoreConnection<C> => connection as StoreConnection<C>;
   return {
     kind: 'service',
@@ -84,6 +85,8 @@ export function adaptStore<C extends StoreClient>(
     async connect(host, port, place) {
       const address = toStoreAddress(store, { host, port }, place);
       const scope = store.project && clientScope(place);
+      const { valueBytes = 0 } = place.options;
+      const numbers = (numbersBySize[valueBytes] ??= new WrittenNumbers(valueBytes));
       const opened = StoreConnection.open((given) => store.client(given), address, `${place.run}-`, numbers, scope);
       const connection = await explainMissingPackage(store.name, opened);
       operations = requireFunctions(store.name, store.functions, connection.client);
@@ -106,11 +109,7 @@ export function adaptStore<C extends StoreClient>(
     ...adaptClock(store),
     ...adaptMembership(store),
     ...adaptVersion(store),
-    client: (context) =>
-      new RoutingClient(
-        context,
-        context.nodes.filter((node) => roles.servesClients?.(node) ?? true),
-      ),
+    client: (context) => new RoutingClient(context, context.nodes.filter(servesClients)),
     claims({ values }, nodes) {
       checkNodeCount(store, nodes.length);
       return storeClaims(store, operations, values);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Json } from '../core/json.ts';
 import { codes } from '../protocol/outcomes.ts';
 import type { RequestBody, ResponseBody } from '../protocol/wire.ts';
 import type { StoreClient } from './definition.ts';
@@ -176,5 +177,44 @@ describe('a transaction', () => {
     await expect(answer(client, { type: 'txn', txn: parts })).rejects.toThrow(
       `txn must return its parts, with a list for each read; got ${formatted}`,
     );
+  });
+});
+
+describe('with value-bytes', () => {
+  /** Writes 7 through a client that stores text, and then sends `body`. */
+  async function afterWrite(read: (text: string) => Json, body: RequestBody = { type: 'read', key: 'k1' }) {
+    let stored = '';
+    const client: StoreClient = {
+      write: async (_key, value) => (stored = JSON.stringify(value)),
+      read: async () => read(stored),
+      cas: async (_key, from) => read(stored) === from,
+    };
+    const connection = await StoreConnection.open(() => client, address, 'run-', new WrittenNumbers(6000));
+    await connection.request({ type: 'write', key: 'k1', value: 7 });
+    expect(stored).toHaveLength(6002);
+    await connection.request({ type: 'read', key: 'k1' });
+    return await connection.request(body);
+  }
+  const parse = (text: string): string => JSON.parse(text) as string;
+
+  it.each<[string, (text: string) => Json, Json]>([
+    ['parses JSON', parse, 7],
+    ['returns the text', (text) => text, 7],
+    ['converts to a number', (text) => Number(parse(text)), 7],
+    ['gets a truncated value', (text) => parse(text).slice(0, 4096), '7 with damaged padding from byte 4096 of 6000'],
+    ['gets a changed digit', (text) => parse(text).replace('.00', '.01'), '7 with damaged padding from byte 3 of 6000'],
+    ['gets zeros', (text) => parse(text).replaceAll(/./g, '\0'), 'damaged value of 6000 bytes'],
+  ])('a client that %s', async (_, read, value) => {
+    expect(await afterWrite(read)).toEqual({ type: 'read_ok', value });
+  });
+
+  it('does not report NaN as a value', async () => {
+    await expect(afterWrite(Number)).rejects.toThrow('read returned NaN for a padded value');
+  });
+
+  it('reports no failed cas if the client cannot compare padded values', async () => {
+    const cas = { type: 'cas', key: 'k1', from: 7, to: 8 };
+    expect(await afterWrite(parse, cas)).toEqual({ type: 'cas_ok' });
+    expect(await afterWrite((text) => Number(parse(text)), cas)).toMatchObject({ code: codes.abort });
   });
 });

@@ -7,6 +7,7 @@ import { parseParts, parseTransactionPart, type TransactionPart } from '../proto
 import { type RequestBody, type ResponseBody, errorBody } from '../protocol/wire.ts';
 import type { ConnectionScope } from './address-translation.ts';
 import { isolated } from './isolation.ts';
+import { pad, unpad } from './padding.ts';
 import type { StoreAddress, StoreClient } from './definition.ts';
 import {
   httpFailure,
@@ -30,8 +31,8 @@ const functions: {
     type: 'read_ok',
     value: numbers.restore(await client.read?.(key as string)),
   }),
-  async write(client, { key, value }) {
-    checkHttpStatus(await client.write?.(key as string, value as Json));
+  async write(client, { key, value }, numbers) {
+    checkHttpStatus(await client.write?.(key as string, numbers.pad(value)));
     return { type: 'write_ok' };
   },
   async delete(client, { key }) {
@@ -39,7 +40,7 @@ const functions: {
     return { type: 'delete_ok' };
   },
   async cas(client, { key, from, to }, numbers) {
-    const swapped = validateBoolean('cas', await client.cas?.(key as string, from as Json, to as Json));
+    const swapped = validateBoolean('cas', await client.cas?.(key as string, numbers.pad(from), numbers.pad(to)));
     if (typeof from === 'number') {
       if (swapped) numbers.areComparable = true;
       // Do not report a mismatch until numeric comparison is known to work. The client may have compared the number
@@ -298,6 +299,16 @@ export class WrittenNumbers {
   readonly #texts = new Set<string>();
   /** Whether numeric comparison is known to work: the store returned a number, or a cas from a number succeeded. */
   areComparable: boolean = false;
+  readonly #valueBytes: number;
+
+  constructor(valueBytes = 0) {
+    this.#valueBytes = valueBytes;
+  }
+
+  /** Returns the value to store for a register's value. */
+  pad(value: Json = null): Json {
+    return this.#valueBytes > 0 && typeof value === 'number' && value > 0 ? pad(value, this.#valueBytes) : value;
+  }
 
   /** Remembers a value that is about to be written if it is a numeric string, so that `restore` leaves it a string. */
   noteWrite(value: Json | undefined): void {
@@ -306,10 +317,13 @@ export class WrittenNumbers {
 
   /** Converts a value that the client returned to the type with which it was written. */
   restore(returned: Json | bigint | undefined): Json {
-    if (typeof returned === 'number') this.areComparable = true;
+    // JSON would turn NaN into null, which looks like a lost write.
+    if (Number.isNaN(returned) && this.#valueBytes > 0) throw new TypeError('read returned NaN for a padded value');
+    if (typeof returned === 'number' && this.#valueBytes === 0) this.areComparable = true;
     if (typeof returned === 'bigint') return this.restore(String(returned));
     if (typeof returned !== 'string') return returned ?? null;
-    return isNumber(returned) && !this.#texts.has(returned) ? Number(returned) : returned;
+    const text = this.#valueBytes === 0 ? returned : unpad(returned, this.#valueBytes);
+    return isNumber(text) && !this.#texts.has(text) ? Number(text) : text;
   }
 }
 

@@ -64,7 +64,9 @@ export const linKv: ProgramWorkload = {
   ...register,
   name: 'lin-kv',
   summary: 'Reads, writes and compare-and-sets of integer keys, which must be linearizable.',
-  options: register.options.map((option) => ({ ...option, fallback: weights[option.name] ?? option.fallback })),
+  options: register.options
+    .filter(({ name }) => name !== 'value-bytes')
+    .map((option) => ({ ...option, fallback: weights[option.name] ?? option.fallback })),
   mayFailOften: true,
   api,
   recorded: { converter: () => converter },

@@ -192,7 +192,15 @@ export const systemOptionsOf = (plan: RunPlan): SystemOptions => ({
   bug: plan.bug,
   values: plan.systemOptions,
   ...(plan.claim === undefined ? {} : { claim: plan.claim }),
+  ...(valueBytesOf(plan) > 0 && { valueBytes: valueBytesOf(plan) }),
 });
+
+export const valueBytesOf = ({ workload, workloadOptions }: RunPlan): number =>
+  workload === 'register' ? Number(workloadOptions['value-bytes'] ?? 0) : 0;
+
+/** Whether the test accepts `--set value-bytes`. */
+export const supportsLargeValues = ({ system, workload }: Pick<Test, 'system' | 'workload'>): boolean =>
+  system.kind === 'service' && workload.name === 'register';
 
 /**
  * The claims that the run is checked against: the system's claims under the plan's options, or the model given by

@@ -5,7 +5,7 @@ import { affectedNodes } from '../../environments/faults.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { areClaimsDecidable } from '../judge/model-reports.ts';
 import { hasRealShortFaults } from '../schedule/real/pattern.ts';
-import { type Test, isFaulty } from './plan.ts';
+import { type Test, isFaulty, supportsLargeValues, valueBytesOf } from './plan.ts';
 import { supportedBy, unsupported } from './workload-support.ts';
 
 export function validate(test: Test): void {
@@ -38,6 +38,8 @@ export function validate(test: Test): void {
     throw new UsageError(
       `The workload ${workload.name} cannot check ${plan.claim}. Choose another --workload, or ${workload.decides.length === 0 ? 'remove --claim' : `pass one of these to --claim: ${workload.decides.map(({ model }) => model).join(', ')}`}.`,
     );
+  if (valueBytesOf(plan) > 0 && !supportsLargeValues(test))
+    throw new UnsupportedError('Only the values of a store can be padded. Remove value-bytes from --set.');
   validateFaultBursts(test);
   validateSchedule(test);
   validateOperations(test);
