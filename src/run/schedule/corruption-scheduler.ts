@@ -48,6 +48,7 @@ export class CorruptionScheduler extends FaultScheduler<Stage> {
   readonly #known = new Map<NodeId, Inspection>();
   #pending: Pending | null = null;
   #nextAt: Instant;
+  #hasTried = false;
 
   constructor(plan: CorruptionPlan, context: SchedulerContext, random: Random) {
     super(context, random);
@@ -55,6 +56,14 @@ export class CorruptionScheduler extends FaultScheduler<Stage> {
     this.#nextAt = this.#after(plan.start, times.first);
     // Inspect at once, to learn the groups before other faults silence their nodes.
     this.stage = { kind: 'pausing', until: plan.start };
+  }
+
+  /**
+   * The first corruption goes before the other faults. With a node down, any other fault is likely to prevent the write
+   * that it waits for, and a short run has no time for a second attempt.
+   */
+  override get holdsBackOthers(): boolean {
+    return this.context.corrupted.size === 0 && (!this.#hasTried || this.#pending !== null);
   }
 
   protected override onEnded(now: Instant): void {
@@ -87,6 +96,7 @@ export class CorruptionScheduler extends FaultScheduler<Stage> {
   #kill(now: Instant, view: NemesisView, effects: ScheduleEffects): void {
     const { nemesis, variants, exceedsAssumptions } = this.#plan.selection;
     const variant = this.random.pick(variants);
+    this.#hasTried = true;
     // The variant skips unresponsive nodes, so list the nodes that must stay intact among them.
     const unresponsive = view.nodes.filter((node) => !view.inspections.has(node) || !this.#keepsMinority(node));
     const planned = variant.plan({ ...view, unresponsive });

@@ -87,7 +87,8 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
 
   protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
     if (stage.kind === 'inspecting') this.#plan(now, effects);
-    else if (this.context.isQuiet?.(now) === true) this.#pause(now, this.#jittered(this.#retryPause));
+    else if (this.context.isQuiet?.(now) === true || this.context.isHeldBack?.() === true)
+      this.#pause(now, this.#jittered(this.#retryPause));
     else this.#inspect(now, effects);
   }
 

@@ -143,6 +143,7 @@ export class Schedule {
       active: new Map(),
       corrupted: new Set(),
       isQuiet: (now) => this.#quiet?.isQuiet(now) === true || pacing?.isQuiet(now) === true,
+      isHeldBack: () => this.#schedulers?.some(({ holdsBackOthers }) => holdsBackOthers) === true,
       nextRound: () => ++rounds,
       nextFault: () => ++faults,
     };

@@ -45,6 +45,8 @@ export interface SchedulerContext {
   readonly corrupted: Set<NodeId>;
   /** Whether new periodic faults must wait. Default: never. */
   isQuiet?(now: Instant): boolean;
+  /** Whether new periodic faults must wait for another scheduler. Default: never. */
+  isHeldBack?(): boolean;
   nextRound(): number;
   nextFault(): FaultId;
 }

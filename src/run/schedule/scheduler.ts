@@ -39,6 +39,11 @@ export abstract class FaultScheduler<
     return earlier(this.tracker.until, this.stage?.until ?? null);
   }
 
+  /** Whether new periodic faults must wait for this scheduler. */
+  get holdsBackOthers(): boolean {
+    return false;
+  }
+
   /** Stops injecting faults and ends the active ones. */
   stop(now: Instant, effects: ScheduleEffects): void {
     this.isStopped = true;
