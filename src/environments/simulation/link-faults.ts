@@ -7,7 +7,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { type Duration, microseconds, nanoseconds } from '../../core/time.ts';
 import type { Done, Fault, FaultId, Link } from '../faults.ts';
 import { confirmHealed, confirmCut, openLinks } from '../link-evidence.ts';
-import { maxArrivalTime, LinkProbes, type ProbePlan } from './link-probes.ts';
+import { faultFreeArrivalTime, LinkProbes, type ProbePlan } from './link-probes.ts';
 import { endedEarly, type FaultHandler, type SimulatedParts } from './parts.ts';
 
 type Partition = Extract<Fault, { kind: 'partition' }>;
@@ -74,7 +74,7 @@ export class LinkFaults implements FaultHandler<Partition> {
     const isClosed = (from: NodeId, to: NodeId): boolean => quickChecks || !this.#shouldDeliver([from, to]);
     const mayDeliver = openLinks([...nodes.keys()], isClosed);
     const before = cut.map(([from, to]) => network.dropped(from, to));
-    this.#probe([...cut, ...mayDeliver], quickChecks ? quickWait : maxArrivalTime(this.#parts), (arrived) => {
+    this.#probe([...cut, ...mayDeliver], quickChecks ? quickWait : faultFreeArrivalTime(this.#parts), (arrived) => {
       const dropped = cut.filter(([from, to], index) => network.dropped(from, to) > (before[index] ?? 0)).length;
       const through = cut.filter((link) => arrived.has(link)).length;
       const open = mayDeliver.filter((link) => this.#shouldDeliver(link));
@@ -85,7 +85,7 @@ export class LinkFaults implements FaultHandler<Partition> {
 
   #confirmOpen(links: readonly Link[], done: Done<string>): void {
     const probed = links.filter((link) => this.#shouldDeliver(link));
-    this.#probe(probed, maxArrivalTime(this.#parts), (arrived) => {
+    this.#probe(probed, faultFreeArrivalTime(this.#parts), (arrived) => {
       const open = probed.filter((link) => this.#shouldDeliver(link));
       const delivered = open.filter((link) => arrived.has(link)).length;
       const silent = open.length - delivered;

@@ -1,5 +1,5 @@
 /** Sends probes over links as if they were frames, and counts the outcomes. */
-import { type Duration, milliseconds } from '../../core/time.ts';
+import { type Duration, milliseconds, seconds } from '../../core/time.ts';
 import type { Link } from '../faults.ts';
 import type { SimulatedParts } from './parts.ts';
 
@@ -91,3 +91,13 @@ export class LinkProbes {
 /** Returns how long it can take for all probes in flight to arrive. */
 export const maxArrivalTime = ({ network }: SimulatedParts): Duration =>
   (network.longestDelay + milliseconds(10)) as Duration;
+
+/** Below the 25 s that a schedule allows for healing a fault. */
+const maxWaitForOtherLinks = seconds(20);
+
+/**
+ * Returns how long to wait for probes on links without a packet fault. Delays on other links do not affect them, but
+ * count up to a limit, because the times of recorded runs depend on that.
+ */
+export const faultFreeArrivalTime = (parts: SimulatedParts): Duration =>
+  Math.min(maxArrivalTime(parts), parts.network.profile.slowest + maxWaitForOtherLinks) as Duration;

@@ -9,7 +9,14 @@ import { type Duration, microseconds, milliseconds, nanoseconds, seconds } from 
 import { type LinkFault, noLinkFault } from './runtime/link-fault.ts';
 import type { SimulatedProfile } from './runtime/network.ts';
 import type { Result, Done, Fault, FaultId, Link, PacketInterference, MessageFilter } from '../faults.ts';
-import { maxArrivalTime, sendDuration, LinkProbes, type ProbeCounts, type ProbePlan } from './link-probes.ts';
+import {
+  faultFreeArrivalTime,
+  maxArrivalTime,
+  sendDuration,
+  LinkProbes,
+  type ProbeCounts,
+  type ProbePlan,
+} from './link-probes.ts';
 import type { FaultHandler, SimulatedParts } from './parts.ts';
 
 type PacketFault = Extract<Fault, { kind: 'packets' }>;
@@ -71,7 +78,7 @@ export class PacketFaults implements FaultHandler<PacketFault> {
     if (free.length === 0) return done({ ok: true, value: 'its links are still affected by another fault' });
     const detector = createDetector(effect, network.profile, free.length);
     const after = new LinkProbes(this.#parts, free, detector.plan);
-    timeline.after((sendDuration(detector.plan) + maxArrivalTime(this.#parts)) as Duration, () => {
+    timeline.after((sendDuration(detector.plan) + faultFreeArrivalTime(this.#parts)) as Duration, () => {
       const isDisturbed = free.some((link) => network.hasFault(...link));
       const counts = after.counts();
       if (isDisturbed || 2 * counts.sent <= detector.plan.perLink * free.length)
