@@ -22,7 +22,7 @@ const withKills = { ...onlyPartitions, kill: 1 };
 const compaction: DeepTurn = { profile: 'compaction', changes: 12, nemeses: allFaults, keys: [3, 8], isHeavy: true };
 
 /** Null stands for fault bursts or long faults. */
-export const programTurns: readonly (DeepTurn | null)[] = [
+const programTurns: readonly (DeepTurn | null)[] = [
   { profile: 'divergent-logs', changes: 25, nemeses: allFaults },
   { profile: 'stale-reads', changes: 15, nemeses: noRestarts, lateness: 'hold', hasLateInit: true },
   { profile: 'reelection', changes: 20, nemeses: onlyPartitions },
@@ -41,6 +41,16 @@ export const programTurns: readonly (DeepTurn | null)[] = [
   { ...compaction, nemeses: withKills, lateness: 'stale' },
   { profile: 'empty-logs', changes: 4, nemeses: withKills, lateness: 'hold' },
 ];
+
+/**
+ * Returns the turn of a node program's seed. In every other rotation, all turns with stale messages get five nodes,
+ * because with three, a single vote or acknowledgment from a peer already completes a majority.
+ */
+export function programTurn(seed: number): DeepTurn | null {
+  const turn = programTurns[seed % programTurns.length] ?? null;
+  const isOddRotation = Math.floor(seed / programTurns.length) % 2 === 1;
+  return isOddRotation && turn?.lateness === 'stale' ? { ...turn, nodeCount: 5 } : turn;
+}
 
 /** Stores keep their usual runs, except for one heavy run in this many seeds. */
 export const storeTurn: { readonly every: number; readonly turn: DeepTurn } = {

@@ -12,7 +12,7 @@ import { maxDelay } from '../../run/plan/network.ts';
 import { longestTimeout } from '../../run/plan/options.ts';
 import { type Test, claimsOf } from '../../run/plan/plan.ts';
 import { groupSelections } from '../../run/plan/selection-groups.ts';
-import { type DeepTurn, programTurns, storeTurn } from './deep-turns.ts';
+import { type DeepTurn, programTurn, storeTurn } from './deep-turns.ts';
 import { drawBurstNemeses } from './draw-fault-bursts.ts';
 import { drawWorkload, logUniform, rounded, userSettings } from './draw-options.ts';
 import { drawChurnKeys, drawChurnNemeses } from './draw-quorum-churn.ts';
@@ -75,6 +75,12 @@ const store: Style = {
 /** The highest rate that is drawn for a store, in calls per second. */
 const maxStoreRate = 50;
 
+/**
+ * The longest that a program's clients wait for several failovers, in seconds. The heal phase has 60 s, first to heal the
+ * faults and then to complete the pending calls.
+ */
+const maxWait = 35;
+
 /** The guarantees that a node can keep without waiting for other nodes. */
 const quorumlessGuarantees: ReadonlySet<string> = new Set(['eventual', 'uniqueness', 'echo-integrity']);
 
@@ -129,7 +135,7 @@ export function drawProgramRun(
   // Some wrong results come only after a failover, so the clients of a program wait for several.
   const isPatient = Boolean(turn) && style !== store;
   const { attemptTimeout } = defaultsForSystem(widest.system, widest.plan);
-  const wait = Math.max(attemptTimeout, rounded((isPatient ? 8 : 1) * pace));
+  const wait = Math.max(attemptTimeout, rounded(isPatient ? Math.max(pace, Math.min(8 * pace, maxWait)) : pace));
   const operationTimeout = base.operationTimeout ?? Math.max(base.attemptTimeout ?? 0, wait);
   const drawKeys = style === store && faults.quorumChurn === undefined ? drawStoreKeys : drawChurnKeys;
   const keys = new Map(drawKeys(widest, random.fork('keys')));
@@ -160,7 +166,7 @@ function styleOf(test: Test): Style {
 }
 
 function turnOf(style: Style, seed: number): Drawing['turn'] {
-  if (style === consistent) return programTurns[seed % programTurns.length];
+  if (style === consistent) return programTurn(seed);
   return style === store && seed % storeTurn.every === 0 ? storeTurn.turn : undefined;
 }
 

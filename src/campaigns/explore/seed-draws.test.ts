@@ -8,6 +8,7 @@ import { describeOmittedFaults } from './omitted-faults.ts';
 import { planTest } from '../run-test.ts';
 import { createSwarm } from './seed-draws.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
+import { healLimit } from '../../run/drive/phases.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { defineStore } from '../../store-api/define-store.ts';
@@ -63,6 +64,18 @@ describe('the swarm of a node program', () => {
     expect(plans.flatMap(({ churnProfile, network }) => [churnProfile, ...Object.keys(network)])).toEqual(
       expect.arrayContaining(['compaction', 'reelection', 'forwarding', 'heldShare', 'staleShare', 'maxInitDelay']),
     );
+  });
+
+  it('combines stale messages with five nodes in 5 of 34 seeds', () => {
+    const plans = drawTests()
+      .slice(0, 34)
+      .map(({ plan }) => plan);
+    expect(plans.filter(({ nodes, network }) => nodes.length === 5 && 'staleShare' in network)).toHaveLength(5);
+  });
+
+  it('lets the calls of a slow program time out well within the heal phase', () => {
+    const timeouts = drawTests({ set: { timeout: 10_000 } }).map(({ plan }) => plan.operationTimeout);
+    expect(Math.max(...timeouts) + seconds(25)).toBeLessThanOrEqual(healLimit);
   });
 
   it("times short faults by the program's timeout, and never changes it", () => {
