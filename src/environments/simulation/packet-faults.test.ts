@@ -10,7 +10,10 @@ const [n1, n2] = nodeNames(2) as [NodeId, NodeId];
 const { deploy, run } = clusterFixture(() => {
   const environment = simulation({ yieldEvery: 1 });
   const networkProfile = { delay: [milliseconds(1), milliseconds(200)], slowShare: 0 } as const;
-  return { ...environment, deploy: (given, signal) => environment.deploy({ ...given, networkProfile }, signal) };
+  return {
+    ...environment,
+    deploy: (given, signal) => environment.deploy({ ...given, networkProfile, quickChecks: true }, signal),
+  };
 });
 
 test.each([100, 250])('reordering within %d ms is confirmed if normal delays vary by 199 ms', async (within) => {
@@ -32,7 +35,7 @@ const slowLink = (link: readonly [NodeId, NodeId]): Fault => ({
 test.each<Fault>([{ kind: 'partition', cut: [[n1, n2]] }, slowLink([n1, n2])])(
   'the healing of a fault of the kind $kind is confirmed in time, although another link has a long delay',
   async (fault) => {
-    const cluster = await deploy({ quickChecks: true });
+    const cluster = await deploy();
     await run(cluster, async (driver) => {
       await driver.inject(slowLink([n2, n1]));
       const { id } = await driver.inject(fault);
