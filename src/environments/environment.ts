@@ -113,7 +113,8 @@ export interface Deployment {
    */
   readonly hasPartitions?: boolean;
   /**
-   * Whether the run injects power failures, full disks or slow disks. Applies only to stores run as local processes.
+   * Whether the run injects power losses or disk faults. If not, stores on local processes and node programs get no
+   * disks of their own.
    */
   readonly hasDiskFaults?: boolean;
   /** Whether the run injects clock faults. Applies only to stores run as local processes. */

@@ -54,7 +54,8 @@ import {
 import { StoreTiming } from '../protocol/store-timing.ts';
 import { givenTiming } from './plan/timing.ts';
 import { asMeasured } from './judge/timing-report.ts';
-import { listStartFaults } from './plan/scheduled-faults.ts';
+import { crashOf } from '../environments/faults.ts';
+import { listFaults, listStartFaults } from './plan/scheduled-faults.ts';
 
 export interface RunSettings {
   readonly test: Test;
@@ -335,9 +336,11 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
       nemesis.needs.some((kind) => kind === 'partition' || kind === 'packets'),
     ),
     hasClockFaults: planned.selections.some(({ nemesis }) => nemesis.needs.includes('clock')),
-    hasDiskFaults: planned.selections.some(
-      ({ nemesis, variants }) => nemesis.needs.includes('disk') || variants.some(({ needs }) => needs === 'kill:power'),
-    ),
+    hasDiskFaults:
+      planned.selections.some(
+        ({ nemesis, variants }) =>
+          nemesis.needs.includes('disk') || variants.some(({ needs }) => needs === 'kill:power'),
+      ) || listFaults(plan).some((fault) => fault.kind === 'disk' || crashOf(fault) === 'power'),
     startFaults: listStartFaults(plan),
     clockOffsets: boundedClocks(planned)?.offsets,
     watchesSuspicions: assumesNoFalseSuspicion(planned),

@@ -52,7 +52,7 @@ import { InputWaiter } from './input-waiter.ts';
 import { MessageLog } from './message-log.ts';
 import { NodeLogs } from './node-logs.ts';
 import { type StepWatcher, withWatchers } from './node-step.ts';
-import { type ProgramLauncher, Programs } from './program/programs.ts';
+import { type ProgramLauncher, Programs, type ProgramsOptions } from './program/programs.ts';
 import { RoleLog } from './role-log.ts';
 import { RunawayDetector } from './runaway.ts';
 import { type StoreImages, provideImages } from './server/container/store-images.ts';
@@ -139,7 +139,7 @@ export class SimulatedCluster implements Cluster {
     this.sequencer = options.kind === 'virtual' ? timeline : undefined;
     this.#runaways = createRunawayDetector(deployment, options, timeline);
     const random = seeded(deployment.seed);
-    const { system, nodes, directory, choices, homeOf, onMessage, onProgramLine } = deployment;
+    const { system, nodes, directory, choices, homeOf, onMessage } = deployment;
     choices?.useClock(() => timeline.now());
     this.#roles = new RoleLog(timeline, choices);
     this.#logs = directory === null ? null : new NodeLogs(directory, () => timeline.now());
@@ -155,19 +155,7 @@ export class SimulatedCluster implements Cluster {
       homeOf !== undefined && network.isCut(homeOf(client), id) ? undefined : this.#nodes.get(id);
     const clients = new SimulatedClients(timeline, random.fork('clients'), reach, profile, hooks, this.#encode);
     [this.#network, this.#clients] = [network, clients];
-    if (system.kind === 'program')
-      this.#programs = new Programs({
-        directory,
-        system,
-        launcher: options.launcher,
-        now: () => timeline.now(),
-        maxInitDelay: profile.maxInitDelay,
-        random: chosenStream(choices, 'services', random.fork('services')),
-        wake: (node) => this.#loop instanceof RealTime && this.#loop.post(() => this.#nodes.get(node)?.fire(wakeTimer)),
-        send: (from, to, frame) => this.#send(from, to, frame),
-        onRefusal: (node, call) => this.#refused(node, call),
-        onLine: onProgramLine && ((line) => onProgramLine({ ...line, at: timeline.now() })),
-      });
+    this.#programs = this.#createPrograms(deployment, options, { random, profile });
     const [inputWaiter, triggers] = [new InputWaiter(), new TriggerDetector(random.fork('cues'))];
     this.#triggers = triggers;
     const watchers = [this.#inputs, inputWaiter, triggers, ...networkWatchers, ...(choices ? [this.#roles] : [])];
@@ -186,6 +174,7 @@ export class SimulatedCluster implements Cluster {
         clients,
         nodes: this.#nodes,
         servers,
+        disks: servers ?? (deployment.hasDiskFaults === true ? this.#programs : undefined),
         startFaults: deployment.startFaults,
         inputWaiter,
         triggers,
@@ -321,6 +310,35 @@ export class SimulatedCluster implements Cluster {
       await new Promise((resume) => setImmediate(resume));
       if (loop.abandon?.aborted === true) throw new Interruption('The run was interrupted.');
     }
+  }
+
+  #createPrograms(
+    deployment: Deployment,
+    { launcher }: LoopOptions,
+    { random, profile }: Pick<NetworkParts, 'random' | 'profile'>,
+  ): Programs | undefined {
+    const { system, directory, choices, onProgramLine, onDiskCall, hasDiskFaults } = deployment;
+    if (system.kind !== 'program') return undefined;
+    const [timeline, loop] = [this.#timeline, this.#loop];
+    const fire = (node: NodeId): void => this.#nodes.get(node)?.fire(wakeTimer);
+    const diskOptions: ProgramsOptions['diskOptions'] = (node) => ({
+      timeline,
+      random: chosenStream(choices, `${node} files`, random.fork(`files ${node}`)),
+      onCall: onDiskCall && ((call) => onDiskCall(node, timeline.now(), call)),
+    });
+    return new Programs({
+      directory,
+      system,
+      launcher,
+      now: () => timeline.now(),
+      maxInitDelay: profile.maxInitDelay,
+      random: chosenStream(choices, 'services', random.fork('services')),
+      wake: (node) => (loop instanceof RealTime ? loop.post(() => fire(node)) : fire(node)),
+      send: (from, to, frame) => this.#send(from, to, frame),
+      onRefusal: (node, call) => this.#refused(node, call),
+      onLine: onProgramLine && ((line) => onProgramLine({ ...line, at: timeline.now() })),
+      diskOptions: hasDiskFaults === true || onDiskCall !== undefined ? diskOptions : undefined,
+    });
   }
 
   #watch(task: () => void): void {

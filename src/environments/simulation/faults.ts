@@ -57,7 +57,7 @@ export class SimulatedFaults implements Faults {
   readonly #parts: SimulatedParts;
   readonly #active: ActiveFaults;
   readonly #nodes: NodeFaults;
-  /** Undefined unless the nodes are servers. */
+  /** Undefined unless the nodes keep real files. */
   readonly #serverDisks: ServerDiskFaults | undefined;
   readonly #calls: CallFaults | undefined;
   readonly #serverMembers: ServiceMembership | undefined;
@@ -67,9 +67,9 @@ export class SimulatedFaults implements Faults {
     this.#parts = parts;
     this.#active = new ActiveFaults(parts.nodes);
     this.#nodes = new NodeFaults(parts);
-    this.#serverDisks = parts.servers && new ServerDiskFaults(parts, parts.servers, this.#nodes);
+    this.#serverDisks = parts.disks && new ServerDiskFaults(parts, parts.disks, this.#nodes);
     const blame = (id: FaultId, node: NodeId): void => this.#serverDisks?.blame(id, node);
-    this.#calls = parts.servers && new CallFaults(parts, parts.servers, this.#nodes, blame);
+    this.#calls = parts.disks && new CallFaults(parts, parts.disks, this.#nodes, blame);
     this.#serverMembers = parts.servers && createServerMembership(parts, parts.servers, this.#nodes);
     const admin = parts.servers && new AdminCalls(parts.servers.world);
     const members =

@@ -64,11 +64,11 @@ export class NodeFaults implements FaultHandler<NodeFault> {
       return done(combineResults(results));
     }
     if (fault.kind === 'kill') {
-      const { servers } = this.#parts;
-      if (fault.power === true) for (const node of nodes) servers?.powerOff(node);
+      const { disks } = this.#parts;
+      if (fault.power === true) for (const node of nodes) disks?.powerOff?.(node);
       for (const node of nodes) this.kill(id, node);
-      if (fault.power !== true || servers === undefined) return this.#confirmSilent(nodes, 'killed', done);
-      const lost = describePowerLosses(nodes.map((node) => servers.disk(node).losePower('random')));
+      if (fault.power !== true || disks === undefined) return this.#confirmSilent(nodes, 'killed', done);
+      const lost = describePowerLosses(nodes.map((node) => disks.disk(node).losePower('random')));
       return this.#confirmSilent(nodes, 'lost power', (silent) => done(combineResults([silent, success(lost)])));
     }
     for (const node of nodes) {

@@ -6,8 +6,16 @@ import type { SimulatedNode } from './runtime/node.ts';
 import type { Timeline } from './runtime/timeline.ts';
 import { combineResults, type Result, type Done, type Fault, type FaultId } from '../faults.ts';
 import type { InputWaiter } from './input-waiter.ts';
+import type { ServerDisk } from './server/server-disk.ts';
 import type { Servers } from './server/servers.ts';
 import type { TriggerDetector } from './triggers.ts';
+
+/** The disks of servers or node programs. */
+export interface NodeDisks {
+  disk(node: NodeId): ServerDisk;
+  /** Must be called before the kill of a power loss. */
+  powerOff?(node: NodeId): void;
+}
 
 export interface SimulatedParts {
   readonly timeline: Timeline;
@@ -16,6 +24,8 @@ export interface SimulatedParts {
   readonly nodes: ReadonlyMap<NodeId, SimulatedNode>;
   /** Set if the nodes are the servers of a store. */
   readonly servers?: Servers | undefined;
+  /** Set if the nodes keep real files. */
+  readonly disks?: NodeDisks | undefined;
   readonly startFaults?: readonly Fault[] | undefined;
   readonly inputWaiter: InputWaiter;
   readonly triggers: TriggerDetector;

@@ -8,6 +8,7 @@ import { type Capabilities, supported } from '../capabilities.ts';
 import type { Environment } from '../environment.ts';
 import { SimulatedCluster } from './cluster.ts';
 import { simulatedFaultKinds } from './faults.ts';
+import type { ProgramLauncher } from './program/programs.ts';
 import { defaultStepLimitMs } from './runaway.ts';
 import { defaultStormLimit } from './storm.ts';
 
@@ -53,7 +54,7 @@ export const simulation = ({
   limitations: new Map([['packets:rate', 'The simulation cannot limit bandwidth. Use --env docker for packets:rate.']]),
   deploy: async (deployment, signal) => {
     if (capabilitiesOf(deployment.system).isSupervised) requireSupervisor();
-    const launcher = { start: startSupervised };
+    const launcher: ProgramLauncher = { start: (launch, seeds, _wake, disk) => startSupervised(launch, seeds, disk) };
     return await SimulatedCluster.deploy(
       deployment,
       { kind: 'virtual', launcher, yieldEvery, stormLimit, stepLimitMs, observe, isHashed, abandon, cutOff },

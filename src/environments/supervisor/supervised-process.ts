@@ -71,8 +71,8 @@ export function describeSupervisor(): string {
 }
 
 /** Prepares a node program to run on virtual time. It starts in the first step. */
-export const startSupervised = (launch: ProgramLaunch, seeds: Seeds): ProgramProcess =>
-  new SupervisedProcess(ownLauncher(), launch, { ...seeds, ...defaultLimits });
+export const startSupervised = (launch: ProgramLaunch, seeds: Seeds, disk?: ProcessDisk): ProgramProcess =>
+  new SupervisedProcess(ownLauncher(), launch, { ...seeds, ...defaultLimits }, disk?.model.attach(), disk);
 
 /** Prepares a server or its clients to run on virtual time. The `settings` are sent before the program starts. */
 export const supervise = (launch: ProgramLaunch, seeds: Seeds, settings: readonly RequestEvent[]): Supervisor =>
@@ -171,21 +171,44 @@ export class Supervisor {
 }
 
 /** A supervised program that uses only its standard streams. */
+/** The simulated disk of a node program. */
+export interface ProcessDisk {
+  readonly model: {
+    readonly answerer: Answerer | undefined;
+    attach(): readonly RequestEvent[];
+    handle(event: ResponseEvent): void;
+    detach(supervisor: Supervisor): void;
+  };
+  /** The model's events for the next step. */
+  readonly inbox: RequestEvent[];
+}
+
 export class SupervisedProcess implements ProgramProcess {
   readonly #stdout = new StringDecoder();
   readonly #stderr = new StringDecoder();
   readonly #supervisor: Supervisor;
+  readonly #disk: ProcessDisk | undefined;
 
-  constructor(from: Launcher, launch: ProgramLaunch, numbers: Seeds & Limits, settings?: readonly RequestEvent[]) {
+  constructor(
+    from: Launcher,
+    launch: ProgramLaunch,
+    numbers: Seeds & Limits,
+    settings?: readonly RequestEvent[],
+    disk?: ProcessDisk,
+  ) {
+    this.#disk = disk;
     this.#supervisor = new Supervisor(from, launch, numbers, settings);
   }
 
   step(now: Now, input: string): ProgramOutput {
+    const { model, inbox = [] } = this.#disk ?? {};
     const sent = input === '' ? [] : [{ kind: eventKinds.data, number: standardStreams.stdin, data: input }];
-    const { events, next, end } = this.#supervisor.step(now, sent);
+    const { events, next, end } = this.#supervisor.step(now, [...inbox.splice(0), ...sent], model?.answerer);
     let stdout = '';
     let stderr = '';
-    for (const { kind, number, bytes } of events) {
+    for (const one of events) {
+      const { kind, number, bytes } = one;
+      if (kind === eventKinds.disk) model?.handle(one);
       if (kind !== eventKinds.data) continue;
       if (number === standardStreams.stdout) stdout += this.#stdout.write(bytes);
       else stderr += this.#stderr.write(bytes);
@@ -194,6 +217,7 @@ export class SupervisedProcess implements ProgramProcess {
   }
 
   stop(): void {
+    this.#disk?.model.detach(this.#supervisor);
     this.#supervisor.stop();
   }
 }

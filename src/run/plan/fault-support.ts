@@ -23,7 +23,7 @@ const faultsByKind: ByKind<KindFaults> = {
   // Adding `admin` to `all` would change the plans of released searches.
   protocol: { support: protocolSupport, optIn: () => ['admin'] },
   // Maelstrom injects none of these faults by default, so a node program need not tolerate them.
-  program: { support: programSupport, optIn: () => ['kill', 'clock', 'packets:duplicate'] },
+  program: { support: programSupport, optIn: () => ['kill', 'clock', 'disk', 'packets:duplicate'] },
   service: {
     support: storeSupport,
     // Duplicates affect only a store that uses UDP.
@@ -74,17 +74,18 @@ function protocolSupport(system: System, { name, faults, limitations }: Environm
 }
 
 function programSupport(_: System, { name }: EnvironmentFaults): Support {
-  const noDisk = 'Node programs use the real file system, whose faults harness cannot inject. Choose another nemesis.';
+  const noDisk = 'The disks of a node program can fail only in simulation. Add --env sim.';
   const limitations = new Map<Fault, string>([
-    ['disk', noDisk],
-    ['kill:power', noDisk],
     ['corrupt', noCorruption],
     ['membership', "Maelstrom's protocol has no membership changes. Choose another nemesis."],
     ['packets:rate', 'The network of node programs cannot limit bandwidth. Choose another variant of packets.'],
   ]);
   if (name !== 'sim')
-    limitations.set('clock', 'The clocks of a node program can be changed only in simulation. Add --env sim.');
-  return { faults: ['partition', 'kill', 'pause', 'clock', 'packets'], limitations };
+    limitations
+      .set('clock', 'The clocks of a node program can be changed only in simulation. Add --env sim.')
+      .set('disk', noDisk)
+      .set('kill:power', noDisk);
+  return { faults: ['partition', 'kill', 'pause', 'clock', 'packets', 'disk'], limitations };
 }
 
 function storeSupport(system: ServiceSystem, environment: EnvironmentFaults): Support {

@@ -38,8 +38,12 @@ export const timeLimitFor = ({ faults }: PlannedSchedule): number =>
     return Math.max(limit, start + 1, end);
   }, 0);
 
+/** The faults of the plan's script or schedule. */
+export const listFaults = ({ schedule, script }: RunPlan): readonly Fault[] =>
+  (script === undefined ? (schedule?.faults ?? []) : faultsIn(script)).map(({ fault }) => fault);
+
 /** The faults that take effect during the first start of the nodes. */
-export const listStartFaults = ({ schedule, script }: RunPlan): readonly Fault[] =>
-  (script === undefined ? (schedule?.faults ?? []) : faultsIn(script))
-    .map(({ fault }) => fault)
-    .filter((fault) => fault.kind === 'disk' && fault.trouble.type === 'call' && fault.trouble.atStart === true);
+export const listStartFaults = (plan: RunPlan): readonly Fault[] =>
+  listFaults(plan).filter(
+    (fault) => fault.kind === 'disk' && fault.trouble.type === 'call' && fault.trouble.atStart === true,
+  );

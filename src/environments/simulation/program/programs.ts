@@ -1,8 +1,9 @@
 /** Runs the nodes of a simulated cluster as node programs, and provides the services that they may use. */
+import { invariant } from '../../../core/errors.ts';
 import type { NodeWarning } from '../../../core/node-warnings.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Random } from '../../../core/random.ts';
-import type { Duration } from '../../../core/time.ts';
+import { type Duration, nanoseconds } from '../../../core/time.ts';
 import { formatLine, fromNetwork, isClient } from '../../../protocol/maelstrom/envelope.ts';
 import { OpenRequests } from '../../../protocol/maelstrom/open-requests.ts';
 import { RaftRules } from '../../../protocol/maelstrom/raft-rules.ts';
@@ -16,17 +17,22 @@ import { restoresSavedState } from './saved-state.ts';
 import type { ProgramLaunch, ProgramProcess } from '../../program-process.ts';
 import type { NodeState } from '../runtime/node.ts';
 import type { ProgramLine } from '../../environment.ts';
+import type { ProcessDisk } from '../../supervisor/supervised-process.ts';
+import type { NodeDisks } from '../parts.ts';
+import { ServerDisk, type ServerDiskOptions } from '../server/server-disk.ts';
 import { ScratchFolder } from '../server/scratch-folder.ts';
 
 /** Starts the processes of programs, either supervised or on real time. */
 export interface ProgramLauncher {
   /**
-   * Starts a program. `wake` is called to make the node read the program's output. `seeds` apply only on virtual time.
+   * Starts a program. `wake` is called to make the node read the program's output. `seeds` and `disk` apply only
+   * on virtual time.
    */
   start(
     launch: ProgramLaunch,
     seeds: { readonly random: number; readonly pid: number },
     wake: () => void,
+    disk?: ProcessDisk,
   ): ProgramProcess;
   /** Resolves when all stopped processes have exited. */
   close?(): Promise<void>;
@@ -46,9 +52,11 @@ export interface ProgramsOptions {
   readonly send: (from: NodeId, to: NodeId, frame: string) => void;
   readonly onRefusal: (node: NodeId, call: string) => void;
   readonly onLine: ((line: Omit<ProgramLine, 'at'>) => void) | undefined;
+  /** Set if the nodes have simulated disks. Otherwise their disk calls take no time, and cannot fail. */
+  readonly diskOptions: ((node: NodeId) => Pick<ServerDiskOptions, 'timeline' | 'random' | 'onCall'>) | undefined;
 }
 
-export class Programs {
+export class Programs implements NodeDisks {
   readonly protocol: Protocol<ProtocolTypes>;
   readonly counters: MessageCounters = { serverMessages: 0, clientMessages: 0 };
   readonly #options: ProgramsOptions;
@@ -61,6 +69,7 @@ export class Programs {
   readonly #machines = new Map<NodeId, ProgramNode>();
   readonly #processes = new Map<NodeId, ProgramProcess>();
   readonly #logs = new Map<NodeId, ProgramLog>();
+  readonly #disks = new Map<NodeId, ProcessDisk & { readonly model: ServerDisk }>();
   readonly #ready = new Set<NodeId>();
 
   constructor(options: ProgramsOptions) {
@@ -77,7 +86,14 @@ export class Programs {
         const seeds = { random: context.random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
         const onRefusal = (call: string): void => options.onRefusal(self, call);
         const args = [...system.command.args, ...(system.optionArgs?.(context.options) ?? [])];
-        const process = launcher.start({ ...system.command, args, directory, onRefusal }, seeds, () => wake(self));
+        const disk = options.diskOptions && this.#findDisk(self);
+        disk?.inbox.splice(0);
+        const process = launcher.start(
+          { ...system.command, args, directory, onRefusal },
+          seeds,
+          () => wake(self),
+          disk,
+        );
         this.#processes.set(self, process);
         const stderr = new ProgramLog(this.#logs.get(self), options.now);
         this.#logs.set(self, stderr);
@@ -128,6 +144,31 @@ export class Programs {
 
   nodeWarnings(): readonly NodeWarning[] {
     return [...this.#rules.warnings, ...[...this.#logs].flatMap(([node, log]) => log.findDeadThread(node) ?? [])];
+  }
+
+  disk(node: NodeId): ServerDisk {
+    return this.#findDisk(node).model;
+  }
+
+  #findDisk(node: NodeId): ProcessDisk & { readonly model: ServerDisk } {
+    const known = this.#disks.get(node);
+    if (known !== undefined) return known;
+    const options = this.#options.diskOptions?.(node);
+    invariant(options !== undefined, () => `${node} has no simulated disk`);
+    const inbox: ProcessDisk['inbox'] = [];
+    const send: ServerDiskOptions['send'] = (event) => {
+      inbox.push(event);
+      options.timeline.after(nanoseconds(0), () => this.#options.wake(node));
+    };
+    const model = new ServerDisk({
+      ...options,
+      node,
+      folder: this.scratch.subfolder(node),
+      send,
+      onActivity: () => {},
+    });
+    this.#disks.set(node, { model, inbox });
+    return { model, inbox };
   }
 
   /** Pauses, resumes or stops the node's processes to match its state. */

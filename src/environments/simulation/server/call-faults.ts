@@ -8,10 +8,9 @@ import { type Cancel, nanoseconds, seconds } from '../../../core/time.ts';
 import { type CallEffect, isCrashEffect } from '../../../core/disk-calls.ts';
 import { type DiskProblem, type Done, type Fault, type FaultId, failure, success } from '../../faults.ts';
 import type { NodeFaults } from '../node-faults.ts';
-import { type SimulatedParts, getNode } from '../parts.ts';
+import { type NodeDisks, type SimulatedParts, getNode } from '../parts.ts';
 import { interveneAtCall, limitSpace } from './call-interventions.ts';
 import { describePowerLosses } from './power-loss.ts';
-import type { Servers } from './servers.ts';
 
 export type CallFault = Extract<Fault, { kind: 'disk' }> & {
   readonly trouble: Extract<DiskProblem, { type: 'call' | 'nearly-full' }>;
@@ -38,7 +37,7 @@ interface ArmedFault {
 
 export class CallFaults {
   readonly #parts: SimulatedParts;
-  readonly #servers: Servers;
+  readonly #disks: NodeDisks;
   readonly #nodes: NodeFaults;
   readonly #onError: (id: FaultId, node: NodeId) => void;
   readonly #armed = new Map<FaultId, ArmedFault>();
@@ -48,12 +47,12 @@ export class CallFaults {
   /** `onError` is called when a fault has first failed a call of a node. */
   constructor(
     parts: SimulatedParts,
-    servers: Servers,
+    disks: NodeDisks,
     nodes: NodeFaults,
     onError: (id: FaultId, node: NodeId) => void,
   ) {
     this.#parts = parts;
-    this.#servers = servers;
+    this.#disks = disks;
     this.#nodes = nodes;
     this.#onError = onError;
     for (const fault of (parts.startFaults ?? []).filter(isCallFault))
@@ -102,7 +101,7 @@ export class CallFaults {
     const reactions = (isCrash ? [] : nodes).flatMap((node) => {
       const reaction = exits.get(node) ?? (getNode(this.#parts, node).running ? 'kept running' : 'was down');
       this.#nodes.kill(id, node);
-      return [`${node} ${reaction}`, this.#servers.disk(node).dropCache() ?? []].flat();
+      return [`${node} ${reaction}`, this.#disks.disk(node).dropCache() ?? []].flat();
     });
     this.#nodes.release(id, nodes, () =>
       this.#nodes.confirmResponding(nodes, 'restarted', (result) =>
@@ -138,15 +137,15 @@ export class CallFaults {
         trouble.type === 'call'
           ? interveneAtCall(node, trouble, () => timeline.now() >= overdueAt, onFired)
           : limitSpace(node, trouble.bytes, onFired);
-      armed.cancels.push(this.#servers.disk(node).watchCalls(watcher));
+      armed.cancels.push(this.#disks.disk(node).watchCalls(watcher));
     }
     return armed;
   }
 
   #crash(id: FaultId, node: NodeId, effect: CallEffect, when: string): string {
-    if (effect !== 'kill') this.#servers.powerOff(node);
+    if (effect !== 'kill') this.#disks.powerOff?.(node);
     this.#nodes.kill(id, node);
-    const loss = effect === 'kill' ? null : this.#servers.disk(node).losePower(effect === 'power' ? 'all' : 'data');
+    const loss = effect === 'kill' ? null : this.#disks.disk(node).losePower(effect === 'power' ? 'all' : 'data');
     // The start cannot wait for the schedule, and a fault may have been healed during the call.
     if (!this.#armed.has(id)) this.#nodes.release(id, [node], () => {});
     const own = when.replace(`${node}'s`, 'its');

@@ -1,5 +1,5 @@
 /**
- * Disk faults of servers. A server whose write or sync has failed may exit, which is no finding. It is restarted a
+ * Disk faults of servers and node programs. A server whose write or sync has failed may exit, which is no finding. It is restarted a
  * second later, as a process supervisor would do. Other servers keep running but disable their storage for good. So a
  * server that survives a failure is restarted after the fault has been healed, once it has had time to write again.
  *
@@ -13,8 +13,14 @@ import { describePowerLosses } from './power-loss.ts';
 import { type TimedCall, syncTime } from './server-disk.ts';
 import { type DiskProblem, type Done, type Fault, type FaultId, failure, success } from '../../faults.ts';
 import type { NodeFaults } from '../node-faults.ts';
-import { type FaultHandler, type SimulatedParts, collectResults, endedEarly, getNode } from '../parts.ts';
-import type { Servers } from './servers.ts';
+import {
+  type FaultHandler,
+  type NodeDisks,
+  type SimulatedParts,
+  collectResults,
+  endedEarly,
+  getNode,
+} from '../parts.ts';
 
 type DiskFault = Extract<Fault, { kind: 'disk' }>;
 
@@ -24,7 +30,7 @@ const errorNames = { write: 'ENOSPC', sync: 'EIO' } as const;
 
 export class ServerDiskFaults implements FaultHandler<DiskFault> {
   readonly #parts: SimulatedParts;
-  readonly #servers: Servers;
+  readonly #disks: NodeDisks;
   readonly #nodes: NodeFaults;
   /** How long to wait for the server to write or sync. */
   readonly #callTimeout: Duration;
@@ -33,9 +39,9 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
   /** For each node, the latest fault that made one of its disk calls fail. */
   readonly #causes = new Map<NodeId, FaultId>();
 
-  constructor(parts: SimulatedParts, servers: Servers, nodes: NodeFaults) {
+  constructor(parts: SimulatedParts, disks: NodeDisks, nodes: NodeFaults) {
     this.#parts = parts;
-    this.#servers = servers;
+    this.#disks = disks;
     this.#nodes = nodes;
     this.#callTimeout = parts.quickChecks === true ? milliseconds(200) : seconds(1);
   }
@@ -71,14 +77,14 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
   /** Must be called when a server has exited. If a fault explains the exit, schedules a restart and returns true. */
   excuseExit(node: NodeId): boolean {
     const id = this.#causes.get(node);
-    if (id === undefined || !this.#servers.disk(node).hasFailed) return false;
+    if (id === undefined || !this.#disks.disk(node).hasFailed) return false;
     this.#nodes.keepDown(id, node);
     this.#parts.timeline.after(restartDelay, () => this.#nodes.release(id, [node], () => {}));
     return true;
   }
 
   #slowDown(node: NodeId, sync: Duration, done: Done<string>): Cancel {
-    const cancel = this.#servers.disk(node).slowDown(sync);
+    const cancel = this.#disks.disk(node).slowDown(sync);
     this.#timeSync(node, (took) =>
       done((took >= sync ? success : failure)(`a sync on ${node} takes ${formatElapsed(took)}`)),
     );
@@ -87,12 +93,12 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
 
   #tear(id: FaultId, node: NodeId, done: Done<string>): Cancel {
     const { timeline } = this.#parts;
-    const disk = this.#servers.disk(node);
+    const disk = this.#disks.disk(node);
     const cutPower = (when: string): void => {
       cancel();
       // Defer the kill, because a write is reported in the middle of the server's step.
       timeline.after(nanoseconds(0), () => {
-        this.#servers.powerOff(node);
+        this.#disks.powerOff?.(node);
         this.#nodes.kill(id, node);
         done(success(`the power of ${node} was cut ${when}; ${describePowerLosses([disk.losePower('tear')])}`));
       });
@@ -110,7 +116,7 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
   /** Fails all writes, or the next sync. */
   #fail(id: FaultId, node: NodeId, call: TimedCall, done: Done<string>): Cancel {
     let isWaiting = true;
-    const cancel = this.#servers.disk(node).fail(call, () => {
+    const cancel = this.#disks.disk(node).fail(call, () => {
       this.blame(id, node);
       if (call === 'sync') cancel();
       if (isWaiting) done(success(`a ${call} of ${node} failed with ${errorNames[call]}`));
@@ -128,14 +134,14 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
   }
 
   #confirmFailing(node: NodeId, call: TimedCall, remark: string, done: Done<string>): void {
-    this.#servers.disk(node).probe(call, (hasFailed) => {
+    this.#disks.disk(node).probe(call, (hasFailed) => {
       if (hasFailed) done(success(`a ${call} on ${node} fails with ${errorNames[call]}${remark}`));
       else done(failure(`a ${call} on ${node} succeeded`));
     });
   }
 
   #confirmHealed(id: FaultId, node: NodeId, trouble: DiskProblem, done: Done<string>): void {
-    const disk = this.#servers.disk(node);
+    const disk = this.#disks.disk(node);
     if (trouble.type === 'slow') {
       if (disk.slowness > 0) return done(success(`${node}'s disk is still slowed by another fault`));
       return this.#timeSync(node, (took) =>
@@ -164,6 +170,6 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
   #timeSync(node: NodeId, done: (took: number) => void): void {
     const { timeline } = this.#parts;
     const startedAt = timeline.now();
-    this.#servers.disk(node).probe('sync', () => done(timeline.now() - startedAt));
+    this.#disks.disk(node).probe('sync', () => done(timeline.now() - startedAt));
   }
 }

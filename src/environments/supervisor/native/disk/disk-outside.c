@@ -19,7 +19,7 @@ void outside_check(const Thread *thread, int number, bool is_sync) {
   if (stat(link, &status) != 0 || !S_ISREG(status.st_mode) || status.st_nlink == 0) return;
   if (readlink(link, path, sizeof path - 1) < 0 || starts_with(path, "/proc/")) return;
   bool is_shared = !root_is_enabled() && !starts_with(path, "/tmp/") && !starts_with(path, PRIVATE_FOLDER);
-  if (is_shared) unsupported("it writes to %.300s, which is outside me.folder and would be shared by all runs", path);
+  if (is_shared) unsupported("it writes to %.300s, which is outside its folder and would be shared by all runs", path);
   if (!root_is_enabled() && starts_with(path, "/tmp/") && !temporary_is_private()) report_refusal("a private /tmp");
   if (is_sync) disk_report(REPORT_OUTSIDE, (Report){0}, path);
 }
