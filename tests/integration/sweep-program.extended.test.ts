@@ -27,9 +27,9 @@ it('finds a file that is rewritten in place, and passes one that is renamed', ne
   using project = new TempProject();
   writeProgram(project, 'rewrite.py', setNode("write('state')"));
   writeProgram(project, 'rename.py', setNode("write('new'); os.rename('new', 'state')"));
-  const flags = '--sweep --workload g-set --node-count 1 --seed 1'.split(' ');
-  const failed = await project.harness('explore', '--bin', './rewrite.py', ...flags);
-  expect([failed.code, failed.out]).toEqual([1, expect.stringMatching(/truncate state +FAIL/)]);
+  const flags = '--sweep --workload g-set --node-count 1 --seed 1 --no-shrink'.split(' ');
+  const failed = await project.harness('explore', '--bin', './rewrite.py', '--site', 'truncate', ...flags);
+  expect([failed.code, failed.out]).toEqual([1, expect.stringMatching(/FAIL .* truncate state/)]);
   const replayed = await project.inProcess('replay');
   expect([replayed.code, replayed.out]).toEqual([1, expect.stringMatching(/the same [\d,]+ events/)]);
   const passed = await project.harness('explore', '--bin', './rename.py', ...flags);

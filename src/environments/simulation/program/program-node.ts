@@ -37,6 +37,8 @@ export interface ProgramNodeOptions {
   readonly counters: MessageCounters;
   readonly onLine?: ((stream: 'stdin' | 'stdout' | 'stderr', text: string) => void) | undefined;
   readonly hasTopology: boolean;
+  /** Whether the cluster's start still waits for this node, although a fault has restarted it. */
+  readonly isAwaited?: boolean;
   /** Default: `init` arrives at once. */
   readonly maxInitDelay?: Duration | undefined;
   /** Called once the program has answered `init` and `topology`. */
@@ -109,7 +111,7 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   #startSetup(effects: Effects<ProtocolTypes>): void {
     const { nodes, life } = this.#context;
     // Only the first start has a setup timeout. After a restart, a fault may keep the node from answering in time.
-    if (life === 1) effects.setTimer('setup', setupTimeout(nodes.length));
+    if (life === 1 || this.#options.isAwaited === true) effects.setTimer('setup', setupTimeout(nodes.length));
     // Release the held messages from other nodes after half the timeout, because a program may wait for a peer before
     // it answers `init`.
     effects.setTimer('early', nanoseconds(setupTimeout(nodes.length) / 2));

@@ -106,6 +106,7 @@ export class Programs implements NodeDisks {
           onLine: onLine && ((stream, text) => onLine({ node: self, stream, text })),
           maxInitDelay: options.maxInitDelay,
           hasTopology: system.api.hasTopology === true,
+          isAwaited: !this.#ready.has(self),
           onReady: () => void this.#ready.add(self),
         });
         this.#machines.set(self, machine);
