@@ -352,13 +352,17 @@ export class SimulatedCluster implements Cluster {
     this.#isAborted = true;
   }
 
-  async #awaitSetup(programs: Programs, { networkProfile, startFaults = [] }: Deployment, signal: AbortSignal): Promise<void> {
+  async #awaitSetup(programs: Programs, { networkProfile }: Deployment, signal: AbortSignal): Promise<void> {
     const hasFailed = (): boolean => this.#findings.length + this.#failures.length > 0;
     await this.#runUntil(() => programs.readyCount === this.nodes.length || hasFailed() || signal.aborted);
     const [[finding], [failure]] = [this.#findings, this.#failures];
     if (signal.aborted) throw new Interruption('Interrupted while the nodes were starting.');
     if (failure !== undefined) throw new UnsupportedError(failure);
-    if (finding === undefined || startFaults.length > 0) return;
+    if (finding === undefined) return;
+    if (this.faults.affectedAtStart.length > 0) {
+      this.#isAborted = this.hasFailedStart = true;
+      return;
+    }
     const delayMs = (networkProfile?.maxInitDelay ?? 0) / 1e6;
     if (delayMs === 0) throw new StartupError(finding.text);
     // A late init is an injected disturbance, so the failure is a finding and not a problem with the setup.
