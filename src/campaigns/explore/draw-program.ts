@@ -223,7 +223,16 @@ function addOptInNemeses(
   addOneOf(admin);
   addOneOf(corruption);
   if (admin.length > 0) addOneOf(kills);
-  return drawn;
+  return quorumChurn === undefined ? addCallFaults(drawn, widest, random.fork('disk calls')) : drawn;
+}
+
+/** Adds faults at single disk calls to some runs, if the user has selected them. Fault bursts have no disk faults. */
+function addCallFaults(drawn: NemesisList, { selections }: Test, random: Random): NemesisList {
+  const names = selections.flatMap(({ variants }) =>
+    variants.flatMap(({ needs }) => (needs === 'disk:call' || needs === 'disk:nearly-full' ? needs : [])),
+  );
+  const hasDisk = drawn.some((name) => name === 'disk' || names.some((one) => one === name));
+  return hasDisk || !random.chance(0.4) ? drawn : [...drawn, ...names];
 }
 
 /** Returns null if the request does not allow quorum churn. */

@@ -143,6 +143,13 @@ describe('the swarm of a store', () => {
     expect([...used]).toEqual(expect.arrayContaining(['membership', 'partition', 'kill']));
   });
 
+  it('has faults at single disk calls beside fault bursts, unless the user has left out disk faults', () => {
+    const beside = (nemesis: readonly string[]): readonly string[] =>
+      drawPlans(1000, { nemesis }).flatMap(({ nemeses, faultBursts }) => (faultBursts === undefined ? [] : nemeses));
+    expect(beside(['all'])).toEqual(expect.arrayContaining(['disk:call', 'disk:nearly-full']));
+    expect(new Set(beside(['kill', 'partition']))).toEqual(new Set(['kill', 'partition']));
+  });
+
   it('has quorum churn and fault bursts, which are timed by the failovers, and long faults', () => {
     const kinds = drawPlans(4000).map(
       ({ faultBursts, quorumChurn }) => `${faultBursts} ${quorumChurn === undefined ? '' : 'churn'}`,

@@ -1,0 +1,33 @@
+import { expect, test } from 'vitest';
+import { type CaseOutcome, type CaseResult, judgeSweep } from './results.ts';
+
+const result = (outcome: CaseOutcome): CaseResult => ({
+  siteId: 'abc123',
+  site: { call: 'write', file: 'log', functions: [] },
+  effect: 'eio',
+  scope: 'alone',
+  outcome,
+  kind: outcome === 'failed' ? 'violated' : 'valid',
+  fault: 'a write failed',
+  text: 'Why.',
+});
+
+const judge = (outcomes: readonly CaseOutcome[], planned = outcomes.length, isOutOfTime = false) =>
+  judgeSweep({ cases: outcomes.map(result), planned, isOutOfTime }).kind;
+
+test('exits, crashes and refusals after an error pass, and one failure fails an unfinished sweep too', () => {
+  expect([judge(['exited', 'crashed', 'refused', 'passed']), judge(['passed', 'failed'], 9)]).toEqual([
+    'valid',
+    'violated',
+  ]);
+});
+
+test('a sweep that tested too little does not pass', () => {
+  expect([judge([]), judge(['passed', 'missed']), judge(['passed', 'undecided']), judge(['passed'], 2)]).toEqual(
+    Array.from({ length: 4 }, () => 'inconclusive'),
+  );
+});
+
+test('only --for may end a sweep early', () => {
+  expect(judge(['passed'], 2, true)).toBe('valid');
+});

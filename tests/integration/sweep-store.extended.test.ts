@@ -1,0 +1,68 @@
+/** The commands around `explore --sweep`, on a small store in C. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { beforeEach, expect, it } from 'vitest';
+import type { SweepResults } from '../../src/campaigns/sweep/results.ts';
+import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
+import { replaceText } from './simulated-stores.ts';
+import { smallStores } from './small-stores.ts';
+import type { TempProject } from './temp-project.ts';
+
+beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
+
+const name = 'truncate-then-write';
+const sweep = (project: TempProject, flags: string) =>
+  project.harness(...`explore --system ${name} --sweep --seed 1 ${flags}`.split(' '));
+
+function rebuild(project: TempProject, from: string, to: string): void {
+  replaceText(project, `${name}.c`, from, to);
+  execFileSync('cc', ['-o', name, `${name}.c`], { cwd: project.folder });
+}
+
+it('leads with the call, and shrinks to a script that finds its site in another build, too', async () => {
+  using project = smallStores(name);
+  const { code, out } = await sweep(project, '--set mistake=true --site truncation');
+  expect([code, out]).toEqual([1, expect.stringMatching(/✗ n1 was killed right after its truncation of `.*`, in `set`/)]);
+  const [, folder = ''] = /harness replay (\S+)/.exec(out) ?? [];
+  expect(readFileSync(project.path(folder, 'index.html'), 'utf8')).toContain('was killed right after its truncation');
+  rebuild(project, '  int fd = open(mistake', '  getpid();\n  int fd = open(mistake');
+  expect((await project.harness('replay', `${folder}/script.json`)).code).toBe(1);
+});
+
+it('runs each case in exactly one shard, and merges the shards into one verdict', async () => {
+  using project = smallStores(name);
+  const cases = async (flags: string): Promise<readonly string[]> => {
+    const { out } = await sweep(project, `--site rename --json ${flags}`);
+    return (JSON.parse(out) as SweepResults).cases.map((one) => JSON.stringify(one));
+  };
+  const whole = await cases('--store whole');
+  const shards = [...(await cases('--shard 1/2 --store a')), ...(await cases('--shard 2/2 --store b'))];
+  expect(shards.toSorted()).toEqual(whole.toSorted());
+  expect(await project.harness('merge', 'a', 'b', '--store', 'both')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining(`✓ No failure in ${whole.length} cases at 1 call site.`),
+  });
+  expect((await project.harness('merge', 'a', '--store', 'half')).code).toBe(2);
+});
+
+it('blames a store that cannot start after a kill in its first start, but not after an error', async () => {
+  using project = smallStores(name);
+  rebuild(
+    project,
+    'recover(void) {}',
+    `recover(void) {
+      char id;
+      if (access("id", F_OK) == 0) check(read(open("id", O_RDONLY), &id, 1) == 1);
+      else check(write(creat("id", 0644), "1", 1) == 1);
+    }`,
+  );
+  const { cases } = JSON.parse((await sweep(project, '--site `id` --json --no-shrink')).out) as SweepResults;
+  expect(cases.map(({ effect, site, outcome }) => `${effect} ${site.call}: ${outcome}`).toSorted()).toEqual([
+    'eio create: exited',
+    'eio write: refused',
+    'enospc create: exited',
+    'enospc write: refused',
+    'kill create: failed',
+    'kill write: passed',
+  ]);
+});
