@@ -22,7 +22,10 @@ function rebuild(project: TempProject, from: string, to: string): void {
 it('leads with the call, and shrinks to a script that finds its site in another build, too', async () => {
   using project = smallStores(name);
   const { code, out } = await sweep(project, '--set mistake=true --site truncation');
-  expect([code, out]).toEqual([1, expect.stringMatching(/✗ n1 was killed right after its truncation of `.*`, in `set`/)]);
+  expect([code, out]).toEqual([
+    1,
+    expect.stringMatching(/✗ n1 was killed right after its truncation of `.*`, in `set`/),
+  ]);
   const [, folder = ''] = /harness replay (\S+)/.exec(out) ?? [];
   expect(readFileSync(project.path(folder, 'index.html'), 'utf8')).toContain('was killed right after its truncation');
   rebuild(project, '  int fd = open(mistake', '  getpid();\n  int fd = open(mistake');

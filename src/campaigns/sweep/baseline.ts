@@ -10,10 +10,11 @@ import type { Environment } from '../../environments/environment.ts';
 import type { Fault } from '../../environments/faults.ts';
 import { adminFunctions } from '../../protocol/system.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
-import type { Test } from '../../run/plan/plan.ts';
+import { type Test, supportsLargeValues } from '../../run/plan/plan.ts';
 import { mainPhaseStart, marksOf } from '../../run/results/marks.ts';
 import { type FinishedRun, run } from '../../run/run.ts';
 import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
+import { note } from '../events.ts';
 import { unsavedRun } from '../explore/calibration.ts';
 import { userSettings } from '../explore/draw-options.ts';
 import { GracePeriod } from '../grace-period.ts';
@@ -51,14 +52,36 @@ const firstPace: Pace = { admin: milliseconds(500), recovery: seconds(1) };
 const minAdminCalls = 3;
 
 /** Keys are replaced after a few writes, so that no later write hides a loss from the final reads. */
-const workloadSettings = { keys: 3, 'operations-per-key': 8, read: 0, write: 100, cas: 0 };
+const workloadSettings = { keys: 3, 'operations-per-key': 8, read: 10, write: 90, cas: 0 };
 
-/** Runs the baseline. Runs it again if the system was too slow for the first schedule. */
+/** Only a write that spans a block can be cut or torn. */
+const largeValues = { 'workload.value-bytes': 6000 };
+
+/** Runs the baseline with large values, or else with short ones, because a store or its client may limit their size. */
 export async function runBaseline(setup: Setup, signal: AbortSignal): Promise<Baseline> {
-  const first = await listCalls(setup, firstPace, signal);
+  const large = await runAtPace(setup, true, signal);
+  const { outcome } = large.run.report;
+  if (outcome.exitCode === 0 || signal.aborted || !addsLargeValues(setup)) return large;
+  const short = await runAtPace(setup, false, signal);
+  if (short.run.report.outcome.exitCode === 0)
+    note(
+      setup.observer,
+      `The sweep uses short values, because a run with large ones did not pass. To see why, add --set value-bytes=${largeValues['workload.value-bytes']}. ${outcome.headline}`,
+    );
+  return short;
+}
+
+function addsLargeValues(setup: Setup): boolean {
+  const test = planTest(setup, setup.request.seed);
+  return supportsLargeValues(test) && !Object.hasOwn(userSettings(setup.request, test).workload, 'value-bytes');
+}
+
+/** Runs the baseline again if the system was too slow for the first schedule. */
+async function runAtPace(setup: Setup, prefersLarge: boolean, signal: AbortSignal): Promise<Baseline> {
+  const first = await listCalls(setup, prefersLarge, firstPace, signal);
   const pace = measurePace(first);
   if (pace.admin <= firstPace.admin && pace.recovery <= firstPace.recovery) return { ...first, pace };
-  return signal.aborted ? first : await listCalls(setup, pace, signal);
+  return signal.aborted ? first : await listCalls(setup, prefersLarge, pace, signal);
 }
 
 /** `at` and `until` count from the start of the main phase. */
@@ -79,7 +102,7 @@ export const withFaults = (request: PlanRequest, faults: readonly ScriptedFault[
   timeLimit: Math.ceil(10 * inSeconds(nanoseconds(end))) / 10,
 });
 
-function withLoad(setup: Setup): PlanRequest {
+function withLoad(setup: Setup, prefersLarge: boolean): PlanRequest {
   const { request } = setup;
   const test = planTest(setup, request.seed);
   const given = userSettings(request, test).workload;
@@ -90,7 +113,11 @@ function withLoad(setup: Setup): PlanRequest {
     workload: test.plan.workload,
     rate: request.rate ?? 40,
     concurrency: request.concurrency ?? '3n',
-    set: { ...request.set, ...Object.fromEntries(own.map(([name, value]) => [`workload.${name}`, value])) },
+    set: {
+      ...request.set,
+      ...(prefersLarge && addsLargeValues(setup) && largeValues),
+      ...Object.fromEntries(own.map(([name, value]) => [`workload.${name}`, value])),
+    },
   };
 }
 
@@ -105,7 +132,7 @@ function planFaults({ system, plan: { nodes } }: Test, pace: Pace): readonly Scr
   return [...admin, schedule({ kind: 'kill', nodes }, killedAt, killedAt + pause)];
 }
 
-async function listCalls(setup: Setup, pace: Pace, signal: AbortSignal): Promise<Baseline> {
+async function listCalls(setup: Setup, prefersLarge: boolean, pace: Pace, signal: AbortSignal): Promise<Baseline> {
   const { seed, timeLimit } = setup.request;
   const faults = planFaults(planTest(setup, seed), pace);
   // `--time-limit` prolongs the workload before the faults.
@@ -114,7 +141,7 @@ async function listCalls(setup: Setup, pace: Pace, signal: AbortSignal): Promise
   const killedAt = delayed.at(-1)?.at ?? 0;
   const end = killedAt + pause + pace.recovery + pause;
   // The workload of a store depends on its client's functions, which are known only once it has started.
-  const request = (): PlanRequest => withFaults(withLoad(setup), delayed, end);
+  const request = (): PlanRequest => withFaults(withLoad(setup, prefersLarge), delayed, end);
   const completed = (): Test => planTest({ ...setup, request: request() }, seed);
   const test = completed();
   using grace = new GracePeriod(signal, test.system);

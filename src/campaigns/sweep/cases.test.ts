@@ -15,7 +15,7 @@ function plan(nodeCount: number, calls: readonly ListedCall[], keepsUnsynced = t
   const killedAt = seconds(2);
   const request = withFaults({ system: 's', seed: 1 }, [schedule({ kind: 'kill', nodes }, killedAt, killedAt)], 4e9);
   const pace = { admin: milliseconds(500), recovery: seconds(1) };
-  const baseline = { request, nodes, calls, killedAt, pace } as Baseline;
+  const baseline = { request, nodes, calls, killedAt, pace } as unknown as Baseline;
   return planCases(baseline, keepsUnsynced).toSorted((one, other) => one.rank - other.rank);
 }
 
@@ -23,7 +23,9 @@ const name = ({ problem: { effect, persists, site } }: SweepCase): string =>
   `${persists === true ? 'persistent ' : ''}${effect} ${site.call}`;
 
 const faultsOf = ({ request }: SweepCase): readonly string[] =>
-  (request.schedule?.faults ?? []).map(({ fault, nodes, at }) => `${fault.kind} ${nodes.join()} ${Math.round(at / 1e6)}`);
+  (request.schedule?.faults ?? []).map(
+    ({ fault, nodes, at }) => `${fault.kind} ${nodes.join()} ${Math.round(at / 1e6)}`,
+  );
 
 test('a store that survives only kills gets no power loss and no fault that may fail a sync', () => {
   const cases = plan(1, [call('n1', 100, 'write'), call('n1', 101, 'sync'), call('n1', 102, 'rename')], false);

@@ -142,7 +142,8 @@ function planCase(
     { ...fault, targets: `${fault.targets}: ${describeCallProblem(problem)}` },
   ];
   const mayTear = first.site.call === 'write' && effect.effect !== 'enospc' && effect.effect !== 'eio';
-  const end = mayTear ? until + pace.recovery + pause : until;
+  // A run must also have calls outside its faults.
+  const end = mayTear || from < pause ? until + pace.recovery + pause : until;
   if (mayTear) faults.push(schedule({ kind: 'kill', nodes }, end - 1, end));
   return { siteId: nameSite(first.site), problem, request: withFaults(request, faults, end) };
 }

@@ -20,11 +20,12 @@ import { findKeptKeys } from '../judge/replicas.ts';
 import { ViolationWatch } from '../judge/violation-watch.ts';
 import { byzantineNodes, honestNodes } from '../plan/byzantine.ts';
 import { type Test, canPeek, keepsKeys } from '../plan/plan.ts';
-import { mainPhaseLength } from '../plan/scheduled-faults.ts';
+import { isStartFault, mainPhaseLength } from '../plan/scheduled-faults.ts';
 import type { Journal, JournalEntry } from '../results/journal.ts';
 import { type Mark, markEvent } from '../results/marks.ts';
 import { checkFailovers } from '../script/recorded-failure.ts';
 import type { ScriptRecorder } from '../script/recorder.ts';
+import { faultsIn } from '../script/script.ts';
 import { ConvergenceCheck } from './convergence.ts';
 import { DurabilityCheck } from './durability.ts';
 import { FaultInjector, createSchedule } from './fault-injector.ts';
@@ -174,8 +175,7 @@ class Driver {
   }
 
   start(): void {
-    // This records the faults that are due at once, among them the one that has ended the start.
-    if (this.#cluster.hasFailedStart === true) return this.#injector.start();
+    if (this.#cluster.hasFailedStart === true) return this.#recordStartFaults();
     this.#player?.start();
     this.#tick();
   }
@@ -212,6 +212,14 @@ class Driver {
   /** How long the cluster may take to become ready, unless it claims a time. */
   get #recoveryLimit(): Duration {
     return this.#timing?.deadlines.recovery ?? readyLimit;
+  }
+
+  /** Puts the faults that have ended the start into the history. Those of a schedule are due at once. */
+  #recordStartFaults(): void {
+    const { script } = this.#test.plan;
+    this.#injector.start();
+    for (const { id, nemesis, variant, targets, nodes, fault } of script === undefined ? [] : faultsIn(script))
+      if (isStartFault(fault)) this.#injector.order({ id, inject: { nemesis, variant, targets, nodes, fault } });
   }
 
   #makeWatch(): LeaderWatch {

@@ -42,8 +42,8 @@ export const timeLimitFor = ({ faults }: PlannedSchedule): number =>
 export const listFaults = ({ schedule, script }: RunPlan): readonly Fault[] =>
   (script === undefined ? (schedule?.faults ?? []) : faultsIn(script)).map(({ fault }) => fault);
 
+export const isStartFault = (fault: Fault): boolean =>
+  fault.kind === 'disk' && fault.trouble.type === 'call' && fault.trouble.atStart === true;
+
 /** The faults that take effect during the first start of the nodes. */
-export const listStartFaults = (plan: RunPlan): readonly Fault[] =>
-  listFaults(plan).filter(
-    (fault) => fault.kind === 'disk' && fault.trouble.type === 'call' && fault.trouble.atStart === true,
-  );
+export const listStartFaults = (plan: RunPlan): readonly Fault[] => listFaults(plan).filter(isStartFault);

@@ -16,21 +16,26 @@ describe('a watched disk', needs(whyNoServers), () => {
       'open 0 f7, write 0 a 5, pwrite 0 b 2 1, fsync 0, fallocate 0 9, ftruncate 0 3, mkdir d, mkdir d, rename f7 d/g, unlink none, unlink d/g, write 0 a 1, sync';
     const [plain, watched] = [create(1), create(1)];
     const calls: DiskCall[] = [];
-    watched.disk.watchCalls((call) => void calls.push(call) ?? null);
+    watched.disk.watchCalls((call) => {
+      calls.push(call);
+      return null;
+    });
     expect(watched.run(script)).toEqual(plain.run(script));
     expect([watched.timeline.now(), watched.timeline.hash()]).toEqual([plain.timeline.now(), plain.timeline.hash()]);
-    expect(calls.map(({ site, target, size, start, end }) => [site.call, site.file, target, size, start, end])).toEqual([
-      ['create', 'f*', '', 0, 0, 0],
-      ['write', 'f*', '', 0, 0, 5],
-      ['write', 'f*', '', 5, 1, 3],
-      ['sync', 'f*', '', 0, 0, 0],
-      ['allocate', 'f*', '', 5, 0, 9],
-      ['truncate', 'f*', '', 9, 0, 3],
-      ['create', 'd', '', 0, 0, 0],
-      ['rename', 'f*', 'd/g', 0, 0, 0],
-      ['remove', 'd/g', '', 3, 0, 0],
-      ['sync', '', '', 0, 0, 0],
-    ]);
+    expect(calls.map(({ site, target, size, start, end }) => [site.call, site.file, target, size, start, end])).toEqual(
+      [
+        ['create', 'f*', '', 0, 0, 0],
+        ['write', 'f*', '', 0, 0, 5],
+        ['write', 'f*', '', 5, 1, 3],
+        ['sync', 'f*', '', 0, 0, 0],
+        ['allocate', 'f*', '', 5, 0, 9],
+        ['truncate', 'f*', '', 9, 0, 3],
+        ['create', 'd', '', 0, 0, 0],
+        ['rename', 'f*', 'd/g', 0, 0, 0],
+        ['remove', 'd/g', '', 3, 0, 0],
+        ['sync', '', '', 0, 0, 0],
+      ],
+    );
   });
 
   function intervene(script: string, intervention: Intervention) {
