@@ -129,8 +129,11 @@ async function observe({ options, definitions, terminal, rows }: View): Promise<
 function formatResult({ workFlags }: View, result: SweepResult, outcome: RunOutcome): string {
   const { setup, results, baseline, saved, shrunk, seconds } = result;
   const runCommand = (name: string, path: string): string => formatRunCommand(name, path, setup);
-  if (baseline.folder !== null)
-    return [formatVerdict({ outcome, failures: [] }), field('report', `${baseline.folder.path}/index.html`)].join('\n');
+  if (baseline.report.outcome.exitCode !== 0) {
+    const report = baseline.folder === null ? [] : [field('report', `${baseline.folder.path}/index.html`)];
+    return [formatVerdict({ outcome, failures: [] }), ...report].join('
+');
+  }
   const failures = savedFailures(
     [...saved.values()],
     locateShrunkRun(setup.store, shrunk?.summary),

@@ -28,7 +28,7 @@ it('finds a file that is rewritten in place, and passes one that is renamed', ne
   writeProgram(project, 'rewrite.py', setNode("write('state')"));
   writeProgram(project, 'rename.py', setNode("write('new'); os.rename('new', 'state')"));
   const flags = '--sweep --workload g-set --node-count 1 --seed 1 --no-shrink'.split(' ');
-  const failed = await project.harness('explore', '--bin', './rewrite.py', '--site', 'truncation', ...flags);
+  const failed = await project.harness('explore', '--bin', './rewrite.py', '--site', 'truncate', ...flags);
   expect([failed.code, failed.out]).toEqual([1, expect.stringMatching(/FAIL .* truncate state/)]);
   const replayed = await project.inProcess('replay');
   expect([replayed.code, replayed.out]).toEqual([1, expect.stringMatching(/the same [\d,]+ events/)]);

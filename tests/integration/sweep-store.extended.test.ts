@@ -21,7 +21,7 @@ function rebuild(project: TempProject, from: string, to: string): void {
 
 it('leads with the call, and shrinks to a script that finds its site in another build, too', async () => {
   using project = smallStores(name);
-  const { code, out } = await sweep(project, '--set mistake=true --site truncation');
+  const { code, out } = await sweep(project, '--set mistake=true --site truncate');
   expect([code, out]).toEqual([
     1,
     expect.stringMatching(/✗ n1 was killed right after its truncation of `.*`, in `set`/),
@@ -59,7 +59,7 @@ it('blames a store that cannot start after a kill in its first start, but not af
       else check(write(creat("id", 0644), "1", 1) == 1);
     }`,
   );
-  const { cases } = JSON.parse((await sweep(project, '--site `id` --json --no-shrink')).out) as SweepResults;
+  const { cases } = JSON.parse((await sweep(project, '--site recover --json --no-shrink')).out) as SweepResults;
   expect(cases.map(({ effect, site, outcome }) => `${effect} ${site.call}: ${outcome}`).toSorted()).toEqual([
     'eio create: exited',
     'eio write: refused',

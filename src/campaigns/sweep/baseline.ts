@@ -48,6 +48,10 @@ export const pause: Duration = milliseconds(400);
 
 const firstPace: Pace = { admin: milliseconds(500), recovery: seconds(1) };
 
+const maxAttempts = 3;
+
+const withMargin = (time: number): Duration => nanoseconds(Math.ceil(1.2 * time));
+
 /** A store may treat its first snapshot or compaction differently from the later ones. */
 const minAdminCalls = 3;
 
@@ -78,10 +82,15 @@ function addsLargeValues(setup: Setup): boolean {
 
 /** Runs the baseline again if the system was too slow for the first schedule. */
 async function runAtPace(setup: Setup, prefersLarge: boolean, signal: AbortSignal): Promise<Baseline> {
-  const first = await listCalls(setup, prefersLarge, firstPace, signal);
-  const pace = measurePace(first);
-  if (pace.admin <= firstPace.admin && pace.recovery <= firstPace.recovery) return { ...first, pace };
-  return signal.aborted ? first : await listCalls(setup, prefersLarge, pace, signal);
+  let baseline = await listCalls(setup, prefersLarge, firstPace, signal);
+  for (let attempt = 1; attempt < maxAttempts && !signal.aborted; attempt++) {
+    const pace = measurePace(baseline);
+    if (pace.admin <= baseline.pace.admin && pace.recovery <= baseline.pace.recovery) return { ...baseline, pace };
+    if (baseline.run.report.outcome.exitCode === 1) break;
+    const slower = { admin: withMargin(pace.admin), recovery: withMargin(pace.recovery) };
+    baseline = await listCalls(setup, prefersLarge, slower, signal);
+  }
+  return baseline;
 }
 
 /** `at` and `until` count from the start of the main phase. */
@@ -157,11 +166,12 @@ async function listCalls(setup: Setup, prefersLarge: boolean, pace: Pace, signal
   return { request: request(), nodes: test.plan.nodes, calls, killedAt, pace, run: finished };
 }
 
-function measurePace({ run: { report, history } }: Baseline): Pace {
+function measurePace({ run: { report, history }, pace }: Baseline): Pace {
   const calls = report.faults.filter(({ kind, proof }) => kind === 'admin' && proof.held);
-  const restartedAt = report.faults.find(({ kind }) => kind === 'kill')?.endedAt ?? Infinity;
-  const served = pairOperations(history).filter(({ type, completedAt }) => type === 'ok' && completedAt > restartedAt);
-  const recovery = served.length === 0 ? 0 : Math.min(...served.map(({ completedAt }) => completedAt)) - restartedAt;
   const admin = Math.max(firstPace.admin, ...calls.map(({ begunAt, endedAt }) => (endedAt ?? begunAt) - begunAt));
-  return { admin: nanoseconds(admin), recovery: nanoseconds(Math.ceil(1.2 * recovery)) };
+  const { endedAt, writes } = report.faults.find(({ kind }) => kind === 'kill') ?? {};
+  // If no write followed the restart, the final reads show by when the nodes were back.
+  const readAt = pairOperations(history).findLast(({ type }) => type === 'ok')?.completedAt ?? 0;
+  const recovery = writes?.againAfter ?? Math.max(pace.recovery + pause, readAt - (endedAt ?? Infinity));
+  return { admin: nanoseconds(admin), recovery: withMargin(recovery) };
 }

@@ -5,7 +5,6 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { type Definitions, listReadySystems } from '../../catalogue/configuration.ts';
-import { nameCall } from '../../core/disk-calls.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Test, survivalOf } from '../../run/plan/plan.ts';
@@ -59,7 +58,9 @@ export async function sweep(
   observer.emit({ type: 'planned', test });
   const whole = await runBaseline(setup, signal);
   if (whole.run.report.outcome.exitCode !== 0 || signal.aborted) {
-    const baseline = signal.aborted ? whole.run : await save(setup, whole, signal);
+    const again = signal.aborted ? whole.run : await save(setup, whole, signal);
+    // A node program has a simulated disk only while its calls are listed, so its second run may differ.
+    const baseline = again.report.outcome.exitCode === 0 ? whole.run : again;
     const results = { cases: [], planned: 0, isOutOfTime: false };
     return { setup, results, baseline, saved: new Map(), shrunk: null, seconds: (performance.now() - start) / 1000 };
   }
@@ -150,7 +151,7 @@ async function runAlone(setup: Setup, test: Test, { nodeCount }: ExploreOptions,
 }
 
 const matches = ({ siteId, problem: { site: own } }: SweepCase, text: string): boolean =>
-  siteId === text || [nameCall(own, own.file), ...own.functions].some((name) => name.includes(text));
+  siteId === text || [`${own.call} ${own.file}`, ...own.functions].some((name) => name.includes(text));
 
 /** Sorts the cases, and applies `--site`, `--skip-site` and `--shard`. Each shard gets cases of every rank. */
 function selectCases(all: readonly SweepCase[], { site, skipSite = [], shard }: ExploreOptions): readonly SweepCase[] {
@@ -161,7 +162,7 @@ function selectCases(all: readonly SweepCase[], { site, skipSite = [], shard }: 
   const unknown = [...(site ?? []), ...skipSite].find((text) => !all.some((one) => matches(one, text)));
   if (unknown !== undefined)
     throw new UsageError(
-      `No call site matches "${unknown}". Give a name from the table of a sweep, or a part of a file's or a function's name.`,
+      `No call site matches "${unknown}". Give a site from the table of a sweep, or a part of its call, file or functions.`,
     );
   return all
     .filter((one) => (site?.some((text) => matches(one, text)) ?? true) && !skipSite.some((text) => matches(one, text)))

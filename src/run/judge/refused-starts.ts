@@ -18,8 +18,9 @@ export const exceedsSurvival = (test: Test, faults: readonly Fault[]): boolean =
 /** Returns the reason why the node need not start again after these faults, or null if it must. */
 export function whyMayStayDown(test: Test, faults: readonly Fault[], node: string): string | null {
   const own = faults.filter((fault) => affectedNodes(fault).some((one) => one === node));
+  if (test.system.kind !== 'protocol' && own.some(failsDiskCalls))
+    return 'a store may refuse to start after a disk error';
   if (test.system.kind !== 'service') return null;
-  if (own.some(failsDiskCalls)) return 'a store may refuse to start after a disk error';
   if (!own.some((fault) => crashOf(fault) !== null)) return null;
   if (test.system.mayNeedRepair === true) return 'the store may need a manual repair after a crash';
   return exceedsSurvival(test, own) ? 'the data need not survive such a crash' : null;
