@@ -131,8 +131,7 @@ function formatResult({ workFlags }: View, result: SweepResult, outcome: RunOutc
   const runCommand = (name: string, path: string): string => formatRunCommand(name, path, setup);
   if (baseline.report.outcome.exitCode !== 0) {
     const report = baseline.folder === null ? [] : [field('report', `${baseline.folder.path}/index.html`)];
-    return [formatVerdict({ outcome, failures: [] }), ...report].join('
-');
+    return [formatVerdict({ outcome, failures: [] }), ...report].join('\n');
   }
   const failures = savedFailures(
     [...saved.values()],
