@@ -59,7 +59,10 @@ it('blames a store that cannot start after a kill in its first start, but not af
       else check(write(creat("id", 0644), "1", 1) == 1);
     }`,
   );
-  const { cases } = JSON.parse((await sweep(project, '--site recover --json --no-shrink')).out) as SweepResults;
+  const { cases, shrunk } = JSON.parse((await sweep(project, '--site recover --json')).out) as SweepResults & {
+    shrunk: unknown;
+  };
+  expect(shrunk).toMatchObject({ before: { faults: 1 }, after: { faults: 1 } });
   expect(cases.map(({ effect, site, outcome }) => `${effect} ${site.call}: ${outcome}`).toSorted()).toEqual([
     'eio create: exited',
     'eio write: refused',

@@ -9,14 +9,27 @@ import type { LoggedFault } from './fault-log.ts';
 
 export const isAdminCall = ({ begin }: LoggedFault): boolean => begin.fault.kind === 'admin';
 
-/** Whether a kill or a power loss hit the node of the call before the call had returned. */
+/** Whether a kill, a power loss or a fault at a call site hit the call before it had returned. */
 export const wasInterrupted = (call: LoggedFault, faults: readonly LoggedFault[]): boolean =>
+  wasHitAtSite(call, faults) ||
   faults.some(
     ({ begin, requested }) =>
       begin.fault.kind === 'kill' &&
       requested > call.requested &&
       requested < call.confirmed &&
       begin.nodes.some((node) => call.begin.nodes.includes(node)),
+  );
+
+/** Whether a fault at a given call site took effect during the admin call, which it was meant to disturb. */
+const wasHitAtSite = (call: LoggedFault, faults: readonly LoggedFault[]): boolean =>
+  faults.some(
+    ({ begin: { fault }, proof, requested, confirmed }) =>
+      fault.kind === 'disk' &&
+      fault.trouble.type === 'call' &&
+      fault.trouble.site !== undefined &&
+      proof.held &&
+      requested < call.confirmed &&
+      confirmed > call.requested,
   );
 
 /** Requires a successful call, and one of each function in `named`, a list of variants such as `admin:snapshot`. */
@@ -26,7 +39,7 @@ export function checkAdminCoverage(faults: readonly LoggedFault[], named: readon
   if (calls.length === 0) return [];
   const succeeded = calls.filter(({ proof }) => proof.held).length;
   const required = calls.filter(({ begin }) => succeeded === 0 || named.includes(`${begin.nemesis}:${begin.variant}`));
-  const failures = describeFailingFunctions(required);
+  const failures = describeFailingFunctions(required.filter((call) => !wasHitAtSite(call, faults)));
   if (failures.length > 0) return [{ name, met: false, text: failures.join(' ') }];
   const interrupted = calls.filter((call) => wasInterrupted(call, faults)).length;
   const text = `${succeeded} of ${pluralize(calls.length, 'admin call')} succeeded. Kills and power losses hit ${pluralize(interrupted, 'call')} in progress.`;

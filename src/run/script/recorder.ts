@@ -61,7 +61,8 @@ export class ScriptRecorder implements Choices {
   script(): Script {
     const end = this.#mainEnd ?? { at: this.#now() };
     const actions = this.#actions.flatMap(({ action, phase }): readonly Action[] => {
-      if (phase === 'main') return [action];
+      // The only actions of the setup are the faults of a failed start.
+      if (phase === 'main' || phase === 'setup') return [action];
       if (action.type !== 'call' || (phase !== 'liveness' && phase !== 'heal')) return [];
       // If there is no liveness phase, this call came from a script and was still waiting for its client when the main
       // phase ended. Record it at the end of that phase.
