@@ -81,8 +81,10 @@ const full: NemesisVariant = {
 const nearlyFull: NemesisVariant = {
   name: 'nearly-full',
   needs: 'disk:nearly-full',
-  summary: 'Leaves up to 64 KiB of free space, so that large writes fail or are cut while small ones succeed.',
+  summary:
+    'Leaves up to 64 KiB of free space, so that large writes fail or are cut while small ones succeed. Used only if selected by name.',
   minimumNodes: 1,
+  byNameOnly: true,
   plan(view) {
     const bytes = blockBytes * view.random.pick([0, 1, 2, 4, 16]);
     const planned = plan(view, { type: 'nearly-full', bytes }, likelyWriters(view));
@@ -93,9 +95,10 @@ const nearlyFull: NemesisVariant = {
 const call: NemesisVariant = {
   name: 'call',
   needs: 'disk:call',
-  summary: 'Fails or shortens one disk call, or crashes the node right after it. Favors rare call sites.',
+  summary: 'Fails or shortens one disk call, or crashes the node right after it. Used only if selected by name.',
   minimumNodes: 1,
   favoured: true,
+  byNameOnly: true,
   plan(view) {
     const { random } = view;
     const effect = random.pick(callEffects);

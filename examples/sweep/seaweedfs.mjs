@@ -9,7 +9,7 @@ let count = 0;
 
 const host = (address) => address.split(':')[0];
 
-async function request(url, method = 'GET', body = undefined) {
+async function request(url, method = 'GET', body = null) {
   const response = await fetch(url, { method, body });
   const text = await response.text();
   if (response.status === 404) return null;

@@ -10,7 +10,7 @@ import { type Random, seeded } from '../../core/random.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { maxDelay } from '../../run/plan/network.ts';
 import { longestTimeout } from '../../run/plan/options.ts';
-import { type Test, claimsOf } from '../../run/plan/plan.ts';
+import { type Test, claimsOf, survivalOf } from '../../run/plan/plan.ts';
 import { groupSelections } from '../../run/plan/selection-groups.ts';
 import { type DeepTurn, programTurn, storeTurn } from './deep-turns.ts';
 import { drawBurstNemeses } from './draw-fault-bursts.ts';
@@ -140,10 +140,11 @@ export function drawProgramRun(
   const drawKeys = style === store && faults.quorumChurn === undefined ? drawStoreKeys : drawChurnKeys;
   const keys = new Map(drawKeys(widest, random.fork('keys')));
   if (turn?.keys !== undefined) keys.set('keys', random.fork('key count').pick(turn.keys));
+  const callFaults = searches[search].isDeep === true ? drawCallFaults(faults, drawing, random.fork('disk calls')) : [];
   return {
     ...base,
     ...faults,
-    nemesis: addOptInNemeses(faults, drawing, random.fork('operator')),
+    nemesis: [...new Set([...addOptInNemeses(faults, drawing, random.fork('operator')), ...callFaults])],
     seed,
     nodeCount,
     rate: base.rate ?? (style === store ? Math.min(maxStoreRate, rate) : rate),
@@ -223,16 +224,14 @@ function addOptInNemeses(
   addOneOf(admin);
   addOneOf(corruption);
   if (admin.length > 0) addOneOf(kills);
-  return quorumChurn === undefined ? addCallFaults(drawn, widest, random.fork('disk calls')) : drawn;
+  return drawn;
 }
 
-/** Adds faults at single disk calls to some runs, if the user has selected them. Fault bursts have no disk faults. */
-function addCallFaults(drawn: NemesisList, { selections }: Test, random: Random): NemesisList {
-  const names = selections.flatMap(({ variants }) =>
-    variants.flatMap(({ needs }) => (needs === 'disk:call' || needs === 'disk:nearly-full' ? needs : [])),
-  );
-  const hasDisk = drawn.some((name) => name === 'disk' || names.some((one) => one === name));
-  return hasDisk || !random.chance(0.4) ? drawn : [...drawn, ...names];
+/** Returns the faults at single disk calls for some runs, if the user has selected disk faults in general. */
+function drawCallFaults({ quorumChurn }: Faults, { widest }: Drawing, random: Random): NemesisList {
+  const isSelected = widest.plan.nemeses.includes('disk') && survivalOf(widest) !== 'nothing';
+  // Quorum churn leaves no spare node.
+  return isSelected && quorumChurn === undefined && random.chance(0.4) ? ['disk:call', 'disk:nearly-full'] : [];
 }
 
 /** Returns null if the request does not allow quorum churn. */

@@ -108,8 +108,12 @@ describe('the swarm of a store', () => {
   const withStores = { ...own, systems: stores };
 
   /** `timeout` is in milliseconds. */
-  function drawPlans(timeout: number, more: Partial<PlanRequest> = {}): readonly Test['plan'][] {
-    const draw = createSwarm({ system: 'etcd', nemesis: ['all'], seed: 0, ...more }, chosen, withStores, 'mixed', {
+  function drawPlans(
+    timeout: number,
+    more: Partial<PlanRequest> = {},
+    search: Search = 'mixed',
+  ): readonly Test['plan'][] {
+    const draw = createSwarm({ system: 'etcd', nemesis: ['all'], seed: 0, ...more }, chosen, withStores, search, {
       timeout,
       failsOver: true,
       latency: 0,
@@ -145,7 +149,9 @@ describe('the swarm of a store', () => {
 
   it('has faults at single disk calls beside fault bursts, unless the user has left out disk faults', () => {
     const beside = (nemesis: readonly string[]): readonly string[] =>
-      drawPlans(1000, { nemesis }).flatMap(({ nemeses, faultBursts }) => (faultBursts === undefined ? [] : nemeses));
+      drawPlans(1000, { nemesis }, 'deep').flatMap(({ nemeses, faultBursts }) =>
+        faultBursts === undefined ? [] : nemeses,
+      );
     expect(beside(['all'])).toEqual(expect.arrayContaining(['disk:call', 'disk:nearly-full']));
     expect(new Set(beside(['kill', 'partition']))).toEqual(new Set(['kill', 'partition']));
   });
