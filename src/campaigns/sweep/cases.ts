@@ -52,6 +52,8 @@ const penalties = {
   scope: { alone: 0, all: 0.5, one: 1.5, majority: 2.5 },
   phase: { workload: 0, recovery: 0.75, start: 2.25 },
   otherContext: 1.25,
+  /** For each earlier site with the same call, file and innermost function, which a shared library causes. */
+  similarSite: 0.1,
 };
 
 type Phase = keyof typeof penalties.phase;
@@ -72,7 +74,10 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
   const isAllowed = (effect: Effect, { site }: ListedCall): boolean =>
     keepsUnsynced ||
     !losesUnsyncedData({ kind: 'disk', nodes: [], trouble: { type: 'call', site, occurrence: 1, ...effect } });
-  return [...groupBy(baseline.calls, ({ site }) => identifySite(site)).values()].flatMap((ofSite) =>
+  const sites = [...groupBy(baseline.calls, ({ site }) => identifySite(site)).values()];
+  const similar = groupBy(sites, ([{ site }]) => [site.call, site.file, site.functions[0]].join());
+  const delays = new Map([...similar.values()].flatMap((own) => own.map((one, index) => [one, index] as const)));
+  return sites.flatMap((ofSite) =>
     effects.flatMap(({ ranks, ...effect }) => {
       const affected = ofSite.filter((call) => canAffect(effect.effect, call) && isAllowed(effect, call));
       const byPhase = groupBy(affected, phaseOf);
@@ -82,7 +87,11 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
         const isRepeated = phase !== 'workload' && byPhase.has('workload');
         // The latest calls have the most data to lose. Sites with few calls get the least testing otherwise.
         const contexts = [...groupBy(calls.toReversed(), ({ site }) => site.previous).values()].slice(0, maxContexts);
-        const rank = (ranks[ofSite[0]?.site.call ?? 'write'] ?? 3) + penalties.phase[phase] + calls.length / 1e6;
+        const rank =
+          (ranks[ofSite[0].site.call] ?? 3) +
+          penalties.phase[phase] +
+          penalties.similarSite * (delays.get(ofSite) ?? 0) +
+          calls.length / 1e6;
         return contexts.flatMap((latestFirst, index) =>
           selectTargets(baseline.nodes, latestFirst).map(({ scope, targets }) => ({
             ...planCase(baseline, effect, targets, affected),
