@@ -106,13 +106,14 @@ class RegisterCalls implements Generator {
     this.#keys = keys;
   }
 
-  next({ free, random }: GeneratorContext): GeneratorStep {
+  next({ free, random, keyEpoch }: GeneratorContext): GeneratorStep {
     const { weights, readers, hotFraction } = this.#settings;
     const thread = random.pick(free);
-    const { key, state } = this.#keys.draw(random, hotFraction);
+    const keys = this.#keys.inEpoch(keyEpoch);
+    const { key, state } = keys.draw(random, hotFraction);
     const f = thread.index < readers ? 'read' : drawFunction(weights, random);
     const { call, state: next } = makeCall(f, key, state, random);
-    const rest = new RegisterCalls(this.#settings, this.#keys.use(key, next));
+    const rest = new RegisterCalls(this.#settings, keys.use(key, next));
     return { kind: 'call', process: thread.process, call, rest };
   }
 

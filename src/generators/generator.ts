@@ -34,6 +34,11 @@ export interface GeneratorContext {
   readonly random: Random;
   /** Whether a call is needed immediately, regardless of the rate. Default: false. */
   readonly isUrgent?: true;
+  /**
+   * Increases when a generator should replace its keys, so that no later write hides the loss of an earlier one.
+   * Default: 0.
+   */
+  readonly keyEpoch?: number;
 }
 
 /**

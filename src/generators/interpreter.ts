@@ -67,6 +67,8 @@ const drawsPerThread = 5;
 export const homeOf = (process: ProcessId, nodes: readonly NodeId[]): NodeId => nodes[process % nodes.length] as NodeId;
 
 export class Interpreter {
+  /** See `GeneratorContext`. */
+  keyEpoch = 0;
   readonly #nodes: readonly NodeId[];
   #random: Random;
   readonly #finalRandom: Random;
@@ -178,7 +180,7 @@ export class Interpreter {
   #proceed(now: Instant, effects: InterpreterEffects): void {
     while (this.#phase === 'running' && this.#free.length > 0) {
       if (this.#pausedUntil !== null && now < this.#pausedUntil) return this.#wakeAt(now, this.#pausedUntil, effects);
-      const context = { now, free: this.#free, threads: this.#threads, random: this.#random };
+      const context = { now, free: this.#free, threads: this.#threads, random: this.#random, keyEpoch: this.keyEpoch };
       const step = this.#generator.next(context);
       if (step.kind === 'done') {
         this.#phase = 'ending';

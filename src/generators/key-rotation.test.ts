@@ -45,3 +45,13 @@ test('updates for a retired key are ignored', () => {
   expect(rotation.learn('k1', () => 99)).toBe(rotation);
   expect(rotation.learn('k2', () => 99).draw(seeded(1), 0)).toMatchObject({ key: 'k2', state: 99 });
 });
+
+test('a new epoch replaces the used keys, once', () => {
+  const keysOf = (rotation: KeyRotation<number>): readonly string[] =>
+    [...new Set(Array.from({ length: 30 }, (_, seed) => rotation.draw(seeded(seed), 0).key))].toSorted();
+  const replaced = KeyRotation.of(2, 100, 0).use('k1', 1).inEpoch(1);
+  expect([keysOf(replaced), keysOf(replaced.use('k2', 1).inEpoch(1))]).toEqual([
+    ['k2', 'k3'],
+    ['k2', 'k3'],
+  ]);
+});

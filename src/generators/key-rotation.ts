@@ -23,8 +23,16 @@ export class KeyRotation<State> {
   readonly #active: readonly ActiveKey<State>[];
   /** The number of the newest key. */
   readonly #newest: number;
+  readonly #epoch: number;
 
-  private constructor(fresh: State, operationsPerKey: number, active: readonly ActiveKey<State>[], newest: number) {
+  private constructor(
+    fresh: State,
+    operationsPerKey: number,
+    active: readonly ActiveKey<State>[],
+    newest: number,
+    epoch = 0,
+  ) {
+    this.#epoch = epoch;
     this.#fresh = fresh;
     this.#operationsPerKey = operationsPerKey;
     this.#active = active;
@@ -44,6 +52,16 @@ export class KeyRotation<State> {
   draw(random: Random, hotFraction: number): { readonly key: string; readonly state: State } {
     const index = hotFraction > 0 && random.chance(hotFraction) ? 0 : random.below(this.#active.length);
     return this.#active[index] as ActiveKey<State>;
+  }
+
+  /** Replaces every key that has been used, if the epoch is a new one. */
+  inEpoch(epoch = 0): KeyRotation<State> {
+    if (epoch <= this.#epoch) return this;
+    let newest = this.#newest;
+    const active = this.#active.map((one) =>
+      one.used === 0 ? one : { key: keyName(++newest), used: 0, state: this.#fresh },
+    );
+    return new KeyRotation(this.#fresh, this.#operationsPerKey, active, newest, epoch);
   }
 
   /** Counts an operation on an active key and sets its state. Retires the key after its last operation. */
@@ -69,6 +87,6 @@ export class KeyRotation<State> {
   }
 
   #with(index: number, entry: ActiveKey<State>, newest: number): KeyRotation<State> {
-    return new KeyRotation(this.#fresh, this.#operationsPerKey, this.#active.with(index, entry), newest);
+    return new KeyRotation(this.#fresh, this.#operationsPerKey, this.#active.with(index, entry), newest, this.#epoch);
   }
 }

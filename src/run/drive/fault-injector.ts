@@ -36,11 +36,11 @@ import {
 } from '../plan/plan.ts';
 import { injectedFaults } from '../plan/scheduled-faults.ts';
 import type { Mark } from '../results/marks.ts';
-import type { EndedOperation } from './operations.ts';
+import type { EndedOperation, Operations } from './operations.ts';
 import type { Pacing } from '../schedule/scheduler-context.ts';
 
 export interface FaultInjectorOptions extends Pick<ScheduleEffects, 'finished'> {
-  readonly clients: Pick<ScheduleEffects, 'pauseClients' | 'sendRequest'>;
+  readonly clients: Pick<Operations, 'pauseClients' | 'sendRequest' | 'replaceKeys'>;
   readonly schedule: FaultSchedule;
   readonly world: World;
   readonly faults: Faults;
@@ -160,6 +160,8 @@ export class FaultInjector {
     if (change === 'begin') return this.#options.mark({ mark: 'begin', id, nemesis, variant, targets, nodes, fault });
     const { kind } = fault;
     if (kind === 'corrupt') for (const node of fault.nodes) this.corrupted.add(node);
+    // A fault at one call may lose just one write, which shows only after the restart.
+    if (change !== 'ended' && kind === 'disk' && fault.trouble.type === 'call') this.#options.clients.replaceKeys();
     if (change === 'end') return this.#options.mark({ mark: 'end', id, kind });
     if (change === 'ended') this.#active.delete(id);
     if (change === 'ended' && record.healed?.ok !== true) this.#unhealed.push(kind);

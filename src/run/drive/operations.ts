@@ -149,6 +149,11 @@ export class Operations {
     this.#options.interpreter.step(this.#options.world.now(), { kind: 'pauseClients', until }, this.#effects);
   }
 
+  /** Asks the workload to continue on new keys. */
+  replaceKeys(): void {
+    this.#options.interpreter.keyEpoch++;
+  }
+
   /** Makes a client whose home node is `home` issue a write or a read now. See `ScheduleEffects`. */
   sendRequest(home: NodeId, purpose: 'write' | 'read', key?: string): void {
     const accepts = (call: Call): boolean =>
