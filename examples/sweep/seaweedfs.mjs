@@ -1,5 +1,6 @@
 // SeaweedFS with one master and one volume server. Each write stores a new blob, and the application remembers its id,
 // here in `blobs`. The registers are therefore linearizable as long as every acknowledged blob can be read.
+import { randomBytes } from 'node:crypto';
 import { connect } from 'node:http2';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Refused, defineStore } from 'harness-ts';
@@ -75,7 +76,7 @@ export default defineStore({
   },
   client: ({ nodes: [, { url }] }) => ({
     async write(key, value) {
-      const blob = `${url}/1,${(++count).toString(16).padStart(4, '0')}637037d6`;
+      const blob = `${url}/1,${(++count).toString(16).padStart(4, '0')}${randomBytes(4).toString('hex')}`;
       const stored = await request(`${blob}?fsync=true`, 'PUT', JSON.stringify(value)).catch((error) => {
         throw new Refused(error.message);
       });

@@ -39,12 +39,20 @@ export async function showSweep(view: View, signal: AbortSignal): Promise<Result
   const repeat = formatCommand('explore', workFlags, { seed: setup.request.seed, shard: shard && formatShard(shard) });
   const run = shrunk?.run ?? [...saved.values()][0]?.run ?? baseline;
   if (options.json === true) {
-    const runs = Object.fromEntries([...saved].map(([site, one]) => [site, one.run?.folder?.path ?? null]));
+    const runs = Object.fromEntries(
+      [...saved].map(([site, one]) => [site, (one.run?.folder ?? one.unfinished)?.path ?? null]),
+    );
     const shrunkRun = locateShrunkRun(setup.store, shrunk?.summary) ?? null;
     const whole = { schema: 1, seed: setup.request.seed, outcome, ...results, saved: runs, shrunk: shrunkRun, seconds };
     terminal.print(JSON.stringify(whole, null, 2));
-  } else rows.print(formatResult(view, result, outcome));
-  for (const [site, { error }] of saved) if (error !== null) terminal.note(`Site ${site} was not saved: ${error}`);
+  } else rows.print(formatResult(result, outcome));
+  for (const [site, { error, run: again }] of saved) {
+    if (error !== null) terminal.note(`Site ${site} was not saved: ${error}`);
+    if (again !== null && again.report.outcome.exitCode !== 1)
+      terminal.note(
+        `Site ${site} did not fail again when it was saved. The simulation cannot repeat this run exactly.`,
+      );
+  }
   const row = summarizeRun(run.report, run.folder?.name ?? null);
   rows.add(sweepRow({ ...row, title: `${row.system}, sweep`, plan: `sweep ${row.system}`, repeat, seconds }, outcome));
   if (shard !== undefined) {
@@ -126,7 +134,7 @@ async function observe({ options, definitions, terminal, rows }: View): Promise<
   };
 }
 
-function formatResult({ workFlags }: View, result: SweepResult, outcome: RunOutcome): string {
+function formatResult(result: SweepResult, outcome: RunOutcome): string {
   const { setup, results, baseline, saved, shrunk, seconds } = result;
   const runCommand = (name: string, path: string): string => formatRunCommand(name, path, setup);
   if (baseline.report.outcome.exitCode !== 0) {
@@ -140,8 +148,7 @@ function formatResult({ workFlags }: View, result: SweepResult, outcome: RunOutc
   );
   const details = ({ siteId }: CaseResult): readonly string[] => {
     const failure = failures.get(saved.get(siteId)?.result.seed ?? -1);
-    const only = { seed: setup.request.seed, site: siteId, 'skip-site': undefined, for: undefined };
-    if (failure === undefined) return [field('repeat', formatCommand('explore', workFlags, only))];
+    if (failure === undefined) return [];
     const explanation = failure.explanation?.filter(([label]) => label !== 'fault');
     return formatSavedFailure({ ...failure, explanation }, runCommand);
   };

@@ -8,6 +8,7 @@ import { type Definitions, listReadySystems } from '../../catalogue/configuratio
 import { UsageError, messageOf } from '../../core/errors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Test, survivalOf } from '../../run/plan/plan.ts';
+import type { RunFolder } from '../../run/results/run-folders.ts';
 import { type FinishedRun, savePlan } from '../../run/run.ts';
 import { simulated } from '../environments.ts';
 import { type Observer, note } from '../events.ts';
@@ -38,12 +39,13 @@ export interface SweepResult {
   readonly results: SweepResults;
   /** The run without a fault at a call. If it has not passed, it is saved, and no case was run. */
   readonly baseline: FinishedRun;
-  /** The first failure of some sites, by the name of the site. */
+  /** The first failure of each site, by the name of the site. */
   readonly saved: ReadonlyMap<string, SavedRun>;
   readonly shrunk: ShrunkFailure | null;
   readonly seconds: number;
 }
 
+/** Further failures are saved without a report. */
 const maxSavedRuns = 5;
 
 export async function sweep(
@@ -58,7 +60,7 @@ export async function sweep(
   observer.emit({ type: 'planned', test });
   const whole = await runBaseline(setup, signal);
   if (whole.run.report.outcome.exitCode !== 0 || signal.aborted) {
-    const again = signal.aborted ? whole.run : await save(setup, whole, signal);
+    const again = signal.aborted ? whole.run : await save(setup, whole, saveOnlyPlan(setup, whole), signal);
     // A node program has a simulated disk only while its calls are listed, so its second run may differ.
     const baseline = again.report.outcome.exitCode === 0 ? whole.run : again;
     const results = { cases: [], planned: 0, isOutOfTime: false };
@@ -70,6 +72,8 @@ export async function sweep(
   observer.emit({ type: 'listed', calls: whole.calls.length, sites: countSites(cases), cases: cases.length });
   await using pool = new SeedPool(setup.chosen.reason, options.jobs ?? availableParallelism());
   const finished = new Map<CaseResult, SeedResult>();
+  /** The plan of each site's first failure is saved at once, so that it survives an interruption. */
+  const folders = new Map<string, RunFolder>();
   const caseOf = (index: number): SweepCase => cases[index] as SweepCase;
   // The pool numbers its runs by seed. All cases have the same seed, so their indexes take its place.
   const runners = pool
@@ -78,6 +82,8 @@ export async function sweep(
   const onResult = (seed: SeedResult): void => {
     const result = toCaseResult(caseOf(seed.seed), seed);
     finished.set(result, seed);
+    if (result.outcome === 'failed' && !folders.has(result.siteId))
+      folders.set(result.siteId, saveOnlyPlan(setup, caseOf(seed.seed)));
     observer.emit({ type: 'case-finished', result });
   };
   await runSeeds({ first: 0, count: cases.length, keepGoing: true, isOutOfTime }, runners, onResult, signal, (error) =>
@@ -87,8 +93,17 @@ export async function sweep(
   const seconds = (performance.now() - start) / 1000;
   observer.emit({ type: 'judged', results });
   const failures = groupFailedCases(results.cases).flatMap(([first]) => finished.get(first) ?? []);
-  const runs = await saveRuns(failures.slice(0, maxSavedRuns), (index) => save(setup, caseOf(index), signal));
-  const saved = new Map(runs.map((one) => [caseOf(one.result.seed).siteId, one]));
+  const folderOf = (index: number): RunFolder => folders.get(caseOf(index).siteId) as RunFolder;
+  const runs = await saveRuns(failures.slice(0, signal.aborted ? 0 : maxSavedRuns), (index) =>
+    save(setup, caseOf(index), folderOf(index), signal),
+  );
+  const saved = new Map(
+    failures.map((result, index) => {
+      const { run = null, error = null } = runs[index] ?? {};
+      const unfinished = run === null ? { unfinished: folderOf(result.seed) } : {};
+      return [caseOf(result.seed).siteId, { result, run, error, ...unfinished }];
+    }),
+  );
   const [first] = options.shrink === false ? [] : runs;
   const shrunk = first === undefined ? null : await shrinkCase(setup, caseOf(first.result.seed), first, pool, signal);
   return { setup, results, baseline: whole.run, saved, shrunk, seconds };
@@ -170,13 +185,16 @@ function selectCases(all: readonly SweepCase[], { site, skipSite = [], shard }: 
     .filter((_, index) => shard === undefined || index % shard.count === shard.index - 1);
 }
 
-/** Simulated runs write nothing to disk, so a run is saved by repeating it. */
-async function save(setup: Setup, { request }: Pick<Baseline, 'request'>, signal: AbortSignal): Promise<FinishedRun> {
-  const test = planTest({ ...setup, request }, request.seed);
-  const folder = savePlan(setup.store, { ...savingSettings(setup), test });
+type Planned = Pick<Baseline, 'request'>;
+
+const saveOnlyPlan = (setup: Setup, { request }: Planned): RunFolder =>
+  savePlan(setup.store, { ...savingSettings(setup), test: planTest({ ...setup, request }, request.seed) });
+
+/** Simulated runs write nothing to disk, so a run is saved by repeating it in the folder of its plan. */
+async function save(setup: Setup, { request }: Planned, folder: RunFolder, signal: AbortSignal): Promise<FinishedRun> {
   // The run writes this file, so that its repeat command works.
   const schedule = request.schedule && { ...request.schedule, file: join(folder.path, 'schedule.json') };
-  using grace = new GracePeriod(signal, test.system);
+  using grace = new GracePeriod(signal, planTest({ ...setup, request }, request.seed).system);
   const chosen = { ...setup.chosen, environment: grace.abandoning };
   const own = { ...setup, request: { ...request, schedule }, chosen, folder };
   // The run gets no signal, because a partial run would have a different verdict.
