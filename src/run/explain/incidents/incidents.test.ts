@@ -169,6 +169,20 @@ it('reports an exited node once, with its last error', async () => {
   expect(incidents).toMatchObject([{ sentence: 'n1 exited with code 1: Error: boom at commit', nodes: ['n1'] }]);
 });
 
+it('traces unreadable data back to the fault at a disk call, although a kill followed it', async () => {
+  const atCall: Fault = { kind: 'disk', nodes: [n1], trouble: { type: 'call', occurrence: 1, effect: 'short' } };
+  const cutWrite = faultMarks(1, atCall, 'n1', 1, 2).map(([time, mark]): [number, Mark] => [
+    time,
+    mark.mark === 'begun' ? { ...mark, text: "n1's write to `log` was cut" } : mark,
+  ]);
+  const { incidents } = await findIncidents(
+    failures([], [...cutWrite, ...faultMarks(2, kill, 'n1', 3, 4)], {
+      findings: [{ kind: 'unreadable', node: '', at: 124 * second, text: 'The data of a was unreadable.' }],
+    }),
+  );
+  expect(incidents).toMatchObject([{ window: { from: second }, faults: [{ id: 2 }, { id: 1 }] }]);
+});
+
 it('merges repeats of a crash, and includes the source location and the log', async () => {
   const text = 'an entry is missing (systems/raft/log.ts:40:7)';
   const crash = (node: string, at: number): FindingReport => ({ kind: 'crash', node, at: at * second, text });
