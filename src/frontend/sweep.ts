@@ -57,7 +57,9 @@ export async function showSweep(view: View, signal: AbortSignal): Promise<Result
   rows.add(sweepRow({ ...row, title: `${row.system}, sweep`, plan: `sweep ${row.system}`, repeat, seconds }, outcome));
   if (shard !== undefined) {
     const none = { wanted: 0, keepGoing: true, checksDeterminism: false, totals: emptyTotals, commands: {} };
-    const neverWorked = results.planned === 0 && outcome.exitCode !== 0 ? outcome : undefined;
+    // A shard may also have no cases because there are more shards than cases.
+    const hasStarted = results.planned > 0 || (baseline.report.outcome.exitCode === 0 && !signal.aborted);
+    const neverWorked = hasStarted ? undefined : outcome;
     writeShardResult(setup.store, rows.id, {
       schema: 1,
       asked: workFlags,
@@ -86,7 +88,7 @@ export const sweepRow = (row: RunSummary, { kind, exitCode, headline, reasons }:
 function judge({ baseline, results }: SweepResult): RunOutcome {
   const { outcome } = baseline.report;
   if (outcome.exitCode === 0) return judgeSweep(results);
-  const headline = `The sweep did not start, because the run with only a restart of all nodes did not pass. ${outcome.headline}`;
+  const headline = `The sweep did not start, because its first run, which has no disk fault, did not pass. ${outcome.headline}`;
   return { ...outcome, headline };
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type CaseOutcome, type CaseResult, judgeSweep } from './results.ts';
+import { type CaseOutcome, type CaseResult, judgeSweep, mergeSweeps } from './results.ts';
 
 const result = (outcome: CaseOutcome): CaseResult => ({
   siteId: 'abc123',
@@ -30,4 +30,22 @@ test('a sweep that tested too little does not pass', () => {
 
 test('only --for may end a sweep early', () => {
   expect(judge(['passed'], 2, true)).toBe('valid');
+});
+
+test('a sweep without a case says why', () => {
+  const { reasons } = judgeSweep({ cases: [], planned: 0, isOutOfTime: false });
+  expect(reasons).toEqual([expect.stringContaining('--skip-site')]);
+});
+
+test('merged shards do not pass if one of them never listed its cases', () => {
+  const shard = (...outcomes: CaseOutcome[]) => ({
+    sweep: { cases: outcomes.map(result), planned: outcomes.length, isOutOfTime: false },
+  });
+  const unstarted = { ...shard(), neverWorked: judgeSweep(shard().sweep) };
+  const merged = [
+    [shard('passed'), unstarted],
+    [unstarted, shard('failed')],
+    [shard('passed'), shard()],
+  ].map((shards) => mergeSweeps(shards).outcome.kind);
+  expect(merged).toEqual(['inconclusive', 'violated', 'valid']);
 });

@@ -95,8 +95,25 @@ export function judgeSweep({ cases, planned, isOutOfTime }: SweepResults, gap?: 
       `Only ${formatPercentFloor(decided)} of the cases were conclusive; the minimum is ${formatPercentFloor(minConclusiveFraction)}.`,
       `Site ${open[0]?.siteId}: ${open[0]?.text}`,
     );
-  if (reasons.length > 0 || cases.length === 0)
+  if (reasons.length + cases.length === 0) reasons.push('No case was run. Check --site, --skip-site and --shard.');
+  if (reasons.length > 0)
     return { kind: 'inconclusive', exitCode: 2, headline: 'The sweep was inconclusive.', reasons };
   const rest = open.length === 0 ? '' : `; ${formatCount(open.length)} of them had no verdict`;
   return { kind: 'valid', exitCode: 0, headline: `No failure in ${ran} at ${sites}${rest}.`, reasons };
+}
+
+/** `neverWorked` is the outcome of a shard that did not get as far as its cases, which are then missing from `planned`. */
+export function mergeSweeps(
+  shards: readonly { readonly sweep?: SweepResults | undefined; readonly neverWorked?: RunOutcome | undefined }[],
+  gap?: string,
+): { readonly results: SweepResults; readonly outcome: RunOutcome } {
+  const sweeps = shards.flatMap(({ sweep }) => sweep ?? []);
+  const results = {
+    cases: sweeps.flatMap(({ cases }) => cases),
+    planned: sweeps.reduce((sum, { planned }) => sum + planned, 0),
+    isOutOfTime: sweeps.some(({ isOutOfTime }) => isOutOfTime),
+  };
+  const judged = judgeSweep(results, gap);
+  const [unstarted = judged] = shards.flatMap(({ neverWorked }) => neverWorked ?? []);
+  return { results, outcome: judged.exitCode === 1 ? judged : unstarted };
 }

@@ -50,7 +50,7 @@ import { linkRuns } from '../../run/results/run-folders.ts';
 import { mergeFlags } from '../flag-definitions.ts';
 import { readString } from '../flag-values.ts';
 import { showMatrix } from './matrix.ts';
-import { judgeSweep } from '../../campaigns/sweep/results.ts';
+import { mergeSweeps } from '../../campaigns/sweep/results.ts';
 import { formatSweep, sweepRow } from '../../frontend/sweep.ts';
 
 export async function mergeCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
@@ -249,13 +249,7 @@ async function judgeSweepShards(
   const own = shards.flatMap(({ record }) => record.rows);
   const [[part], row] = [parts, own.find(({ exitCode }) => exitCode === 1) ?? own[0]];
   if (part === undefined || row === undefined) return 2;
-  const sweeps = parts.flatMap(({ sweep }) => sweep ?? []);
-  const results = {
-    cases: sweeps.flatMap(({ cases }) => cases),
-    planned: sweeps.reduce((sum, { planned }) => sum + planned, 0),
-    isOutOfTime: sweeps.some(({ isOutOfTime }) => isOutOfTime),
-  };
-  const outcome = part.neverWorked ?? judgeSweep(results, remainingShards(group, part, 0)?.why);
+  const { results, outcome } = mergeSweeps(parts, remainingShards(group, part, 0)?.why);
   const repeat = (site?: string): string => formatCommand('explore', part.asked, site === undefined ? {} : { site });
   if (json === null)
     rows.print(formatSweep(results, outcome, timing.seconds, ({ siteId }) => [field('repeat', repeat(siteId))]));

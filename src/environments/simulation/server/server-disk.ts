@@ -1,6 +1,6 @@
 /**
- * The disk of a supervised server or node program: a real folder that outlives the server's incarnations. This class decides how long
- * writes and syncs take, and whether they fail. A write takes effect once its latency has elapsed.
+ * The disk of a supervised server or node program: a real folder that outlives the server's incarnations. This class
+ * decides how long writes and syncs take, and whether they fail. A write takes effect once its latency has elapsed.
  */
 import { constants } from 'node:os';
 import type { DiskCall } from '../../../core/disk-calls.ts';
