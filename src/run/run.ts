@@ -479,6 +479,7 @@ export async function writeReports(
   return report;
 }
 
-/** A silent node may explain an undecided run or a stall, unless the liveness phase has kept that node down. */
+/** A silent node may explain an undecided run, a failed restart or a stall, unless the liveness phase has kept that node down. */
 const isSilenceRelevant = ({ outcome, findings }: RunReport, { plan }: Test): boolean =>
-  outcome.exitCode === 2 || (!plan.liveness && findings.some(({ kind }) => kind === 'liveness'));
+  outcome.exitCode === 2 ||
+  findings.some(({ kind }) => kind === 'no-restart' || (kind === 'liveness' && !plan.liveness));

@@ -42,15 +42,16 @@ it('a server that hangs at startup is shown with its wait, and the definition is
 
 const hangsAfterRestart = 'if os.path.exists("/tmp/kv-started"): os.read(0, 1)\nopen("/tmp/kv-started", "w")';
 
-it.each([['doctor'], ['explore', '--nemesis', 'kill', '--seeds', '1', '--no-liveness']])(
-  '%s names the unmet requirement and the wait of a server that hangs after a restart',
-  async (...command) => {
-    using project = await projectThatRuns(hangsAfterRestart);
-    const { out } = await project.inProcess(...command, ...flags);
-    expect(out).toMatch(/did not recover in time[^]*Its threads: 1 in read on standard input/);
-    expect(hasLog(project, findFolder(out) ?? /saved +(.*)/.exec(out)?.[1])).toBe(true);
-  },
-);
+// doctor selects all faults, and after a clock fault a hang is no finding.
+it.each([
+  ['doctor', 'did not recover in time'],
+  ['explore --nemesis kill --seeds 1 --no-liveness --no-shrink', 'did not start again'],
+])('%s names the problem and the wait of a server that hangs after a restart', async (command, problem) => {
+  using project = await projectThatRuns(hangsAfterRestart);
+  const { out } = await project.inProcess(...command.split(' '), ...flags);
+  expect(out).toMatch(new RegExp(`${problem}[^]*Its threads: 1 in read on standard input`));
+  expect(hasLog(project, findFolder(out) ?? /(?:saved|replay .* replay) +(.*)/.exec(out)?.[1])).toBe(true);
+});
 
 it('explore reports such a hang as a stall, with the wait of the server', async () => {
   using project = await projectThatRuns(hangsAfterRestart);

@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { SweepResults } from '../../src/campaigns/sweep/results.ts';
 import { TempProject } from './temp-project.ts';
 
 const builds: { readonly [store: string]: readonly [string, ...string[]] } = {
@@ -18,4 +19,17 @@ export function smallStores(store = ''): TempProject {
   const [compiler, ...args] = builds[store] ?? [];
   if (compiler !== undefined) execFileSync(compiler, args, { cwd: project.folder });
   return project;
+}
+
+/** Sweeps some sites of a store. Returns the exit code, and the effects with which it failed. */
+export async function sweepSmallStore(
+  store: string,
+  sites: string,
+  mistake = false,
+): Promise<{ code: number; failed: string[] }> {
+  using project = smallStores(store);
+  const flags = `explore --system ${store} --set mistake=${mistake} --sweep --seed 1 --no-shrink --json`;
+  const { code, out } = await project.inProcess(...flags.split(' '), '--site', sites);
+  const { cases } = JSON.parse(out) as SweepResults;
+  return { code, failed: [...new Set(cases.flatMap(({ outcome, effect }) => (outcome === 'failed' ? effect : [])))] };
 }
