@@ -7,12 +7,12 @@ beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
 // A whole sweep has about 100 cases, so each store gets only the site of its mistake.
 const stores = [
-  ['short-write', 'write to `log`', 'short'],
-  ['retried-fsync', 'sync of `log`', 'eio'],
-  ['ignored-enospc', 'write to `log.new`', 'enospc'],
-  ['rename-without-sync', 'rename of', 'power-data'],
-  ['torn-record', 'write to `log`', 'kill'],
-  ['truncate-then-write', 'write to', 'enospc'],
+  ['short-write', 'set', 'short'],
+  ['retried-fsync', 'commit', 'eio'],
+  ['ignored-enospc', 'write log.new', 'enospc'],
+  ['rename-without-sync', 'rename', 'power-data'],
+  ['torn-record', 'write log', 'kill'],
+  ['truncate-then-write', 'write', 'enospc'],
 ] as const;
 
 it.each(stores)('finds the mistake of %s at its %s, and passes its control', async (name, site, effect) => {
@@ -21,5 +21,5 @@ it.each(stores)('finds the mistake of %s at its %s, and passes its control', asy
 });
 
 it('passes a store on SQLite', async () => {
-  expect(await sweepSmallStore('sqlite', 'sync of,removal of')).toEqual({ code: 0, failed: [] });
+  expect(await sweepSmallStore('sqlite', 'remove')).toEqual({ code: 0, failed: [] });
 });

@@ -5,6 +5,6 @@ import { sweepSmallStore } from './small-stores.ts';
 
 it('a sweep finds a kill between a truncation and a write, and passes a rename', needs(whyNoServers), async () => {
   const name = 'truncate-then-write';
-  expect(await sweepSmallStore(name, 'truncation of', true)).toEqual({ code: 1, failed: ['kill'] });
-  expect(await sweepSmallStore(name, 'rename of')).toEqual({ code: 0, failed: [] });
+  expect(await sweepSmallStore(name, 'truncate', true)).toEqual({ code: 1, failed: ['kill'] });
+  expect(await sweepSmallStore(name, 'rename')).toEqual({ code: 0, failed: [] });
 });
