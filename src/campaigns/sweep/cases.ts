@@ -85,6 +85,8 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
         // A node cannot start with a lasting error.
         if (phase === 'start' && effect.persists === true) return [];
         const isRepeated = phase !== 'workload' && byPhase.has('workload');
+        // Without functions, as in an interpreter, another previous call probably means another place in the program.
+        const isNamed = ofSite[0].site.functions.length > 0;
         // The latest calls have the most data to lose. Sites with few calls get the least testing otherwise.
         const contexts = [...groupBy(calls.toReversed(), ({ site }) => site.previous).values()].slice(0, maxContexts);
         const rank =
@@ -96,7 +98,11 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
           selectTargets(baseline.nodes, latestFirst).map(({ scope, targets }) => ({
             ...planCase(baseline, effect, targets, affected),
             scope,
-            rank: rank + penalties.scope[scope] + (index > 0 || isRepeated ? penalties.otherContext + index / 10 : 0),
+            rank:
+              rank +
+              penalties.scope[scope] +
+              index / 10 +
+              (isRepeated || (index > 0 && isNamed) ? penalties.otherContext : 0),
           })),
         );
       });

@@ -21,7 +21,7 @@ export const wasInterrupted = (call: LoggedFault, faults: readonly LoggedFault[]
   );
 
 /** Whether a fault at a given call site took effect during the admin call, which it was meant to disturb. */
-const wasHitAtSite = (call: LoggedFault, faults: readonly LoggedFault[]): boolean =>
+export const wasHitAtSite = (call: LoggedFault, faults: readonly LoggedFault[]): boolean =>
   faults.some(
     ({ begin: { fault }, proof, requested, confirmed }) =>
       fault.kind === 'disk' &&

@@ -10,7 +10,7 @@ import type { CoverageItem } from '../../report/run-report.ts';
 import type { PlannedSchedule } from '../plan/plan.ts';
 import { scheduledFaults, timeLimitFor } from '../plan/scheduled-faults.ts';
 import { type MarkEvent, mainPhaseStart } from '../results/marks.ts';
-import { checkAdminCoverage, isAdminCall } from './admin-coverage.ts';
+import { checkAdminCoverage, isAdminCall, wasHitAtSite } from './admin-coverage.ts';
 import { type LoggedFault, findAffectedCall, withinAnyFault } from './fault-log.ts';
 import { GroupHistory } from './group-history.ts';
 import { joinNames } from '../explain/incidents/circumstances.ts';
@@ -75,7 +75,10 @@ function scheduleFollowed({ faults, marks }: FaultCoverageInput, schedule: Plann
 function faultsInjected({ nemeses, faults, marks, schedule, primaryTargets = [] }: FaultCoverageInput): CoverageItem {
   const name = 'faults happened';
   const missing = nemeses.filter(
-    (nemesis) => !faults.some(({ begin, proof }) => begin.nemesis === nemesis && proof.held),
+    (nemesis) =>
+      !faults.some(
+        (one) => one.begin.nemesis === nemesis && (one.proof.held || (isAdminCall(one) && wasHitAtSite(one, faults))),
+      ),
   );
   // Check the variants that target the primary separately. They may wait forever for a leader, while other variants of
   // the same nemesis are injected.
