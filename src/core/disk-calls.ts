@@ -26,7 +26,7 @@ export interface DiskCall {
   readonly path: string;
   /** The new path of a rename. Otherwise empty. */
   readonly target: string;
-  /** The size of the file before the call. For a removal or a rename, the number of bytes that it frees. */
+  /** The size of the file before the call, with reserved space. For a removal or a rename, the number of bytes that it frees. */
   readonly size: number;
   /** The range of a write. `end` is also the size that a truncation or an allocation requests. */
   readonly start: number;
@@ -114,7 +114,7 @@ const effectNames: { readonly [Effect in CallEffect]: string } = {
   'power-data': 'power loss that keeps only the names, after',
   enospc: 'ENOSPC on',
   eio: 'EIO on',
-  short: 'short write on',
+  short: 'partial completion of',
 };
 
 /** Returns a noun phrase such as ``ENOSPC on the write to `*.cpd`, in `makeupDiff` ``. */

@@ -168,6 +168,12 @@ export function formatSweep(
     outcome.exitCode === 1 ? `${statusMark(outcome)} ${outcome.headline}` : formatVerdict({ outcome, failures: [] });
   const ran = `Ran ${formatCount(cases.length)} of ${pluralize(planned, 'case')} in ${formatDuration(seconds * 1e9)}.`;
   const advice = outcome.exitCode === 1 ? ' To leave out a known weakness, add --skip-site SITE.' : '';
+  const failed = cases.filter((one) => one.outcome === 'failed');
+  const needsSync = ({ effect, site }: CaseResult): boolean => effect.startsWith('power') || site.call === 'sync';
+  const survival =
+    failed.length > 0 && failed.every(needsSync)
+      ? ["Only power losses and failed syncs did harm. If the store need not survive those, declare survives: 'kill'."]
+      : [];
   const table = cases.length === 0 ? [] : formatSiteTable(cases);
-  return [...formatFailedSites(cases, details), ...table, '', ran + advice, verdict].join('\n');
+  return [...formatFailedSites(cases, details), ...table, '', ran + advice, ...survival, verdict].join('\n');
 }

@@ -38,6 +38,18 @@ describe('a watched disk', needs(whyNoServers), () => {
     );
   });
 
+  it('counts reserved space as part of a file until it is truncated, because a write there needs no space', () => {
+    const probed = create(1);
+    probed.run('open 0 f, reserve 0 9000');
+    const sizes: number[] = [];
+    probed.disk.watchCalls(({ site, size }) => {
+      if (site.call === 'write') sizes.push(size);
+      return null;
+    });
+    probed.run('write 0 a 5, ftruncate 0 2, write 0 a 5');
+    expect(sizes).toEqual([9000, 2]);
+  });
+
   function intervene(script: string, intervention: Intervention) {
     const probed = create(1);
     probed.run('open 0 f, write 0 a 2, fsync 0, open 1 e');

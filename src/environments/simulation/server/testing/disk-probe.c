@@ -105,6 +105,8 @@ static long execute(const char *name, const char *a, const char *b,
     return ftruncate(*file, atol(b));
   if (IS("truncate"))
     return truncate(a, atol(b));
+  if (IS("reserve"))
+    return fallocate(*file, FALLOC_FL_KEEP_SIZE, 0, atol(b));
   if (IS("fallocate"))
     return fallocate(*file, 0, 0, atol(b));
   if (IS("fsync"))

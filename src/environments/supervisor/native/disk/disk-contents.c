@@ -59,6 +59,7 @@ void contents_prepare_resize(const char *path, const struct stat *before, off_t 
 void contents_report_resize(const struct stat *before, off_t size) {
   const Report report = {reported_inode(before), (double)before->st_size, .offset = (double)size};
   if (size != before->st_size) disk_report(REPORT_RESIZE, report, "");
+  if (size < before->st_size) *inode_reserved(before->st_ino) = 0;
   mappings_update(before->st_ino, size, before->st_size);
   inode_touch_contents(before->st_ino, size != before->st_size ? clock_read(CLOCK_REALTIME) : clock_wall());
 }

@@ -181,6 +181,8 @@ static long allocate(Thread *thread, int file) {
   off_t size = keeps_size || offset + length < before.st_size ? before.st_size : offset + length;
   contents_prepare_resize(link_to(file).text, &before, size);
   if (ftruncate(file, size) != 0) return -errno;
+  off_t *reserved = inode_reserved(before.st_ino);
+  if (mode == 0 && offset + length > *reserved) *reserved = offset + length;
   contents_report_resize(&before, size);
   return 0;
 }

@@ -22,7 +22,7 @@ static int compare_inodes(const void *one, const void *other) {
   return (a > b) - (a < b);
 }
 
-static Inode new_inode(ino_t real, Time time) { return (Inode){real, 0, time, time, time, time}; }
+static Inode new_inode(ino_t real, Time time) { return (Inode){real, 0, time, time, time, time, 0}; }
 
 // Finds or creates the record of an inode. Files that harness installed are timestamped with the time at which the wall
 // clock starts.
@@ -56,6 +56,8 @@ const Inode *inode_reveal(ino_t real) {
   report(inode);
   return inode;
 }
+
+off_t *inode_reserved(ino_t real) { return &find_inode(real)->reserved; }
 
 void inode_create(ino_t real) {
   Inode *inode = find_inode(real);

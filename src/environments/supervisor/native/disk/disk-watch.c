@@ -26,7 +26,8 @@ long watch_file_call(Thread *thread, int file, DiskCall call) {
   char path[PATH_MAX];
   call.path = path;
   const struct stat status = status_of(file);
-  call.size = status.st_size;
+  const off_t reserved = *inode_reserved(status.st_ino);
+  call.size = status.st_size > reserved ? status.st_size : reserved;
   // No change to an unlinked file outlives the program.
   return status.st_nlink > 0 && disk_relative_path(link_to(file).text, path) ? watch_call(thread, call) : 0;
 }

@@ -135,10 +135,12 @@ typedef struct {
   Time accessed; // Reads do not change it, as with the mount option noatime.
   Time modified;
   Time changed;
+  off_t reserved; // The end of the space that fallocate has reserved, which may be past the end of the file.
 } Inode;
 
 // Returns the virtual inode of a file. Call it before showing the file's metadata to the program.
 const Inode *inode_reveal(ino_t real);
+off_t *inode_reserved(ino_t real);
 // Assigns a new virtual inode number to a new file. The file system may have reused the real number.
 void inode_create(ino_t real);
 // These functions update a file's timestamps. Call them after reporting the change itself, so that a power loss undoes

@@ -14,7 +14,7 @@ Inode root_inode(const Entry *entry) {
   const struct timespec real = entry->status.st_mtim;
   bool is_virtual = S_ISREG(entry->status.st_mode) && real.tv_nsec % MILLISECOND == 0;
   Time time = is_virtual ? real.tv_sec * SECOND + real.tv_nsec : WALL_START;
-  return (Inode){entry->status.st_ino, root_inode_number(entry->path), time, time, time, time};
+  return (Inode){entry->status.st_ino, root_inode_number(entry->path), time, time, time, time, 0};
 }
 
 void root_touch(const char *path) {
