@@ -157,6 +157,8 @@ function formatResult(result: SweepResult, outcome: RunOutcome): string {
   return formatSweep(results, outcome, seconds, details);
 }
 
+const needsSync = ({ effect, site }: CaseResult): boolean => effect.startsWith('power') || site.call === 'sync';
+
 /** `details` returns the lines on a site's first failure. */
 export function formatSweep(
   { cases, planned }: SweepResults,
@@ -169,7 +171,6 @@ export function formatSweep(
   const ran = `Ran ${formatCount(cases.length)} of ${pluralize(planned, 'case')} in ${formatDuration(seconds * 1e9)}.`;
   const advice = outcome.exitCode === 1 ? ' To leave out a known weakness, add --skip-site SITE.' : '';
   const failed = cases.filter((one) => one.outcome === 'failed');
-  const needsSync = ({ effect, site }: CaseResult): boolean => effect.startsWith('power') || site.call === 'sync';
   const survival =
     failed.length > 0 && failed.every(needsSync)
       ? ["Only power losses and failed syncs did harm. If the store need not survive those, declare survives: 'kill'."]

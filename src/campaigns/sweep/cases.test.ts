@@ -32,10 +32,10 @@ test('a store that survives only kills gets no power loss and no fault that may 
   expect(cases.map(name)).toEqual([
     'enospc write',
     'kill rename',
+    'kill write',
     'persistent short write',
     'short write',
     'eio rename',
-    'kill write',
     'persistent enospc write',
     'eio write',
   ]);

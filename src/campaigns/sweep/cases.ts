@@ -36,7 +36,7 @@ type Ranks = { readonly [Call in CallSite['call']]?: number };
  * removals (Pillai et al., OSDI 2014), and in unchecked or retried errors (Rebello et al., ATC 2020).
  */
 const effects: readonly (Effect & { readonly ranks: Ranks })[] = [
-  { effect: 'kill', ranks: { rename: 0, remove: 0, truncate: 0, create: 1, write: 2 } },
+  { effect: 'kill', ranks: { rename: 0, remove: 0, truncate: 0, create: 1, write: 1 } },
   { effect: 'enospc', ranks: { write: 0, create: 0, allocate: 1 } },
   { effect: 'power-data', ranks: { rename: 0, remove: 1, truncate: 1, write: 2 } },
   { effect: 'eio', ranks: { sync: 0, rename: 1, truncate: 2, remove: 2 } },

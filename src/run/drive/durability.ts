@@ -70,6 +70,9 @@ export class DurabilityCheck {
     for (const one of allowed.filter(({ node }) => !injector.corrupted.has(node)))
       if (late || (one.exits >= refusal.exits && waited >= refusal.time))
         injector.corrupted.add(this.#reportStart(one));
+    // No node is left for the final reads.
+    if (this.#options.test.plan.nodes.every((node) => injector.corrupted.has(node)) && allowed.length > 0)
+      return 'failed';
     // The other nodes may depend on a node that stays down.
     if (allowed.length > 0 || !this.#isUndisturbed) return 'proceed';
     const exited = unstarted.filter(({ exits }) => exits > 0);
