@@ -55,8 +55,8 @@ const withMargin = (time: number): Duration => nanoseconds(Math.ceil(1.2 * time)
 /** A store may treat its first snapshot or compaction differently from the later ones. */
 const minAdminCalls = 3;
 
-/** Keys are replaced after a few writes, so that no later write hides a loss from the final reads. */
-const workloadSettings = { keys: 3, 'operations-per-key': 8, read: 10, write: 90, cas: 0 };
+/** Many keys with few writes each, so that a later or concurrent write rarely hides a loss from the final reads. */
+const workloadSettings = { keys: 10, 'operations-per-key': 6, read: 10, write: 90, cas: 0 };
 
 /** Only a write that spans a block can be cut or torn. */
 const largeValues = { 'workload.value-bytes': 6000 };
