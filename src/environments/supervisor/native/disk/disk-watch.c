@@ -9,9 +9,9 @@ static bool is_halted;
 
 long watch_call(Thread *thread, DiskCall call) {
   if (!channel_takes_questions()) return 0;
+  const uint32_t requester = call.requester != 0 ? call.requester : (uint32_t)thread->id;
   char numbers[128];
-  snprintf(numbers, sizeof numbers, "%d %u %ld %ld %ld", call.kind, call.requester != 0 ? call.requester : thread->id,
-           call.size, call.start, call.end);
+  snprintf(numbers, sizeof numbers, "%d %u %ld %ld %ld", call.kind, requester, call.size, call.start, call.end);
   const char *parts[] = {numbers, call.path, call.target != NULL ? call.target : "", stack_describe(thread)};
   static Buffer question;
   question.length = 0;
