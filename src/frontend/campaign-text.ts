@@ -341,7 +341,7 @@ export const savedFailures = (
       if (unfinished !== undefined) return [[result.seed, { path: unfinished.path, cause: null, isUnfinished: true }]];
       if (run?.folder == null) return [];
       const { report, warnings, folder } = run;
-      const isStall = report.findings[0]?.kind === 'liveness';
+      const isStall = ['liveness', 'no-restart'].includes(report.findings[0]?.kind ?? '');
       const details = isFailing(result)
         ? isStall
           ? warnings
