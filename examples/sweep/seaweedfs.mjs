@@ -14,7 +14,7 @@ async function request(url, method = 'GET', body = null) {
   const response = await fetch(url, { method, body });
   const text = await response.text();
   if (response.status === 404) return null;
-  if (!response.ok) throw new Error(`HTTP ${response.status} ${text}`);
+  if (!response.ok) throw new Error(`HTTP ${response.status} ${text}`.trim());
   return JSON.parse(text);
 }
 
