@@ -38,6 +38,11 @@ export async function bundle(root) {
     // Client libraries of external stores are optional, and are loaded only if they are installed.
     external: [...unbundledPackages, ...Object.keys(peerDependencies)],
     resolve: { alias: { 'knossos-ts': join(root, 'knossos-ts/src/index.ts') } },
+    // Mark the reports as free of side effects. Otherwise any import from reports/index.ts would load all of them, even
+    // at startup.
+    treeshake: {
+      moduleSideEffects: (id) => (slashes(id).startsWith(`${slashes(join(root, 'reports'))}/`) ? false : undefined),
+    },
     transform: { target: 'es2023' },
     logLevel: 'silent',
   };
@@ -63,11 +68,6 @@ export async function bundle(root) {
   const { output: parts } = await build({
     ...common,
     input: [...sources],
-    // Mark the reports as free of side effects. Otherwise any import from reports/index.ts would load all of them, even
-    // at startup.
-    treeshake: {
-      moduleSideEffects: (id) => (slashes(id).startsWith(`${slashes(join(root, 'reports'))}/`) ? false : undefined),
-    },
     platform: 'node',
     plugins: [moduleUrlPlugin(root, folder)],
     output: {

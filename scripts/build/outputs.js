@@ -31,6 +31,14 @@ export const bundles = /** @type {const} */ ([
     format: 'cjs',
     sourcemap: false,
   },
+  /** `harness check FILE`, which is loaded in the same way. */
+  {
+    source: 'src/cli/check-file.ts',
+    file: 'dist/program/check-file.cjs',
+    platform: 'node',
+    format: 'cjs',
+    sourcemap: false,
+  },
   /** The program of a node process. Its source map is used to translate stack traces. */
   { source: 'src/cli/node.ts', file: 'dist/src/cli/node-bundle.js', platform: 'node', format: 'es', sourcemap: true },
   /** The script embedded in the HTML report. */

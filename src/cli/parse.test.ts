@@ -42,6 +42,7 @@ test.each([
   ['test --constructor', 'Unknown flag of harness test "--constructor".'],
   ['runs --json=yes', '--json takes no value. Write --json or --no-json.'],
   ['test --json out.json', 'Unexpected argument "out.json". To name a file, write --json=out.json.'],
+  ['replay --repeat 1 --repeat 2', '--repeat was given twice. Keep one.'],
   ['replay a b', 'Unexpected argument "b". See harness replay --help.'],
 ])('harness %s is rejected', async (line, message) => {
   await expect(parse(line)).rejects.toThrow(message);
@@ -50,6 +51,10 @@ test.each([
 test('--json prints, saves a file, or does both', async () => {
   expect(await parse('merge --json=a.json --json b')).toEqual({ stores: ['b'], json: true, 'json-file': 'a.json' });
   expect(await parse('merge --json=false')).toEqual({ stores: [], json: false });
+});
+
+test('a repeatable flag collects its values as they were typed', async () => {
+  expect(await parse('replay --bin-arg - --bin-arg= --bin-arg="a"')).toEqual({ 'bin-arg': ['-', '', '"a"'] });
 });
 
 test('every example in the help parses', async () => {

@@ -26,24 +26,30 @@ export function wantsColor(variables: NodeJS.ProcessEnv, isTerminal: boolean): b
   return isTerminal && refused === '' && disabled === '' && TERM !== 'dumb';
 }
 
-const colour = wantsColor(process.env, process.stdout.isTTY);
-
 const escapeCiCommands = process.env['GITHUB_ACTIONS'] === 'true' ? withoutCommands : (text: string): string => text;
 
-function writeLine(stream: NodeJS.WriteStream, text: string): void {
+export interface Output {
+  readonly write: (text: string) => void;
+  readonly isTTY?: boolean;
+}
+
+function writeLine(stream: Output, text: string): void {
   breakSilence();
   stream.write(`${escapeCiCommands(text)}\n`);
 }
 
 /**
- * The real terminal. It escapes control characters and GitHub workflow commands, because text from systems, Docker or
+ * Creates the real terminal. It escapes control characters and GitHub workflow commands, because text from systems, Docker or
  * files could otherwise control the terminal or the CI job.
  */
-export const terminal: Terminal = {
-  print: (text) => writeLine(process.stdout, colour ? escapeExceptColors(text) : printableLines(text)),
-  note: (text) => writeLine(process.stderr, printableLines(text)),
-  colour,
-};
+export function createTerminal(stdout: Output, stderr: Output): Terminal {
+  const colour = wantsColor(process.env, stdout.isTTY === true);
+  return {
+    print: (text) => writeLine(stdout, colour ? escapeExceptColors(text) : printableLines(text)),
+    note: (text) => writeLine(stderr, printableLines(text)),
+    colour,
+  };
+}
 
 // eslint-disable-next-line no-control-regex -- matches color codes
 const colorCodes = /(\u001b\[\d+m)/;

@@ -61,6 +61,7 @@ it('tolerates a closed output pipe', async () => {
 it.each([
   ['the library', `"${program}" check good.jsonl -m register`, 'knossos-ts'],
   ['the harness', `"${join(root, 'bin/harness')}" list`, 'harness'],
+  ['harness check', `"${join(root, 'bin/harness')}" check good.jsonl --model register`, 'harness'],
 ])('%s exits with 255, not 1, if its output cannot be written', async (_, words, who) => {
   writeFileSync(project.path('good.jsonl'), stale.slice(0, stale.indexOf('{"index":2')));
   const command = `"${process.execPath}" ${words} > /dev/full`;

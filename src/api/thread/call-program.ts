@@ -19,7 +19,7 @@ import type { OutputOptions } from '../../frontend/options/output-options.ts';
 import { formatCommand } from '../../frontend/options/work-flags.ts';
 import { type Result, interruptedResult } from '../../frontend/result.ts';
 import { reportWaits } from '../../frontend/silence.ts';
-import { terminal } from '../../frontend/terminal.ts';
+import { createTerminal } from '../../frontend/terminal.ts';
 import { describeUserError, toUserError } from '../../frontend/user-error.ts';
 import { quote } from '../../run/plan/command.ts';
 import { toLocalPath } from '../../run/results/stored-plan.ts';
@@ -28,6 +28,7 @@ import { type CallReply, type CallRequest, insideCall } from '../call-thread.ts'
 import { checkOptions, spellOptions } from './call-options.ts';
 
 const port = parentPort as MessagePort;
+const { note } = createTerminal(process.stdout, process.stderr);
 
 async function runCall<Options extends CallArguments>(
   { flags, run }: SharedCommand<Options>,
@@ -40,10 +41,10 @@ async function runCall<Options extends CallArguments>(
   const options = readOptions(table, given);
   const selection = definition && (await (await import('./definition.ts')).selectDefinition(definition, path, options));
   const typed = { ...selection, ...spellOptions(given, table) };
-  configureImages({ pull: options.pull, progress: terminal.note });
-  using _ = reportWaits(terminal.note);
+  configureImages({ pull: options.pull, progress: note });
+  using _ = reportWaits(note);
   // One stream keeps the lines in order.
-  const output = { print: terminal.note, note: terminal.note, colour: false, signal };
+  const output = { print: note, note, colour: false, signal };
   const result = await run({ ...selection, ...options, reporter: withConsoleLog(options) }, output, {
     path,
     flags: typed,
