@@ -11,16 +11,17 @@ const clock = { now: () => process.uptime() * 1000 };
 
 /**
  * Runs the bundle, which may use only named exports of Node's own modules. `saveCache` stores the bytecode of the
- * functions that have run so far, unless the cache was valid.
+ * functions that have run so far, unless the cache was valid. It takes the exit code of the check, and also extends the
+ * cache after the first violation, because compiling the explanation takes as long as running it.
  * @param {string} file
  * @param {string} cacheFile Holds executable code, so it must not be in a shared folder.
- * @returns {{ exports: object, saveCache: () => void }}
+ * @returns {{ exports: object, saveCache: (exitCode: number) => void }}
  */
 exports.loadCached = function loadCached(file, cacheFile) {
   // V8 compares only the length of the source. Unlike the modification time, the change time cannot be set by npm.
   const { ino, size, ctimeMs } = statSync(file);
   const identity = `${process.version} ${process.arch} ${process.execPath} ${ino} ${size} ${ctimeMs}\n`;
-  // V8 copies bytecode that is not aligned to 8 bytes.
+  // V8 copies bytecode that is not aligned to 8 bytes. The last byte is the exit code of the check that saved the cache.
   const key = Buffer.alloc(8 * Math.ceil(Buffer.byteLength(identity) / 8), identity);
   // Both files share one buffer, because touching new memory takes longer than reading them. Unused pages are free.
   const buffer = Buffer.allocUnsafe(4 * size + 2 ** 16);
@@ -30,8 +31,11 @@ exports.loadCached = function loadCached(file, cacheFile) {
   });
   const loaded = {};
   script.runInThisContext()(loaded, requireLazily, file, clock);
-  const saveCache = () => {
-    if (script.cachedDataRejected !== false) writeCache(cacheFile, key, script);
+  const saveCache = (exitCode) => {
+    // Only a completed check has compiled the functions that later checks need.
+    if (exitCode > 1 || (script.cachedDataRejected === false && exitCode <= buffer[key.length - 1])) return;
+    key[key.length - 1] = exitCode;
+    writeCache(cacheFile, key, script);
   };
   return { exports: loaded, saveCache };
 };
@@ -86,7 +90,7 @@ function readSource(path, buffer) {
  */
 function readCache(path, key, buffer) {
   const bytes = readInto(path, buffer);
-  if (!bytes.subarray(0, key.length).equals(key)) return undefined;
+  if (!bytes.subarray(0, key.length - 1).equals(key.subarray(0, -1))) return undefined;
   const half = bytes.length >>> 1;
   return bytes.subarray(0, half).equals(bytes.subarray(half)) ? bytes.subarray(key.length, half) : undefined;
 }

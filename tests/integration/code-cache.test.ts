@@ -49,6 +49,15 @@ it('saves the cache after the first check, and reuses it until the bundle change
   expect(run()).toEqual([0, 'new']);
 });
 
+it('extends the cache after the first violation only', () => {
+  install('return Number(process.argv[3])');
+  const versions = [0, 1, 1, 0].map((exitCode) => {
+    spawnSync(process.execPath, [at('bin/knossos-ts'), 'check', String(exitCode)]);
+    return statSync(at(cache), { bigint: true }).mtimeNs;
+  });
+  expect(versions.map((version) => versions.indexOf(version))).toEqual([0, 1, 1, 1]);
+});
+
 it('replaces a truncated cache', () => {
   run();
   const size = statSync(at(cache)).size - 100;
