@@ -48,7 +48,8 @@ export interface Counterexample extends Omit<Evidence<never>, 'cycle'> {
   /**
    * The id of the offending operation, which is among `operations`. The history up to its return has a legal order only
    * if its result is ignored. It is normally the first impossible operation, but an earlier one may exist if the budget
-   * ran out or `shortage` is set.
+   * ran out or `shortage` is set. In a long history of a custom data type, the violation may also depend on the result
+   * of a concurrent operation, unless the check is `exhaustive`.
    */
   readonly impossible: number;
   /**

@@ -56,3 +56,31 @@ test('an error of the data type makes its key unknown', () => {
 
   expect(checkDataType(drawn(1), broken).verdict).toMatchObject({ valid: 'unknown', reason: 'error' });
 });
+
+/** Five clients draw tickets in rounds. In the last round, the first client to return gets ticket 1 again. */
+function busyRounds(rounds: number): readonly HistoryEvent[] {
+  const clients = [0, 1, 2, 3, 4];
+  return Array.from({ length: rounds }, (_, round) => [
+    ...clients.map((process) => ({ process, type: 'invoke' as const, value: null })),
+    ...clients.map((process) => ({
+      process,
+      type: 'ok' as const,
+      value: round === rounds - 1 && process === 0 ? 1 : 5 * round + 5 - process,
+    })),
+  ])
+    .flat()
+    .map((event, index) => ({ ...event, index, time: index, f: 'draw', key: null }));
+}
+
+test('explaining the violation of a long history does not search it again', () => {
+  let keys = 0;
+  const counted = { ...tickets, key: (state: number) => (keys++, state) };
+  const history = busyRounds(2_000);
+  checkDataType(history.slice(0, -10), counted);
+  const keysIfValid = keys;
+
+  const { verdict } = checkDataType(history, counted);
+
+  expect(verdict).toMatchObject({ counterexample: { impossible: history.length - 10 } });
+  expect(keys - keysIfValid).toBeLessThan(1.5 * keysIfValid);
+});

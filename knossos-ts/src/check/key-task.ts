@@ -11,7 +11,7 @@ import { findShortage, type Shortage } from '../explain/counting/write-shortage.
 import { findDirectViolation } from '../explain/direct/find-violation.ts';
 import type { DirectViolation } from '../explain/direct/violation.ts';
 import { explainViolation, bareCounterexample, explainDirectViolation } from '../explain/explain.ts';
-import type { Bounds } from '../explain/first-impossible.ts';
+import { boundsOf, type Bounds } from '../explain/first-impossible.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { count, pluralize, duration } from '../text/format.ts';
 import type { Counterexample, UnknownReason, Verdict } from '../verdict.ts';
@@ -193,7 +193,7 @@ export class KeyTask {
     if (result.legal) return this.#valid(this.#search);
     if (this.#retryOnPrefix()) return undefined;
     this.#violatedAt = result.at;
-    this.#explanation = this.#explain({ from: this.#search.reached?.next, to: result.at });
+    this.#explanation = this.#explain(boundsOf(this.#search, result.at));
     return undefined;
   }
 

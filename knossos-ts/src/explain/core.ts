@@ -16,19 +16,20 @@ import { isRefuted, type Core } from './core-verifier.ts';
 /**
  * Returns a small proof: a few operations that have no legal order, but become legal if the result of `offending` is
  * ignored. Returns undefined if there is no such proof. `known` is the history up to the return of `offending`, sorted
- * by invocation.
+ * by invocation. For `order`, see `findOrder`.
  */
 export function* coreProof(
   dataType: DataType<unknown>,
   known: readonly Operation[],
   offending: Operation,
+  order?: readonly Operation[],
 ): Generator<void, readonly Operation[] | undefined> {
   const history = known.filter(({ type }) => type !== 'fail');
   yield;
   const core = findCore(history, offending, dataType.init as Value);
   yield;
   if (core === undefined || !isRefuted(dataType, core, history)) return undefined;
-  return withSources(dataType, core.operations, history, offending);
+  return withSources(dataType, core.operations, history, offending, order);
 }
 
 /**
@@ -275,6 +276,7 @@ function withSources(
   core: readonly Operation[],
   history: readonly Operation[],
   offending: Operation,
+  order: readonly Operation[] | undefined,
 ): readonly Operation[] {
   // An operation almost always observed the latest write of its value, so try that write first. If the resulting proof
   // is invalid, find a legal order and take the observed writes from it.
@@ -282,7 +284,7 @@ function withSources(
     const whole = closeUnderSources(core, (member) => latestSource(history, member, mustPrecede));
     if (isSelfContained(dataType, whole, offending)) return whole;
   }
-  const sources = findSources(findOrder(dataType, history, offending), offending);
+  const sources = findSources(findOrder(dataType, history, offending, order), offending);
   return closeUnderSources(core, (member) => sources.get(member));
 }
 

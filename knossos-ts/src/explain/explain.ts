@@ -2,7 +2,7 @@
  * Builds the counterexample for a violation on one key. It finds the offending operation (the first one whose result no
  * legal order explains), reduces the history to a few operations, and describes them in one sentence.
  */
-import { type DataType, type Words, inSteps } from '../data-types/data-type.ts';
+import { type DataType, type Steps, type Words, inSteps } from '../data-types/data-type.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { completed, until } from '../history/prefix.ts';
 import { showKey } from '../history/value.ts';
@@ -24,6 +24,7 @@ import {
   isSelfContained,
   truncateProof,
   replayOrder,
+  stateAfter,
   analyzeOrders,
 } from './orders.ts';
 import { describeLocation, phrase } from '../data-types/phrase.ts';
@@ -48,6 +49,8 @@ interface ExplainOptions extends Partial<Progress> {
    * operation. Default: false.
    */
   readonly mayCount?: boolean;
+  /** A legal order that ends before the offending operation, if a search has found one. */
+  readonly order?: readonly Operation[] | undefined;
 }
 
 /** The smaller shrinking budget that applies when a proof that counts writes already explains the violation. */
@@ -69,12 +72,64 @@ export function* explainViolation(
   bounds: Bounds,
   options: ExplainOptions = {},
 ): Generator<void, Counterexample> {
-  const last = yield* firstImpossible(dataType, history, bounds, options);
-  return yield* explainFirst(dataType, key, history, last as Operation, {
+  const { from, to, order } = bounds;
+  // The search usually got stuck at the first impossible operation. On a register, a core shows that without a search.
+  const stuck = dataType.isRegister === true ? history.find(({ id }) => id === from?.id) : undefined;
+  if (stuck !== undefined) {
+    const known = until(stuck, history);
+    const proof = known.length > bruteForceLimit ? yield* coreProof(dataType, known, stuck, order) : undefined;
+    if (proof !== undefined) {
+      options.onCloser?.(stuck);
+      options.onSmaller?.(proof);
+      yield;
+      return explainProof(dataType, key, { whole: history, proof }, stuck, true);
+    }
+  }
+  const recent = options.shrinkBudget !== undefined && from === to ? recentPart(dataType, history, order) : undefined;
+  const part = recent ?? { dataType, operations: history };
+  const last = (yield* firstImpossible(part.dataType, part.operations, bounds, options)) as Operation;
+  return yield* explainFirst(dataType, key, history, last, {
     ...options,
+    // Shrinking can remove only reads, and a brief budget covers only a few searches of a long history.
+    shrinkBudget: recent === undefined ? options.shrinkBudget : { perCandidate: 0, total: 0 },
     mayCount: true,
     violation: bounds.violation,
+    order: last.id === from?.id ? order : undefined,
   });
+}
+
+/** The number of operations at the end of a long legal order that `recentPart` leaves open. */
+const recentOperations = 500;
+
+/**
+ * Fixes all but the end of a long legal order, and returns the remaining operations with the state from which they
+ * start. Searching them for the first impossible operation saves a second search of the whole history. It may blame the
+ * wrong one of two concurrent operations, but the violation is certain either way. Returns undefined if the order is
+ * short, or if the data type has its own ways to reduce a history.
+ */
+function recentPart(
+  dataType: DataType<unknown>,
+  history: readonly Operation[],
+  order: readonly Operation[] = [],
+): Steps | undefined {
+  const reduces = dataType.isRegister === true || ['unfolded', 'narrowed', 'relevant'].some((name) => name in dataType);
+  if (reduces || order.length < 2 * recentOperations) return undefined;
+  const fixed = order.slice(0, -recentOperations);
+  const ids = new Set(fixed.map(({ id }) => id));
+  return {
+    operations: history.filter(({ id }) => !ids.has(id)),
+    dataType: {
+      name: dataType.name,
+      init: stateAfter(dataType, fixed),
+      step: (state, operation) => dataType.step(state, operation),
+      key: (state) => dataType.key(state),
+      describe: (state) => dataType.describe(state),
+      readOnly: (operation) => dataType.readOnly?.(operation) === true,
+      total: (operation) => dataType.total?.(operation) === true,
+      blind: (operation) => dataType.blind?.(operation) === true,
+      effect: (operation) => dataType.effect?.(operation),
+    },
+  };
 }
 
 /** Like `explainViolation`, but takes the first impossible operation, `last`, as an argument. */
@@ -96,7 +151,9 @@ export function* explainFirst(
       : (findDirectViolation(dataType, whole, offending) ?? findBelatedViolation(dataType, whole, known, offending));
   if (violation !== undefined) return explainDirectViolation(dataType, key, violation, whole);
   const steps = inSteps(dataType, until(offending, known));
-  return yield* explain(steps.dataType, key, { whole, known: steps.operations }, offending, options);
+  // The order is of no use if it was found for other steps, or for a data type with other states.
+  const order = offending.id === last.id && steps.dataType === dataType ? options.order : undefined;
+  return yield* explain(steps.dataType, key, { whole, known: steps.operations }, offending, { ...options, order });
 }
 
 /**
@@ -169,10 +226,10 @@ export function* explain(
   key: Value,
   { whole, known }: KeyOperations,
   offending: Operation,
-  { onSmaller = () => {}, shrinkBudget, mayCount = false }: ExplainOptions = {},
+  { onSmaller = () => {}, shrinkBudget, mayCount = false, order }: ExplainOptions = {},
 ): Generator<void, Counterexample> {
   const isLong = dataType.isRegister === true && known.length > bruteForceLimit;
-  const proof = isLong ? yield* coreProof(dataType, known, offending) : undefined;
+  const proof = isLong ? yield* coreProof(dataType, known, offending, order) : undefined;
   if (proof !== undefined) {
     onSmaller(proof);
     yield;
@@ -187,7 +244,7 @@ export function* explain(
   if (isCounted && kept.length > (counted.impossible === offending.id ? bruteForceLimit : maxReadable)) return counted;
   const few = dropNoOps(dataType, kept, offending, (operation) => recorded.get(operation.id) ?? operation);
   yield;
-  return explainProof(dataType, key, { whole, proof: few }, offending, false);
+  return explainProof(dataType, key, { whole, proof: few, order }, offending, false);
 }
 
 interface KeyProof {
@@ -198,6 +255,7 @@ interface KeyProof {
    * omitted.
    */
   readonly proof: readonly Operation[];
+  readonly order?: ExplainOptions['order'];
 }
 
 /**
@@ -207,7 +265,7 @@ interface KeyProof {
 export function explainProof(
   dataType: DataType<unknown>,
   key: Value,
-  { whole, proof: unsorted }: KeyProof,
+  { whole, proof: unsorted, order }: KeyProof,
   offending: Operation,
   isVerified: boolean,
 ): Counterexample {
@@ -218,7 +276,11 @@ export function explainProof(
   const valueIndex =
     dataType.isRegister === true ? new ValueIndex(dataType.init as Value, whole, operations) : undefined;
   const explanation = valueIndex && explainRegister(valueIndex, operations, offending);
-  const { found, alternatives = [], ...story } = analyzeOrders(dataType, { known: proof, operations }, offending);
+  const {
+    found,
+    alternatives = [],
+    ...story
+  } = analyzeOrders(dataType, { known: proof, operations, order }, offending);
   return {
     key,
     sentence: explanation?.sentence ?? genericSentence(dataType, key, operations, offending, found),
@@ -241,6 +303,8 @@ function dropNoOps(
   asRecorded: (operation: Operation) => Operation,
 ): readonly Operation[] {
   const idle = operations.filter((one) => one !== offending && dataType.readOnly?.(asRecorded(one)) === true);
+  // Brute force cannot confirm the removal of an operation from a longer proof.
+  if (operations.length > bruteForceLimit + 1) return operations;
   let kept = operations;
   for (const one of idle.toSorted((some, other) => Number(some.type === 'ok') - Number(other.type === 'ok'))) {
     const rest = kept.filter((operation) => operation !== one);
@@ -333,7 +397,7 @@ function genericSentence(
   }
   const none = `No order of ${these}${pluralize(operations.length, 'operation')}${named} explains their results`;
   if (order === undefined) return `${none} by the time ${who} ${phrase(impossible, 'past', { words })}.`;
-  const left = replayOrder(dataType, order).at(-1)?.state ?? dataType.describe(dataType.init);
+  const left = dataType.describe(stateAfter(dataType, order));
   if (hasParts && left === dataType.describe(dataType.init))
     return `${none}: ${who} cannot have ${perfectTense(impossible, words)}.`;
   const when = order.length === 0 ? 'initially' : `after ${count(order.length)} of them`;

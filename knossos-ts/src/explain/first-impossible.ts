@@ -3,7 +3,7 @@
  * order if the result is ignored, and none otherwise.
  */
 import { inSteps, type DataType } from '../data-types/data-type.ts';
-import { advanceInSlices } from '../engines/resumable-search.ts';
+import { advanceInSlices, type Search } from '../engines/resumable-search.ts';
 import { searchFor } from '../engines/search.ts';
 import type { Operation } from '../history/operation.ts';
 import { completed, pending, until } from '../history/prefix.ts';
@@ -22,11 +22,26 @@ export interface Bounds {
   readonly from?: Operation | undefined;
   /** A violation that was found in the whole history without a search. If set, it replaces `from` and `to`. */
   readonly violation?: DirectViolation | undefined;
+  /** A legal order that contains the operations that returned before `from`. */
+  readonly order?: readonly Operation[] | undefined;
+  /** The work of the search that found the violation. Refuting a prefix takes about as much. */
+  readonly work?: number;
+}
+
+/** Returns the bounds from a search that found a violation at the return of `at`. */
+export function boundsOf(search: Search, at: Operation): Bounds {
+  const bounds = { from: search.reached?.next, to: at, work: search.work };
+  try {
+    return { ...bounds, order: search.order(search.work) };
+  } catch {
+    // The data type may throw while the order is replayed, which must not change the verdict.
+    return bounds;
+  }
 }
 
 /**
- * The work limit for one prefix, which is enough for a search that rarely backtracks. A prefix that is still undecided
- * at this limit counts as legal.
+ * The work limit for one prefix, which is enough for a search that rarely backtracks. Twice `Bounds.work` is added. A
+ * prefix that is still undecided at this limit counts as legal.
  */
 const workPerPrefix = { atLeast: 100_000, perOperation: 60 };
 /**
@@ -55,10 +70,10 @@ interface Options {
 export function* firstImpossible(
   dataType: DataType<unknown>,
   history: readonly Operation[],
-  { from, to, violation }: Bounds,
+  { from, to, violation, work }: Bounds,
   options: Partial<Options> = {},
 ): Generator<void, Operation | undefined> {
-  const prefixes = new Prefixes(dataType, history, options);
+  const prefixes = new Prefixes(dataType, history, options, work);
   const last = prefixes.ends.length - 1;
   const known =
     violation === undefined ? prefixes.violated(from, to ?? prefixes.ends[last]) : prefixes.violatedBy(violation, last);
@@ -83,9 +98,11 @@ class Prefixes {
   readonly #history: readonly Operation[];
   readonly #options: Partial<Options>;
   readonly #indices: ReadonlyMap<number, number>;
+  readonly #extraWork: number;
   #left = totalWork;
 
-  constructor(dataType: DataType<unknown>, history: readonly Operation[], options: Partial<Options>) {
+  constructor(dataType: DataType<unknown>, history: readonly Operation[], options: Partial<Options>, work = 0) {
+    this.#extraWork = 2 * work;
     this.#dataType = dataType;
     this.#history = history;
     this.#options = options;
@@ -120,7 +137,7 @@ class Prefixes {
       const violation = findDirectViolation(this.#dataType, operations);
       if (violation !== undefined) return this.violatedBy(violation, end);
       yield;
-      result = yield* advanceInSlices(search, limit(workPerPrefix));
+      result = yield* advanceInSlices(search, limit(workPerPrefix) + this.#extraWork);
     }
     this.#left -= search.work;
     if (result?.legal !== false) return undefined;

@@ -27,15 +27,17 @@ export interface Proof {
   readonly operations: readonly Operation[];
   /** The operations as of the offending operation's return. Operations that were still pending then have no result. */
   readonly known: readonly Operation[];
+  /** See `findOrder`. */
+  readonly order?: readonly Operation[] | undefined;
 }
 
 export function analyzeOrders(
   dataType: DataType<unknown>,
-  { known, operations }: Proof,
+  { known, operations, order }: Proof,
   offending: Operation,
 ): OrderAnalysis {
   const orders = legalOrders(dataType, known, offending);
-  const { operations: found, refused, why } = orders?.longest ?? longestOrder(dataType, known, offending);
+  const { operations: found, refused, why } = orders?.longest ?? longestOrder(dataType, known, offending, order);
   return {
     impossible: refused.id,
     order: replayOrder(dataType, found),
@@ -228,17 +230,31 @@ const searchWork = 1_000_000;
  * Uses the search engine to find the longest legal order that ends before `offending`, for proofs too large for brute
  * force. `operations` must have a legal order if the result of `offending` is ignored.
  */
-function longestOrder(dataType: DataType<unknown>, operations: readonly Operation[], offending: Operation): LegalOrder {
-  const order = findOrder(dataType, operations, offending);
+function longestOrder(
+  dataType: DataType<unknown>,
+  operations: readonly Operation[],
+  offending: Operation,
+  known: Proof['order'],
+): LegalOrder {
+  const order = findOrder(dataType, operations, offending, known);
   return { operations: order, refused: offending, why: whyRefused(dataType, order, offending) };
 }
 
-/** Like `longestOrder`, but returns only the operations. */
+/**
+ * Like `longestOrder`, but returns only the operations. `known` is a legal order of the whole history that ends before
+ * `offending`. It saves the search if `operations` include all of its updates.
+ */
 export function findOrder(
   dataType: DataType<unknown>,
   operations: readonly Operation[],
   offending: Operation,
+  known?: readonly Operation[],
 ): readonly Operation[] {
+  if (known !== undefined) {
+    const byId = new Map(operations.map((operation) => [operation.id, operation]));
+    const order = known.flatMap(({ id }) => byId.get(id) ?? []);
+    if (known.every((one) => byId.has(one.id) || dataType.readOnly?.(one) === true)) return order;
+  }
   const others = operations.filter((operation) => operation !== offending);
   return searchOrder(dataType, others) ?? orderUntilEffect(dataType, operations, offending);
 }
@@ -270,14 +286,18 @@ function orderUntilEffect(
 
 export const noLegalOrder = 'no legal order includes it';
 
-/** Returns the reason why `offending` cannot follow the operations in `order`. */
-export function whyRefused(dataType: DataType<unknown>, order: readonly Operation[], offending: Operation): string {
+export function stateAfter(dataType: DataType<unknown>, order: readonly Operation[]): unknown {
   let state = dataType.init;
   for (const operation of order) {
     const next = dataType.step(state, operation);
     if (!(next instanceof Rejection)) state = next;
   }
-  const last = dataType.step(state, offending);
+  return state;
+}
+
+/** Returns the reason why `offending` cannot follow the operations in `order`. */
+export function whyRefused(dataType: DataType<unknown>, order: readonly Operation[], offending: Operation): string {
+  const last = dataType.step(stateAfter(dataType, order), offending);
   return last instanceof Rejection ? last.reason : noLegalOrder;
 }
 
