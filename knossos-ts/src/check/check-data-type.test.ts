@@ -84,3 +84,17 @@ test('explaining the violation of a long history does not search it again', () =
   expect(verdict).toMatchObject({ counterexample: { impossible: history.length - 10 } });
   expect(keys - keysIfValid).toBeLessThan(1.5 * keysIfValid);
 });
+
+test('a long history with few updates is still shrunk', () => {
+  const script = new Script(null);
+  for (let read = 0; read < 2_000; read++) script.does(0, 'read', null, 0);
+  const readable: DataType<number> = {
+    ...tickets,
+    step: (state, operation) => (operation.f === 'read' ? state : tickets.step(state, operation)),
+    readOnly: ({ f }) => f === 'read',
+  };
+
+  const { verdict } = checkDataType(script.does(0, 'draw', null, 2).events, readable);
+
+  expect(verdict.valid === false && verdict.counterexample.operations.length).toBeLessThan(1_000);
+});

@@ -90,7 +90,7 @@ export function* explainViolation(
   const last = (yield* firstImpossible(part.dataType, part.operations, bounds, options)) as Operation;
   return yield* explainFirst(dataType, key, history, last, {
     ...options,
-    // Shrinking can remove only reads, and a brief budget covers only a few searches of a long history.
+    // Shrinking can remove only reads, so the counterexample would still have hundreds of operations.
     shrinkBudget: recent === undefined ? options.shrinkBudget : { perCandidate: 0, total: 0 },
     mayCount: true,
     violation: bounds.violation,
@@ -99,13 +99,13 @@ export function* explainViolation(
 }
 
 /** The number of operations at the end of a long legal order that `recentPart` leaves open. */
-const recentOperations = 500;
+const recentOperations = 250;
 
 /**
  * Fixes all but the end of a long legal order, and returns the remaining operations with the state from which they
  * start. Searching them for the first impossible operation saves a second search of the whole history. It may blame the
- * wrong one of two concurrent operations, but the violation is certain either way. Returns undefined if the order is
- * short, or if the data type has its own ways to reduce a history.
+ * wrong one of two concurrent operations, but the violation is certain either way. Returns undefined if the order has
+ * few updates, or if the data type has its own ways to reduce a history.
  */
 function recentPart(
   dataType: DataType<unknown>,
@@ -113,7 +113,8 @@ function recentPart(
   order: readonly Operation[] = [],
 ): Steps | undefined {
   const reduces = dataType.isRegister === true || ['unfolded', 'narrowed', 'relevant'].some((name) => name in dataType);
-  if (reduces || order.length < 2 * recentOperations) return undefined;
+  const updates = order.filter((operation) => dataType.readOnly?.(operation) !== true);
+  if (reduces || updates.length < 2 * recentOperations) return undefined;
   const fixed = order.slice(0, -recentOperations);
   const ids = new Set(fixed.map(({ id }) => id));
   return {

@@ -37,7 +37,8 @@ export function analyzeOrders(
   offending: Operation,
 ): OrderAnalysis {
   const orders = legalOrders(dataType, known, offending);
-  const { operations: found, refused, why } = orders?.longest ?? longestOrder(dataType, known, offending, order);
+  const found = orders?.longest.operations ?? findOrder(dataType, known, offending, order);
+  const { refused, why } = orders?.longest ?? { refused: offending, why: whyRefused(dataType, found, offending) };
   return {
     impossible: refused.id,
     order: replayOrder(dataType, found),
@@ -227,22 +228,9 @@ function findBlocker(operations: readonly Operation[], placed: number, operation
 const searchWork = 1_000_000;
 
 /**
- * Uses the search engine to find the longest legal order that ends before `offending`, for proofs too large for brute
- * force. `operations` must have a legal order if the result of `offending` is ignored.
- */
-function longestOrder(
-  dataType: DataType<unknown>,
-  operations: readonly Operation[],
-  offending: Operation,
-  known: Proof['order'],
-): LegalOrder {
-  const order = findOrder(dataType, operations, offending, known);
-  return { operations: order, refused: offending, why: whyRefused(dataType, order, offending) };
-}
-
-/**
- * Like `longestOrder`, but returns only the operations. `known` is a legal order of the whole history that ends before
- * `offending`. It saves the search if `operations` include all of its updates.
+ * Returns the longest legal order that ends before `offending`, for proofs too large for brute force. `operations` must
+ * have a legal order if the result of `offending` is ignored. `known` is such an order for the whole history. It saves
+ * the search if `operations` include all of its updates.
  */
 export function findOrder(
   dataType: DataType<unknown>,
@@ -252,8 +240,8 @@ export function findOrder(
 ): readonly Operation[] {
   if (known !== undefined) {
     const byId = new Map(operations.map((operation) => [operation.id, operation]));
-    const order = known.flatMap(({ id }) => byId.get(id) ?? []);
-    if (known.every((one) => byId.has(one.id) || dataType.readOnly?.(one) === true)) return order;
+    if (known.every((one) => byId.has(one.id) || dataType.readOnly?.(one) === true))
+      return known.flatMap(({ id }) => byId.get(id) ?? []);
   }
   const others = operations.filter((operation) => operation !== offending);
   return searchOrder(dataType, others) ?? orderUntilEffect(dataType, operations, offending);
