@@ -32,16 +32,17 @@ const chunkRetentionMs = 24 * 3_600_000;
 export async function bundle(root) {
   const { build } = await import('rolldown');
   const { peerDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const pure = ['reports/', 'node_modules/yargs/'].map((folder) => slashes(join(root, folder)));
   /** @type {import('rolldown').BuildOptions} */
   const common = {
     cwd: root,
     // Client libraries of external stores are optional, and are loaded only if they are installed.
     external: [...unbundledPackages, ...Object.keys(peerDependencies)],
     resolve: { alias: { 'knossos-ts': join(root, 'knossos-ts/src/index.ts') } },
-    // Mark the reports as free of side effects. Otherwise any import from reports/index.ts would load all of them, even
-    // at startup.
+    // Mark the reports and yargs as free of side effects. Otherwise any import from reports/index.ts or yargs/helpers
+    // would load all of them, even at startup.
     treeshake: {
-      moduleSideEffects: (id) => (slashes(id).startsWith(`${slashes(join(root, 'reports'))}/`) ? false : undefined),
+      moduleSideEffects: (id) => (pure.some((folder) => slashes(id).startsWith(folder)) ? false : undefined),
     },
     transform: { target: 'es2023' },
     logLevel: 'silent',

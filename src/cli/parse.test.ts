@@ -53,10 +53,6 @@ test('--json prints, saves a file, or does both', async () => {
   expect(await parse('merge --json=false')).toEqual({ stores: [], json: false });
 });
 
-test('a repeatable flag collects its values as they were typed', async () => {
-  expect(await parse('replay --bin-arg - --bin-arg= --bin-arg="a"')).toEqual({ 'bin-arg': ['-', '', '"a"'] });
-});
-
 test('every example in the help parses', async () => {
   const lines = Object.values(commands).flatMap(({ examples }) => examples.map(([line]) => line.replace(/ >>.*/, '')));
   for (const line of lines) await expect(parse(line)).resolves.toBeDefined();

@@ -1,8 +1,9 @@
 /** Parses the arguments of a command. */
+import { Parser } from 'yargs/helpers';
 import { currentFlagName } from '../core/aliases.ts';
 import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
-import { type Flags, type FlagValues, toggle } from '../frontend/options/flag.ts';
+import { type Flag, type Flags, type FlagValues, toggle } from '../frontend/options/flag.ts';
 import { visibleFlags } from './flag-definitions.ts';
 
 interface Syntax {
@@ -22,15 +23,19 @@ export function parseFlags(args: readonly string[], syntax: Syntax): FlagValues 
   const words = ownArgs.map((word) => resolveAlias(expandShortFlag(word, flags), flags));
   const accepted = { ...flags, verbose: toggle('') };
   const spelled = words.map((word) => spellFileFlag(word, flags));
-  const { values, others } = readWords(spelled, { name, flags: accepted });
-  const rest = [...others, ...args.slice(ownArgs.length + 1)];
+  for (const [index, word] of spelled.entries()) validateWord(word, spelled[index + 1], { name, flags: accepted });
+  const { _: rest, ...values } = parseLeniently([...spelled, ...args.slice(ownArgs.length)], accepted);
+  // A word such as -5x counts as a value only after a flag. Elsewhere, yargs parses it as a group of short flags, so
+  // check for unknown flags again.
+  const unknown = Object.keys(values).find((key) => !Object.hasOwn(accepted, key));
+  if (unknown !== undefined) throw unknownFlag(`-${unknown}`, syntax);
   const twice = Object.keys(values).find((key) => Array.isArray(values[key]) && flags[key]?.isRepeatable !== true);
   if (twice !== undefined) throw new UsageError(`--${twice.replace(/^json-file$/, 'json')} was given twice. Keep one.`);
   // The folder in `--lab 6.5840 DIR`.
   if (values['lab'] !== undefined && rest.length > 0) values['solution'] ??= rest.shift();
   const [extra] = positional?.isVariadic === true ? [] : rest.slice(positional === undefined ? 0 : 1);
   if (extra !== undefined) {
-    const before = words[words.indexOf(extra) - 1] ?? '';
+    const before = words[words.indexOf(String(extra)) - 1] ?? '';
     const takesFile = before.startsWith('--') && flags[before.slice(2)]?.takesFile === true;
     const advice = takesFile ? `To name a file, write ${before}=${extra}` : `See harness ${name} --help`;
     throw new UsageError(`Unexpected argument "${extra}". ${advice}.`);
@@ -56,52 +61,52 @@ const resolveAlias = (word: string, flags: Flags): string =>
       : (Object.keys(flags).find((name) => flags[name]?.alias === typed) ?? typed),
   );
 
-/** Turns `--json=FILE` into `--json-file=FILE`, so that each flag either takes a value or is a switch. */
+/** Turns `--json=FILE` into `--json-file=FILE`, because yargs has no flag with an optional value. */
 const spellFileFlag = (word: string, flags: Flags): string =>
   word.replace(/(?<=^--)[^=]+(?==(?!(?:true|false)$))/, (name) =>
     flags[name]?.takesFile === true ? `${name}-file` : name,
   );
 
+/**
+ * Parses with the parser of yargs, which loads much faster than its commands and help. Its errors are ignored, because
+ * they are unstructured text. `validateWord` detects the same mistakes.
+ */
+function parseLeniently(words: readonly string[], flags: Flags) {
+  const named = (holds: (flag: Flag) => boolean): string[] => Object.keys(flags).filter((name) => holds(flags[name]!));
+  const strings = named(({ value }) => value !== undefined);
+  return Parser([...words], {
+    configuration: {
+      'camel-case-expansion': false,
+      'dot-notation': false,
+      'parse-numbers': false,
+      'parse-positional-numbers': false,
+    },
+    boolean: named(({ value }) => value === undefined),
+    string: strings,
+    array: named(({ isRepeatable }) => isRepeatable === true),
+    // NaN requires a value, without making a list of it.
+    narg: Object.fromEntries(strings.map((name) => [name, flags[name]?.isRepeatable === true ? 1 : Number.NaN])),
+    default: Object.fromEntries(named(({ isOnByDefault }) => isOnByDefault === true).map((name) => [name, true])),
+  });
+}
+
 /** Whether a word is a flag. A lone dash and a negative number are values, not flags. */
 const isFlag = (word: string): boolean => /^-(?!$|\.?\d)/.test(word);
 
-/**
- * Separates the flags from the other words. A flag that is given several values gets a list of them.
- * @throws UsageError if a flag is unknown, lacks its value, or has one that it does not take.
- */
-function readWords(words: readonly string[], syntax: Omit<Syntax, 'positional'>) {
-  const flags = new Map(Object.entries(syntax.flags).map(([name, flag]) => [`--${name}`, flag]));
-  const values: { [flag: string]: unknown } = {};
-  const others: string[] = [];
-  const left = [...words];
-  for (let word = left.shift(); word !== undefined; word = left.shift()) {
-    if (!isFlag(word)) {
-      // A word such as -5x counts as a value only after a flag.
-      if (word !== '-' && word.startsWith('-') && Number.isNaN(Number(word)))
-        throw unknownFlag(word.slice(0, 2), syntax);
-      others.push(word);
-      continue;
-    }
-    const [, typed = '', given] = /^([^=]*)(?:=(.*))?$/s.exec(word) ?? [];
-    const [name, flag, next] = [typed.slice(2), flags.get(typed), left[0]];
-    const negated = typed.startsWith('--no-') ? flags.get(`--${typed.slice(5)}`) : undefined;
-    if (negated !== undefined && negated.value === undefined && given === undefined) values[typed.slice(5)] = false;
-    else if (flag === undefined) throw unknownFlag(typed, syntax);
-    else if (flag.value === undefined) {
-      const text = given ?? (next === 'true' || next === 'false' ? left.shift() : 'true');
-      if (text !== 'true' && text !== 'false')
-        throw new UsageError(`${typed} takes no value. Write ${typed} or --no-${name}.`);
-      values[name] = text === 'true';
-    } else {
-      if (given === undefined && (next === undefined || isFlag(next)))
-        throw new UsageError(`${typed} needs a value. See harness ${syntax.name} --help-all.`);
-      const all = [values[name] ?? [], given ?? left.shift()].flat();
-      values[name] = flag.isRepeatable === true || all.length > 1 ? all : all[0];
-    }
-  }
-  for (const [name, { isOnByDefault }] of Object.entries(syntax.flags))
-    if (isOnByDefault === true) values[name] ??= true;
-  return { values, others };
+/** @throws UsageError if `word` is an unknown flag, lacks its value, or has one that it does not take. */
+function validateWord(word: string, next: string | undefined, syntax: Omit<Syntax, 'positional'>): void {
+  if (!isFlag(word)) return;
+  const [, typed = '', given] = /^([^=]*)(?:=(.*))?$/s.exec(word) ?? [];
+  const find = (spell: (name: string) => string): Flag | undefined =>
+    Object.entries(syntax.flags).find(([name]) => spell(name) === typed)?.[1];
+  const negated = find((name) => `--no-${name}`);
+  if (negated !== undefined && negated.value === undefined && given === undefined) return;
+  const flag = find((name) => `--${name}`);
+  if (flag === undefined) throw unknownFlag(typed, syntax);
+  if (flag.value === undefined && !['true', 'false', undefined].includes(given))
+    throw new UsageError(`${typed} takes no value. Write ${typed} or --no-${typed.slice(2)}.`);
+  if (flag.value !== undefined && given === undefined && (next === undefined || isFlag(next)))
+    throw new UsageError(`${typed} needs a value. See harness ${syntax.name} --help-all.`);
 }
 
 function unknownFlag(typed: string, { name, flags }: Omit<Syntax, 'positional'>): UsageError {

@@ -30,7 +30,7 @@ describe('the repository', () => {
     const files = [...listFiles('src/campaigns/'), ...listFiles('src/catalogue/')];
     const sources = files.filter((path) => path.endsWith('.ts') && !isTest(path));
     const offending = sources.filter((path) =>
-      /process\.(?:stdout|stderr|exit)\b|\bconsole\.\w|\bparseArgs\b/.test(read(path)),
+      /process\.(?:stdout|stderr|exit)\b|\bconsole\.\w|'yargs\b/.test(read(path)),
     );
     // This file is the entry point of a process of its own.
     expect(offending).toEqual(['src/catalogue/store-client.ts']);
