@@ -6,7 +6,8 @@
  * worker would cost more than the check.
  *
  * The search handles all other data types, and any key that a structural engine cannot decide. That happens if written
- * values repeat, or if an operation observed only which value the register did not hold.
+ * values repeat, or if an operation observed only which value the register did not hold. A register first gets the
+ * greedy search, which works on the columns too.
  */
 import { dataTypeNamed, type DataTypeName } from '../data-types/catalogue.ts';
 import type { DataType } from '../data-types/data-type.ts';

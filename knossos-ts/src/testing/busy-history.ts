@@ -13,10 +13,13 @@ export interface Load {
   readonly key?: Value;
   /** Number of different values that are written. Default: each value is written once. */
   readonly values?: number;
+  /** Whether a cas expects the value at its call, and does not report the current value if it fails. Default: false. */
+  readonly hasAbsences?: boolean;
   readonly seed?: number;
 }
 
-export function busyHistory({ operations, clients, info = 0, key = 'k', values, seed = 1 }: Load): Operation[] {
+export function busyHistory(load: Load): Operation[] {
+  const { operations, clients, info = 0, key = 'k', values, hasAbsences = false, seed = 1 } = load;
   let draws = seed;
   const random = (): number => (draws = (draws * 1664525 + 1013904223) % 2 ** 32) / 2 ** 32;
   const idleAt = Array.from({ length: clients }, () => 0);
@@ -35,17 +38,20 @@ export function busyHistory({ operations, clients, info = 0, key = 'k', values, 
     return { process, f, called, returned, unknown, at, happens: !unknown || random() < 0.5, stray: random() < 0.2 };
   });
   let state: Value = null;
+  const past: { readonly at: number; readonly state: Value }[] = [];
   const done = drafts
     .toSorted((one, other) => one.at - other.at)
     .map((draft, index) => {
       const { f, happens, stray } = draft;
       const number = values === undefined ? index : Math.floor(random() * values);
-      const from: Value = stray ? -1 : state;
+      const atCall = hasAbsences ? (past.findLast(({ at }) => at < draft.called)?.state ?? null) : undefined;
+      const from: Value = atCall === undefined ? (stray ? -1 : state) : atCall;
       const swaps: boolean = from === state;
       const before: Value = state;
       if (happens && (f === 'write' || (f === 'cas' && swaps))) state = number;
-      const output =
-        f === 'read' ? before : f === 'write' ? null : swaps ? { swapped: true } : { swapped: false, current: before };
+      past.push({ at: draft.at, state });
+      const result: Value = swaps || hasAbsences ? { swapped: swaps } : { swapped: false, current: before };
+      const output = f === 'read' ? before : f === 'write' ? null : result;
       return { ...draft, input: f === 'read' ? null : f === 'write' ? number : [from, number], output };
     });
   return done

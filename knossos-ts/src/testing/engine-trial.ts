@@ -76,6 +76,10 @@ export const enginesUnderTest: { readonly [name: string]: EngineUnderTest } = {
   'attempt:register': attempted('register', ['thin-air', 'order', 'core']),
   'attempt:cas-register': attempted('cas-register', ['thin-air', 'order', 'core']),
   'attempt:put-if-absent': attempted('put-if-absent', ['thin-air', 'order', 'core']),
+  'attempt:unique': {
+    ...attempted('cas-register', [...chains, 'core']),
+    draw: (random) => registerHistory(random, ['read', 'write', 'write', 'cas', 'cas', 'cas']),
+  },
   'list-append': {
     violations: ['thin-air', 'lost-beginning', 'duplicate', 'incompatible', 'order'],
     draw: listHistory,

@@ -83,7 +83,7 @@ test('a failed cas without the current value is linearized where the register he
   const script = new Script().invoke(1, 'write', 1).invoke(2, 'cas', [null, 7]).does(3, 'read', null, null);
   const { events } = script.ok(2, 'cas', { swapped: false }).ok(1, 'write');
 
-  expect(judged(events)).toMatchObject({ engine: 'chain-zone', verdict: { valid: true, witness: [2, 0, 1] } });
+  expect(judged(events)).toMatchObject({ engine: 'search', verdict: { valid: true, witness: [2, 0, 1] } });
 });
 
 test('duplicate values do not hide a violation among the unique values', () => {

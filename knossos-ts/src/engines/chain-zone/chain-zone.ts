@@ -17,8 +17,8 @@
  * If some values are not unique, the engine ignores the operations on those values and on all values derived from them.
  * Removing these operations cannot make a legal history illegal, so a violation among the remaining operations is real.
  * However, finding no violation then proves nothing. The engine also ignores any operation that only shows that the
- * register did not hold some value, such as a failed cas that does not report the current value. witness.ts tries to
- * insert such operations afterward.
+ * register did not hold some value, such as a failed cas that does not report the current value. The greedy search
+ * then looks for an order of all operations.
  */
 import { bytesOf, cellsOf, floatsOf, nextCapacity, larger } from '../../intake/columns.ts';
 import { absent, before, never, type RegisterLog } from './register-log.ts';

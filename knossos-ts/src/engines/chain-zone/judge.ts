@@ -5,8 +5,8 @@ import type { Judgement } from '../judgement.ts';
 import { ChainZone } from './chain-zone.ts';
 import { FirstViolation } from './first-violation.ts';
 import type { RegisterSlice } from './register-slice.ts';
-import { absent, RegisterLog } from './register-log.ts';
-import { placeAbsences, type Placed, buildWitness } from './witness.ts';
+import { RegisterLog } from './register-log.ts';
+import { buildWitness } from './witness.ts';
 
 /** The amount of work between two yields, about a millisecond. */
 const perPiece = 2 ** 16;
@@ -31,12 +31,7 @@ export class RegisterJudge {
     if (log.hasForeign) return { kind: 'undecided' };
     const { violation, isComplete } = yield* this.#zone.judge();
     if (violation !== undefined) return new FirstViolation(slice, this.#zone, this.#greedy, violation);
-    if (isComplete) return { kind: 'legal', witness: () => this.#witness(slice, []) };
-    if (this.#zone.ambiguity !== undefined) return { kind: 'undecided' };
-    const placed = placeAbsences(this.#zone, buildWitness(this.#zone), operations);
-    return placed === undefined
-      ? { kind: 'undecided' }
-      : { kind: 'legal', witness: () => this.#witness(slice, placed) };
+    return isComplete ? this.#legal(slice, () => buildWitness(this.#zone)) : { kind: 'undecided' };
   }
 
   /**
@@ -44,26 +39,13 @@ export class RegisterJudge {
    * this only after `judge` has returned `undecided` for the same register.
    */
   *tryOrder(slice: RegisterSlice): Generator<void, Judgement> {
-    const log = this.#log;
-    if (log.hasForeign || log.absences.length > 0) return { kind: 'undecided' };
-    if (!(yield* this.#greedy.find())) {
-      const { stuckAt } = this.#greedy;
-      const refuted = stuckAt === absent ? undefined : yield* refute(slice, slice.from + stuckAt);
-      return refuted ?? { kind: 'undecided' };
-    }
-    const { source } = slice.operations;
-    const sourceOf = (index: number): number => source?.[index] ?? index;
-    return { kind: 'legal', witness: () => this.#greedy.order().map((operation) => sourceOf(log.from + operation)) };
+    if (this.#log.hasForeign) return { kind: 'undecided' };
+    if (yield* this.#greedy.find()) return this.#legal(slice, () => this.#greedy.order());
+    return (yield* refute(slice, this.#log, this.#greedy)) ?? { kind: 'undecided' };
   }
 
-  #witness({ operations: { source } }: RegisterSlice, placed: readonly Placed[]): number[] {
-    const order = buildWitness(this.#zone);
-    const indices: number[] = [];
-    let next = 0;
-    for (let gap = 0; gap <= order.length; gap++) {
-      for (; placed[next]?.gap === gap; next++) indices.push((placed[next] as Placed).index);
-      if (gap < order.length) indices.push(this.#log.from + (order[gap] as number));
-    }
-    return source === undefined ? indices : indices.map((index) => source[index] as number);
+  /** `order` returns indices into the log. */
+  #legal({ from, operations: { source } }: RegisterSlice, order: () => Iterable<number>): Judgement {
+    return { kind: 'legal', witness: () => Array.from(order(), (one) => source?.[from + one] ?? from + one) };
   }
 }

@@ -19,6 +19,13 @@ export const before: number = -1;
 /** Marks a missing value or operation. */
 export const absent: number = -1;
 
+/** An operation that shows only that the register did not hold `value`, such as a cas that failed without a reason. */
+export interface Absence {
+  readonly operation: number;
+  readonly value: number;
+  readonly returned: number;
+}
+
 export class RegisterLog {
   /** The number of operations. */
   size = 0;
@@ -36,8 +43,8 @@ export class RegisterLog {
   produced: Int32Array = new Int32Array(0);
   /** Maps the number of each value to its code in the columns. */
   codes: Int32Array = new Int32Array(0);
-  /** The column indices of the operations that show only that the register did not hold some value. */
-  absences: number[] = [];
+  /** The absences, whose entries in the other arrays are placeholders. */
+  absences: Absence[] = [];
   /** The column index of an operation that is impossible by itself, or `absent`. */
   contradiction: number = absent;
   /** Whether the log contains an operation that the engine does not support. */
@@ -68,7 +75,7 @@ export class RegisterLog {
       const kind = kinds[index] as number;
       const at = this.size++;
       if (kind >= Kind.dropped) {
-        if (kind > Kind.dropped) this.#addUnusual(index, kind);
+        if (kind > Kind.dropped) this.#addUnusual(operations, index, kind);
         this.returned[at] = never;
         this.observed[at] = absent;
         this.produced[at] = absent;
@@ -109,9 +116,11 @@ export class RegisterLog {
     this.values = named;
   }
 
-  #addUnusual(index: number, kind: number): void {
-    if (kind === Kind.absence) this.absences.push(index);
-    else if (kind === Kind.foreign) this.hasForeign = true;
+  #addUnusual({ observed, returned }: GroupedColumns, index: number, kind: number): void {
+    if (kind === Kind.absence) {
+      const value = this.numberOf(observed[index] as number);
+      this.absences.push({ operation: index - this.from, value, returned: returned[index] as number });
+    } else if (kind === Kind.foreign) this.hasForeign = true;
     else if (this.contradiction === absent) this.contradiction = index;
   }
 

@@ -4,7 +4,6 @@
  * linearization point, a block with a backward zone precedes a block with a forward zone (see chain-zone.ts).
  */
 import type { ChainZone } from './chain-zone.ts';
-import type { GroupedColumns } from './register-slice.ts';
 import { absent } from './register-log.ts';
 
 /** Returns the log's operations in linearization order, omitting unobserved indeterminate operations. */
@@ -69,111 +68,4 @@ function readsByValue({ log, effective }: ChainZone): { readonly starts: Int32Ar
     next[value] = (next[value] as number) + 1;
   }
   return { starts, reads };
-}
-
-// Inserts absences into a legal order (the witness) of the other operations. An absence is an operation that shows only
-// that the register did not hold a certain value. Each absence goes into the first gap between operations, or at either
-// end of the order, where real time allows it and the register does not hold that value. If all absences fit, the
-// history is linearizable. Otherwise the result is undecided, because the absences might fit into a different witness.
-
-export interface Placed {
-  readonly index: number;
-  /** The number of operations in the witness that precede the absence. */
-  readonly gap: number;
-}
-
-/** Returns the absences in linearization order, or undefined if one does not fit. */
-export function placeAbsences(
-  zone: ChainZone,
-  witness: Int32Array,
-  operations: GroupedColumns,
-): readonly Placed[] | undefined {
-  const { log } = zone;
-  const { called, returned, observed } = operations;
-  const lastReturned = rankedBy(witness, (operation) => log.returned[operation] as number);
-  const states = statesOf(zone, witness);
-  const upper = earliestGapByCall(zone, witness);
-  const byCall = log.absences.toSorted((one, other) => (called[one] as number) - (called[other] as number));
-  const byReturn = log.absences.toSorted((one, other) => (returned[one] as number) - (returned[other] as number));
-  const gaps = new Map<number, number>();
-  let [nextReturn, gapAfterReturns, nextAbsence, gapAfterAbsences] = [0, 0, 0, 0];
-  const placed: Placed[] = [];
-  for (const index of byCall) {
-    const call = called[index] as number;
-    for (
-      ;
-      nextReturn < lastReturned.length &&
-      (log.returned[lastReturned[nextReturn]?.operation as number] as number) < call;
-      nextReturn++
-    ) {
-      gapAfterReturns = Math.max(gapAfterReturns, (lastReturned[nextReturn]?.rank as number) + 1);
-    }
-    for (
-      ;
-      nextAbsence < byReturn.length && (returned[byReturn[nextAbsence] as number] as number) < call;
-      nextAbsence++
-    ) {
-      gapAfterAbsences = Math.max(gapAfterAbsences, gaps.get(byReturn[nextAbsence] as number) as number);
-    }
-    let gap = Math.max(gapAfterReturns, gapAfterAbsences);
-    while (gap <= witness.length && states.codeAt(gap) === observed[index]) gap = states.endOf(gap);
-    if (gap > upper(returned[index] as number)) return undefined;
-    gaps.set(index, gap);
-    placed.push({ index, gap });
-  }
-  return placed.toSorted((one, other) => one.gap - other.gap);
-}
-
-interface Ranked {
-  readonly operation: number;
-  /** The index of the operation in the witness. */
-  readonly rank: number;
-}
-
-const rankedBy = (witness: Int32Array, position: (operation: number) => number): Ranked[] =>
-  Array.from(witness, (operation, rank) => ({ operation, rank })).toSorted(
-    (one, other) => position(one.operation) - position(other.operation),
-  );
-
-/**
- * For each gap between the operations of the witness, computes the register's value there, and the gap at which that
- * value is replaced.
- */
-function statesOf(
-  { log }: ChainZone,
-  witness: Int32Array,
-): { readonly codeAt: (gap: number) => number; readonly endOf: (gap: number) => number } {
-  const codes = new Int32Array(witness.length + 1);
-  const ends = new Int32Array(witness.length + 1).fill(witness.length + 1);
-  codes[0] = log.codes[log.initial] as number;
-  for (const [rank, operation] of witness.entries()) {
-    const made = log.produced[operation] as number;
-    codes[rank + 1] = made === absent ? (codes[rank] as number) : (log.codes[made] as number);
-  }
-  for (let gap = witness.length - 1; gap >= 0; gap--) {
-    const isSame = (log.produced[witness[gap] as number] as number) === absent;
-    ends[gap] = isSame ? (ends[gap + 1] as number) : gap + 1;
-  }
-  return { codeAt: (gap) => codes[gap] as number, endOf: (gap) => ends[gap] as number };
-}
-
-/**
- * Returns a function that maps a history position to a gap in the witness. The function finds the witness's first
- * operation that was called after the position, and returns the gap just before that operation.
- */
-function earliestGapByCall({ log }: ChainZone, witness: Int32Array): (position: number) => number {
-  const byCall = rankedBy(witness, (operation) => log.called[operation] as number);
-  const first = new Int32Array(byCall.length + 1).fill(witness.length);
-  for (let index = byCall.length - 1; index >= 0; index--) {
-    first[index] = Math.min(first[index + 1] as number, byCall[index]?.rank as number);
-  }
-  return (position) => {
-    let [low, high] = [0, byCall.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((log.called[byCall[middle]?.operation as number] as number) > position) high = middle;
-      else low = middle + 1;
-    }
-    return first[low] as number;
-  };
 }

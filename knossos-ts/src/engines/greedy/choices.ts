@@ -5,8 +5,9 @@
  * never accepts an illegal one.
  */
 import { larger } from '../../intake/columns.ts';
-import { absent } from '../chain-zone/register-log.ts';
+import { absent, never } from '../chain-zone/register-log.ts';
 import type { Linearization } from './linearization.ts';
+import { absenceOf } from './lookahead.ts';
 
 /**
  * The choice to hide the returning operation. Choices are encoded as numbers: a number >= 0 is the operation to
@@ -18,11 +19,16 @@ export const unclear: number = -(2 ** 31);
 
 export const kindOf = (choice: number): number => -2 - choice;
 
+/** The number of later calls that are inspected to decide whether to hide a write. */
+const maxLookahead = 8;
+
 export class Choices {
   readonly #linearization: Linearization;
   /** The choices of all open choice points, concatenated. */
   list: Int32Array = new Int32Array(64);
   length = 0;
+  /** The position of the current return. */
+  #now = 0;
 
   constructor(linearization: Linearization) {
     this.#linearization = linearization;
@@ -31,36 +37,126 @@ export class Choices {
   /** Returns the most likely choice, or `unclear`. */
   first(returning: number): number {
     const linearization = this.#linearization;
+    const { log, value } = linearization;
+    const now = (this.#now = log.returned[returning] as number);
+    const isHeld = (log.lastRead[value] as number) > now;
+    const successor = log.successor[value] as number;
+    if (linearization.isFree(returning) && (isHeld || successor !== absent || !this.#isWanted(returning)))
+      return hiding;
+    if (isHeld) return unclear;
+    if (successor !== absent) return this.#isPending(successor) ? successor : unclear;
+    const next = this.#toward(returning);
+    const blocker = next < 0 ? absent : this.#blockerOf(next);
+    if (blocker === absent) return next;
+    const other = this.#toward(blocker);
+    return other < 0 || this.#blockerOf(other) === absent ? other : unclear;
+  }
+
+  /** Whether the next operation that tells the two apart needs the write to be linearized rather than hidden. */
+  #isWanted(write: number): boolean {
+    const linearization = this.#linearization;
+    const { log, value } = linearization;
+    const left = log.produced[write] as number;
+    if (log.isUnique(value) && (log.lastAbsence[value] as number) > this.#now) return true;
+    if (left === value) return false;
+    let [best, future] = [absent, 0];
+    for (let one = write + 1; one < log.size && future < maxLookahead; one++) {
+      linearization.inspected++;
+      const isFuture = (log.called[one] as number) > this.#now;
+      if (isFuture) future++;
+      if (log.returned[one] === never || (!isFuture && linearization.isSettled[one] === 1)) continue;
+      const seen = log.observed[one];
+      const tells = seen === left || seen === value || seen === absenceOf(left) || seen === absenceOf(value);
+      if (tells && (best === absent || this.#isBefore(one, best))) best = one;
+    }
+    if (this.#somePending((one) => log.observed[one] === left && (best === absent || this.#isBefore(one, best))))
+      return true;
+    return best !== absent && (log.observed[best] === left || log.observed[best] === absenceOf(value));
+  }
+
+  /** Returns the mutator that should come next for `operation` to become legal, or `unclear`. */
+  #toward(operation: number): number {
+    const linearization = this.#linearization;
     const { log, pending, classes, value } = linearization;
-    const wanted = log.observed[returning] as number;
-    if (wanted === absent) return linearization.isFree(returning) ? hiding : returning;
-    if (wanted === value) return returning;
+    const wanted = log.observed[operation] as number;
+    if (wanted === absent || wanted === value) return operation;
+    if (log.isUnique(wanted)) {
+      const head = log.head[wanted] as number;
+      return head !== absent && this.#isPending(head) ? this.#toward(head) : unclear;
+    }
     let best = unclear;
     for (let one = pending.next[pending.end] as number; one !== pending.end; one = pending.next[one] as number) {
       linearization.inspected++;
-      if (log.produced[one] !== wanted || !linearization.canBeNext(one)) continue;
-      if (best === unclear || this.#isBefore(one, best)) best = one;
+      if (!this.#writes(one, wanted) || (best !== unclear && !this.#isBefore(one, best))) continue;
+      if (this.#canBeNext(one)) best = one;
     }
     if (best !== unclear) return best;
-    const kind = classes.findWriter(wanted, value);
+    const kind = wanted < 0 ? classes.findUnobserved(value) : classes.findWriter(wanted, value);
     return kind === absent ? unclear : kindOf(kind);
+  }
+
+  #isPending(operation: number): boolean {
+    const { log, isSettled } = this.#linearization;
+    const isCalled = (log.called[operation] as number) <= this.#now && log.returned[operation] !== never;
+    return isCalled && isSettled[operation] === 0;
+  }
+
+  /** Whether the operation writes the wanted value or, for an absence, any other value than the current one. */
+  #writes(operation: number, wanted: number): boolean {
+    const left = this.#linearization.log.produced[operation] as number;
+    return wanted >= 0 ? left === wanted : left !== absent && left !== this.#linearization.value;
+  }
+
+  #canBeNext(mutator: number): boolean {
+    const { log, value } = this.#linearization;
+    const seen = log.observed[mutator] as number;
+    return (seen === absent || seen === value) && this.#blockerOf(mutator) === absent;
+  }
+
+  /**
+   * Returns a pending operation that must be linearized before `mutator`, or `absent`. Such an operation returns while
+   * the block that `mutator` starts still holds the register.
+   */
+  #blockerOf(mutator: number): number {
+    const linearization = this.#linearization;
+    const { log, pending } = linearization;
+    const until = log.holdsUntil[mutator] as number;
+    if (until <= this.#now) return absent;
+    for (let one = pending.next[pending.end] as number; one !== pending.end; one = pending.next[one] as number) {
+      linearization.inspected++;
+      if ((log.returned[one] as number) >= until || (log.observed[one] as number) < absent) continue;
+      const isHidden = log.observed[mutator] === absent ? linearization.canHide(one) : linearization.isFree(one);
+      if (!isHidden && log.blockOf(one) !== mutator) return one;
+    }
+    return absent;
   }
 
   /** Appends all choices to the list. */
   all(returning: number): void {
     const linearization = this.#linearization;
-    const { log, value } = linearization;
+    const { log, classes, value } = linearization;
     const wanted = log.observed[returning] as number;
-    if (wanted === absent || wanted === value) {
-      if (wanted === absent && linearization.isFree(returning)) this.#push(hiding);
-      this.#push(returning);
+    const successor = log.successor[value] as number;
+    this.#now = log.returned[returning] as number;
+    if (linearization.isFree(returning)) this.#push(hiding);
+    if ((log.lastRead[value] as number) > this.#now) return;
+    if (successor !== absent) {
+      if (this.#isPending(successor)) this.#push(successor);
+    } else if (wanted < absent) {
+      this.#pushPending((one) => this.#writes(one, wanted));
+      if (classes.findUnobserved(value) !== absent) this.#push(kindOf(classes.findUnobserved(value)));
+      this.#pushClasses((left) => left !== value);
     } else {
-      if (!this.#canStillWrite(wanted, returning)) return;
-      this.#pushPending((one) => log.produced[one] === wanted);
-      this.#pushClasses(wanted);
+      if (wanted === absent || wanted === value) {
+        if (this.#canBeNext(returning)) this.#push(returning);
+      } else {
+        if (!this.#canStillWrite(wanted, returning)) return;
+        this.#pushPending((one) => log.produced[one] === wanted);
+        this.#pushClasses((left) => left === wanted);
+      }
+      this.#pushPending((one) => one !== returning && this.#isUseful(one, wanted));
+      this.#pushClasses((left) => left !== wanted && left !== value && this.#isNeeded(left, wanted));
     }
-    this.#pushPending((one) => one !== returning && this.#isUseful(one, wanted));
-    this.#pushOtherClasses(wanted);
   }
 
   /**
@@ -102,7 +198,7 @@ export class Choices {
     const from = this.length;
     for (let one = pending.next[pending.end] as number; one !== pending.end; one = pending.next[one] as number) {
       linearization.inspected++;
-      if (log.produced[one] !== absent && linearization.canBeNext(one) && isCandidate(one)) this.#insert(one, from);
+      if (log.produced[one] !== absent && isCandidate(one) && this.#canBeNext(one)) this.#insert(one, from);
     }
   }
 
@@ -136,26 +232,14 @@ export class Choices {
     return (returned[one] as number) < (returned[other] as number);
   }
 
-  #pushClasses(wanted: number): void {
+  /** Adds the usable classes of indeterminate operations whose value satisfies `isCandidate`. */
+  #pushClasses(isCandidate: (value: number) => boolean): void {
     const { classes, value } = this.#linearization;
-    for (let kind = classes.first[wanted] as number; kind !== absent; kind = classes.next[kind] as number) {
+    this.#linearization.inspected += classes.withObservers.length;
+    for (const kind of classes.withObservers) {
       const seen = classes.observed[kind];
-      if (classes.hasUnused(kind) && (seen === absent || seen === value)) this.#push(kindOf(kind));
-    }
-  }
-
-  /**
-   * Adds the usable classes of indeterminate operations that write a needed value (see `#isNeeded`) other than
-   * `wanted`.
-   */
-  #pushOtherClasses(wanted: number): void {
-    const { classes, value } = this.#linearization;
-    this.#linearization.inspected += classes.members.length;
-    for (const [kind, left] of classes.produced.entries()) {
-      const seen = classes.observed[kind];
-      if (left === wanted || left === value || !classes.hasUnused(kind) || (seen !== absent && seen !== value))
-        continue;
-      if (this.#isNeeded(left, wanted)) this.#push(kindOf(kind));
+      if (!classes.hasUnused(kind) || (seen !== absent && seen !== value)) continue;
+      if (isCandidate(classes.produced[kind] as number)) this.#push(kindOf(kind));
     }
   }
 

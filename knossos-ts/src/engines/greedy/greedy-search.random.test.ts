@@ -32,7 +32,6 @@ test.each<DataTypeName>(['register', 'cas-register', 'put-if-absent'])(
     let missed = 0;
     for (let run = seed; run < seed + runs; run++) {
       const { initial, operations } = randomHistory(name, seeded(run));
-      if (operations.some(seesAbsence)) continue;
       const dataType = dataTypes[name](initial);
       const isFound = tryRegister(dataType as DataType<Value>, name, operations).kind === 'legal';
       found += Number(isFound);
@@ -56,6 +55,38 @@ test.each([
 
   mustBeLegalOrder(casRegister(null), history, order);
   expect(order.length).toBeGreaterThan(history.length / 2);
+});
+
+test.each([
+  [2, 0.1],
+  [5, 0.1],
+  [30, 0.02],
+  [100, 0],
+  [100, 0.1],
+])('%i clients, %f indeterminate: finds a legal order for unique values with absences', (clients, info) => {
+  const history = busyHistory({ operations: 5_000, clients, info, hasAbsences: true });
+
+  const order = orderOf(history) ?? [];
+
+  mustBeLegalOrder(casRegister(null), history, order);
+  expect(order.filter(seesAbsence).length).toBeGreaterThan(100);
+});
+
+test('blames the read that shows that a cas was wrongly refused, which a timeout could explain until then', () => {
+  const script = new Script();
+  for (let process = 10; process < 50; process++) script.invoke(process, 'write', process).info(process, 'write');
+  script
+    .does(1, 'write', 1, null)
+    .does(2, 'cas', [1, 2], { swapped: false })
+    .does(3, 'cas', [7, 8], { swapped: false });
+  const history = pairOperations(script.does(4, 'read', null, 1).does(5, 'read', null, 1).events);
+
+  const judgement = tryRegister(casRegister(null), 'cas-register', history);
+
+  expect(judgement.kind === 'violated' && judgement.explain()).toMatchObject({
+    impossible: history.at(-2)?.id,
+    verified: true,
+  });
 });
 
 test('reuses its arrays across registers, including a small register after a large one', () => {

@@ -1,7 +1,7 @@
 /**
- * A bounded, greedy search for a linearization of a register whose values are not unique. It runs before the general
- * search. It needs little backtracking if few operations are concurrent, which is typical when the load is spread over
- * many keys. Its typed arrays are reused from key to key, so small keys have almost no overhead.
+ * A bounded, greedy search for a linearization of a register that has repeated values or absences. It runs before the
+ * general search. It needs little backtracking if the values are unique (lookahead.ts), or if few operations are
+ * concurrent, which is typical when the load is spread over many keys. Its typed arrays are reused from key to key, so small keys have almost no overhead.
  *
  * The algorithm is a depth-first search over return events (after Lowe, "Testing for linearizability", 2017). It is
  * incomplete: failing to find an order proves nothing.
@@ -11,11 +11,12 @@ import { absent, never, type RegisterLog } from '../chain-zone/register-log.ts';
 import { hashPair } from '../general/pair-map.ts';
 import { Choices, hiding, kindOf, unclear } from './choices.ts';
 import { Linearization } from './linearization.ts';
+import { Lookahead } from './lookahead.ts';
 
 /** The work budget, in events and inspected operations. Once it is spent, the general search takes over. */
 const workBudget = { atLeast: 2_000, perOperation: 100 };
 /** The search gives up after this much work without reaching a new event. */
-const maxWorkWithoutProgress = 1_000_000;
+const maxWorkWithoutProgress = 200_000;
 /** The amount of work between two yields, about a millisecond. */
 const perPiece = 2 ** 16;
 
@@ -35,6 +36,7 @@ const ChoicePoint = {
 
 export class GreedySearch {
   readonly #log: RegisterLog;
+  readonly #lookahead = new Lookahead();
   readonly #events = new EventList();
   readonly #linearization: Linearization;
   readonly #choices: Choices;
@@ -47,19 +49,20 @@ export class GreedySearch {
 
   constructor(log: RegisterLog) {
     this.#log = log;
-    this.#linearization = new Linearization(log);
+    this.#linearization = new Linearization(this.#lookahead);
     this.#choices = new Choices(this.#linearization);
   }
 
   /** Returns true if it finds a legal order, and false if it gives up. Yields periodically. */
   *find(): Generator<void, boolean> {
     const linearization = this.#linearization;
-    if (!(yield* this.#events.build(this.#log)) || !(yield* linearization.reset())) return false;
+    this.#stuck = 0;
+    yield* this.#lookahead.build(this.#log);
+    if (!(yield* this.#events.build(this.#lookahead)) || !(yield* linearization.reset(this.#log.initial))) return false;
     this.#choices.length = 0;
     this.#deadEnds.clear();
     this.#depth = 0;
     this.#event = 0;
-    this.#stuck = 0;
     let left = Math.max(workBudget.atLeast, this.#log.size * workBudget.perOperation);
     let [furthest, leftAtFurthest] = [0, left];
     while (left > 0 && leftAtFurthest - left < maxWorkWithoutProgress) {
@@ -80,11 +83,11 @@ export class GreedySearch {
   }
 
   /**
-   * The operation at the furthest return where the search got stuck, or `absent` if it never got stuck. The operations
+   * The position of the furthest return where the search got stuck, or undefined if it never got stuck. The operations
    * that returned earlier have a legal order. Only meaningful after `find` has returned false.
    */
-  get stuckAt(): number {
-    return this.#stuck === 0 ? absent : (this.#events.events[this.#stuck] as number) >> 1;
+  get stuckAt(): number | undefined {
+    return this.#stuck === 0 ? undefined : this.#lookahead.returned[(this.#events.events[this.#stuck] as number) >> 1];
   }
 
   /** Returns the order that was found, as indices into the log. Omitted operations did not take effect. */
@@ -104,18 +107,19 @@ export class GreedySearch {
   }
 
   #call(operation: number): void {
-    if (this.#log.returned[operation] !== never) this.#linearization.call(operation);
-    else {
-      const kind = this.#linearization.classes.classOf[operation] as number;
-      if (kind !== absent) this.#linearization.callClassMember(kind);
-    }
+    const linearization = this.#linearization;
+    const { returned, produced } = this.#lookahead;
+    if (returned[operation] !== never) linearization.call(operation);
+    else if (produced[operation] !== absent)
+      linearization.callClassMember(linearization.classes.classOf[operation] as number);
   }
 
   #choose(returning: number): boolean {
     const linearization = this.#linearization;
     if (!this.#deadEnds.isEmpty && this.#deadEnds.has(linearization.hash(this.#event))) return false;
     const choice = this.#choices.first(returning);
-    if (choice !== returning || !linearization.isAlone(returning)) this.#pushChoicePoint(choice);
+    if (choice !== returning || !linearization.isAlone(returning) || linearization.isFree(returning))
+      this.#pushChoicePoint(choice);
     if (choice === unclear) return false;
     this.#take(choice, returning);
     return true;
@@ -199,7 +203,7 @@ export class EventList {
   #open: Int32Array = new Int32Array(0);
 
   /** Builds the list. Returns false if too many operations are concurrent. Yields periodically. */
-  *build({ size, called, returned }: RegisterLog): Generator<void, boolean> {
+  *build({ size, called, returned }: Lookahead): Generator<void, boolean> {
     if (this.#open.length < size) {
       this.events = cellsOf(size * 2);
       this.#open = cellsOf(size);

@@ -6,8 +6,10 @@
  * - R6: a write may be hidden, that is, placed directly before a blind write that overwrites it.
  */
 import { cellsOf } from '../../intake/columns.ts';
-import { absent, before, type RegisterLog, never } from '../chain-zone/register-log.ts';
+import { absent, before } from '../chain-zone/register-log.ts';
 import { hashPair } from '../general/pair-map.ts';
+import { InfoClasses } from './info-classes.ts';
+import { absenceOf, type Lookahead } from './lookahead.ts';
 
 /** The kinds of undo log entry. The kind occupies the low two bits, and the operation or class the rest. */
 const called = 0;
@@ -16,7 +18,7 @@ const known = 2;
 const used = 3;
 
 export class Linearization {
-  readonly log: RegisterLog;
+  readonly log: Lookahead;
   readonly pending: PendingList = new PendingList();
   readonly classes: InfoClasses = new InfoClasses();
   value = 0;
@@ -39,13 +41,13 @@ export class Linearization {
   #hidden: Int32Array = new Int32Array(0);
   #steps: Int32Array = new Int32Array(0);
 
-  constructor(log: RegisterLog) {
+  constructor(log: Lookahead) {
     this.log = log;
   }
 
   /** Resets to the empty order. Returns false if there are too many classes of indeterminate operations. */
-  reset(): Generator<void, boolean> {
-    const { size, initial } = this.log;
+  reset(initial: number): Generator<void, boolean> {
+    const { size } = this.log;
     if (this.order.length < size) {
       this.order = cellsOf(size);
       this.#called = cellsOf(size);
@@ -64,10 +66,9 @@ export class Linearization {
   }
 
   call(operation: number): void {
-    const { observed, produced } = this.log;
     this.#called[operation] = this.length;
     this.isSettled[operation] = 0;
-    if (produced[operation] === absent && observed[operation] === this.value) {
+    if (this.#isSatisfied(operation)) {
       this.isSettled[operation] = 1;
       this.order[this.length++] = operation;
       return;
@@ -83,13 +84,15 @@ export class Linearization {
     this.#pushUndo(kind, known);
   }
 
-  /** Whether this mutator is legal in the current state. */
-  canBeNext(operation: number): boolean {
+  /** Whether the operation is a read or an absence that is legal in the current state. */
+  #isSatisfied(operation: number): boolean {
     const seen = this.log.observed[operation] as number;
-    return seen === absent || seen === this.value;
+    return (
+      this.log.produced[operation] === absent && (seen >= 0 ? seen === this.value : seen !== absenceOf(this.value))
+    );
   }
 
-  /** Linearizes a pending mutator, followed by the pending reads of its value. */
+  /** Linearizes a pending mutator, followed by the pending reads and absences that its value satisfies. */
   linearize(operation: number): void {
     this.#settle(operation);
     this.#append(operation);
@@ -110,14 +113,21 @@ export class Linearization {
    * write to have been linearized after this operation's call.
    */
   isFree(operation: number): boolean {
-    return this.log.observed[operation] === absent && this.blind >= (this.#called[operation] as number);
+    return this.blind >= (this.#called[operation] as number) && this.canHide(operation);
+  }
+
+  canHide(operation: number): boolean {
+    const { log } = this;
+    return log.observed[operation] === absent && !log.isRequired(log.produced[operation] as number);
   }
 
   /** Whether `operation` is the only pending operation and there are no indeterminate operations to consider. */
   isAlone(operation: number): boolean {
     const { pending, classes } = this;
     return (
-      pending.next[pending.end] === operation && pending.next[operation] === pending.end && classes.members.length === 0
+      pending.next[pending.end] === operation &&
+      pending.next[operation] === pending.end &&
+      classes.withObservers.length === 0
     );
   }
 
@@ -178,11 +188,10 @@ export class Linearization {
     const { log, pending } = this;
     if (log.observed[operation] === absent) this.blind = this.length;
     this.order[this.length++] = operation;
-    const value = log.produced[operation] as number;
-    this.value = value;
+    this.value = log.produced[operation] as number;
     for (let one = pending.next[pending.end] as number; one !== pending.end; one = pending.next[one] as number) {
       this.inspected++;
-      if (log.observed[one] !== value || log.produced[one] !== absent) continue;
+      if (!this.#isSatisfied(one)) continue;
       this.#settle(one);
       this.order[this.length++] = one;
     }
@@ -234,108 +243,5 @@ export class PendingList {
   restore(operation: number): void {
     this.next[this.#previous[operation] as number] = operation;
     this.#previous[this.next[operation] as number] = operation;
-  }
-}
-
-// Groups the indeterminate operations of one register into equivalence classes. Operations that expect and write the
-// same values are interchangeable once they have been called. Operations whose value was never observed are omitted,
-// because they cannot explain any result.
-
-/** The maximum number of classes, per value and in total. Beyond that, the general search takes over. */
-const maxClasses = { perValue: 64, total: 1_000 };
-/** The amount of work between two yields, about a millisecond. */
-const perPiece = 2 ** 14;
-
-export class InfoClasses {
-  /** The class of each indeterminate operation, or `absent` if it was omitted. */
-  classOf: Int32Array = new Int32Array(0);
-  /** For each value, the first class that writes it. */
-  first: Int32Array = new Int32Array(0);
-  /** For each class, the next class that writes the same value. */
-  readonly next: number[] = [];
-  /** The value that each class expects, or `absent` for blind writes. */
-  readonly observed: number[] = [];
-  /** The value that each class writes. */
-  readonly produced: number[] = [];
-  /** For each class, the number of members that have been called. */
-  readonly called: number[] = [];
-  /** For each class, the number of members that are linearized. Members are used in invocation order. */
-  readonly used: number[] = [];
-  /** The members of each class, in invocation order. */
-  readonly members: number[][] = [];
-  /** For each value, 1 if an operation observed it. */
-  isObserved: Uint8Array = new Uint8Array(0);
-
-  /** Builds the classes. Returns false if there are too many. Yields periodically. */
-  *classify({ size, values, returned, observed, produced }: RegisterLog): Generator<void, boolean> {
-    if (this.classOf.length < size) this.classOf = cellsOf(size);
-    if (this.first.length < values) {
-      this.first = cellsOf(values);
-      this.isObserved = new Uint8Array(values);
-    }
-    this.first.fill(absent, 0, values);
-    this.isObserved.fill(0, 0, values);
-    for (const list of [this.next, this.observed, this.produced, this.called, this.used, this.members]) list.length = 0;
-    for (let operation = 0; operation < size; operation++) {
-      if ((observed[operation] as number) >= 0) this.isObserved[observed[operation] as number] = 1;
-    }
-    for (let operation = 0; operation < size; operation++) {
-      if (operation % perPiece === perPiece - 1) yield;
-      if (returned[operation] !== never) continue;
-      const [seen, left] = [observed[operation] as number, produced[operation] as number];
-      const kind = this.isObserved[left] === 1 ? this.#classFor(seen, left) : absent;
-      if (kind === undefined) return false;
-      this.classOf[operation] = kind;
-      if (kind !== absent) (this.members[kind] as number[]).push(operation);
-    }
-    return true;
-  }
-
-  #classFor(seen: number, left: number): number | undefined {
-    let kind = this.first[left] as number;
-    for (let looked = 0; kind !== absent; kind = this.next[kind] as number) {
-      if (this.observed[kind] === seen) return kind;
-      if (++looked === maxClasses.perValue) return undefined;
-    }
-    if (this.next.length === maxClasses.total) return undefined;
-    kind = this.next.push(this.first[left] as number) - 1;
-    this.first[left] = kind;
-    this.observed.push(seen);
-    this.produced.push(left);
-    this.called.push(0);
-    this.used.push(0);
-    this.members.push([]);
-    return kind;
-  }
-
-  /**
-   * Returns a class that writes `value`, is legal in `state` and has an unused member. Returns `absent` if there is
-   * none.
-   */
-  findWriter(value: number, state: number): number {
-    for (let kind = this.first[value] as number; kind !== absent; kind = this.next[kind] as number) {
-      if (this.hasUnused(kind) && (this.observed[kind] === absent || this.observed[kind] === state)) return kind;
-    }
-    return absent;
-  }
-
-  /** Whether a class that writes this value has an unused member. */
-  hasWriter(value: number): boolean {
-    for (let kind = this.first[value] as number; kind !== absent; kind = this.next[kind] as number) {
-      if (this.hasUnused(kind)) return true;
-    }
-    return false;
-  }
-
-  /** Whether a class with an unused member changes the value `from` to `to`. */
-  canChange(from: number, to: number): boolean {
-    for (let kind = this.first[to] as number; kind !== absent; kind = this.next[kind] as number) {
-      if (this.observed[kind] === from && this.hasUnused(kind)) return true;
-    }
-    return false;
-  }
-
-  hasUnused(kind: number): boolean {
-    return (this.called[kind] as number) > (this.used[kind] as number);
   }
 }

@@ -5,26 +5,55 @@
 import { coreProof } from '../../explain/core.ts';
 import { explainProof } from '../../explain/explain.ts';
 import type { Operation } from '../../history/operation.ts';
-import { until } from '../../history/prefix.ts';
+import { completed, until } from '../../history/prefix.ts';
+import { LogPrefixes } from '../chain-zone/log-prefixes.ts';
+import type { RegisterLog } from '../chain-zone/register-log.ts';
 import { operationAt, type RegisterSlice } from '../chain-zone/register-slice.ts';
 import type { Violation } from '../judgement.ts';
+import type { GreedySearch } from './greedy-search.ts';
 
 /** The number of operations between two yields. */
 const perPiece = 5_000;
 
 /**
- * Returns a counterexample for the operation at index `at`, or undefined if no proof is found. The greedy search got
- * stuck at this operation's return, so the operations that returned earlier have a legal order. If the history up to
- * this return has no legal order, this operation is therefore the first impossible one.
+ * Returns a counterexample, or undefined if no proof is found. `greedy` must have just failed on `log`. It found a legal
+ * order for the operations that returned before it got stuck. If the history up to the next return has no legal order,
+ * that operation is therefore the first impossible one.
  */
-export function* refute(slice: RegisterSlice, at: number): Generator<void, Violation | undefined> {
-  const { dataType, key, from, to } = slice;
+export function* refute(
+  slice: RegisterSlice,
+  log: RegisterLog,
+  greedy: GreedySearch,
+): Generator<void, Violation | undefined> {
+  const { stuckAt } = greedy;
+  if (stuckAt === undefined) return undefined;
   const whole: Operation[] = [];
-  for (let index = from; index < to; index++) {
-    whole.push(operationAt(slice, index));
-    if (whole.length % perPiece === 0) yield;
+  const later: Operation[] = [];
+  for (let index = slice.from; index < slice.to; index++) {
+    const operation = operationAt(slice, index);
+    if ((slice.operations.returned[index] as number) >= stuckAt) later.push(operation);
+    if (whole.push(operation) % perPiece === 0) yield;
   }
-  const offender = whole[at - from] as Operation;
+  const ends = completed(later);
+  const violation = yield* violationAt(slice, whole, ends[0] as Operation);
+  if (violation !== undefined) return violation;
+  // With lookahead, the search may have got stuck because of a later operation. Find the first prefix that it fails on.
+  const prefixes = new LogPrefixes(log, slice);
+  let [low, high] = [0, ends.length - 1];
+  for (let step = 0; low < high; step = 2 * step + 1) {
+    const end = Math.min(low + step, (low + high) >>> 1);
+    prefixes.cut(prefixes.endOf(whole.indexOf(ends[end] as Operation)));
+    if (yield* greedy.find()) low = end + 1;
+    else high = end;
+  }
+  return low === 0 ? undefined : yield* violationAt(slice, whole, ends[low] as Operation);
+}
+
+function* violationAt(
+  { dataType, key }: RegisterSlice,
+  whole: readonly Operation[],
+  offender: Operation,
+): Generator<void, Violation | undefined> {
   const known = until(offender, whole);
   yield;
   const proof = yield* coreProof(dataType, known, offender);
