@@ -14,8 +14,8 @@ export interface DataType<S> {
    * modify `state`. Never called for a `fail`. For an `info` operation, which has no output, returns the state that
    * would result if the operation took effect.
    *
-   * Operations with equal `f`, `key`, `input`, `type` and `output` must behave the same, because engines call `step`
-   * once for all of them.
+   * Operations with equal `f`, `key`, `input`, `type` and `output` must behave the same, because engines treat them
+   * as interchangeable.
    */
   step(state: S, operation: Operation): S | Rejection;
   /** Returns a key that identifies the state. Different states must have different keys. */

@@ -18,6 +18,9 @@ export const partsOf = (dataType: DataType<unknown>, operation: Operation): read
 
 /** Returns the independent parts, ordered by their first operation. */
 export function partition(dataType: DataType<unknown>, operations: readonly Operation[]): Part[] {
+  const [first] = operations;
+  if (first !== undefined && dataType.partsOf === undefined && operations.every(({ key }) => key === first.key))
+    return [{ key: first.key, operations }];
   const ties = new Ties();
   for (const operation of operations) ties.tie(partsOf(dataType, operation));
   const parts = new Map<ValueKey, { keys: Map<ValueKey, Value>; operations: Operation[] }>();

@@ -105,22 +105,20 @@ test('a time slice stays small, regardless of the number of pending operations',
     return search.work - before;
   });
 
-  // Each piece must at least inspect all pending operations once.
-  expect(Math.max(...pieces)).toBeLessThan(width * 1.5);
+  // A move inspects each pending operation for its result, for symmetry and for no-ops.
+  expect(Math.max(...pieces)).toBeLessThan(width * 3.5);
   expect(search.work).toBeGreaterThan(20 * 500);
 });
 
-/** Additions accumulate, so this data type must not claim that mutators overwrite. */
-const counter = (overwrites: boolean): DataType<number> => ({
+const counter: DataType<number> = {
   name: 'counter',
   init: 0,
   step: (state, { f, input, output }) =>
     f === 'add' ? state + (input as number) : output === state ? state : new Rejection(() => `the count is ${state}`),
   key: (state) => state,
   readOnly: ({ f }) => f === 'read',
-  overwrites,
   describe: String,
-});
+};
 
 const counterHistory: fc.Arbitrary<Operation[]> = fc
   .array(fc.tuple(fc.boolean(), fc.integer({ min: 1, max: 2 }), fc.nat(6), fc.nat(8), fc.nat(4), fc.boolean()), {
@@ -146,9 +144,9 @@ const counterHistory: fc.Arbitrary<Operation[]> = fc
 test(`a data type whose operations accumulate is judged correctly (seed ${seed})`, () => {
   const seen = { true: 0, false: 0 };
   const property = fc.property(counterHistory, (history) => {
-    const expected = hasLegalOrder(counter(false), history);
+    const expected = hasLegalOrder(counter, history);
     seen[`${expected}`]++;
-    expect(legal(history, counter(false) as DataType<never>)).toBe(expected);
+    expect(legal(history, counter as DataType<never>)).toBe(expected);
   });
   fc.assert(property, { numRuns: runs, seed });
   expect(Math.min(seen.true, seen.false)).toBeGreaterThan(runs / 50);
@@ -160,15 +158,13 @@ test.each([8, 9, 10])('keeps both paths to the same state: reads of 6 and then %
   for (const [process, amount] of [2, 4, 3, 3].entries()) script.invoke(process, 'add', amount).info(process, 'add');
   const history = pairOperations(script.does(9, 'read', null, 6).does(9, 'read', null, sum).events);
 
-  expect(legal(history, counter(false) as DataType<never>)).toBe(true);
+  expect(legal(history, counter as DataType<never>)).toBe(true);
 });
 
-test('a data type that wrongly claims `overwrites` leads to a wrong verdict, which is why the default is false', () => {
+test('several indeterminate operations may be needed to explain one read', () => {
   const script = new Script().invoke(1, 'add', 1).info(1, 'add').invoke(2, 'add', 1).info(2, 'add');
-  const history = pairOperations(script.does(3, 'read', null, 2).events);
 
-  expect(legal(history, counter(false) as DataType<never>)).toBe(true);
-  expect(legal(history, counter(true) as DataType<never>)).toBe(false);
+  expect(legal(pairOperations(script.does(3, 'read', null, 2).events), counter as DataType<never>)).toBe(true);
 });
 
 test('an indeterminate write that changes nothing may be needed to hide another write', () => {

@@ -99,7 +99,9 @@ export function* explainViolation(
 }
 
 /** The number of operations at the end of a long legal order that `recentPart` leaves open. */
-const recentOperations = 250;
+const recentOperations = 100;
+/** The number of updates from which an order counts as long. */
+const manyUpdates = 500;
 
 /**
  * Fixes all but the end of a long legal order, and returns the remaining operations with the state from which they
@@ -114,7 +116,7 @@ function recentPart(
 ): Steps | undefined {
   const reduces = dataType.isRegister === true || ['unfolded', 'narrowed', 'relevant'].some((name) => name in dataType);
   const updates = order.filter((operation) => dataType.readOnly?.(operation) !== true);
-  if (reduces || updates.length < 2 * recentOperations) return undefined;
+  if (reduces || updates.length < manyUpdates) return undefined;
   const fixed = order.slice(0, -recentOperations);
   const ids = new Set(fixed.map(({ id }) => id));
   return {

@@ -32,11 +32,10 @@ export function pairWithTies(
     columns.advance(batchSize);
     pause();
   }
-  const operations: Operation[] = [];
-  for (let number = 0; number < columns.size; number++) {
+  const operations = Array.from({ length: columns.size }, (_, number) => {
     if (number % batchSize === 0) pause();
-    operations.push(columns.operation(number));
-  }
+    return columns.operation(number);
+  });
   return { events, operations, tied: columns.tied };
 }
 

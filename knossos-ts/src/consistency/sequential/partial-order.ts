@@ -15,7 +15,7 @@
 import type { Operation } from '../../history/operation.ts';
 import { initially, type HistoryIndex } from '../index/history-index.ts';
 import type { Successors } from '../index/graph.ts';
-import { WriteHeap } from './write-heap.ts';
+import { Heap } from '../../heap.ts';
 
 /** An assumption that one operation precedes another. */
 export interface Precedence {
@@ -50,7 +50,7 @@ export class PartialOrder {
    */
   readonly #readers: Int32Array;
   readonly #observed: Uint8Array;
-  readonly #heap: WriteHeap;
+  readonly #heap: Heap;
   /**
    * The parked writes of each key. A write is parked if all its predecessors are in the order, but some reads of the
    * key's current value are not yet.
@@ -76,7 +76,7 @@ export class PartialOrder {
       if (from >= 0) this.#observed[from] = 1;
     }
     this.rank = ranks(index);
-    this.#heap = new WriteHeap(this.rank);
+    this.#heap = new Heap(this.rank);
     this.#parked = keys.map(() => []);
     this.#gather();
   }

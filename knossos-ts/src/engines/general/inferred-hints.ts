@@ -7,42 +7,42 @@
 import type { DataType } from '../../data-types/data-type.ts';
 import type { Operation } from '../../history/operation.ts';
 import { checkOrder } from '../guessed-order.ts';
-import { DepthFirst } from './depth-first.ts';
-import { Moves } from './moves.ts';
-import { buildPlan, type Plan } from './plan.ts';
-import { States } from './states.ts';
-import { UsedClasses } from './used-classes.ts';
+import { searchFromStart } from './best-first.ts';
+import { sharedFor, type Shared } from './moves.ts';
+import { buildPlan } from './plan.ts';
 
 /**
- * Returns the data type with inferred hints for each function. The hints are consistent with every transition in
- * `states`.
+ * Returns the data type with inferred hints for each function, or undefined if no function seems to be blind. The hints
+ * are consistent with the cached transitions.
  */
-export function inferHints(dataType: DataType<unknown>, { effects }: Plan, states: States): DataType<unknown> {
+export function inferHints(dataType: DataType<unknown>, { plan, states }: Shared): DataType<unknown> | undefined {
   const [mutating, rejected, dependent] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const overwriting = new Set<string>();
   const results = new Map<number, number>();
-  states.forEachTransition((state, effect, next) => {
-    const { f } = effects[effect] as Operation;
+  states.forEachTransition((state, operation, next) => {
+    const { f } = plan.operations[operation] as Operation;
     if (next < 0) rejected.add(f);
     else {
       if (next !== state) mutating.add(f);
-      if ((results.get(effect) ?? next) !== next) dependent.add(f);
-      results.set(effect, next);
+      if (results.has(operation)) (results.get(operation) === next ? overwriting : dependent).add(f);
+      results.set(operation, next);
     }
   });
-  const isReadOnly = (f: string): boolean => rejected.has(f) && !mutating.has(f);
+  const isBlind = (f: string): boolean => overwriting.has(f) && !rejected.has(f) && !dependent.has(f);
+  if (![...overwriting].some(isBlind)) return undefined;
   return {
     name: dataType.name,
     init: dataType.init,
     step: (state, operation) => dataType.step(state, operation),
     key: (state) => dataType.key(state),
     describe: (state) => dataType.describe(state),
-    readOnly: (one) => dataType.readOnly?.(one) ?? isReadOnly(one.f),
+    readOnly: (one) => dataType.readOnly?.(one) ?? (rejected.has(one.f) && !mutating.has(one.f)),
     total: (one) => dataType.total?.(one) ?? !rejected.has(one.f),
-    blind: (one) => dataType.blind?.(one) ?? !(rejected.has(one.f) || dependent.has(one.f)),
+    blind: (one) => dataType.blind?.(one) ?? isBlind(one.f),
   };
 }
 
-/** A depth-first search with hints that may be wrong. */
+/** A search with hints that may be wrong. */
 export class SpeculativeSearch {
   readonly #steps: Generator<number, readonly Operation[] | undefined>;
   work = 0;
@@ -78,12 +78,12 @@ export class SpeculativeSearch {
     operations: readonly Operation[],
   ): Generator<number, readonly Operation[] | undefined> {
     const plan = yield* buildPlan(operations, hinted);
-    const [states, used] = [new States(hinted, plan.effects), new UsedClasses(plan.classes.length)];
-    const search = new DepthFirst(new Moves(hinted, plan, states, used));
+    const shared = sharedFor(hinted, plan);
+    const search = searchFromStart(shared);
     for (;;) {
       const before = search.work;
       const result = search.advance(workPerPiece);
-      this.bytes = search.bytes + states.bytes + used.bytes;
+      this.bytes = search.bytes + shared.states.bytes + shared.used.bytes;
       if (result !== undefined) {
         const order = result.legal ? search.order() : undefined;
         return order && (yield* checkOrder(hinted, operations, order));

@@ -1,6 +1,6 @@
 /**
- * The transitions between the configurations of a search. Each move reads `from` and writes `to`. Both are allocated
- * once, so moves do not allocate.
+ * The transitions between the configurations of a search. A move linearizes one operation, and then passes all return
+ * events whose operations are linearized. Moves do not allocate.
  *
  * A mutator is an operation that may change the state. It is total if it is legal in every state, and blind if its
  * outcome also does not depend on the previous state, as with a write (see `DataType`).
@@ -8,8 +8,9 @@
  * Every move is a legal step, so any order that the search finds is legal. The pruning rules below never make it miss a
  * legal history: for every legal order, some configuration at each event can continue as that order does.
  *
- * - R1, eager reads. A read-only operation is linearized as soon as the state allows. This is safe because it changes
- *   no state, and moving it earlier within its interval respects real time.
+ * - R1, eager no-ops. A pending operation that is legal in the current state and leaves it unchanged can be placed here
+ *   without affecting any other. It becomes free: it may still be linearized later, but need not be. When a free
+ *   operation returns, the search tries both skipping and linearizing it, unless it is known to be read-only.
  * - R2, lazy mutators. A mutator is linearized only when a return requires it, after any sequence of other pending
  *   mutators. Every legal order can be split into such sequences, each of which ends with a returning operation.
  * - R3, classes. Indeterminate operations never return, so those with the same effect are interchangeable once they are
@@ -20,253 +21,337 @@
  *   when no operation observes the state that it produces and the next mutator would be legal without it. It is still
  *   used if it freed other operations (R6).
  * - R6, hiding. A pending total operation may have taken effect directly before a blind operation, which then hid its
- *   effect. After a blind operation, all pending total operations are therefore free: they may still be linearized, but
- *   need not be. When a free operation returns, the search tries both linearizing and skipping it.
+ *   effect. After a blind operation, all pending total operations are therefore free.
  * - R7, symmetry. Of two pending operations with the same effect, the first to return is linearized first. They can be
  *   swapped in any legal order, because each is pending at both positions.
  * - R8, unread states. An operation that leads to a state that no read can observe is delayed until it returns or a
  *   blind operation hides it. This is safe because the mutators around it are legal in every state.
  */
 import type { DataType } from '../../data-types/data-type.ts';
-import { busy, Configurations, hiding, noStep, type Candidate, type Meter } from './configurations.ts';
-import type { Plan } from './plan.ts';
-import type { States } from './states.ts';
+import { busy, Configurations, exhausted, Field, hiding, skip, type Meter } from './configurations.ts';
+import { Hint, type Plan } from './plan.ts';
+import { States } from './states.ts';
 import { Timeline } from './timeline.ts';
-import type { UsedClasses } from './used-classes.ts';
+import { UsedClasses } from './used-classes.ts';
+
+/** What all searches of one plan share. */
+export interface Shared {
+  readonly plan: Plan;
+  readonly overwrites: boolean;
+  readonly meter: Meter;
+  readonly states: States;
+  readonly timeline: Timeline;
+  readonly used: UsedClasses;
+}
+
+export function sharedFor(dataType: DataType<unknown>, plan: Plan): Shared {
+  const meter = { work: 0 };
+  const [states, timeline] = [new States(dataType, plan, meter), new Timeline(plan, meter)];
+  const used = new UsedClasses(plan.classes.length);
+  return { plan, overwrites: dataType.overwrites ?? false, meter, states, timeline, used };
+}
+
+/**
+ * The penalties of moves, in multiples of the number of concurrent operations: for a move that only serves to linearize a
+ * probable read, for an indeterminate operation, and for each doubling of its age.
+ */
+const penalties = { read: 4, indeterminate: 0.5, age: 0.5 };
+
+// Local constants are folded into the optimized code, unlike the properties of an imported object.
+const { event: eventAt, state: stateAt, used: usedAt, idle: idleAt, parent: parentAt, via: viaAt } = Field;
+const { move: moveAt, penalty: penaltyAt, done: doneAt } = Field;
+const { readOnly, total, blind } = Hint;
 
 export class Moves {
+  readonly shared: Shared;
   readonly configurations: Configurations;
-  readonly used: UsedClasses;
-  readonly timeline: Timeline;
-  readonly states: States;
-  readonly meter: Meter = { work: 0 };
-  readonly from: Candidate;
-  readonly #to: Candidate;
+  /** The first configuration that reached the latest event so far. */
+  furthest = 0;
+  furthestEvent = -1;
   readonly #plan: Plan;
-  readonly #overwrites: boolean;
   readonly #isWindow: boolean;
+  /** The offset of `free` in a record. */
+  readonly #freeAt: number;
 
   /**
    * Set `isWindow` if the search starts in the middle of the history (see windows.ts). The search then does not know
    * which indeterminate operations were used earlier, so it lets each take effect any number of times. Such a search
    * can miss a violation, but reports no false positives.
    */
-  constructor(dataType: DataType<unknown>, plan: Plan, states: States, used: UsedClasses, isWindow: boolean = false) {
+  constructor(shared: Shared, isWindow: boolean) {
+    const { plan, timeline, used, meter } = shared;
+    this.shared = shared;
     this.#plan = plan;
     this.#isWindow = isWindow;
-    this.#overwrites = dataType.overwrites ?? false;
-    this.states = states;
-    this.used = used;
-    this.timeline = new Timeline(plan);
-    const { total } = this.timeline;
-    // Determine which mutators can become free, that is, optional (rule R6). In a window, all of them can, because
-    // every pending mutator starts out free. Otherwise only a blind operation can free a mutator.
-    const freeable = isWindow ? total.map(() => -1) : plan.blind.includes(1) ? total : total.map(() => 0);
-    this.configurations = new Configurations(plan.widths, freeable, used, this.meter);
-    this.from = this.configurations.blank();
-    this.#to = this.configurations.blank();
+    // In a window, every pending operation starts out free. Otherwise only a blind operation can free a mutator.
+    const hides = !isWindow && plan.hints.includes(total | blind);
+    const freeable = hides ? timeline.total : timeline.total.map(() => (isWindow ? -1 : 0));
+    this.configurations = new Configurations(freeable, used, meter, isWindow ? 64 : 2 * plan.returns.length + 1);
+    this.#freeAt = doneAt + this.configurations.words;
   }
 
   /**
-   * Creates a start configuration with the given state, at an event in the middle of the history. Operations that were
-   * already pending at the previous return may have been linearized earlier. Among these, mutators are therefore marked
-   * as free (optional), and reads as already linearized.
+   * Adds a start configuration with the given state. Operations that were already pending at the previous return may
+   * have been linearized earlier, so they are free.
    */
-  startAt(event: number, state: number): number {
-    const start = this.configurations.blank();
-    start.state = state;
-    const { timeline } = this;
-    const fresh = new Set(timeline.callsAt(event));
-    for (const operation of timeline.mutators.subarray(0, timeline.pending)) {
-      if (!fresh.has(operation)) add(start.free, this.#plan.slotOf[operation] as number);
+  startAt(event: number, state: number): void {
+    const { timeline } = this.shared;
+    const { callsBefore, slotOf } = this.#plan;
+    const { cells, candidate: to, stride } = this.configurations;
+    cells.fill(0, to, to + stride);
+    cells[to + eventAt] = event;
+    cells[to + stateAt] = state;
+    cells[to + idleAt] = busy;
+    timeline.seek(event);
+    for (let one = timeline.next[timeline.end] as number; one !== timeline.middle; one = timeline.next[one] as number) {
+      if (one < (callsBefore[event] as number)) toggle(cells, to + this.#freeAt, slotOf[one] as number);
     }
-    for (const operation of timeline.readers) {
-      if (operation >= 0 && !fresh.has(operation)) add(start.seen, this.#plan.slotOf[operation] as number);
-    }
-    return this.configurations.add(start, levelOf(event));
+    this.#freeNoOps();
+    this.#store(false);
   }
 
-  /** Creates the initial configuration at the first event. */
-  start(): number {
-    const start = this.configurations.blank();
-    start.state = this.states.initial;
-    return this.configurations.add(start, levelOf(0));
+  /** The most likely move: to let the operation of the configuration's event return. */
+  first(from: number): number {
+    const returning = this.#returning(from);
+    return this.#isFree(from, returning) ? skip : returning;
   }
 
-  load(configuration: number): void {
-    this.configurations.load(configuration, this.from);
+  /** Returns the move to try after `via`, or `exhausted`. The order is that of the timeline. */
+  after(from: number, via: number): number {
+    const returning = this.#returning(from);
+    if (via === skip) return returning;
+    this.shared.timeline.seek(this.configurations.cells[from + eventAt] as number);
+    if (via === returning && this.shared.overwrites && !this.#canEnable(from, returning)) return exhausted;
+    return this.#availableAfter(from, via);
+  }
+
+  #availableAfter(from: number, via: number): number {
+    const { next, end, middle } = this.shared.timeline;
+    for (let one = next[via] as number; one !== end; one = next[one] as number) {
+      this.shared.meter.work++;
+      if (one !== middle && this.isAvailable(from, one)) return one;
+    }
+    return exhausted;
+  }
+
+  /** Whether the operation is a mutator that can still be linearized. It must be in the timeline. */
+  isAvailable(from: number, operation: number): boolean {
+    const plan = this.#plan;
+    const { cells } = this.configurations;
+    const slot = plan.slotOf[operation] as number;
+    if (slot >= 0) return plan.hints[operation] !== readOnly && !has(cells, from + doneAt, slot);
+    const times = this.shared.used.times(cells[from + usedAt] as number, plan.classOf[operation] as number);
+    return times <= (plan.rankOf[operation] as number);
   }
 
   /**
-   * Linearizes the newly called read-only operations that are legal in the current state. Call this right after the
-   * configuration `from` has reached the event.
+   * How unlikely a move is, as a number of return events. The search backtracks about this far before it tries the
+   * move. An indeterminate operation is less likely to take effect the older it is, and an operation that has been a
+   * no-op so far is probably read-only.
    */
-  arrive(configuration: number, event: number): void {
-    const { calls, callsBefore, readOnly, effectOf, slotOf } = this.#plan;
-    const { from, states } = this;
-    const end = callsBefore[event + 1] as number;
-    let some = false;
-    for (let call = callsBefore[event] as number; call < end; call++) {
-      const operation = calls[call] as number;
-      this.meter.work++;
-      if (readOnly[operation] !== 1 || !states.allows(from.state, effectOf[operation] as number)) continue;
-      add(from.seen, slotOf[operation] as number);
-      some = true;
-    }
-    if (some) this.configurations.storeSeen(configuration, from.seen);
-  }
-
-  isDone(operation: number): boolean {
-    return has(this.from.done, this.#plan.slotOf[operation] as number);
-  }
-
-  isFree(operation: number): boolean {
-    return has(this.from.free, this.#plan.slotOf[operation] as number);
-  }
-
-  /** Whether the operation that returns at this event is already linearized. */
-  hasReturned(event: number): boolean {
-    const { returns, readOnly, slotOf } = this.#plan;
-    const returning = returns[event] as number;
-    return has(readOnly[returning] === 1 ? this.from.seen : this.from.done, slotOf[returning] as number);
+  penaltyOf(from: number, via: number): number {
+    if (via === skip) return 0;
+    const { slotOf, callsBefore, width } = this.#plan;
+    const returning = this.#returning(from);
+    const span = width + 4;
+    const penalty =
+      this.#isFree(from, returning) && this.shared.states.isProbablyReadOnly(returning) ? penalties.read * span : 0;
+    if (slotOf[via] !== -1) return penalty;
+    const age = (callsBefore[this.configurations.get(from, eventAt) + 1] as number) - via;
+    return penalty + Math.floor(span * (penalties.indeterminate + penalties.age * (32 - Math.clz32(age / span))));
   }
 
   /**
-   * Builds `to` by linearizing a mutator. `via` is the index of the operation, or `-1 - c` for an indeterminate
-   * operation of class c. Returns false if the move is illegal or pruned.
-   *
-   * A move is pruned if it would overwrite the effect of the previous operation before anything has depended on that
-   * effect. There are two such cases: the previous operation is indeterminate and mutators overwrite the state (rule
-   * R5), or the previous operation is total and this one is blind, so this move would have freed it anyway (rule R6).
+   * Makes a move, which must be `skip` for a free operation, or an available operation. Returns the new configuration,
+   * the negation of a configuration that dominates it, or 0 if the move is illegal or pruned.
    */
-  tryMove(via: number): boolean {
-    const { from, states, used } = this;
-    const operation = via < 0 ? (this.#plan.classes[-1 - via]?.[0] as number) : via;
-    const effect = this.#plan.effectOf[operation] as number;
-    const isBlind = this.#plan.blind[effect] === 1;
-    if (isBlind && from.idle !== busy) return false;
-    if (from.idle >= 0 && this.#overwrites && from.via < 0 && states.allows(from.idle, effect)) return false;
-    const state = states.after(from.state, effect);
-    if (state < 0) return false;
-    const to = this.#copy();
-    to.state = state;
-    to.via = via;
-    if (via >= 0) {
-      add(to.done, this.#plan.slotOf[via] as number);
-      drop(to.free, this.#plan.slotOf[via] as number);
-    } else if (!this.#isWindow) to.used = used.with(from.used, -1 - via);
-    const frees = isBlind && this.#absorb();
-    // Prune an indeterminate operation that neither changes the state nor frees other operations (rule R6), because it
-    // can be left out.
-    if (via < 0 && state === from.state && !frees) return false;
-    const isNeeded = this.#linearizeReads();
-    const isIdle = !isNeeded && (via < 0 || this.#plan.total[effect] === 1);
-    to.idle = !isIdle ? busy : via < 0 && frees ? hiding : from.state;
+  make(from: number, via: number): number {
+    const { configurations } = this;
+    const { cells, candidate: to, stride } = configurations;
+    const { meter, states } = this.shared;
+    meter.work++;
+    const before = cells[from + stateAt] as number;
+    const state = via === skip ? before : this.#isUseless(from, via) ? -1 : states.after(before, via);
+    if (state < 0) return 0;
+    for (let field = 0; field < stride; field++) cells[to + field] = cells[from + field] as number;
+    cells[to + stateAt] = state;
+    cells[to + parentAt] = from;
+    cells[to + viaAt] = via;
+    const returning = this.#returning(from);
+    if (via === skip) toggle(cells, to + doneAt, this.#plan.slotOf[returning] as number);
+    else {
+      this.shared.timeline.seek(cells[from + eventAt] as number);
+      if (!this.#linearize(from, via)) return 0;
+      // Most moves of an exhaustive search end here. A configuration with this state has freed the same no-ops.
+      const rival = via === returning ? 0 : configurations.find();
+      if (rival !== 0) return -rival;
+      if (via !== returning && this.#isPostponed(from, via)) return 0;
+      if (state !== before && this.#freeNoOps()) cells[to + idleAt] = busy;
+      cells[to + penaltyAt] = (cells[to + penaltyAt] as number) + this.penaltyOf(from, via);
+    }
+    return this.#store(this.#isFree(from, returning));
+  }
+
+  /**
+   * Whether the operation is read-only, or would overwrite the effect of the previous operation before anything has
+   * depended on that effect. There are two such cases: the previous operation is total and this one is blind, so it
+   * would have been freed anyway (rule R6), or it is indeterminate and mutators overwrite the state (rule R5).
+   */
+  #isUseless(from: number, via: number): boolean {
+    const { cells } = this.configurations;
+    const hints = this.#plan.hints[via] as number;
+    const idle = cells[from + idleAt] as number;
+    if (hints === readOnly || idle === busy) return hints === readOnly;
+    if ((hints & blind) !== 0) return true;
+    if (!this.shared.overwrites || idle === hiding) return false;
+    return this.#plan.slotOf[cells[from + viaAt] as number] === -1 && this.shared.states.after(idle, via) >= 0;
+  }
+
+  /** Marks the operation in the candidate. Returns false if it is optional and changes nothing, and can be left out. */
+  #linearize(from: number, via: number): boolean {
+    const { cells, candidate: to } = this.configurations;
+    const before = cells[from + stateAt] as number;
+    const hints = this.#plan.hints[via] as number;
+    const slot = this.#plan.slotOf[via] as number;
+    const isOptional = slot < 0 || has(cells, to + this.#freeAt, slot);
+    if (slot >= 0) {
+      toggle(cells, to + doneAt, slot);
+      if (isOptional) toggle(cells, to + this.#freeAt, slot);
+    }
+    const frees = (hints & blind) !== 0 && this.#hide();
+    if (isOptional && !frees && cells[to + stateAt] === before) return false;
+    if (slot < 0 && !this.#isWindow)
+      cells[to + usedAt] = this.shared.used.with(cells[to + usedAt] as number, this.#plan.classOf[via] as number);
+    cells[to + idleAt] = slot < 0 ? (frees ? hiding : before) : (hints & total) === 0 ? busy : before;
     return true;
   }
 
-  /** Whether no operation reads the state of `to` (see `Lookahead.isUnread`). */
-  get isUnread(): boolean {
-    return this.states.isUnread(this.#to.state);
-  }
-
-  /** Whether the read-only operation is linearized in `to`. */
-  wasSeen(operation: number): boolean {
-    return has(this.#to.seen, this.#plan.slotOf[operation] as number);
-  }
-
-  /** Stores the configuration `to` on the given level (see `levelOf`). Returns its number, or -1 if it is dominated. */
-  keep(parent: number, level: number): number {
-    this.#to.parent = parent;
-    return this.configurations.add(this.#to, level);
+  /**
+   * Applies rules R8 and R7. A mutator that must be linearized is still tried after an equivalent free one. A pending
+   * mutator is preferred to an indeterminate one, which stays available for longer.
+   */
+  #isPostponed(from: number, via: number): boolean {
+    const { timeline, states, meter } = this.shared;
+    const { effects, slotOf } = this.#plan;
+    const { cells, candidate: to } = this.configurations;
+    const state = cells[to + stateAt] as number;
+    if (states.isUnread(state)) return true;
+    const { next, middle } = timeline;
+    for (let one = next[timeline.end] as number; one !== via && one !== middle; one = next[one] as number) {
+      meter.work++;
+      if (!this.isAvailable(from, one) || states.after(cells[from + stateAt] as number, one) !== state) continue;
+      if (effects.of(one) !== effects.of(via)) continue;
+      if (slotOf[via] === -1 || this.#isFree(from, via) || !this.#isFree(from, one)) return true;
+    }
+    return false;
   }
 
   /**
-   * Moves `from` past the return event without linearizing anything. Returns the new configuration, or -1 if it is
-   * dominated.
+   * Whether any remaining mutator may produce a state in which the returning operation is legal. Sequences of mutators
+   * need no check: if mutators overwrite the state, only the last one determines the result. Without this test, a stale
+   * read would make the search try every subset of the pending operations.
    */
-  pass(parent: number, event: number, returning: number): number {
-    this.#copy().via = noStep;
-    return this.leave(parent, event, returning);
-  }
-
-  /** Moves `to` past the return event. Returns the new configuration, or -1 if it is dominated. */
-  leave(parent: number, event: number, returning: number): number {
-    const to = this.#to;
-    const slot = this.#plan.slotOf[returning] as number;
-    if (this.#plan.readOnly[returning] === 1) drop(to.seen, slot);
-    else {
-      drop(to.done, slot);
-      drop(to.free, slot);
+  #canEnable(from: number, returning: number): boolean {
+    const { states } = this.shared;
+    for (let one = this.#availableAfter(from, returning); one !== exhausted; one = this.#availableAfter(from, one)) {
+      const left = states.leftBy(one);
+      if (left === undefined || states.after(left, returning) >= 0) return true;
     }
-    to.idle = busy;
-    to.parent = parent;
-    return this.configurations.add(to, levelOf(event + 1));
+    return false;
   }
 
-  #copy(): Candidate {
-    const { from } = this;
-    const to = this.#to;
-    to.state = from.state;
-    to.used = from.used;
-    for (let word = 0; word < to.done.length; word++) {
-      to.done[word] = from.done[word] as number;
-      to.free[word] = from.free[word] as number;
-    }
-    for (let word = 0; word < to.seen.length; word++) to.seen[word] = from.seen[word] as number;
-    return to;
+  #returning(from: number): number {
+    return this.#plan.returns[this.configurations.cells[from + eventAt] as number] as number;
   }
 
-  /**
-   * Applies rule R6 after a blind operation. A pending operation that is legal in every state may have taken effect
-   * directly before the blind operation, so it becomes free (optional). Returns true if any operation was freed.
-   */
-  #absorb(): boolean {
-    const { total } = this.timeline;
-    const { done, free } = this.#to;
+  #isFree(from: number, operation: number): boolean {
+    return has(this.configurations.cells, from + this.#freeAt, this.#plan.slotOf[operation] as number);
+  }
+
+  /** Applies rule R6 to the candidate after a blind operation. Returns true if any operation was freed. */
+  #hide(): boolean {
+    const { cells, candidate: to, words } = this.configurations;
     let some = false;
-    for (let word = 0; word < total.length; word++) {
-      const before = free[word] as number;
-      const after = before | ((total[word] as number) & ~(done[word] as number));
-      free[word] = after;
+    for (let word = 0; word < words; word++) {
+      const before = cells[to + this.#freeAt + word] as number;
+      const after = before | ((this.shared.timeline.total[word] as number) & ~(cells[to + doneAt + word] as number));
+      cells[to + this.#freeAt + word] = after;
       some ||= after !== before;
     }
     return some;
   }
 
-  /**
-   * Rule R1: linearizes every pending read-only operation that is legal in the new state. Returns true if at least one
-   * was linearized.
-   */
-  #linearizeReads(): boolean {
-    const { states, meter } = this;
-    const { readers } = this.timeline;
-    const to = this.#to;
-    meter.work += readers.length;
+  /** Applies rule R1 to the candidate in a new state. Returns true if any operation was freed. */
+  #freeNoOps(): boolean {
+    const { timeline, states, meter } = this.shared;
+    const { cells, candidate: to } = this.configurations;
+    const { next, middle } = timeline;
+    const { slotOf } = this.#plan;
+    const free = to + this.#freeAt;
     let some = false;
-    for (let slot = 0; slot < readers.length; slot++) {
-      const operation = readers[slot] as number;
-      if (operation < 0 || has(to.seen, slot)) continue;
-      if (!states.allows(to.state, this.#plan.effectOf[operation] as number)) continue;
-      add(to.seen, slot);
+    for (let one = next[timeline.end] as number; one !== middle; one = next[one] as number) {
+      const slot = slotOf[one] as number;
+      meter.work++;
+      if (has(cells, free, slot) || has(cells, to + doneAt, slot)) continue;
+      if (!states.isNoOp(cells[to + stateAt] as number, one)) continue;
+      toggle(cells, free, slot);
       some = true;
     }
     return some;
   }
+
+  /**
+   * Moves the candidate past the return events that leave no choice, and adds it unless it is dominated. `wasFree` says
+   * that the returning operation could have been skipped before this move. Skipping it now is then unnecessary (rule R2).
+   */
+  #store(wasFree: boolean): number {
+    const { timeline, states, meter } = this.shared;
+    const { returns, slotOf, hints, callsBefore } = this.#plan;
+    const { configurations } = this;
+    const { cells, candidate: to } = configurations;
+    const free = to + this.#freeAt;
+    const first = cells[to + eventAt] as number;
+    let event = first;
+    let move = exhausted;
+    while (event < returns.length) {
+      const returning = returns[event] as number;
+      const slot = slotOf[returning] as number;
+      const isFree = has(cells, free, slot);
+      if (has(cells, to + doneAt, slot)) toggle(cells, to + doneAt, slot);
+      else if (!isFree || hints[returning] !== readOnly) {
+        move = isFree && !(wasFree && event === first) ? skip : returning;
+        break;
+      }
+      if (isFree) toggle(cells, free, slot);
+      cells[to + idleAt] = busy;
+      const end = callsBefore[++event + 1] as number;
+      for (let one = callsBefore[event] as number; one < end; one++) {
+        meter.work++;
+        if (slotOf[one] !== -1 && states.isNoOp(cells[to + stateAt] as number, one))
+          toggle(cells, free, slotOf[one] as number);
+      }
+    }
+    timeline.seek(event);
+    cells[to + eventAt] = event;
+    cells[to + moveAt] = move;
+    const rival = configurations.find();
+    if (rival !== 0) return -rival;
+    if (event > this.furthestEvent) {
+      cells[to + penaltyAt] = 0;
+      this.furthest = to;
+      this.furthestEvent = event;
+    }
+    // Some moves are pruned after another move at the same event, because an earlier configuration makes them. Only a
+    // configuration that has just arrived at its event can therefore replace others.
+    configurations.add(event > first);
+    return to;
+  }
 }
 
-/**
- * Returns the level of the configurations that arrive at an event. Only configurations with the same level are compared
- * for dominance.
- */
-export const levelOf = (event: number): number => 2 * event;
+/** These functions access the bit set that starts at offset `set`. */
+const has = (cells: Int32Array, set: number, slot: number): boolean =>
+  ((cells[set + (slot >>> 5)] as number) & (1 << slot)) !== 0;
 
-const has = (set: Int32Array, slot: number): boolean => ((set[slot >>> 5] as number) & (1 << slot)) !== 0;
-
-function add(set: Int32Array, slot: number): void {
-  set[slot >>> 5] = (set[slot >>> 5] as number) | (1 << slot);
-}
-
-function drop(set: Int32Array, slot: number): void {
-  set[slot >>> 5] = (set[slot >>> 5] as number) & ~(1 << slot);
+function toggle(cells: Int32Array, set: number, slot: number): void {
+  cells[set + (slot >>> 5)] = (cells[set + (slot >>> 5)] as number) ^ (1 << slot);
 }

@@ -27,13 +27,6 @@ export class PairMap {
     if (this.#size * 2 > this.#mask) this.#grow();
   }
 
-  forEach(visit: (one: number, other: number, value: number) => void): void {
-    const slots = this.#slots;
-    for (let at = 0; at < slots.length; at += 3) {
-      if (slots[at] !== -1) visit(slots[at] as number, slots[at + 1] as number, slots[at + 2] as number);
-    }
-  }
-
   #find(one: number, other: number): number {
     const slots = this.#slots;
     let slot = hashPair(one, other) & this.#mask;
@@ -60,5 +53,5 @@ export function hashPair(one: number, other: number): number {
   let mixed = Math.imul(one, 0x9e3779b1) ^ Math.imul(other + 0x7f4a7c15, 0x85ebca6b);
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
-  return (mixed ^ (mixed >>> 16)) >>> 0;
+  return mixed ^ (mixed >>> 16);
 }

@@ -5,219 +5,175 @@
  * long for one time slice.
  */
 import type { Operation } from '../../history/operation.ts';
-import { valueKey } from '../../history/value.ts';
+import { valueKey, type ValueKey } from '../../history/value.ts';
 import type { DataType, Lookahead } from '../../data-types/data-type.ts';
+import type { Reached } from '../resumable-search.ts';
+
+/** The bits of `Plan.hints`. Each stands for the member of `DataType` with the same name. */
+export const Hint = { readOnly: 1, total: 2, blind: 4 } as const;
 
 export interface Plan {
   /**
-   * The operations to order. `fail` operations and read-only `info` operations are left out, because they impose no
-   * constraint.
+   * The operations to order, by invocation. `fail` operations and read-only `info` operations are left out, because
+   * they impose no constraint.
    */
   readonly operations: readonly Operation[];
   /** The data type's pruning hints, which it derives from the whole history. */
   readonly lookahead: Lookahead<unknown> | undefined;
-  readonly readOnly: Uint8Array;
-  /**
-   * For each operation, the id of its effect. Two operations have the same effect if they behave the same in every
-   * state, or if no operation in the history can tell them apart.
-   */
-  readonly effectOf: Int32Array;
-  /** A representative operation for each effect. */
-  readonly effects: readonly Operation[];
-  /** For each effect, 1 if it is legal in every state (see `DataType.total`). */
-  readonly total: Uint8Array;
-  /** For each effect, 1 if its outcome does not depend on the previous state (see `DataType.blind`). */
-  readonly blind: Uint8Array;
-  /** The operations in invocation order. */
-  readonly calls: Int32Array;
+  readonly hints: Uint8Array;
+  readonly effects: Effects;
   /** The operation that returns at each event. */
-  readonly returns: Int32Array;
+  readonly returns: readonly number[];
   /** The return event of each operation. Operations that never return get a number beyond the last event. */
   readonly returnOf: Int32Array;
   /**
-   * Offsets into `calls`. The calls between return events e - 1 and e have the indices from `callsBefore[e]` up to, but
+   * The operations that are called between return events e - 1 and e are those from `callsBefore[e]` up to, but
    * excluding, `callsBefore[e + 1]`.
    */
   readonly callsBefore: Int32Array;
-  /**
-   * For each operation that returns, its slot (its bit in a configuration's bit sets). Read-only operations and
-   * mutators are numbered separately.
-   */
+  /** The slot of each operation that returns, and -1 for the others. */
   readonly slotOf: Int32Array;
-  /** The number of slots for read-only operations, and for mutators. */
-  readonly widths: { readonly readers: number; readonly mutators: number };
-  /** The class of each `info` operation, with one class per effect. Other operations have -1. */
+  /** The number of slots. */
+  readonly width: number;
+  /** The class of each `info` operation, with one class per effect. */
   readonly classOf: Int32Array;
+  /** For each `info` operation, the number of earlier members of its class. */
+  readonly rankOf: Int32Array;
   /** The members of each class, in invocation order. */
   readonly classes: readonly (readonly number[])[];
 }
 
+/** The progress of a search that has found a legal order for the first `events` return events. */
+export const reachedAt = ({ returns, operations }: Plan, events: number): Reached => ({
+  events,
+  of: returns.length,
+  next: operations[returns[events] ?? -1],
+});
+
 /**
- * Builds the plan, yielding the amount of work done after each step. It uses plain loops to keep the overhead low,
- * because one check may build plans for hundreds of small histories.
+ * Builds the plan, yielding the amount of work done after each step. It makes few passes and uses plain loops, because
+ * the first call runs before the code is optimized, and one check may build plans for hundreds of small histories.
  */
 export function* buildPlan(history: readonly Operation[], dataType: DataType<unknown>): Generator<number, Plan> {
-  const isReadOnly = (operation: Operation): boolean => dataType.readOnly?.(operation) ?? false;
   const bound = history.filter(
-    (operation) => operation.type !== 'fail' && !(operation.type === 'info' && isReadOnly(operation)),
+    (operation) => operation.type === 'ok' || (operation.type === 'info' && dataType.readOnly?.(operation) !== true),
   );
   yield history.length;
-  const operations = dataType.relevant?.(bound) ?? bound;
-  const size = operations.length;
-  const work = size * 2;
-  yield history.length;
-  const readOnly = new Uint8Array(size);
-  const called = new Float64Array(size);
-  const returned = new Float64Array(size);
-  const [calls, ends] = [new Int32Array(size), new Int32Array(size)];
-  let ok = 0;
-  for (let index = 0; index < size; index++) {
-    const operation = operations[index] as Operation;
-    readOnly[index] = Number(isReadOnly(operation));
-    called[index] = operation.called;
-    returned[index] = operation.returned;
-    calls[index] = index;
-    if (operation.type === 'ok') ends[ok++] = index;
-  }
-  yield work;
-  sort(calls, called);
-  yield work;
-  const returns = ends.subarray(0, ok);
-  sort(returns, returned);
+  const operations = (dataType.relevant?.(bound) ?? bound).toSorted((one, other) => one.called - other.called);
+  const work = operations.length * 2;
   yield work;
   const lookahead = dataType.outlook?.(operations);
   yield work;
-  const { effectOf, effects } = effectsOf(operations, dataType, lookahead);
+  const effects = new Effects(operations, dataType, lookahead);
+  const { returns, ...classes } = classify(operations, effects);
   yield work;
-  const { classOf, classes } = classify(operations, calls, effectOf);
-  const callsBefore = mergeCalls(calls, called, returns, returned);
+  returns.sort((one, other) => (operations[one] as Operation).returned - (operations[other] as Operation).returned);
   yield work;
-  const { slotOf, widths } = assignSlots(returns, calls, callsBefore, classOf, readOnly);
-  const returnOf = new Int32Array(size).fill(ok);
-  for (let event = 0; event < ok; event++) returnOf[returns[event] as number] = event;
-  const total = new Uint8Array(effects.length);
-  const blind = new Uint8Array(effects.length);
-  for (let effect = 0; effect < effects.length; effect++) {
-    total[effect] = Number(dataType.total?.(effects[effect] as Operation) ?? false);
-    blind[effect] = Number(dataType.blind?.(effects[effect] as Operation) ?? false);
-  }
-  return {
-    operations,
-    lookahead,
-    readOnly,
-    effectOf,
-    effects,
-    total,
-    blind,
-    calls,
-    returns,
-    returnOf,
-    callsBefore,
-    slotOf,
-    widths,
-    classOf,
-    classes,
-  };
-}
-
-function effectsOf(
-  operations: readonly Operation[],
-  dataType: DataType<unknown>,
-  lookahead: Lookahead<unknown> | undefined,
-): { readonly effectOf: Int32Array; readonly effects: Operation[] } {
-  const effectOf = new Int32Array(operations.length);
-  const effects: Operation[] = [];
-  const numbers = new Map<string | number, number>();
-  for (let index = 0; index < operations.length; index++) {
-    const operation = operations[index] as Operation;
-    const name = lookahead?.alike?.(operation) ?? dataType.effect?.(operation) ?? defaultEffectKey(operation);
-    let effect = numbers.get(name);
-    if (effect === undefined) {
-      effect = effects.push(operation) - 1;
-      numbers.set(name, effect);
-    }
-    effectOf[index] = effect;
-  }
-  return { effectOf, effects };
-}
-
-const defaultEffectKey = ({ f, key, input, type, output }: Operation): string =>
-  `${f} ${type} ${valueKey([key, input])} ${valueKey(output)}`;
-
-/** Stable sort by position. A history is usually sorted by invocation already. */
-function sort(indices: Int32Array, position: Float64Array): void {
-  const at = (index: number): number => position[index] as number;
-  let next = 1;
-  while (next < indices.length && at(indices[next - 1] as number) <= at(indices[next] as number)) next++;
-  if (next < indices.length) indices.sort((one, other) => at(one) - at(other));
-}
-
-/** Groups `info` operations by effect. The members of a class are interchangeable once they are invoked (rule R3). */
-function classify(
-  operations: readonly Operation[],
-  calls: Int32Array,
-  effectOf: Int32Array,
-): Pick<Plan, 'classOf' | 'classes'> {
-  const classOf = new Int32Array(operations.length).fill(-1);
-  const classes: number[][] = [];
-  const numbers = new Map<number, number>();
-  for (let call = 0; call < calls.length; call++) {
-    const index = calls[call] as number;
-    if ((operations[index] as Operation).type !== 'info') continue;
-    const effect = effectOf[index] as number;
-    let kind = numbers.get(effect);
-    if (kind === undefined) {
-      kind = classes.push([]) - 1;
-      numbers.set(effect, kind);
-    }
-    classOf[index] = kind;
-    (classes[kind] as number[]).push(index);
-  }
-  return { classOf, classes };
+  const events = mergeCalls(operations, returns);
+  yield work;
+  return { operations, lookahead, hints: hintsOf(operations, dataType), effects, returns, ...classes, ...events };
 }
 
 /**
- * Merges the calls into the sequence of returns. A call and a return at the same position count as concurrent, so the
- * call is placed first.
+ * Numbers the effects of operations, on demand. Two operations have the same effect if they behave the same in every
+ * state, or if no operation in the history can tell them apart.
  */
-function mergeCalls(
-  calls: Int32Array,
-  called: Float64Array,
-  returns: Int32Array,
-  returned: Float64Array,
-): Plan['callsBefore'] {
-  const before = new Int32Array(returns.length + 2);
-  let call = 0;
-  for (let event = 0; event < returns.length; event++) {
-    const end = returned[returns[event] as number] as number;
-    while (call < calls.length && (called[calls[call] as number] as number) <= end) call++;
-    before[event + 1] = call;
+class Effects {
+  readonly #keyOf: (operation: number) => ValueKey;
+  /** The effect of each operation, or 0 until it is needed. */
+  readonly #known: Int32Array;
+  readonly #numbers = new Map<ValueKey, number>();
+  /** For each operation, the operation to apply in its place. Operations that are alike then lead to the same state. */
+  readonly examples: readonly Operation[];
+
+  constructor(operations: readonly Operation[], dataType: DataType<unknown>, lookahead?: Lookahead<unknown>) {
+    const firsts = new Map<ValueKey | undefined, Operation>();
+    const exampleOf = (operation: Operation): Operation => {
+      const key = lookahead?.alike?.(operation);
+      if (key !== undefined && !firsts.has(key)) firsts.set(key, operation);
+      return firsts.get(key) ?? operation;
+    };
+    this.examples = lookahead?.alike === undefined ? operations : operations.map(exampleOf);
+    this.#known = new Int32Array(operations.length);
+    this.#keyOf = (index) => {
+      const operation = operations[index] as Operation;
+      return lookahead?.alike?.(operation) ?? dataType.effect?.(operation) ?? defaultEffectKey(operation);
+    };
   }
-  // Calls after the last return constrain nothing.
-  before[returns.length + 1] = call;
-  return before;
+
+  of(operation: number): number {
+    if (this.#known[operation] === 0) {
+      const key = this.#keyOf(operation);
+      const effect = this.#numbers.get(key) ?? this.#numbers.size + 1;
+      this.#numbers.set(key, effect);
+      this.#known[operation] = effect;
+    }
+    return this.#known[operation] as number;
+  }
 }
 
-function assignSlots(
-  returns: Int32Array,
-  calls: Int32Array,
-  callsBefore: Int32Array,
-  classOf: Int32Array,
-  readOnly: Uint8Array,
-): Pick<Plan, 'slotOf' | 'widths'> {
-  const slotOf = new Int32Array(calls.length).fill(-1);
-  const free: readonly [number[], number[]] = [[], []];
-  const widths: [number, number] = [0, 0];
-  for (let event = 0; event < returns.length; event++) {
-    const end = callsBefore[event + 1] as number;
-    for (let call = callsBefore[event] as number; call < end; call++) {
-      const operation = calls[call] as number;
-      if (classOf[operation] !== -1) continue;
-      const side = readOnly[operation] as 0 | 1;
-      slotOf[operation] = free[side].pop() ?? widths[side]++;
-    }
-    const returning = returns[event] as number;
-    free[readOnly[returning] as 0 | 1].push(slotOf[returning] as number);
+const defaultEffectKey = ({ f, key, input, type, output }: Operation): string =>
+  `${f} ${type} ${valueKey([key, input, output])}`;
+
+function hintsOf(operations: readonly Operation[], dataType: DataType<unknown>): Uint8Array {
+  const hints = new Uint8Array(operations.length);
+  if (dataType.readOnly === undefined && dataType.total === undefined && dataType.blind === undefined) return hints;
+  for (let index = 0; index < operations.length; index++) {
+    const operation = operations[index] as Operation;
+    if (dataType.readOnly?.(operation) === true) hints[index] = Hint.readOnly;
+    else hints[index] = (dataType.total?.(operation) ? Hint.total : 0) | (dataType.blind?.(operation) ? Hint.blind : 0);
   }
-  return { slotOf, widths: { mutators: widths[0], readers: widths[1] } };
+  return hints;
+}
+
+/**
+ * Lists the operations that return, and groups the others by effect. The members of a class are interchangeable once
+ * they are invoked (rule R3).
+ */
+function classify(
+  operations: readonly Operation[],
+  effects: Effects,
+): Pick<Plan, 'classOf' | 'rankOf' | 'classes'> & { readonly returns: number[] } {
+  const classOf = new Int32Array(operations.length);
+  const rankOf = new Int32Array(operations.length);
+  const classes: number[][] = [];
+  const returns: number[] = [];
+  const open: number[] = [];
+  operations.forEach(({ type }, index) => (type === 'ok' ? returns : open).push(index));
+  for (const index of open) {
+    // No other effect has been numbered yet, so the classes are numbered without gaps.
+    const kind = effects.of(index) - 1;
+    classOf[index] = kind;
+    rankOf[index] = (classes[kind] ??= []).push(index) - 1;
+  }
+  return { returns, classOf, rankOf, classes };
+}
+
+/**
+ * Merges the calls into the sequence of returns, and assigns the slots. A call and a return at the same position count
+ * as concurrent, so the call is placed first.
+ */
+function mergeCalls(
+  operations: readonly Operation[],
+  returns: readonly number[],
+): Pick<Plan, 'callsBefore' | 'returnOf' | 'slotOf' | 'width'> {
+  const callsBefore = new Int32Array(returns.length + 2);
+  const returnOf = new Int32Array(operations.length).fill(returns.length);
+  const slotOf = new Int32Array(operations.length).fill(-1);
+  const free: number[] = [];
+  let width = 0;
+  let call = 0;
+  for (let event = 0; event < returns.length; event++) {
+    const returning = returns[event] as number;
+    const { returned } = operations[returning] as Operation;
+    for (; call < operations.length && (operations[call] as Operation).called <= returned; call++) {
+      if ((operations[call] as Operation).type === 'ok') slotOf[call] = free.pop() ?? width++;
+    }
+    callsBefore[event + 1] = call;
+    returnOf[returning] = event;
+    free.push(slotOf[returning] as number);
+  }
+  // Calls after the last return constrain nothing.
+  callsBefore[returns.length + 1] = call;
+  return { callsBefore, returnOf, slotOf, width };
 }

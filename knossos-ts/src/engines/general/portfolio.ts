@@ -1,68 +1,52 @@
 /**
- * Combines three search strategies. Depth-first search runs alone at first, which is nearly always enough for a legal
- * history. After that, the window search (windows.ts), breadth-first search and depth-first search take turns until one
- * of them reaches a verdict. The total cost is a small multiple of the cost of the best strategy.
- *
- * A custom data type gets a fourth turn, for a depth-first search with inferred hints (inferred-hints.ts).
+ * Lets several searches take turns, so that the total cost is a small multiple of the cost of the best:
+ * - the best-first search (best-first.ts), which prunes;
+ * - the plain search (plain-search.ts), which does not, but whose steps are cheaper;
+ * - an incomplete search: windows (windows.ts) may prove a violation, and for a custom data type, a search with
+ *   inferred hints (inferred-hints.ts) may find an order.
  */
 import type { Operation } from '../../history/operation.ts';
 import type { DataType } from '../../data-types/data-type.ts';
 import type { Reached, Search, SearchResult } from '../resumable-search.ts';
-import { BreadthFirst } from './breadth-first.ts';
-import { DepthFirst } from './depth-first.ts';
+import { searchFromStart, type BestFirst } from './best-first.ts';
 import { inferHints, SpeculativeSearch } from './inferred-hints.ts';
-import { Moves } from './moves.ts';
-import type { Plan } from './plan.ts';
-import { States } from './states.ts';
-import { UsedClasses } from './used-classes.ts';
+import { sharedFor, type Shared } from './moves.ts';
+import { PlainSearch } from './plain-search.ts';
+import { Hint, reachedAt, type Plan } from './plan.ts';
 import { Windows } from './windows.ts';
 
-/** The budget of the initial depth-first phase, which is ample for a search that rarely backtracks. */
-const initialBudget = { atLeast: 100_000, perReturn: 60 };
-
+/** Without hints for pruning, the plain search runs alone for as long as its work stays within this limit. */
+const plainAlone = { atLeast: 1_000, perReturn: 10, perReturnPassed: 100 };
+/** The work of the first turn of the best-first search, which is ample if it rarely backtracks. */
+const firstTurn = { atLeast: 100_000, perReturn: 60 };
 const workPerTurn = 50_000;
+/** The work of a turn of the plain search, which is rarely the best if the data type has hints for pruning. */
+const workPerPlainTurn = { withHints: 15_000, without: 150_000 };
 
-/**
- * The work budget for the single long turn of the search with inferred hints. That search gets a long turn because it
- * is the most likely to find an order.
- */
-const longHintedTurn = 2_000_000;
-
-type Turn = 'hinted' | 'windows' | 'breadth' | 'depth';
-
-const turnAfter: Readonly<Record<Turn, Turn>> = {
-  depth: 'hinted',
-  hinted: 'windows',
-  windows: 'breadth',
-  breadth: 'depth',
-};
+const turns = ['best-first', 'incomplete', 'plain'] as const;
 
 export class PortfolioSearch implements Search {
   readonly #dataType: DataType<unknown>;
-  readonly #plan: Plan;
-  readonly #states: States;
-  readonly #used: UsedClasses;
-  /** Whether lookahead pruning can reject a state because of operations that are called later. */
-  readonly #usesLookahead: boolean;
-  readonly #depth: DepthFirst;
-  #breadth: BreadthFirst | undefined;
+  readonly #shared: Shared;
+  #bestFirst: BestFirst | undefined;
+  #plain: PlainSearch | undefined;
   #windows: Windows | undefined;
-  readonly #isCustom: boolean;
   #speculative: SpeculativeSearch | undefined;
-  #hintedTurns = 0;
-  #turn: Turn = 'depth';
+  /** Whether hints remain to be inferred. */
+  #infers: boolean;
+  /** Whether the data type has hints with which the best-first search prunes far more than the plain one. */
+  readonly #prunes: boolean;
+  #turn: number;
   /** The remaining work budget of the current turn. */
-  #left: number;
+  #left = 0;
 
   constructor(dataType: DataType<unknown>, plan: Plan, isCustom: boolean) {
-    this.#isCustom = isCustom;
     this.#dataType = dataType;
-    this.#plan = plan;
-    this.#usesLookahead = plan.lookahead?.isViable !== undefined;
-    this.#states = new States(dataType, plan.effects, plan.lookahead);
-    this.#used = new UsedClasses(plan.classes.length);
-    this.#depth = new DepthFirst(this.#moves());
-    this.#left = Math.max(initialBudget.atLeast, plan.returns.length * initialBudget.perReturn);
+    this.#infers = isCustom && (dataType.total === undefined || dataType.blind === undefined);
+    this.#shared = sharedFor(dataType, plan);
+    this.#prunes = plan.lookahead !== undefined || plan.hints.includes(Hint.total | Hint.blind);
+    this.#turn = turns.indexOf(this.#prunes ? 'best-first' : 'plain');
+    this.#left = this.#budget();
   }
 
   advance(work: number): SearchResult | undefined {
@@ -70,77 +54,73 @@ export class PortfolioSearch implements Search {
     while (this.work < until) {
       const before = this.work;
       const result = this.#runTurn(Math.min(until - before, this.#left));
-      if (result !== undefined) return this.#usesLookahead && !result.legal ? this.#violationAtEnd() : result;
+      if (result !== undefined) return result.legal ? result : this.#violation(result.at);
       this.#left -= this.work - before;
-      if (this.#left <= 0 || this.work === before) this.#nextTurn();
+      if (this.#left > 0 && this.work > before) continue;
+      if (this.#bestFirst !== undefined || this.#budget() <= 0) this.#turn = (this.#turn + 1) % turns.length;
+      this.#left = this.#budget();
     }
     return undefined;
   }
 
-  #runTurn(work: number): SearchResult | undefined {
-    if (this.#turn === 'depth') return this.#depth.advance(work);
-    if (this.#turn === 'hinted') return this.#isCustom ? this.#runHinted(work) : undefined;
-    if (this.#turn === 'breadth') {
-      if (this.#breadth === undefined) {
-        const moves = this.#moves();
-        this.#breadth = new BreadthFirst(moves, 0, [moves.start()]);
-      }
-      return this.#breadth.advance(work);
-    }
-    this.#windows ??= new Windows(this.#dataType, this.#plan, this.#states, this.#used);
-    const { events } = this.reached;
-    return this.#windows.hasMore(events) ? this.#windows.advance(work, events) : undefined;
+  /** The work that the search of the current turn may do next. */
+  #budget(): number {
+    const plainTurn = this.#prunes ? workPerPlainTurn.withHints : workPerPlainTurn.without;
+    if (this.#bestFirst !== undefined) return turns[this.#turn] === 'plain' ? plainTurn : workPerTurn;
+    const { events, of } = this.reached;
+    if (turns[this.#turn] === 'best-first') return Math.max(firstTurn.atLeast, of * firstTurn.perReturn);
+    return plainAlone.atLeast + plainAlone.perReturn * of + plainAlone.perReturnPassed * events - this.work;
   }
 
-  #runHinted(work: number): SearchResult | undefined {
-    const dataType = this.#dataType;
-    const hasHints = dataType.readOnly !== undefined && dataType.total !== undefined && dataType.blind !== undefined;
-    if (hasHints) return this.#depth.advance(work);
-    this.#speculative ??= new SpeculativeSearch(inferHints(dataType, this.#plan, this.#states), this.#plan.operations);
-    this.#speculative.advance(work);
-    return this.#speculative.order && { legal: true };
+  #runTurn(work: number): SearchResult | undefined {
+    const shared = this.#shared;
+    const turn = turns[this.#turn];
+    if (turn === 'best-first') return (this.#bestFirst ??= searchFromStart(shared)).advance(work);
+    if (turn === 'plain') return (this.#plain ??= new PlainSearch(shared)).advance(work);
+    const { events } = this.reached;
+    this.#windows ??= new Windows(shared);
+    if (this.#windows.hasMore(events)) return this.#windows.advance(work, events);
+    if (this.#infers) {
+      this.#infers = false;
+      const hinted = inferHints(this.#dataType, shared);
+      this.#speculative = hinted && new SpeculativeSearch(hinted, shared.plan.operations);
+    }
+    this.#speculative?.advance(work);
+    return this.#speculative?.order && { legal: true };
   }
 
   /**
-   * Returns a violation at the last operation to return. Reporting the point where the search got stuck could be wrong,
-   * because lookahead may have pruned a state there because of a later operation.
+   * Lookahead may have pruned a state at the point where the search got stuck because of a later operation. The
+   * violation is then reported at the last operation to return.
    */
-  #violationAtEnd(): SearchResult {
-    const { returns, operations } = this.#plan;
-    return { legal: false, at: operations[returns.at(-1) as number] as Operation };
-  }
-
-  #nextTurn(): void {
-    this.#turn = turnAfter[this.#turn];
-    // The search with inferred hints gets its long turn in the second round. In the first round, every strategy gets a
-    // short turn, in case it decides the history quickly.
-    this.#left = this.#turn === 'hinted' && ++this.#hintedTurns === 2 ? longHintedTurn : workPerTurn;
-  }
-
-  #moves(): Moves {
-    return new Moves(this.#dataType, this.#plan, this.#states, this.#used);
+  #violation(at: Operation): SearchResult {
+    const { returns, operations, lookahead } = this.#shared.plan;
+    return { legal: false, at: lookahead?.isViable ? (operations[returns.at(-1) as number] as Operation) : at };
   }
 
   get work(): number {
-    return this.#depth.work + (this.#breadth?.work ?? 0) + (this.#windows?.work ?? 0) + (this.#speculative?.work ?? 0);
+    const complete = (this.#bestFirst?.work ?? 0) + (this.#plain?.work ?? 0);
+    return complete + (this.#windows?.work ?? 0) + (this.#speculative?.work ?? 0);
   }
 
   get bytes(): number {
-    const all = [this.#depth, this.#breadth, this.#windows, this.#speculative, this.#states, this.#used];
+    const { states, used } = this.#shared;
+    const all = [this.#bestFirst, this.#plain, this.#windows, this.#speculative, states, used];
     return all.reduce((sum, one) => sum + (one?.bytes ?? 0), 0);
   }
 
   get reached(): Reached {
-    return this.#further.reached;
+    return this.#further?.reached ?? reachedAt(this.#shared.plan, 0);
   }
 
   order(work: number = Infinity): Operation[] | undefined {
-    return this.#speculative?.order?.slice() ?? this.#further.order(work);
+    const further = this.#further;
+    return this.#speculative?.order?.slice() ?? (further === undefined ? [] : further.order(work));
   }
 
-  /** The depth-first or the breadth-first search, whichever has advanced further in the history. */
-  get #further(): DepthFirst | BreadthFirst {
-    const [depth, breadth] = [this.#depth, this.#breadth];
-    return breadth !== undefined && breadth.reached.events > depth.reached.events ? breadth : depth;
+  /** The complete search that has advanced further in the history. */
+  get #further(): Search | undefined {
+    const [bestFirst, plain] = [this.#bestFirst, this.#plain];
+    return (plain?.reached.events ?? -1) > (bestFirst?.reached.events ?? -1) ? plain : bestFirst;
   }
 }

@@ -1,80 +1,107 @@
-/**
- * Interns the states of a data type as small integers and memoizes its transitions. The data type is consulted once per
- * state and effect, and the search handles only numbers.
- */
+/** Interns the states of a data type as small integers and caches its transitions, so that the search handles only numbers. */
 import type { Operation } from '../../history/operation.ts';
 import type { ValueKey } from '../../history/value.ts';
-import { Rejection, type DataType, type Lookahead } from '../../data-types/data-type.ts';
+import { Rejection, type DataType } from '../../data-types/data-type.ts';
 import type { Meter } from './configurations.ts';
-import { PairMap } from './pair-map.ts';
+import { Hint, type Plan } from './plan.ts';
+
+/** A function is tested for no-ops until it has changed the state this many times per no-op (see `isNoOp`). */
+const changesPerNoOp = 16;
+/** The entries of `#tested`. */
+const [undecided, yes, no] = [0, 1, 2];
+
+const { readOnly } = Hint;
 
 export class States {
   readonly #dataType: DataType<unknown>;
-  /** A representative operation for each effect. */
-  readonly #examples: readonly Operation[];
-  readonly #lookahead: Lookahead<unknown> | undefined;
-  /** Counts the work of calls to the data type. The caller sets this field. */
-  meter: Meter = { work: 0 };
+  readonly #plan: Plan;
+  readonly #meter: Meter;
   readonly #states: unknown[] = [];
   /** The cost of inspecting each state. */
   readonly #sizes: number[] = [];
   readonly #numbers = new Map<ValueKey, number>();
-  readonly #after = new PairMap();
-  /**
-   * The state that each effect produces, for data types whose mutators overwrite the state. -1 until it is computed.
-   */
-  readonly #left: Int32Array;
+  /** A direct-mapped cache of transitions. An entry consists of the state plus 1, the operation and the next state. */
+  readonly #cache: Int32Array;
+  readonly #shift: number;
+  /** The state that each operation produces, plus 1, for data types whose mutators overwrite the state. */
+  #left: Int32Array | undefined;
+  /** For each function, the number of changes of the state that remain until it is no longer tested for no-ops. */
+  readonly #tests = new Map<string, number>();
+  /** For each operation, whether it is tested for being a no-op. */
+  readonly #tested: Uint8Array;
   readonly initial: number;
+  /** The memory use, estimated from the keys of the states. */
+  bytes = 0;
 
-  /**
-   * `examples` holds a representative operation for each effect. If `lookahead` is given, states that cannot lead to a
-   * legal order are pruned, and equivalent states are merged.
-   */
-  constructor(dataType: DataType<unknown>, examples: readonly Operation[], lookahead?: Lookahead<unknown>) {
-    this.#lookahead = lookahead;
+  /** With the plan's lookahead, states that cannot lead to a legal order are pruned, and equivalent states are merged. */
+  constructor(dataType: DataType<unknown>, plan: Plan, meter: Meter) {
     this.#dataType = dataType;
-    this.#examples = examples;
-    this.#left = new Int32Array(examples.length).fill(-1);
+    this.#plan = plan;
+    this.#meter = meter;
+    this.#shift = Math.max(19, Math.clz32(plan.operations.length + 1) - 3);
+    this.#cache = new Int32Array(3 << (32 - this.#shift));
+    this.#tested = new Uint8Array(plan.operations.length);
     this.initial = this.#number(dataType.init);
   }
 
-  /** The memory use, estimated from the number of states and cached transitions. */
-  get bytes(): number {
-    return this.#states.length * 200 + this.#after.bytes;
+  /** Returns the state after the operation, or -1 if the operation is illegal in this state. */
+  after(state: number, operation: number): number {
+    const cache = this.#cache;
+    const at = 3 * (Math.imul(Math.imul(state, 0x85ebca6b) + operation, 0x9e3779b1) >>> this.#shift);
+    if (cache[at] !== state + 1 || cache[at + 1] !== operation) {
+      cache[at + 2] = this.#step(state, operation);
+      cache[at] = state + 1;
+      cache[at + 1] = operation;
+    }
+    return cache[at + 2] as number;
   }
 
-  /** Returns the state after the effect, or -1 if the effect is illegal in this state. */
-  after(state: number, effect: number): number {
-    const known = this.#after.get(state, effect);
-    if (known !== undefined) return known;
-    // Charge more work for larger states.
-    this.meter.work += this.#sizes[state] as number;
+  #step(state: number, index: number): number {
     const before = this.#states[state];
-    const operation = this.#examples[effect] as Operation;
-    const next = this.#lookahead?.after?.(before, operation) ?? this.#dataType.step(before, operation);
-    const number = next instanceof Rejection ? -1 : this.#viableNumber(next);
-    this.#after.set(state, effect, number);
-    return number;
+    const operation = this.#plan.effects.examples[index] as Operation;
+    this.#meter.work += this.#sizes[state] as number;
+    const next = this.#plan.lookahead?.after?.(before, operation) ?? this.#dataType.step(before, operation);
+    if (next instanceof Rejection) return -1;
+    return this.#plan.hints[index] === readOnly || next === before ? state : this.#viableNumber(next);
   }
 
-  /** Visits the transitions that have been computed. `next` is -1 if the effect is illegal in the state. */
-  forEachTransition(visit: (state: number, effect: number, next: number) => void): void {
-    this.#after.forEach(visit);
+  /**
+   * Whether the operation is legal in the state and leaves it unchanged. The answer false may be wrong unless the
+   * operation is read-only: a test costs a step, so operations and functions that keep changing the state are skipped.
+   */
+  isNoOp(state: number, operation: number): boolean {
+    const tested = this.#tested;
+    if (tested[operation] === no) return false;
+    const { f } = this.#plan.operations[operation] as Operation;
+    if (tested[operation] === undecided && this.#plan.hints[operation] !== readOnly) {
+      // Keep testing a few operations, in case the function starts to produce no-ops later.
+      tested[operation] = this.#tests.get(f) !== 0 || operation % changesPerNoOp === 0 ? yes : no;
+      if (tested[operation] === no) return false;
+    }
+    const next = this.after(state, operation);
+    if (next < 0 || tested[operation] === undecided) return next >= 0;
+    const tests = this.#tests.get(f) ?? changesPerNoOp;
+    this.#tests.set(f, next === state ? Math.min(tests + changesPerNoOp, 1_000) : Math.max(0, tests - 1));
+    if (next !== state) tested[operation] = no;
+    return next === state;
   }
 
-  allows(state: number, effect: number): boolean {
-    return this.after(state, effect) >= 0;
+  /** Whether the operation has been tested, and has never changed the state. */
+  isProbablyReadOnly(operation: number): boolean {
+    return this.#tested[operation] === yes;
+  }
+
+  /** Visits the cached transitions. `next` is -1 if the operation is illegal in the state. */
+  forEachTransition(visit: (state: number, operation: number, next: number) => void): void {
+    const cache = this.#cache;
+    for (let at = 0; at < cache.length; at += 3) {
+      if (cache[at] !== 0) visit((cache[at] as number) - 1, cache[at + 1] as number, cache[at + 2] as number);
+    }
   }
 
   /** Whether no operation can read this state, or any later state until the next blind operation. */
   isUnread(state: number): boolean {
-    return this.#lookahead?.isUnread?.(this.#states[state]) === true;
-  }
-
-  /** Whether `effect` is legal directly after `mutator`. Returns true if the state after `mutator` is unknown. */
-  canFollow(mutator: number, effect: number): boolean {
-    const left = this.leftBy(mutator);
-    return left === undefined || this.allows(left, effect);
+    return this.#plan.lookahead?.isUnread?.(this.#states[state]) === true;
   }
 
   /**
@@ -83,19 +110,19 @@ export class States {
    */
   leftBy(mutator: number): number | undefined {
     if (this.#dataType.overwrites !== true || this.#dataType.leaves === undefined) return undefined;
-    const known = this.#left[mutator] as number;
-    if (known >= 0) return known;
-    const left = this.#number(this.#dataType.leaves(this.#examples[mutator] as Operation));
-    this.#left[mutator] = left;
-    return left;
+    const { operations } = this.#plan;
+    const left = (this.#left ??= new Int32Array(operations.length));
+    left[mutator] ||= this.#number(this.#dataType.leaves(operations[mutator] as Operation)) + 1;
+    return left[mutator] - 1;
   }
 
   #viableNumber(state: unknown): number {
     const key = this.#dataType.key(state);
     const known = this.#numbers.get(key);
     if (known !== undefined) return known;
-    if (this.#lookahead?.isViable?.(state) === false) return -1;
-    const simplest = this.#lookahead?.simplest?.(state) ?? state;
+    const { lookahead } = this.#plan;
+    if (lookahead?.isViable?.(state) === false) return -1;
+    const simplest = lookahead?.simplest?.(state) ?? state;
     return simplest === state ? this.#add(state, key) : this.#number(simplest);
   }
 
@@ -105,8 +132,10 @@ export class States {
   }
 
   #add(state: unknown, key: ValueKey): number {
+    const length = typeof key === 'string' ? key.length : 0;
     this.#numbers.set(key, this.#states.length);
-    this.#sizes.push(typeof key === 'string' ? key.length >>> 2 : 0);
+    this.#sizes.push(length >>> 2);
+    this.bytes += 200 + length;
     return this.#states.push(state) - 1;
   }
 }

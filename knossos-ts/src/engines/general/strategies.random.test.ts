@@ -10,45 +10,52 @@ import { mustBeLegalOrder } from '../../testing/legal-order.ts';
 import { randomHistory } from '../../testing/random-history.ts';
 import { seeded } from '../../testing/seeded.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { SearchResult } from '../resumable-search.ts';
-import { BreadthFirst } from './breadth-first.ts';
-import { DepthFirst } from './depth-first.ts';
-import { Moves } from './moves.ts';
-import { buildPlan, type Plan } from './plan.ts';
-import { States } from './states.ts';
-import { UsedClasses } from './used-classes.ts';
+import { searchFromStart, type Turns } from './best-first.ts';
+import { sharedFor, type Shared } from './moves.ts';
+import { PlainSearch } from './plain-search.ts';
+import { buildPlan } from './plan.ts';
 import { Windows } from './windows.ts';
 import { sampleSize } from '../../testing/sample-size.ts';
 
 const runs = sampleSize(300, 1_000, 3_000);
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
 
+const schedules: readonly Turns[] = [
+  { orders: ['depth'], work: 1 },
+  { orders: ['breadth'], work: 1 },
+  { orders: ['repair'], work: 1 },
+  { orders: ['breadth', 'repair', 'depth'], work: 5 },
+];
+
+/** The data type as a user would write it, with only the required members. */
+const withoutHints = (dataType: DataType<unknown>): DataType<unknown> => ({
+  name: dataType.name,
+  init: dataType.init,
+  step: (state, operation) => dataType.step(state, operation),
+  key: (state) => dataType.key(state),
+  describe: String,
+});
+
 test.each(dataTypeNames)(
-  `%s: breadth first and depth first agree with brute force, and no window of a legal history is illegal (seed ${seed})`,
+  `%s: each search agrees with brute force, and no window of a legal history is illegal (seed ${seed})`,
   (name) => {
     let refuted = 0;
-    for (let run = 0; run < runs; run++) {
-      const { initial, operations } = randomHistory(name, seeded(seed + run));
+    for (let run = seed; run < seed + runs; run++) {
+      const { initial, operations } = randomHistory(name, seeded(run));
       const dataType = dataTypes[name](initial);
       const legal = hasLegalOrder(dataType, operations);
-      const plan = planned(dataType, operations);
-      const [states, used] = [new States(dataType, plan.effects), new UsedClasses(plan.classes.length)];
-      const moves = new Moves(dataType, plan, states, used);
-      const strategies = {
-        breadth: new BreadthFirst(moves, 0, [moves.start()]),
-        depth: new DepthFirst(new Moves(dataType, plan, states, used)),
-      };
-      const results: SearchResult[] = [];
-      for (const [strategy, search] of Object.entries(strategies)) {
-        const result = search.advance(50_000_000);
-        if (result?.legal !== legal)
-          throw new Error(`Seed ${seed + run}: ${strategy} returned ${result?.legal}, brute force ${legal}`);
-        if (legal) mustBeLegalOrder(dataType, operations, search.order() ?? []);
-        results.push(result);
+      for (const variant of [dataType, withoutHints(dataType)]) {
+        const shared = prepared(variant, operations);
+        const searches = [new PlainSearch(shared), ...schedules.map((turns) => searchFromStart(shared, turns))];
+        for (const [index, search] of searches.entries()) {
+          const result = search.advance(50_000_000);
+          if (result?.legal !== legal)
+            throw new Error(`Seed ${run}: search ${index} returned ${result?.legal}, brute force ${legal}`);
+          if (legal) mustBeLegalOrder(dataType, operations, search.order() ?? []);
+        }
       }
-      expect(results[0]).toEqual(results[1]);
-      if (plan.returns.length > 0 && someWindowIsIllegal(dataType, plan, states, used)) {
-        if (legal) throw new Error(`Seed ${seed + run}: a window of a legal history is illegal`);
+      if (someWindowIsIllegal(prepared(dataType, operations))) {
+        if (legal) throw new Error(`Seed ${run}: a window of a legal history is illegal`);
         refuted++;
       }
     }
@@ -57,23 +64,20 @@ test.each(dataTypeNames)(
   },
 );
 
-function planned(dataType: DataType<unknown>, operations: readonly Operation[]): Plan {
+function prepared(dataType: DataType<unknown>, operations: readonly Operation[]): Shared {
   const plan = buildPlan(operations, dataType);
   for (;;) {
     const step = plan.next();
-    if (step.done === true) return step.value;
+    if (step.done === true) return sharedFor(dataType, step.value);
   }
 }
 
-function someWindowIsIllegal(dataType: DataType<unknown>, plan: Plan, states: States, used: UsedClasses): boolean {
+function someWindowIsIllegal(shared: Shared): boolean {
   const windows = new Windows(
-    dataType,
-    plan,
-    states,
-    used,
+    shared,
     [1, 2, 3, 5].map((size) => [size, 1_000_000] as const),
   );
-  return plan.returns.some((_, event) => {
+  return shared.plan.returns.some((_, event) => {
     while (windows.hasMore(event)) if (windows.advance(1_000_000, event)?.legal === false) return true;
     return false;
   });

@@ -1,107 +1,111 @@
 /**
- * Tracks the operations that are pending at the current return event of a search. The cost of moving one event forward
- * or back is proportional to the number of calls between the two events. Nothing is copied per event.
+ * Lists the operations that can be linearized at one return event: first the pending operations, by return, and then
+ * the latest member of each class of indeterminate operations, most recent first. Moving to another event costs a
+ * constant per call and return in between, because a removed element of a doubly linked list can be restored in place
+ * (dancing links; Knuth, "The Art of Computer Programming" 4B, section 7.2.2.1).
  */
-import type { Plan } from './plan.ts';
+import type { Meter } from './configurations.ts';
+import { Hint, type Plan } from './plan.ts';
 
 export class Timeline {
-  readonly plan: Plan;
-  /** The pending read-only operation in each slot, or -1. */
-  readonly readers: Int32Array;
-  /** The pending mutators, sorted by return. Only the first `pending` entries are valid. */
-  readonly mutators: Int32Array;
-  pending = 0;
+  readonly #plan: Plan;
+  readonly #meter: Meter;
+  /** The successor of each operation in the list. */
+  readonly next: Int32Array;
+  readonly #previous: Int32Array;
+  /** The sentinel before the first element and after the last. */
+  readonly end: number;
+  /** The sentinel between the pending and the indeterminate operations. */
+  readonly middle: number;
   /** A bit set of the slots whose operations are legal in every state. */
   readonly total: Int32Array;
-  /** For each class of indeterminate operations, the number of members that have been called. */
-  readonly available: Int32Array;
+  #event = 0;
+  /** The number of operations whose place in the list is known. */
+  #placed = 0;
 
-  constructor(plan: Plan) {
-    this.plan = plan;
-    this.readers = new Int32Array(plan.widths.readers).fill(-1);
-    this.mutators = new Int32Array(plan.widths.mutators + 1).fill(-1);
-    this.total = new Int32Array(Math.max(1, Math.ceil(plan.widths.mutators / 32)));
-    this.available = new Int32Array(plan.classes.length);
-    if (plan.returns.length > 0) this.#call(0);
+  constructor(plan: Plan, meter: Meter) {
+    this.#plan = plan;
+    this.#meter = meter;
+    this.end = plan.operations.length;
+    this.middle = this.end + 1;
+    this.next = new Int32Array(this.end + 2).fill(this.middle, this.end).fill(this.end, this.middle);
+    this.#previous = this.next.slice();
+    this.total = new Int32Array((plan.width >>> 5) + 1);
+    this.#call();
   }
 
-  /** Moves from return event `event` to the next one. */
-  forward(event: number): void {
-    this.#remove(this.plan.returns[event] as number);
-    this.#call(event + 1);
+  seek(event: number): void {
+    if (event !== this.#event) this.#travel(event);
   }
 
-  /** Undoes `forward(event)`. */
-  back(event: number): void {
-    const { calls, callsBefore, classOf, returns } = this.plan;
-    const from = callsBefore[event + 1] as number;
-    for (let call = (callsBefore[event + 2] as number) - 1; call >= from; call--) {
-      const operation = calls[call] as number;
-      const kind = classOf[operation] as number;
-      if (kind >= 0) this.available[kind] = (this.available[kind] as number) - 1;
-      else this.#remove(operation);
+  #travel(event: number): void {
+    const { returns } = this.#plan;
+    this.#meter.work += Math.abs(event - this.#event) >>> 2;
+    while (this.#event < event) {
+      this.#unlink(returns[this.#event++] as number);
+      this.#call();
     }
-    this.#insert(returns[event] as number);
-  }
-
-  /** The operations that were called between the previous return event and this one. */
-  callsAt(event: number): Int32Array {
-    const { calls, callsBefore } = this.plan;
-    return calls.subarray(callsBefore[event], callsBefore[event + 1]);
-  }
-
-  /** The number of calls in `callsAt(event)`, which is the cost of stepping to or from this event. */
-  callCount(event: number): number {
-    const { callsBefore } = this.plan;
-    return (callsBefore[event + 1] as number) - (callsBefore[event] as number);
-  }
-
-  #call(event: number): void {
-    const { calls, callsBefore, classOf } = this.plan;
-    const end = callsBefore[event + 1] as number;
-    for (let call = callsBefore[event] as number; call < end; call++) {
-      const operation = calls[call] as number;
-      const kind = classOf[operation] as number;
-      if (kind >= 0) this.available[kind] = (this.available[kind] as number) + 1;
-      else this.#insert(operation);
+    while (this.#event > event) {
+      this.#undoCalls();
+      this.#link(returns[--this.#event] as number);
     }
   }
 
-  #insert(operation: number): void {
-    const { readOnly, slotOf, returnOf, effectOf, total } = this.plan;
-    const slot = slotOf[operation] as number;
-    if (readOnly[operation] === 1) {
-      this.readers[slot] = operation;
-      return;
+  #call(): void {
+    const { callsBefore, rankOf } = this.#plan;
+    const end = callsBefore[this.#event + 1] as number;
+    for (let operation = callsBefore[this.#event] as number; operation < end; operation++) {
+      if (rankOf[operation] !== 0) this.#unlink(this.#earlierMember(operation));
+      if (operation === this.#placed) this.#place(this.#placed++);
+      this.#link(operation);
     }
-    if (total[effectOf[operation] as number] === 1)
-      this.total[slot >>> 5] = (this.total[slot >>> 5] as number) | (1 << slot);
-    const { mutators } = this;
-    const returns = returnOf[operation] as number;
-    let at = this.pending++;
-    // An operation that backtracking has restored returns before all other pending operations, so insert it at the
-    // front. A newly called operation usually belongs at the end.
-    if (at > 0 && returns < (returnOf[mutators[0] as number] as number)) {
-      mutators.copyWithin(1, 0, at);
-      at = 0;
-    } else {
-      for (; at > 0 && (returnOf[mutators[at - 1] as number] as number) > returns; at--)
-        mutators[at] = mutators[at - 1] as number;
-    }
-    mutators[at] = operation;
   }
 
-  #remove(operation: number): void {
-    const { readOnly, slotOf } = this.plan;
-    const slot = slotOf[operation] as number;
-    if (readOnly[operation] === 1) {
-      this.readers[slot] = -1;
-      return;
+  #undoCalls(): void {
+    const { callsBefore, rankOf } = this.#plan;
+    const first = callsBefore[this.#event] as number;
+    for (let operation = (callsBefore[this.#event + 1] as number) - 1; operation >= first; operation--) {
+      this.#unlink(operation);
+      if (rankOf[operation] !== 0) this.#link(this.#earlierMember(operation));
     }
-    this.total[slot >>> 5] = (this.total[slot >>> 5] as number) & ~(1 << slot);
-    const { mutators } = this;
-    const at = mutators[0] === operation ? 0 : mutators.indexOf(operation);
-    mutators.copyWithin(at, at + 1, this.pending);
-    this.pending--;
+  }
+
+  #earlierMember(operation: number): number {
+    const { classes, classOf, rankOf } = this.#plan;
+    return classes[classOf[operation] as number]?.[(rankOf[operation] as number) - 1] as number;
+  }
+
+  /** Finds the neighbors of an operation that is called for the first time. */
+  #place(operation: number): void {
+    const { returnOf, slotOf } = this.#plan;
+    let before = this.middle;
+    if (slotOf[operation] !== -1) {
+      do {
+        before = this.#previous[before] as number;
+        this.#meter.work++;
+      } while (before !== this.end && (returnOf[before] as number) > (returnOf[operation] as number));
+    }
+    this.#previous[operation] = before;
+    this.next[operation] = this.next[before] as number;
+  }
+
+  #link(operation: number): void {
+    this.next[this.#previous[operation] as number] = operation;
+    this.#previous[this.next[operation] as number] = operation;
+    this.#toggle(operation);
+  }
+
+  #unlink(operation: number): void {
+    const previous = this.#previous[operation] as number;
+    const next = this.next[operation] as number;
+    this.next[previous] = next;
+    this.#previous[next] = previous;
+    this.#toggle(operation);
+  }
+
+  #toggle(operation: number): void {
+    const slot = this.#plan.slotOf[operation] as number;
+    if (slot < 0 || ((this.#plan.hints[operation] as number) & Hint.total) === 0) return;
+    this.total[slot >>> 5] = (this.total[slot >>> 5] as number) ^ (1 << slot);
   }
 }

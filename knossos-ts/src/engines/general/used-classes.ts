@@ -1,72 +1,52 @@
 /**
- * Records how many operations a linearization has used from each class of indeterminate operations. A linearization
- * typically uses few of the classes, so the counts are stored as a short list of (class, count) pairs, sorted by class.
- * Lists are interned, so equal lists are identified by the same number.
+ * Records how many operations a linearization has used from each class of indeterminate operations. The counts are the
+ * leaves of a persistent binary tree whose nodes are interned. Equal counts thus have the same number, 0 stands for no
+ * use at all, and a comparison visits only the classes that differ.
  */
+import { PairMap } from './pair-map.ts';
+
 export class UsedClasses {
-  readonly #lists: (readonly number[])[] = [[]];
-  readonly #numbers = new Map<string, number>([['', 0]]);
-  readonly #next = new Map<number, number>();
-  readonly #classes: number;
+  /** The children of node n are at 2n and 2n + 1. The children of the lowest nodes are the counts. */
+  readonly #children: number[] = [0, 0];
+  readonly #numbers = new PairMap();
+  readonly #height: number;
 
   constructor(classes: number) {
-    this.#classes = classes;
+    this.#height = 32 - Math.clz32(Math.max(0, classes - 1));
   }
 
   get bytes(): number {
-    return this.#lists.length * 150;
-  }
-
-  /** The length of the list, which is the cost of inspecting it. */
-  length(used: number): number {
-    return (this.#lists[used] as readonly number[]).length;
+    return this.#children.length * 8 + this.#numbers.bytes;
   }
 
   times(used: number, kind: number): number {
-    const list = this.#lists[used] as readonly number[];
-    for (let at = 0; at < list.length; at += 2) if (list[at] === kind) return list[at + 1] as number;
-    return 0;
+    let node = used;
+    for (let bit = this.#height - 1; bit >= 0; bit--) node = this.#children[2 * node + ((kind >>> bit) & 1)] as number;
+    return node;
   }
 
-  /** Returns the number of the list that equals `used`, except that the count of class `kind` is one higher. */
-  with(used: number, kind: number): number {
-    const cacheKey = used * this.#classes + kind;
-    const known = this.#next.get(cacheKey);
+  /** Returns the counts of `used`, except that the count of class `kind` is one higher. */
+  with(used: number, kind: number, height: number = this.#height): number {
+    if (height === 0) return used + 1;
+    let left = this.#children[2 * used] as number;
+    let right = this.#children[2 * used + 1] as number;
+    if (((kind >>> (height - 1)) & 1) === 0) left = this.with(left, kind, height - 1);
+    else right = this.with(right, kind, height - 1);
+    const known = this.#numbers.get(left, right);
     if (known !== undefined) return known;
-    const more = useOnce(this.#lists[used] as readonly number[], kind);
-    const name = more.join(' ');
-    const number = this.#numbers.get(name) ?? this.#lists.push(more) - 1;
-    this.#numbers.set(name, number);
-    this.#next.set(cacheKey, number);
-    return number;
+    const node = this.#children.push(left, right) / 2 - 1;
+    this.#numbers.set(left, right, node);
+    return node;
   }
 
   /** Whether, for every class, the count in `one` is at most the count in `other`. */
-  atMost(one: number, other: number): boolean {
+  atMost(one: number, other: number, height: number = this.#height): boolean {
     if (one === other || one === 0) return true;
-    const few = this.#lists[one] as readonly number[];
-    const many = this.#lists[other] as readonly number[];
-    let at = 0;
-    for (let index = 0; index < few.length; index += 2) {
-      const kind = few[index] as number;
-      while (at < many.length && (many[at] as number) < kind) at += 2;
-      if (at >= many.length || many[at] !== kind || (many[at + 1] as number) < (few[index + 1] as number)) return false;
-    }
-    return true;
+    if (height === 0 || other === 0) return one < other;
+    const children = this.#children;
+    return (
+      this.atMost(children[2 * one] as number, children[2 * other] as number, height - 1) &&
+      this.atMost(children[2 * one + 1] as number, children[2 * other + 1] as number, height - 1)
+    );
   }
-}
-
-function useOnce(used: readonly number[], kind: number): readonly number[] {
-  const more: number[] = [];
-  let placed = false;
-  for (let index = 0; index < used.length; index += 2) {
-    const other = used[index] as number;
-    if (!placed && other >= kind) {
-      more.push(kind, other === kind ? (used[index + 1] as number) + 1 : 1);
-      placed = true;
-    }
-    if (other !== kind) more.push(other, used[index + 1] as number);
-  }
-  if (!placed) more.push(kind, 1);
-  return more;
 }

@@ -7,13 +7,10 @@
  * The cost does not depend on the length of the history. The data type's mutators must overwrite the state, so that the
  * possible start states can be enumerated.
  */
-import type { DataType } from '../../data-types/data-type.ts';
 import type { SearchResult } from '../resumable-search.ts';
-import { BreadthFirst } from './breadth-first.ts';
-import { Moves } from './moves.ts';
-import type { Plan } from './plan.ts';
-import type { States } from './states.ts';
-import type { UsedClasses } from './used-classes.ts';
+import { BestFirst } from './best-first.ts';
+import { Moves, type Shared } from './moves.ts';
+import { Hint } from './plan.ts';
 
 /** The number of return events in a window, and the work limit for searching that window. */
 export type WindowSize = readonly [returns: number, work: number];
@@ -28,13 +25,10 @@ const defaultSizes: readonly WindowSize[] = [
 const maxStates = 200;
 
 export class Windows {
-  readonly #dataType: DataType<unknown>;
-  readonly #plan: Plan;
-  readonly #states: States;
-  readonly #used: UsedClasses;
+  readonly #shared: Shared;
   readonly #sizes: readonly WindowSize[];
   readonly #starts: ReadonlySet<number>;
-  #search: BreadthFirst | undefined;
+  #search: BestFirst | undefined;
   #size = 0;
   /** The event at which the current windows end. */
   #event = -1;
@@ -42,19 +36,10 @@ export class Windows {
   #done = -1;
   #spent = 0;
 
-  constructor(
-    dataType: DataType<unknown>,
-    plan: Plan,
-    states: States,
-    used: UsedClasses,
-    sizes: readonly WindowSize[] = defaultSizes,
-  ) {
+  constructor(shared: Shared, sizes: readonly WindowSize[] = defaultSizes) {
+    this.#shared = shared;
     this.#sizes = sizes;
-    this.#dataType = dataType;
-    this.#plan = plan;
-    this.#states = states;
-    this.#used = used;
-    this.#starts = possibleStates(plan, states);
+    this.#starts = possibleStates(shared);
   }
 
   /**
@@ -91,7 +76,7 @@ export class Windows {
     return this.#starts.size > 0 && (this.#search !== undefined || furthest !== this.#done);
   }
 
-  #next(furthest: number): BreadthFirst | undefined {
+  #next(furthest: number): BestFirst | undefined {
     if (this.#event !== furthest) {
       this.#event = furthest;
       this.#size = 0;
@@ -102,20 +87,19 @@ export class Windows {
       this.#done = furthest;
       return undefined;
     }
-    const moves = new Moves(this.#dataType, this.#plan, this.#states, this.#used, true);
-    for (let event = 0; event < from; event++) moves.timeline.forward(event);
-    this.#spent += from;
-    const starts = [...this.#starts].map((state) => moves.startAt(from, state));
-    return new BreadthFirst(moves, from, starts, furthest + 1);
+    const moves = new Moves(this.#shared, true);
+    for (const state of this.#starts) moves.startAt(from, state);
+    this.#spent += this.#starts.size;
+    return new BestFirst(moves, furthest + 1);
   }
 }
 
 /** Returns all possible states, or an empty set if they are unknown or too many. */
-function possibleStates(plan: Plan, states: States): ReadonlySet<number> {
+function possibleStates({ plan, states }: Shared): ReadonlySet<number> {
   const all = new Set([states.initial]);
-  for (const [operation, effect] of plan.effectOf.entries()) {
-    if (plan.readOnly[operation] === 1) continue;
-    const left = states.leftBy(effect);
+  for (const [operation, hints] of plan.hints.entries()) {
+    if (hints === Hint.readOnly) continue;
+    const left = states.leftBy(operation);
     if (left === undefined) return new Set();
     all.add(left);
     if (all.size > maxStates) return new Set();

@@ -1,126 +1,49 @@
 /**
- * Reconstructs the linearization that leads to a configuration. The path of configurations records only the search's
- * choices, so two kinds of operation are missing from it. Read-only operations are inserted as early as possible.
- * Operations that the search skipped because a blind operation hid their effect (rule R6 in moves.ts) are inserted
- * directly before that blind operation.
+ * Reconstructs the linearization that leads to the furthest configuration. The path of configurations records only the
+ * search's moves, so free operations are missing from it. Each is inserted at the first place where it changes nothing
+ * (rule R1 in moves.ts), or where a blind operation hides its effect (rule R6).
  */
 import type { Operation } from '../../history/operation.ts';
-import { noStep } from './configurations.ts';
+import { Field, skip } from './configurations.ts';
 import type { Moves } from './moves.ts';
+import { Hint } from './plan.ts';
 
 /** Returns undefined if the reconstruction exceeds `work`. */
-export function reconstructOrder(end: number, moves: Moves, work: number): Operation[] | undefined {
-  const { configurations, timeline } = moves;
+export function reconstructOrder(moves: Moves, work: number): Operation[] | undefined {
+  const { configurations, furthest, furthestEvent } = moves;
+  const { plan, states } = moves.shared;
+  const { hints, slotOf, returnOf, callsBefore } = plan;
   const path: number[] = [];
-  for (let at = end; at > 0; at = configurations.parentOf(at)) path.push(at);
-  const replay = new Replay(moves);
-  for (const configuration of path.toReversed()) {
-    const via = configurations.viaOf(configuration);
-    const parent = configurations.parentOf(configuration);
-    if (parent <= 0) continue;
-    const event = configurations.levelOf(parent) >>> 1;
-    while (replay.event < event && replay.work < work) replay.arrive();
-    if (replay.work >= work) return undefined;
-    if (via !== noStep) replay.take(via);
-  }
-  return replay.order().map((operation) => timeline.plan.operations[operation] as Operation);
-}
-
-/**
- * An operation in the order. `hidden` lists the operations that go directly before it and whose effects it overwrites.
- */
-interface Entry {
-  readonly operation: number;
-  hidden: number[] | undefined;
-}
-
-class Replay {
-  readonly #moves: Moves;
-  readonly #readers = new Set<number>();
-  /**
-   * The pending operations that are legal in every state and not linearized yet. Each maps to the entry of the latest
-   * blind operation that can hide its effect, if any.
-   */
-  readonly #open = new Map<number, Entry | undefined>();
-  readonly #used: number[] = [];
-  readonly #entries: Entry[] = [];
-  #state: number;
-  /** The current event; -1 before the first. */
-  event = -1;
-  /** The work so far. */
-  work = 0;
-
-  constructor(moves: Moves) {
-    this.#moves = moves;
-    this.#state = moves.states.initial;
-  }
-
-  /**
-   * Advances to the next return event and processes the operations that were called since the previous event. Reads
-   * that were called earlier have already been checked against the current state.
-   */
-  arrive(): void {
-    const { plan } = this.#moves.timeline;
-    if (this.event >= 0) this.#return(plan.returns[this.event] as number);
-    this.event++;
-    const called = this.#moves.timeline.callsAt(this.event);
-    for (const operation of called) {
-      if (plan.readOnly[operation] === 1) this.#readers.add(operation);
-      else if (plan.total[plan.effectOf[operation] as number] === 1 && (plan.classOf[operation] as number) < 0) {
-        this.#open.set(operation, undefined);
-      }
+  for (let at = furthest; at > 0; at = configurations.get(at, Field.parent)) path.push(at);
+  const moved = new Set(path.slice(0, -1).map((configuration) => configurations.get(configuration, Field.via)));
+  const order: number[] = [];
+  const used: number[] = [];
+  let waiting: number[] = [];
+  let [state, called, spent] = [states.initial, 0, 0];
+  /** Moves the waiting operations that fit into the order. */
+  const place = (fits: (operation: number) => boolean): void => {
+    spent += waiting.length + 1;
+    waiting = waiting.filter((operation) => !(fits(operation) && order.push(operation) > 0));
+  };
+  for (let configuration = path.pop(); configuration !== undefined; configuration = path.pop()) {
+    const event = configurations.get(configuration, Field.event);
+    // Operations that are still pending at the end stay out of the order, unless a move or an earlier return required them.
+    for (; called < (callsBefore[event + 1] as number); called++) {
+      if (!moved.has(called) && (returnOf[called] as number) < furthestEvent) waiting.push(called);
     }
-    this.#linearizeReads(called);
-  }
-
-  take(via: number): void {
-    const { plan } = this.#moves.timeline;
-    let operation = via;
-    if (via < 0) {
-      const kind = -1 - via;
-      const times = this.#used[kind] ?? 0;
-      this.#used[kind] = times + 1;
-      operation = plan.classes[kind]?.[times] as number;
-    } else this.#open.delete(via);
-    const effect = plan.effectOf[operation] as number;
-    this.#state = this.#moves.states.after(this.#state, effect);
-    const entry: Entry = { operation, hidden: undefined };
-    this.#entries.push(entry);
-    if (plan.blind[effect] === 1) {
-      this.work += this.#open.size;
-      for (const pending of this.#open.keys()) this.#open.set(pending, entry);
-    }
-    this.#linearizeReads(this.#readers);
-  }
-
-  order(): number[] {
-    // Handle the final return. Operations that are still pending stay out of the order, unless an earlier return
-    // required them.
-    if (this.event >= 0 && this.event < this.#moves.timeline.plan.returns.length) {
-      this.#return(this.#moves.timeline.plan.returns[this.event] as number);
-    }
-    return this.#entries.flatMap(({ operation, hidden = [] }) => [...hidden, operation]);
-  }
-
-  /**
-   * Handles the return of an operation. If the search skipped the operation because a blind operation hid its effect,
-   * places it directly before that blind operation.
-   */
-  #return(operation: number): void {
-    const entry = this.#open.get(operation);
-    this.#open.delete(operation);
-    if (entry !== undefined) (entry.hidden ??= []).push(operation);
-  }
-
-  #linearizeReads(among: Iterable<number>): void {
-    this.work++;
-    for (const operation of among) {
-      this.work++;
-      if (!this.#readers.has(operation)) continue;
-      const { plan } = this.#moves.timeline;
-      if (!this.#moves.states.allows(this.#state, plan.effectOf[operation] as number)) continue;
-      this.#entries.push({ operation, hidden: undefined });
-      this.#readers.delete(operation);
+    place((operation) => states.after(state, operation) === state);
+    if (spent >= work) return undefined;
+    const via = path.length === 0 ? skip : configurations.get(path.at(-1) as number, Field.via);
+    if (via === skip) continue;
+    if (((hints[via] as number) & Hint.blind) !== 0)
+      place((operation) => ((hints[operation] as number) & Hint.total) !== 0);
+    state = states.after(state, via);
+    if (slotOf[via] !== -1) order.push(via);
+    else {
+      const kind = plan.classOf[via] as number;
+      used[kind] = (used[kind] ?? -1) + 1;
+      order.push(plan.classes[kind]?.[used[kind]] as number);
     }
   }
+  return order.map((operation) => plan.operations[operation] as Operation);
 }

@@ -2,7 +2,7 @@
  * Builds a legal serial order of the committed transactions of an acyclic history. The topological sort always picks
  * the ready transaction that was invoked first, so the order respects real time.
  */
-import { WriteHeap } from '../../consistency/sequential/write-heap.ts';
+import { Heap } from '../../heap.ts';
 import { type DependencyGraph, dataDependencies } from '../graph/dependency-graph.ts';
 import { knownHistory } from './known-history.ts';
 import type { ListHistory } from './lists/list-transactions.ts';
@@ -22,7 +22,7 @@ export function topologicalOrder(graph: DependencyGraph): readonly number[] {
     for (let edge = 0; edge < count; edge++) inDegree[graph.to[edge]!]!++;
   }
   // Auxiliary group vertices get the highest priority, so that they never delay the transactions in their group.
-  const ready = new WriteHeap(Float64Array.from(inDegree, (_, vertex) => (vertex < graph.size ? vertex : -1)));
+  const ready = new Heap(Float64Array.from(inDegree, (_, vertex) => (vertex < graph.size ? vertex : -1)));
   for (let vertex = 0; vertex < graph.vertices; vertex++)
     if (graph.isVertex(vertex) && inDegree[vertex] === 0) ready.push(vertex);
   const order: number[] = [];

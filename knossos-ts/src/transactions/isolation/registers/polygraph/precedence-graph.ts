@@ -2,7 +2,7 @@
  * A directed graph that maintains a topological order as edges are added (Pearce & Kelly 2007). Edges are numbered in
  * insertion order and removed in reverse order. Removing an edge leaves the topological order valid.
  */
-import { WriteHeap } from '../../../../consistency/sequential/write-heap.ts';
+import { Heap } from '../../../../heap.ts';
 
 const none = -1;
 
@@ -68,7 +68,7 @@ export class PrecedenceGraph {
   sortBy(time: Float64Array): Int32Array | undefined {
     const successors = new Int32Array(this.vertices);
     for (const from of this.from) successors[from]!++;
-    const ready = new WriteHeap(time.map((one) => -one));
+    const ready = new Heap(time.map((one) => -one));
     for (let vertex = 0; vertex < this.vertices; vertex++) if (successors[vertex] === 0) ready.push(vertex);
     const order = new Int32Array(this.vertices);
     let left = this.vertices;

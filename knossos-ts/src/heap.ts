@@ -1,26 +1,32 @@
-/** A binary min-heap of writes, ordered by rank. It does not allocate per operation. */
-export class WriteHeap {
-  readonly #rank: Float64Array;
+/** A binary min-heap of integers, which are ordered by their entries in `ranks`. It does not allocate per operation. */
+export class Heap {
+  readonly #ranks: ArrayLike<number>;
   readonly #heap: number[] = [];
 
-  constructor(rank: Float64Array) {
-    this.#rank = rank;
+  /** The rank of an item must not change while the item is in the heap. */
+  constructor(ranks: ArrayLike<number>) {
+    this.#ranks = ranks;
+  }
+
+  /** The item that `pop` would return. */
+  get top(): number | undefined {
+    return this.#heap[0];
   }
 
   clear(): void {
     this.#heap.length = 0;
   }
 
-  push(write: number): void {
+  push(item: number): void {
     const heap = this.#heap;
-    let at = heap.push(write) - 1;
+    let at = heap.push(item) - 1;
     while (at > 0) {
       const parent = (at - 1) >> 1;
-      if (!this.#isLess(write, heap[parent] as number)) break;
+      if (!this.#isLess(item, heap[parent] as number)) break;
       heap[at] = heap[parent] as number;
       at = parent;
     }
-    heap[at] = write;
+    heap[at] = item;
   }
 
   pop(): number | undefined {
@@ -41,9 +47,9 @@ export class WriteHeap {
     return top;
   }
 
-  /** Compares two writes by rank. Ties are broken by vertex number, so that the search is deterministic. */
+  /** Of two items with the same rank, the smaller comes first, so that searches are deterministic. */
   #isLess(one: number, other: number): boolean {
-    const difference = (this.#rank[one] as number) - (this.#rank[other] as number);
+    const difference = (this.#ranks[one] as number) - (this.#ranks[other] as number);
     return difference < 0 || (difference === 0 && one < other);
   }
 }
