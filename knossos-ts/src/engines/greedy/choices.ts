@@ -27,6 +27,8 @@ export class Choices {
   /** The choices of all open choice points, concatenated. */
   list: Int32Array = new Int32Array(64);
   length = 0;
+  /** Whether later operations decide if a write is hidden. Otherwise every write that can be hidden is. */
+  looksAhead = true;
   /** The position of the current return. */
   #now = 0;
 
@@ -58,20 +60,20 @@ export class Choices {
     const { log, value } = linearization;
     const left = log.produced[write] as number;
     if (log.isUnique(value) && (log.lastAbsence[value] as number) > this.#now) return true;
-    if (left === value) return false;
-    let [best, future] = [absent, 0];
-    for (let one = write + 1; one < log.size && future < maxLookahead; one++) {
+    if (left === value || !this.looksAhead) return false;
+    const { pending } = linearization;
+    for (let one = pending.next[pending.end] as number; one !== pending.end; one = pending.next[one] as number) {
       linearization.inspected++;
-      const isFuture = (log.called[one] as number) > this.#now;
-      if (isFuture) future++;
-      if (log.returned[one] === never || (!isFuture && linearization.isSettled[one] === 1)) continue;
-      const seen = log.observed[one];
-      const tells = seen === left || seen === value || seen === absenceOf(left) || seen === absenceOf(value);
-      if (tells && (best === absent || this.#isBefore(one, best))) best = one;
+      if (log.observed[one] === left) return true;
     }
-    if (this.#somePending((one) => log.observed[one] === left && (best === absent || this.#isBefore(one, best))))
-      return true;
-    return best !== absent && (log.observed[best] === left || log.observed[best] === absenceOf(value));
+    let next = write + 1;
+    while (next < log.size && (log.called[next] as number) <= this.#now) next++;
+    for (let one = next; one < Math.min(log.size, next + maxLookahead); one++) {
+      const seen = log.returned[one] === never ? absent : log.observed[one];
+      if (seen === left || seen === absenceOf(value)) return true;
+      if (seen === value || seen === absenceOf(left)) return false;
+    }
+    return false;
   }
 
   /** Returns the mutator that should come next for `operation` to become legal, or `unclear`. */

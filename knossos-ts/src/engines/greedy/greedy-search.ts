@@ -55,10 +55,18 @@ export class GreedySearch {
 
   /** Returns true if it finds a legal order, and false if it gives up. Yields periodically. */
   *find(): Generator<void, boolean> {
-    const linearization = this.#linearization;
     this.#stuck = 0;
     yield* this.#lookahead.build(this.#log);
-    if (!(yield* this.#events.build(this.#lookahead)) || !(yield* linearization.reset(this.#log.initial))) return false;
+    if (!(yield* this.#events.build(this.#lookahead))) return false;
+    if (yield* this.#search(true)) return true;
+    // An indeterminate operation that was spent too early is out of the reach of backtracking. Other guesses spend others.
+    return this.#linearization.classes.used.some((times) => times > 0) && (yield* this.#search(false));
+  }
+
+  *#search(looksAhead: boolean): Generator<void, boolean> {
+    const linearization = this.#linearization;
+    if (!(yield* linearization.reset(this.#log.initial))) return false;
+    this.#choices.looksAhead = looksAhead;
     this.#choices.length = 0;
     this.#deadEnds.clear();
     this.#depth = 0;

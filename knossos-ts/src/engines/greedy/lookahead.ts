@@ -40,6 +40,11 @@ export class Lookahead {
     this.#copy(log);
     yield;
     this.#findWriters(log.initial);
+    if (!this.writer.subarray(0, log.values).some((writer) => writer >= 0)) {
+      // Only the initial value may be unique, which is not worth the remaining passes.
+      this.writer[log.initial] = repeated;
+      return;
+    }
     yield;
     this.#requireWriters();
     yield;
