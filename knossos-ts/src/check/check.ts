@@ -22,8 +22,11 @@ import { workerFile, checkInPool } from './pool.ts';
 import { Router, type RouterOptions } from './router.ts';
 import { buildAnalysis } from './summary.ts';
 
-/** The minimum number of operations for which starting threads pays off. */
-const minOperationsForThreads = 20_000;
+/**
+ * The minimum number of operations for which starting threads pays off. A thread for a single key only keeps the longer
+ * steps of preparing its search off the event loop.
+ */
+const minOperationsForThreads = { severalKeys: 20_000, oneKey: 200_000 };
 
 const clock = (): number => performance.now();
 
@@ -111,7 +114,9 @@ async function runSearch(
   started: number,
 ): Promise<Analysis> {
   const workers = Math.min(options.workers ?? availableParallelism(), remaining.keys.length);
-  if (workers > 0 && remaining.operations >= minOperationsForThreads && existsSync(workerFile)) {
+  const isOneKey = remaining.keys.length === 1 && options.workers === undefined;
+  const enough = isOneKey ? minOperationsForThreads.oneKey : minOperationsForThreads.severalKeys;
+  if (workers > 0 && remaining.operations >= enough && existsSync(workerFile)) {
     remaining.decide(await checkInPool(remaining.keys, options, limits, workers));
   } else {
     const { rounds, pieces, verdicts } = createRounds(router.dataType, remaining.keys, options, limits);
