@@ -18,10 +18,11 @@ import { Windows } from './windows.ts';
 /** Without hints for pruning, the plain search runs alone for as long as its work stays within this limit. */
 const plainAlone = { atLeast: 1_000, perReturn: 10, perReturnPassed: 100 };
 /** The work of the first turn of the best-first search, which is ample if it rarely backtracks. */
-const firstTurn = { atLeast: 100_000, perReturn: 60 };
-const workPerTurn = 50_000;
-/** The work of a turn of the plain search, which is rarely the best if the data type has hints for pruning. */
-const workPerPlainTurn = { withHints: 15_000, without: 150_000 };
+const firstTurn = { withHints: 100_000, perReturn: 60 };
+/** A later turn gets this share of the work so far, within the limits. */
+const laterTurn = { share: 0.125, atLeast: 1_000, atMost: 50_000 };
+/** The factor for the turns of the plain search, which is rarely the best if the data type has hints for pruning. */
+const plainFactor = { withHints: 0.3, without: 3 };
 
 const turns = ['best-first', 'incomplete', 'plain'] as const;
 
@@ -65,10 +66,13 @@ export class PortfolioSearch implements Search {
 
   /** The work that the search of the current turn may do next. */
   #budget(): number {
-    const plainTurn = this.#prunes ? workPerPlainTurn.withHints : workPerPlainTurn.without;
-    if (this.#bestFirst !== undefined) return turns[this.#turn] === 'plain' ? plainTurn : workPerTurn;
+    if (this.#bestFirst !== undefined) {
+      const work = Math.min(laterTurn.atMost, Math.max(laterTurn.atLeast, this.work * laterTurn.share));
+      return turns[this.#turn] === 'plain' ? work * plainFactor[this.#prunes ? 'withHints' : 'without'] : work;
+    }
     const { events, of } = this.reached;
-    if (turns[this.#turn] === 'best-first') return Math.max(firstTurn.atLeast, of * firstTurn.perReturn);
+    if (turns[this.#turn] === 'best-first')
+      return Math.max(this.#prunes ? firstTurn.withHints : 1, of * firstTurn.perReturn);
     return plainAlone.atLeast + plainAlone.perReturn * of + plainAlone.perReturnPassed * events - this.work;
   }
 
