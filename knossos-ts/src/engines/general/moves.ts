@@ -18,8 +18,8 @@
  * - R4, dominance. A configuration is dropped if another configuration allows all of its continuations (see
  *   configurations.ts).
  * - R5, no useless indeterminate operations. If mutators overwrite the state, an indeterminate operation is not used
- *   when no operation observes the state that it produces and the next mutator would be legal without it. It is still
- *   used if it freed other operations (R6).
+ *   when no operation observes the state that it produces and the next mutator would produce the same state without it.
+ *   It is still used if it freed other operations (R6).
  * - R6, hiding. A pending total operation may have taken effect directly before a blind operation, which then hid its
  *   effect. After a blind operation, all pending total operations are therefore free.
  * - R7, symmetry. Of two pending operations with the same effect, the first to return is linearized first. They can be
@@ -151,12 +151,15 @@ export class Moves {
    */
   penaltyOf(from: number, via: number): number {
     if (via === skip) return 0;
-    const { slotOf, callsBefore, width } = this.#plan;
+    const { slotOf, callsBefore, width, lookahead } = this.#plan;
     const returning = this.#returning(from);
     const span = width + 4;
     const penalty =
       this.#isFree(from, returning) && this.shared.states.isProbablyReadOnly(returning) ? penalties.read * span : 0;
     if (slotOf[via] !== -1) return penalty;
+    // An empty dequeue may need a long run of indeterminate dequeues, so only the first is penalized. Counters and other
+    // data types without lookahead are decided sooner if each member of a run is penalized.
+    if (lookahead !== undefined && this.configurations.get(from, viaAt) === via) return penalty;
     const age = (callsBefore[this.configurations.get(from, eventAt) + 1] as number) - via;
     return penalty + Math.floor(span * (penalties.indeterminate + penalties.age * (32 - Math.clz32(age / span))));
   }
@@ -204,7 +207,10 @@ export class Moves {
     if (hints === readOnly || idle === busy) return hints === readOnly;
     if ((hints & blind) !== 0) return true;
     if (!this.shared.overwrites || idle === hiding) return false;
-    return this.#plan.slotOf[cells[from + viaAt] as number] === -1 && this.shared.states.after(idle, via) >= 0;
+    if (this.#plan.slotOf[cells[from + viaAt] as number] !== -1) return false;
+    // Compare the outcomes, because a data type may treat an indeterminate cas that does not match as a legal no-op.
+    const { states } = this.shared;
+    return states.after(idle, via) === states.after(cells[from + stateAt] as number, via);
   }
 
   /** Marks the operation in the candidate. Returns false if it is optional and changes nothing, and can be left out. */

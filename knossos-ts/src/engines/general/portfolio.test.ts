@@ -1,6 +1,7 @@
 /** Each history needs one of the searches. The others take far more than the limit on the work. */
 import { expect, test } from 'vitest';
 import { Rejection, type DataType } from '../../data-types/data-type.ts';
+import { unorderedQueue } from '../../data-types/unordered-queue.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { pairOperations } from '../../history/pair-operations.ts';
 import { mustBeLegalOrder } from '../../testing/legal-order.ts';
@@ -26,10 +27,10 @@ const counter: DataType<number> = {
   describe: String,
 };
 
-function isLegal<S>(dataType: DataType<S>, { events }: Script): boolean | undefined {
+function isLegal<S>(dataType: DataType<S>, { events }: Script, work = 3_000_000): boolean | undefined {
   const history: readonly Operation[] = pairOperations(events);
   const search = searchFor(dataType, history, true);
-  const result = search.advance(3_000_000);
+  const result = search.advance(work);
   if (result?.legal === true) mustBeLegalOrder(dataType, history, search.order() ?? []);
   return result?.legal;
 }
@@ -67,4 +68,35 @@ test.each([
   }
 
   expect(isLegal(counter, script.does(50, 'read', null, sum))).toBe(true);
+});
+
+test('an empty dequeue is explained by a run of indeterminate dequeues before earlier orders are retried', () => {
+  const script = new Script();
+  for (let process = 100; process < 120; process++) script.invoke(process, 'dequeue').info(process, 'dequeue');
+  for (let count = 0; count < 20; count++) script.does(1, 'enqueue', 1, 1);
+  for (let round = 0; round < 20; round++) {
+    for (let value = 2; value < 6; value++) script.invoke(value, 'enqueue', value).invoke(value + 20, 'dequeue');
+    for (let value = 2; value < 6; value++) script.ok(value, 'enqueue').ok(value + 20, 'dequeue', value);
+  }
+
+  expect(isLegal(unorderedQueue(null), script.does(1, 'dequeue', null, null), 60_000)).toBe(true);
+});
+
+test('an indeterminate cas may follow an indeterminate write, although it is legal as a no-op without that write', () => {
+  const register: DataType<Value> = {
+    name: 'register',
+    init: 0,
+    step(state, { f, input, output }) {
+      if (f === 'read') return output === state ? state : no;
+      return f === 'write' ? input : state === (input as Value[])[0] ? ((input as Value[])[1] as Value) : state;
+    },
+    key: String,
+    describe: String,
+    overwrites: true,
+    total: ({ f }) => f === 'write',
+    blind: ({ f }) => f === 'write',
+  };
+  const script = new Script().invoke(1, 'write', 1).info(1, 'write').invoke(2, 'cas', [1, 2]).info(2, 'cas');
+
+  expect(isLegal(register, script.does(3, 'read', null, 2))).toBe(true);
 });

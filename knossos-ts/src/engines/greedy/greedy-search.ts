@@ -1,7 +1,8 @@
 /**
  * A bounded, greedy search for a linearization of a register that has repeated values or absences. It runs before the
  * general search. It needs little backtracking if the values are unique (lookahead.ts), or if few operations are
- * concurrent, which is typical when the load is spread over many keys. Its typed arrays are reused from key to key, so small keys have almost no overhead.
+ * concurrent, which is typical when the load is spread over many keys. Its typed arrays are reused from key to key, so
+ * small keys have almost no overhead.
  *
  * The algorithm is a depth-first search over return events (after Lowe, "Testing for linearizability", 2017). It is
  * incomplete: failing to find an order proves nothing.
