@@ -1,12 +1,8 @@
 /**
- * Generates the histories for the comparison with Porcupine (see the repository's docs/benchmarks.md). Each is a file
- * of JSON lines, so that both checkers read the same bytes. `node dist/knossos-ts/bench/grid.js make FOLDER [PREFIX]`
- * writes all histories, or those whose names start with PREFIX, and lists them in FOLDER/cells.tsv. `grid.js measure
- * FILE` times the check of one history, including pairing the events and explaining a violation.
- *
- * Porcupine was timed on `CheckOperations`, partitioned by key, with hashed integer states and the same warm-up. Its
- * indeterminate operations return after all others; an indeterminate cas applies if it matches, and indeterminate reads
- * are omitted.
+ * Generates a grid of register histories for comparing versions or checkers. Each is a file of JSON lines, so that all
+ * read the same bytes. `node dist/knossos-ts/bench/grid.js make FOLDER [PREFIX]` writes all histories, or those whose
+ * names start with PREFIX, and lists them in FOLDER/cells.tsv. `grid.js measure FILE` times the check of one history,
+ * including pairing the events and explaining a violation.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
