@@ -8,6 +8,7 @@ import { insert } from './insert.ts';
 import { kvraft } from './lab/kvraft.ts';
 import { raft } from './lab/raft.ts';
 import { lock } from './lock.ts';
+import { log } from './log/log.ts';
 import { gCounter, pnCounter } from './maelstrom/counters.ts';
 import { echo } from './maelstrom/echo.ts';
 import { kafka } from './maelstrom/kafka/kafka.ts';
@@ -33,6 +34,7 @@ export const workloads: {
   readonly queue: Workload;
   readonly lock: Workload;
   readonly coins: Workload;
+  readonly log: Workload;
 } = {
   register,
   converge,
@@ -45,6 +47,7 @@ export const workloads: {
   queue,
   lock,
   coins,
+  log,
 };
 
 /** The workloads of node programs (`--bin`). The first one is the default. */

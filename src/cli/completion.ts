@@ -89,7 +89,10 @@ const valueCompleters: { readonly [flag: string]: (context: CompletionContext) =
         )
       : faultPatterns;
   },
-  claim: async () => (await import('../protocol/system.ts')).anyConsistencyModels,
+  claim: async () => {
+    const { anyConsistencyModels, logModels } = await import('../protocol/system.ts');
+    return [...anyConsistencyModels, ...logModels];
+  },
   pull: async () => (await import('../environments/docker/images/pull-policy.ts')).pullPolicies,
   env: async ({ name }) => {
     const { environmentNames } = await import('../campaigns/options.ts');

@@ -117,7 +117,13 @@ export interface Property {
    * final phase. `finalFrom` is null if the run was interrupted or had no final phase.
    */
   check(operations: readonly Operation[], finalFrom: number | null): PropertyResult;
+  /** A weaker form of the property, which is checked instead if the system claims only that. */
+  readonly weaker?: Property;
 }
+
+/** Lists the property of a workload and its weaker forms, strongest first. */
+export const listProperties = ({ property }: { readonly property?: Property | undefined }): readonly Property[] =>
+  property === undefined ? [] : [property, ...listProperties({ property: property.weaker })];
 
 export type PropertyResult = {
   /** A clause such as `all 512 ids are distinct`. */

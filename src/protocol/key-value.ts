@@ -59,6 +59,8 @@ function parseResult({ f, value }: Call, body: ResponseBody): Answer {
     count: body['value'],
     dequeue: body['value'],
     drain: body['value'],
+    send: body['value'],
+    poll: body['value'],
     acquire: body['value'],
     release: body['value'],
     cas: { swapped: true },

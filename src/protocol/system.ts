@@ -72,11 +72,21 @@ export const anyConsistencyModels: readonly AnyConsistencyModel[] = [
   'eventual',
 ];
 
+/** The properties that a log may claim. `at-least-once-log` is `log-integrity`, except that it allows duplicates. */
+export const logModels = ['log-integrity', 'at-least-once-log'] as const;
+
+export type LogModel = (typeof logModels)[number];
+
+export const isLogModel = (model: string): model is LogModel => logModels.some((one) => one === model);
+
+const logFunctions = ['send', 'poll', 'commit_offsets', 'list_committed_offsets'];
+
 /** The properties that a single workload defines and checks (`Workload.property`). They are not consistency models. */
 export const workloadProperties = [
   'echo-integrity',
   'uniqueness',
   'log-integrity',
+  'at-least-once-log',
   'state-machine-safety',
   'finality',
 ] as const;
@@ -532,14 +542,18 @@ export interface Violation {
 }
 
 /**
- * Returns a claim that `model` holds under any faults, with no liveness guarantee. A transactional model covers all
- * operations, a queue model those of queues, and any other model all except `txn`.
+ * Returns a claim that `model` holds under any faults, with no liveness guarantee. Only a log model covers the
+ * operations of logs. Of the rest, a transactional model covers all, a queue model those of queues, and any other model
+ * all except `txn`.
  */
 export const plainClaim = (model: Guarantee, operations: readonly string[]): Claim => ({
   model,
-  operations: operations.filter((f) =>
-    isQueueModel(model) ? ['enqueue', 'dequeue', 'drain'].includes(f) : isAnyTransactionModel(model) || f !== 'txn',
-  ),
+  operations: operations.filter((f) => {
+    if (logFunctions.includes(f) !== isLogModel(model)) return false;
+    return isQueueModel(model)
+      ? ['enqueue', 'dequeue', 'drain'].includes(f)
+      : isAnyTransactionModel(model) || f !== 'txn';
+  }),
   assumes: {},
   live: () => [],
 });

@@ -15,6 +15,7 @@ const modelNouns: ReadonlyMap<string, string> = new Map([
   ['total-queue', 'at-least-once delivery'],
   ['echo-integrity', 'echo integrity'],
   ['log-integrity', 'log integrity'],
+  ['at-least-once-log', 'log integrity with duplicates allowed'],
   ['state-machine-safety', 'state machine safety'],
 ]);
 

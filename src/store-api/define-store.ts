@@ -12,6 +12,7 @@ import {
   type Claim,
   type ServiceSystem,
   type Violation,
+  isLogModel,
   isQueueModel,
   plainClaim,
   survivalAssumptions,
@@ -152,6 +153,7 @@ function describeStore<C extends StoreClient>(
   'name' | 'title' | 'vocabulary' | 'summary' | 'workload' | 'usualPorts' | 'usualClaims' | 'likelyCause'
 > {
   const { name, title, vocabulary, usualPorts, usualClaims, summary = `The store ${name}.` } = store;
+  const models = claimedModels(store, defaultOptions(store.options));
   return {
     name,
     ...(title === undefined ? {} : { title }),
@@ -159,7 +161,8 @@ function describeStore<C extends StoreClient>(
     ...(usualPorts === undefined ? {} : { usualPorts }),
     ...(usualClaims === undefined ? {} : { usualClaims }),
     summary,
-    ...(claimedModels(store, defaultOptions(store.options)).some(isQueueModel) ? { workload: 'queue' } : {}),
+    ...(models.some(isQueueModel) ? { workload: 'queue' } : {}),
+    ...(models.length > 0 && models.every(isLogModel) ? { workload: 'log' } : {}),
     likelyCause: (violation, { values }) => findLikelyCause(store, violation, values),
   };
 }

@@ -3,7 +3,7 @@ import type { Vocabulary } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
 import type { AddressMap } from '../protocol/service.ts';
 import type { ModelAlias } from 'knossos-ts';
-import type { AnyConsistencyModel, AnyTransactionModel, Survival, Violation } from '../protocol/system.ts';
+import type { AnyConsistencyModel, AnyTransactionModel, LogModel, Survival, Violation } from '../protocol/system.ts';
 import type { TransactionPart } from '../protocol/transactions.ts';
 
 export type Options = { readonly [name: string]: string | number | boolean };
@@ -100,7 +100,11 @@ export interface StartedNode extends StoreNode {
 export type NodeCommand = readonly string[] | { readonly [name: string]: readonly string[] };
 
 /** One consistency model, or a list of models that the store claims to satisfy all at once. */
-export type ClaimedModels = AnyConsistencyModel | ModelAlias | readonly (AnyConsistencyModel | ModelAlias)[];
+export type ClaimedModels =
+  | AnyConsistencyModel
+  | LogModel
+  | ModelAlias
+  | readonly (AnyConsistencyModel | LogModel | ModelAlias)[];
 
 /** The node that a client connects to. */
 export interface StoreAddress extends ServiceSettings {
@@ -160,6 +164,13 @@ export interface StoreClient {
   dequeue?(key: string): Promise<Json>;
   /** Removes and returns all values of a queue. */
   drain?(key: string): Promise<readonly Json[]>;
+  /** Appends a value to a log. Returns its offset, a nonnegative integer. Offsets may have gaps. */
+  send?(key: string, value: Json): Promise<number>;
+  /**
+   * Returns the next messages of a log, from the offset `from` on, without removing them. It may return any number, but
+   * none only at the end of the log.
+   */
+  poll?(key: string, from: number): Promise<readonly (readonly [offset: number, value: Json])[]>;
   /**
    * Tries to acquire a lock. Returns true or a fencing token on success, and false otherwise. The lock must not expire
    * during a run without faults, or when a connection closes.

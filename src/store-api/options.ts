@@ -2,13 +2,14 @@
 import { isSecretName } from '../core/secrets.ts';
 import { unknownName } from '../core/suggest.ts';
 import {
-  type AnyConsistencyModel,
+  type Guarantee,
   type AnyTransactionModel,
   type OptionDefinition,
   type Survival,
   anyConsistencyModels,
   anyTransactionModels,
   findGuarantee,
+  logModels,
   survivals,
 } from '../protocol/system.ts';
 import type { ClaimedModels, DescribedOption, Options, StoreDefinition } from './definition.ts';
@@ -24,11 +25,13 @@ export const claimedModels = (
   { promise = [], claim = promise }: Pick<StoreDefinition, 'claim' | 'promise'>,
   options: Options,
   title: string = 'the store',
-): readonly AnyConsistencyModel[] => [
+): readonly Guarantee[] => [
   ...new Set(
     [resolveField(options, claim)]
       .flat()
-      .map((name) => findGuarantee(name, anyConsistencyModels, `model in the field claim of ${title}`)),
+      .map((name) =>
+        findGuarantee(name, [...anyConsistencyModels, ...logModels], `model in the field claim of ${title}`),
+      ),
   ),
 ];
 

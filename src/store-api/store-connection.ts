@@ -78,6 +78,13 @@ const functions: {
   async drain(client, { key }, numbers) {
     return { type: 'drain_ok', value: validateList('drain', await client.drain?.(key as string), numbers) };
   },
+  async send(client, { key, value }) {
+    return { type: 'send_ok', value: validateOffset('send', await client.send?.(key as string, value as Json)) };
+  },
+  async poll(client, { key, value = 0 }, numbers) {
+    const messages = validateList('poll', await client.poll?.(key as string, value as number), numbers);
+    return { type: 'poll_ok', value: messages.map((message) => validateMessage(message, numbers)) };
+  },
   async acquire(client, { key, value }) {
     return { type: 'acquire_ok', value: validateLock(await client.acquire?.(key as string, value as string)) };
   },
@@ -116,6 +123,19 @@ function validateCount(result: unknown): number {
   const count = result === null || result === undefined ? 0 : Number(result);
   if (result !== '' && typeof result !== 'boolean' && Number.isSafeInteger(count)) return count;
   throw new TypeError(`count must return an integer; got ${JSON.stringify(result) ?? String(result)}`);
+}
+
+/** Validates an offset. Many libraries return offsets as strings or bigints. */
+function validateOffset(f: string, result: unknown): number {
+  const text = typeof result === 'string' || typeof result === 'bigint' ? `${result}` : formatValue(result);
+  if (/^\d+$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text);
+  throw new TypeError(`${f} must return a nonnegative integer of at most 53 bits as an offset; got ${text}`);
+}
+
+function validateMessage(message: Json, numbers: WrittenNumbers): Json {
+  if (!Array.isArray(message) || message.length !== 2)
+    throw new TypeError(`poll must return a list of [offset, value] pairs; got the element ${formatValue(message)}`);
+  return [validateOffset('poll', message[0]), numbers.restore(message[1] as Json)];
 }
 
 function validateLock(result: unknown): boolean | number {

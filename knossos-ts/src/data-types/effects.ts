@@ -101,6 +101,7 @@ const meanings: ReadonlyMap<string, Meaning> = new Map<string, Meaning>([
   ['dequeue', { target: 'other', result: returnsValue }],
   ['drain', { target: 'other', result: returnsValue }],
   ['send', { target: 'other', attempt: addsInput }],
+  ['poll', { target: 'other', readOnly: true }],
   ['acquire', { target: 'other', result: refusedIfFalse }],
   ['release', { target: 'other', result: refusedIfFalse }],
   ['txn', { target: 'transaction', result: ({ output }) => ({ refused: tookEffect(output, 'committed') === false }) }],

@@ -36,7 +36,7 @@ export function importedTest({ workload, claim, nemeses }: ImportedCheck): Test 
 
 /** A read that is only inferred to be final proves no loss if the last read started after it and is complete. */
 const withInferredFinalReads = (property: Property): Property => ({
-  name: property.name,
+  ...property,
   check(operations, finalFrom) {
     const result = property.check(operations, finalFrom);
     const last = operations.findLast(({ f, type }) => f === 'read' && type === 'ok');

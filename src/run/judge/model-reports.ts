@@ -4,6 +4,7 @@
  */
 import type { HistoryEvent, Value } from 'knossos-ts';
 import { inSeconds } from '../../core/time.ts';
+import { type Property, listProperties } from '../../generators/workload.ts';
 import { type Claim, type Guarantee, anyConsistencyModels, isQueueModel } from '../../protocol/system.ts';
 import type { FalseSuspicion } from '../../report/incident.ts';
 import type { ModelReport } from '../../report/run-report.ts';
@@ -50,7 +51,7 @@ export async function modelReports(input: ModelInput): Promise<ModelReport[]> {
     ? []
     : workload.decides.filter(({ model }) => model !== 'regular' && !isQueueModel(model));
   const shown = [...claims, ...unclaimed].map(({ model }) => model);
-  const own = workload.property?.name;
+  const own = claimedProperty(test)?.name;
   const standard = anyConsistencyModels.filter((model) => shown.includes(model) && model !== own);
   const models = own === undefined ? standard : [...standard, own];
   // A history without a successful operation satisfies every model vacuously.
@@ -79,6 +80,11 @@ export async function modelReports(input: ModelInput): Promise<ModelReport[]> {
     };
   });
 }
+
+/** Returns the strongest form of the workload's property that is claimed, or the property itself if none is. */
+export const claimedProperty = (test: Test): Property | undefined =>
+  listProperties(test.workload).find(({ name }) => claimsOf(test).some(({ model }) => model === name)) ??
+  test.workload.property;
 
 const noPeeks = ({ workload }: Test): ModelResult =>
   undecided(
@@ -110,7 +116,7 @@ export const unclaimedFunctions = (test: Test): readonly string[] =>
  * no other support from the workload.
  */
 const isDecidable = ({ workload, system }: Test, model: Guarantee): boolean =>
-  model === workload.property?.name ||
+  listProperties(workload).some(({ name }) => name === model) ||
   findDecider(workload, model) !== undefined ||
   (model === 'eventual' && canPeek(system) && hasTraceableReads(keyType(workload) ?? ''));
 

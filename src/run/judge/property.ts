@@ -1,6 +1,6 @@
 /** Checks the guarantees that a workload judges itself: its own property, and convergence of its final reads. */
 import type { Operation } from 'knossos-ts';
-import { type PropertyResult, type Workload, excuseOverdue } from '../../generators/workload.ts';
+import { type Property, type PropertyResult, type Workload, excuseOverdue } from '../../generators/workload.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { type ModelResult, noKeys, undecided } from './model-result.ts';
 
@@ -9,7 +9,7 @@ import { type ModelResult, noKeys, undecided } from './model-result.ts';
  * `fellBehind` means that the machine was too slow for the run, so a late update is not the system's fault.
  */
 export function checkProperty(
-  { property }: Pick<Workload, 'property'>,
+  { property }: { readonly property?: Property | undefined },
   operations: readonly Operation[],
   finalFrom: number | null,
   fellBehind: boolean,

@@ -42,7 +42,7 @@ import { GroupHistory } from './group-history.ts';
 import { labelFaults, nameTargets } from '../explain/names.ts';
 import { type Failures, findIncidents } from '../explain/incidents/incidents.ts';
 import { countMessages } from './message-counts.ts';
-import { type CheckLimits, modelReports, unclaimedFunctions } from './model-reports.ts';
+import { type CheckLimits, claimedProperty, modelReports, unclaimedFunctions } from './model-reports.ts';
 import { operationErrors } from './operation-errors.ts';
 import { checkOutages } from './outage-coverage.ts';
 import { type OutcomeInput, judge, memoryItem } from './outcome.ts';
@@ -111,7 +111,8 @@ export async function analyze(
   const damaged = [...corruptedIn(faults), ...refusedToStart];
   const { replicas, ...eventual } = checkEventual(test, operations, marks, damaged, { isComplete, finalFrom });
   const judgedFrom = isComplete ? finite(finalFrom) : null;
-  const { property, ...figures } = checkProperty(test.workload, operations, judgedFrom, end?.fellBehind === true);
+  const own = { property: claimedProperty(test) };
+  const { property, ...figures } = checkProperty(own, operations, judgedFrom, end?.fellBehind === true);
   // Drop the convergence result if the script stops after its last call, because the replicas had no time to converge.
   const checked = (await modelReports({ test, events, ...conditions, limits, property, ...eventual })).filter(
     ({ model }) => model !== 'eventual' || plan.script?.ending.kind !== 'stop',

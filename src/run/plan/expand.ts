@@ -4,6 +4,7 @@ import { type NemesisList, includesAll } from '../../core/nemesis-list.ts';
 import type { Settings } from '../../core/settings.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { seconds } from '../../core/time.ts';
+import { listProperties } from '../../generators/workload.ts';
 import { churnPresets } from '../schedule/churn/profile.ts';
 import { forStore, listNemeses, parseSelection, readSelection, withRoles } from '../schedule/selection.ts';
 import {
@@ -317,9 +318,8 @@ function findBug(system: System, name: string): Bug {
   throw unknownName(`bug of ${system.name}`, name, known);
 }
 
-function findModel(name: string, { property }: Test['workload']): Guarantee {
-  const models = property === undefined ? anyConsistencyModels : [...anyConsistencyModels, property.name];
-  return findGuarantee(name, models);
+function findModel(name: string, workload: Test['workload']): Guarantee {
+  return findGuarantee(name, [...anyConsistencyModels, ...listProperties(workload).map((one) => one.name)]);
 }
 
 function parseConcurrency(text: string, nodeCount: number): number {

@@ -1,7 +1,7 @@
 /** Matches workloads against the operations that a system supports. */
 import { standardModelName } from 'knossos-ts';
 import { UsageError } from '../../core/errors.ts';
-import type { OptionValues, Workload } from '../../generators/workload.ts';
+import { type OptionValues, type Workload, listProperties } from '../../generators/workload.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
 import { type System, anyTransactionModels } from '../../protocol/system.ts';
 import type { Catalogue } from './catalogue.ts';
@@ -38,9 +38,8 @@ export const supportedBy = ({ operations, transactions }: Capabilities): readonl
 const transactionsOver = (types: readonly string[]): string => `txn over ${[...new Set(types)].join(' and ')}`;
 
 /**
- * Returns the first workload that the system supports, with transactions if `claim` is an isolation level. If there
- * is none, throws a UsageError that lists what each
- * workload needs.
+ * Returns the workload whose property is `claim`, or else the first one that the system supports, with transactions if
+ * `claim` is an isolation level. If there is none, throws a UsageError that lists what each workload needs.
  */
 export function defaultWorkload(
   system: Pick<System, 'name' | 'operations' | 'transactions'>,
@@ -55,6 +54,7 @@ export function defaultWorkload(
   const supported = needs.filter(({ workload, values }) => unsupported(workload, system, values).length === 0);
   const isTransactional = anyTransactionModels.some((model) => standardModelName(model) === standardModelName(claim));
   const first =
+    needs.find(({ workload }) => listProperties(workload).some(({ name }) => name === claim)) ??
     supported.find(({ workload, values }) => isTransactional && workload.functions(values).includes('txn')) ??
     supported[0];
   if (first !== undefined) return first.name;

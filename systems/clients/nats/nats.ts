@@ -1,4 +1,4 @@
-/** The client for the key-value buckets of NATS JetStream. */
+/** The client for NATS JetStream: a key-value bucket, whose stream also holds the logs. */
 import type { JetStreamManager } from '@nats-io/jetstream';
 import type { NatsConnection } from '@nats-io/transport-node';
 import { messageOf } from '../../../src/core/errors.ts';
@@ -16,7 +16,7 @@ import { authenticate, connectTimeoutMs, findFlag, fromVariables, loginOptions }
 import { retryRefused } from '../primary.ts';
 import { swap } from './swap.ts';
 
-export interface NatsClient extends Required<Pick<StoreClient, 'read' | 'write' | 'cas' | 'close'>> {
+export interface NatsClient extends Required<Pick<StoreClient, 'read' | 'write' | 'cas' | 'send' | 'poll' | 'close'>> {
   readonly connection: NatsConnection;
   readonly manager: JetStreamManager;
   /** The name of the bucket's stream. */
@@ -52,6 +52,9 @@ const connect = authenticate({
   isDenied: (error) => /authorization violation/i.test(String(error)),
 });
 
+/** The maximum number of messages in a poll. Each takes one request. */
+const maxPolled = 4;
+
 async function client(address: StoreAddress): Promise<NatsClient> {
   const [, { Kvm }, { jetstream }] = await load();
   const connection = await connect(address);
@@ -66,14 +69,29 @@ async function client(address: StoreAddress): Promise<NatsClient> {
   };
   const values = await buckets.open(bucket, { ...settings });
   const read = async (key: string): Promise<Json> => (await values.get(key))?.json() ?? null;
+  const [manager, stream] = [await streams.jetstreamManager(false), `KV_${bucket}`];
   return {
     connection,
-    manager: await streams.jetstreamManager(false),
-    stream: `KV_${bucket}`,
+    manager,
+    stream,
     create: () => buckets.create(bucket, { ...settings }),
     read,
     write: (key, value) => values.put(key, JSON.stringify(value)),
     cas: (key, from, to) => swap(values, key, from, to),
+    // The stream keeps one message per subject, so each message gets its own. Its sequence number is the offset.
+    send: (key, value) => values.put(`${key}.${JSON.stringify(value)}`, JSON.stringify(value)),
+    async poll(key, from) {
+      const source = reads === 'any' ? manager.direct : manager.streams;
+      const messages: [number, Json][] = [];
+      for (let seq = Math.max(from, 1); messages.length < maxPolled;) {
+        const query = { seq, next_by_subj: `$KV.${bucket}.${key}.*` };
+        const message = await source.getMessage(stream, query);
+        if (message === null) break;
+        messages.push([message.seq, message.json()]);
+        seq = message.seq + 1;
+      }
+      return messages;
+    },
     close: () => connection.close(),
   };
 }
@@ -94,7 +112,7 @@ export const nats: ClientDefinition<NatsClient> = {
     reads: readsOption,
     replicas: { value: 3, range: [1, 5], summary: 'Number of replicas of the bucket in a cluster.' },
   },
-  functions: ['read', 'write', 'cas'],
+  functions: ['read', 'write', 'cas', 'send', 'poll'],
   load,
   client,
   ready: async ({ manager }) => (await manager.getAccountInfo()) !== undefined,

@@ -12,7 +12,19 @@ import { atPrimary, listAddresses, withClient } from '../primary.ts';
 import { parseStatus } from './cluster.ts';
 import { type Connection, classify, connect, loadRedis } from './connection.ts';
 
-const functions = ['read', 'write', 'cas', 'delete', 'insert', 'add', 'elements', 'increment', 'count'] as const;
+const functions = [
+  'read',
+  'write',
+  'cas',
+  'delete',
+  'insert',
+  'add',
+  'elements',
+  'increment',
+  'count',
+  'send',
+  'poll',
+] as const;
 
 export interface RedisClient extends Connection, Required<Pick<StoreClient, (typeof functions)[number] | 'close'>> {
   /** Runs a command on the primary. Throws `Redirect` on a replica. */
@@ -23,6 +35,18 @@ export interface RedisClient extends Connection, Required<Pick<StoreClient, (typ
 
 const encode = (value: Json): string => JSON.stringify(value);
 const decode = (text: unknown): Json => (text === null ? null : (JSON.parse(text as string) as Json));
+
+/** An offset is a stream id's milliseconds, followed by three digits for its sequence number. */
+const idsPerMillisecond = 1000;
+
+function toOffset(id: unknown): number {
+  const [milliseconds, sequence] = String(id).split('-').map(Number) as [number, number];
+  if (sequence >= idsPerMillisecond) throw new Error(`the stream id ${String(id)} does not fit into an offset`);
+  return milliseconds * idsPerMillisecond + sequence;
+}
+
+const toStreamId = (offset: number): string =>
+  `${Math.floor(offset / idsPerMillisecond)}-${offset % idsPerMillisecond}`;
 
 const swap = `if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('set', KEYS[1], ARGV[2]) return 1`;
 
@@ -79,6 +103,11 @@ async function client(address: StoreAddress): Promise<RedisClient> {
     elements: async (key) => ((await query('smembers', key)) as string[]).map(decode),
     increment: (key, by) => update('incrby', key, by),
     count: async (key) => Number(await query('get', key)),
+    send: async (key, value) => toOffset(await update('xadd', key, '*', 'value', encode(value))),
+    async poll(key, from) {
+      const entries = (await query('xrange', key, toStreamId(from), '+', 'count', 20)) as [string, string[]][];
+      return entries.map(([id, [, value]]) => [toOffset(id), decode(value)]);
+    },
     close: () => server.disconnect(),
   };
 }

@@ -27,7 +27,8 @@ cluster { name: harness, listen: "${me.peer}", no_advertise: true, routes: [${ro
   },
   command: ({ folder }) => ['nats-server', '--config', `${folder}/nats.conf`],
   options: { reads: readsOption },
-  claim: ({ reads }) => (reads === 'any' ? ['monotonic-reads', 'monotonic-writes'] : 'sequential'),
+  claim: ({ reads }) =>
+    reads === 'any' ? ['monotonic-reads', 'monotonic-writes', 'log-integrity'] : ['sequential', 'log-integrity'],
   likelyCause({ model, functions, faults, failover, anomaly }, { reads }) {
     if (faults.includes('power')) return 'NATS acknowledges writes up to two minutes before it flushes them to disk.';
     const isRead = functions.includes('read');

@@ -9,5 +9,5 @@ export const redisClient: ClientDefinition<RedisClient> = {
     withVariables(address, isStartedByHarness(address) ? { REDIS_PASSWORD: password } : {}),
   ),
   options: durabilityOptions,
-  functions: ['read', 'write', 'cas', 'delete', 'add', 'elements'],
+  functions: ['read', 'write', 'cas', 'delete', 'add', 'elements', 'send', 'poll'],
 };

@@ -8,14 +8,9 @@
  * - After a poll with messages, its next request commits the highest offset that the poll returned for each key.
  */
 import { noKey } from '../../../src/core/ids.ts';
-import type { Json } from '../../../src/core/json.ts';
 import type { Call } from '../../../src/protocol/client.ts';
 import type { Outcome } from '../../../src/protocol/outcomes.ts';
-
-export type Offsets = { readonly [key: string]: number };
-export type OffsetMessage = readonly [offset: number, message: Json];
-/** The result of a poll. */
-export type Messages = { readonly [key: string]: readonly OffsetMessage[] };
+import type { Messages } from '../../log/logs.ts';
 
 export interface Consumer {
   /** The offset at which the next poll of each assigned key starts. */

@@ -7,15 +7,8 @@ import { type Instant, milliseconds, plus, seconds, since } from '../../../src/c
 import type { Generator, GeneratorContext, GeneratorEvent, GeneratorStep } from '../../../src/generators/generator.ts';
 import type { Completions } from '../../../src/generators/settled-reads.ts';
 import type { Call } from '../../../src/protocol/client.ts';
-import {
-  type Consumer,
-  type Messages,
-  advanceConsumer,
-  highestOffsets,
-  listCall,
-  newConsumer,
-  pollCall,
-} from './consumer.ts';
+import type { Messages } from '../../log/logs.ts';
+import { type Consumer, advanceConsumer, highestOffsets, listCall, newConsumer, pollCall } from './consumer.ts';
 
 /** The time limit of the final polls. It matches Maelstrom, which waits for 10 s and then polls for 10 s. */
 const timeout = seconds(20);

@@ -10,8 +10,8 @@ import type { PropertyResult } from '../../../src/generators/workload.ts';
 import type { Call } from '../../../src/protocol/client.ts';
 import type { Outcome } from '../../../src/protocol/outcomes.ts';
 import { toHistoryEvent } from '../../testing/run-workload.ts';
-import { checkLogs } from './checker.ts';
-import type { Messages, OffsetMessage, Offsets } from './consumer.ts';
+import { checkLogs } from '../../log/checker.ts';
+import type { Messages, OffsetMessage, Offsets } from '../../log/logs.ts';
 import { finalPolls } from './final-polls.ts';
 import { sendsAndPolls } from './generator.ts';
 

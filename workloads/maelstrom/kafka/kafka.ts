@@ -5,7 +5,7 @@ import { integerInput, keylessCallsWith, noInput } from '../../../src/generators
 import type { ProgramWorkload } from '../../../src/generators/workload.ts';
 import type { Call } from '../../../src/protocol/client.ts';
 import type { RequestBody, ResponseBody } from '../../../src/protocol/wire.ts';
-import { checkLogs } from './checker.ts';
+import { logProperty } from '../../log/log.ts';
 import { finalPolls } from './final-polls.ts';
 import { sendsAndPolls } from './generator.ts';
 import { KafkaConverter } from './recorded.ts';
@@ -41,7 +41,7 @@ export const kafka: ProgramWorkload = {
   accepts: (call) => (call.f === 'send' ? call.key !== noKey && integerInput(call.value) : acceptsKeyless(call)),
   updates: ['send', 'commit_offsets'],
   decides: [],
-  property: { name: 'log-integrity', check: checkLogs },
+  property: logProperty({}),
   generator: ({ values }) => sendsAndPolls(Number(values['keys']), Number(values['max-writes-per-key'])),
   final: () => finalPolls(),
   recorded: { hasFinalPhase: true, functions: ['send', 'poll'], converter: () => new KafkaConverter() },

@@ -30,6 +30,7 @@ const pairs = [
   ['txn', 'txn'],
   ['enqueue', 'dequeue'],
   ['enqueue', 'drain'],
+  ['send', 'poll'],
 ] as const;
 
 export const findPair = ({ operations }: ServiceSystem): (typeof pairs)[number] | undefined =>

@@ -4,20 +4,29 @@
  * messages, and neither polls nor committed offsets have to be recent. Takes O(n log n) time for a correct log.
  */
 import type { Operation } from 'knossos-ts';
-import { findFirstIndex } from '../../../src/core/binary-search.ts';
-import { groupBy } from '../../../src/core/group-by.ts';
-import { type Json, brief, sameJson } from '../../../src/core/json.ts';
-import { inSeconds, nanoseconds, seconds } from '../../../src/core/time.ts';
-import type { PropertyViolation } from '../../../src/generators/workload.ts';
-import { locate } from '../../remarks.ts';
-import type { LogHistory, Poll } from './logs.ts';
+import { findFirstIndex } from '../../src/core/binary-search.ts';
+import { groupBy } from '../../src/core/group-by.ts';
+import { type Json, brief, sameJson } from '../../src/core/json.ts';
+import { type Duration, inSeconds, nanoseconds, seconds } from '../../src/core/time.ts';
+import type { PropertyViolation } from '../../src/generators/workload.ts';
+import { locate } from '../remarks.ts';
+import type { LogHistory, OffsetMessage, Poll } from './logs.ts';
+
+export interface LogRules {
+  /** Whether a message may appear at several offsets. */
+  readonly allowsDuplicates?: true;
+  /** Whether every node must still return every message in the final phase. Otherwise, one delivery is enough. */
+  readonly retainsMessages?: true;
+}
 
 interface LogAnalysis {
   readonly anomalies: readonly PropertyViolation[];
   /** The number of acknowledged sends. */
   readonly acknowledged: number;
-  /** The number of acknowledged sends whose offset no poll returned. */
+  /** The number of acknowledged sends that were not delivered. */
   readonly unpolled: number;
+  /** Whether a client stopped its final polls before the end of a log that retains its messages. */
+  readonly isPartlyRead: boolean;
   /**
    * The maximum lag in nanoseconds. A lag is the time from when a message was known to exist until an empty poll that
    * missed it.
@@ -28,7 +37,9 @@ interface LogAnalysis {
 }
 
 export interface FinalPhase {
-  /** The time of the first invocation in the final phase. */
+  /** The history index of the first invocation in the final phase. */
+  readonly index: number;
+  /** The time of that invocation. */
   readonly startedAt: number;
   /** The nodes that answered polls in the final phase. */
   readonly nodes: ReadonlySet<string | undefined>;
@@ -39,6 +50,8 @@ export interface FinalPhase {
  * 10 s.
  */
 const minFinalWait = seconds(9);
+/** How long a node has to catch up with a log that retains its messages. */
+export const catchUpTime: Duration = seconds(25);
 /**
  * If a message is first delivered at least this long after the final phase started, the nodes are considered to have a
  * backlog.
@@ -53,50 +66,83 @@ interface Entry {
   readonly source: Operation;
 }
 
-interface Log extends LogHistory {
+interface Log extends LogHistory, LogRules {
   /** One entry for each known offset, sorted by offset. */
   readonly entries: readonly Entry[];
   /** The entries of the acknowledged sends, sorted by invocation. */
   readonly acknowledged: readonly Entry[];
-  /** The first poll that returned each offset, including polls that are not judged. */
+  /**
+   * The first poll that returned each offset, including polls that are not judged. If the log retains its messages, only
+   * final polls count.
+   */
   readonly deliveries: ReadonlyMap<number, Operation>;
 }
 
-export function analyzeLog(history: LogHistory, final: FinalPhase | null): LogAnalysis {
+export function analyzeLog(history: LogHistory, final: FinalPhase | null, rules: LogRules): LogAnalysis {
   const isJudged = ({ type, returned }: Operation): boolean => type === 'ok' && returned < history.regularUntil;
   const polls = history.polls.filter(({ operation }) => isJudged(operation));
   const listings = history.listings.filter(({ operation }) => isJudged(operation));
-  const acknowledged = [...history.sends].flatMap(([message, source]) =>
-    isJudged(source) ? [{ offset: source.output as number, message, source }] : [],
-  );
-  const polled = polls.flatMap(({ operation: source, messages }) =>
-    messages.map(([offset, message]) => ({ offset, message, source })),
-  );
-  const observations = [...acknowledged, ...polled].toSorted(
-    (one, other) => one.source.returned - other.source.returned,
-  );
-  const byOffset = [...groupBy(observations, ({ offset }) => offset).values()];
-  const entries = byOffset.map(([first]) => first).toSorted((one, other) => one.offset - other.offset);
-  const log = { ...history, polls, listings, entries, acknowledged, deliveries: findDeliveries(history.polls) };
-  const unpolled = acknowledged.filter(({ offset }) => !log.deliveries.has(offset));
+  const acknowledged: Entry[] = [];
+  for (const [message, source] of history.sends)
+    if (isJudged(source)) acknowledged.push({ offset: source.output as number, message, source });
+  const { entries, firsts, moved, conflicts } = collectEntries(acknowledged, polls);
+  const finalPolls = rules.retainsMessages && final && polls.filter(({ operation }) => operation.called >= final.index);
+  const deliveries = findDeliveries(finalPolls ?? history.polls);
+  const { key, sends, commits, regularUntil } = history;
+  const log = { key, sends, commits, regularUntil, polls, listings, entries, acknowledged, deliveries, ...rules };
+  const unpolled = acknowledged.filter(({ offset }) => !deliveries.has(offset));
+  const behind = finalPolls ? findPollsBehind(log, finalPolls, final) : [];
   const anomalies = [
-    ...[...groupBy(observations, ({ message }) => JSON.stringify(message)).values()].flatMap((same) =>
-      checkMessage(log, same),
+    ...firsts.flatMap((first) => checkMessage(log, first, moved.get(first))),
+    ...[...conflicts].map(([first, other]) =>
+      anomaly(log, 'offset conflict', `${describe(first)}, but ${describe(other)}`, [other.source, first.source]),
     ),
-    ...byOffset.flatMap((same) => checkOffset(log, same)),
     ...findNonmonotonicSends(log),
     ...polls.flatMap((poll) => checkPollOrder(log, poll)),
     ...findSkips(log, final !== null),
     ...findUncommittedOffsets(log),
-    ...(final === null ? [] : findUnseen(log, unpolled, final)),
+    ...(final === null ? [] : finalPolls ? findMissing(log, behind, final) : findUnseen(log, unpolled, final)),
   ];
   return {
     anomalies,
     acknowledged: acknowledged.length,
     unpolled: unpolled.length,
+    isPartlyRead: behind.length > 0,
     maxLag: measureLag(log),
-    lateDelivery: final === null ? undefined : findLateDelivery(log, final),
+    lateDelivery: final !== null && anomalies.length > 0 ? findLateDelivery(log, final) : undefined,
   };
+}
+
+interface Collected extends Pick<Log, 'entries'> {
+  /** The first entry of each message. */
+  readonly firsts: readonly Entry[];
+  /** Maps the first entry of a message to the next one with another offset. */
+  readonly moved: ReadonlyMap<Entry, Entry>;
+  /** Maps the first entry of an offset to the next one with another message. */
+  readonly conflicts: ReadonlyMap<Entry, Entry>;
+}
+
+/** Reconstructs the log from the replies, in the order of their arrival. */
+function collectEntries(acknowledged: readonly Entry[], polls: readonly Poll[]): Collected {
+  const [byOffset, byMessage] = [new Map<number, Entry>(), new Map<Json, Entry>()];
+  const [moved, conflicts] = [new Map<Entry, Entry>(), new Map<Entry, Entry>()];
+  const observe = (offset: number, message: Json, source: Operation): void => {
+    const known = byOffset.get(offset);
+    if (known?.message === message) return;
+    const entry = { offset, message, source };
+    if (known === undefined) byOffset.set(offset, entry);
+    else if (!conflicts.has(known) && !sameJson(known.message, message)) conflicts.set(known, entry);
+    const id = typeof message === 'number' ? message : JSON.stringify(message);
+    const first = byMessage.get(id);
+    if (first === undefined) byMessage.set(id, entry);
+    else if (first.offset !== offset && !moved.has(first)) moved.set(first, entry);
+  };
+  const arrival = (reply: Entry | Poll): number => ('source' in reply ? reply.source : reply.operation).returned;
+  for (const reply of [...acknowledged, ...polls].toSorted((one, other) => arrival(one) - arrival(other)))
+    if ('source' in reply) observe(reply.offset, reply.message, reply.source);
+    else for (const pair of reply.messages) observe(pair[0], pair[1], reply.operation);
+  const entries = [...byOffset.values()].toSorted((one, other) => one.offset - other.offset);
+  return { entries, firsts: [...byMessage.values()], moved, conflicts };
 }
 
 function findDeliveries(polls: readonly Poll[]): ReadonlyMap<number, Operation> {
@@ -126,11 +172,9 @@ const anomaly = (
 });
 
 /**
- * Checks that a message comes from a send that did not definitely fail, and that the message appears at only one
- * offset.
+ * Checks that a message comes from a send that did not definitely fail. `other` is the same message at another offset.
  */
-function checkMessage(log: Log, same: readonly [Entry, ...Entry[]]): readonly PropertyViolation[] {
-  const [first] = same;
+function checkMessage(log: Log, first: Entry, other: Entry | undefined): readonly PropertyViolation[] {
   const send = log.sends.get(first.message);
   if (send === undefined || send.called > first.source.returned) {
     const clause = `${describe(first)}, but no client had sent that message to this log`;
@@ -140,17 +184,9 @@ function checkMessage(log: Log, same: readonly [Entry, ...Entry[]]): readonly Pr
     const clause = `${describe(first)}, but its send ${locate(send)} failed with a definite error`;
     return [anomaly(log, 'aborted read', clause, [first.source, send])];
   }
-  const other = same.find(({ offset }) => offset !== first.offset);
-  if (other === undefined) return [];
+  if (other === undefined || log.allowsDuplicates) return [];
   const clause = `${describe(first)}, but ${describe(other)}`;
   return [anomaly(log, 'duplicate message', clause, [other.source, ...new Set([first.source, send])])];
-}
-
-function checkOffset(log: Log, [first, ...rest]: readonly [Entry, ...Entry[]]): readonly PropertyViolation[] {
-  const other = rest.find(({ message }) => !sameJson(message, first.message));
-  if (other === undefined) return [];
-  const clause = `${describe(first)}, but ${describe(other)}`;
-  return [anomaly(log, 'offset conflict', clause, [other.source, first.source])];
 }
 
 /** Finds sends that got a lower offset than the previous send of their process. */
@@ -167,15 +203,17 @@ const findNonmonotonicSends = (log: Log): readonly PropertyViolation[] =>
 /** Returns the lowest offset that a poll may return. Clients request offset 0 for the start of the log. */
 const lowerBound = ({ from }: Poll): number => (from === null || from === 0 ? -Infinity : from);
 
+const offsetAt = ({ messages }: Poll, index: number): number => (messages.at(index) as OffsetMessage)[0];
+
 /** Checks that the offsets of a poll increase, starting from the requested one. */
 function checkPollOrder(log: Log, poll: Poll): readonly PropertyViolation[] {
-  const offsets = poll.messages.map(([offset]) => offset);
-  const index = offsets.findIndex((offset, at) => offset <= (offsets[at - 1] ?? lowerBound(poll) - 1));
+  const { messages } = poll;
+  const index = messages.findIndex((pair, at) => pair[0] <= (at > 0 ? offsetAt(poll, at - 1) : lowerBound(poll) - 1));
   if (index === -1) return [];
   const result =
     index === 0
-      ? `requested offset ${poll.from} but returned offset ${offsets[0]}`
-      : `returned offset ${offsets[index]} after offset ${offsets[index - 1]}`;
+      ? `requested offset ${poll.from} but returned offset ${offsetAt(poll, 0)}`
+      : `returned offset ${offsetAt(poll, index)} after offset ${offsetAt(poll, index - 1)}`;
   return [anomaly(log, 'nonmonotonic poll', `a poll ${locate(poll.operation)} ${result}`, [poll.operation])];
 }
 
@@ -186,6 +224,8 @@ function seek({ entries }: Log, offset: number): number {
 
 /** Returns the entries that a poll passed over, each with the next offset that the poll returned. */
 function skippedBy(log: Log, poll: Poll): readonly (readonly [skipped: Entry, next: number])[] {
+  const first = seek(log, lowerBound(poll));
+  if (poll.messages.every((pair, index) => pair[0] === log.entries[first + index]?.offset)) return [];
   const offsets = poll.messages.map(([offset]) => offset).toSorted((one, other) => one - other);
   return offsets.flatMap((next, index) => {
     if (index === 0 && poll.from === null) return [];
@@ -193,7 +233,9 @@ function skippedBy(log: Log, poll: Poll): readonly (readonly [skipped: Entry, ne
     // A program may delete consumed messages, so a poll from offset 0 may skip messages that an earlier poll has
     // returned.
     const mayBeDeleted = ({ offset }: Entry): boolean =>
-      start === -Infinity && (log.deliveries.get(offset)?.returned ?? Infinity) < poll.operation.returned;
+      !log.retainsMessages &&
+      start === -Infinity &&
+      (log.deliveries.get(offset)?.returned ?? Infinity) < poll.operation.returned;
     const skipped = log.entries.slice(seek(log, start), seek(log, next));
     return skipped.filter((entry) => !mayBeDeleted(entry)).map((entry) => [entry, next] as const);
   });
@@ -211,7 +253,7 @@ function findSkips(log: Log, hasFinalPhase: boolean): readonly PropertyViolation
       const isLost = hasFinalPhase && !log.deliveries.has(entry.offset);
       const start = poll.from === null ? '' : ` requested offset ${poll.from},`;
       const skip = `a poll ${locate(poll.operation)}${start} skipped offset ${entry.offset} and returned offset ${next}`;
-      const clause = `${describe(entry)}, but ${skip}${isLost ? '; no poll ever returned the message' : ''}`;
+      const clause = `${describe(entry)}, but ${skip}${isLost ? `; no ${log.retainsMessages ? 'final poll' : 'poll ever'} returned the message` : ''}`;
       skips.set(entry, anomaly(log, isLost ? 'lost write' : 'skipped message', clause, [poll.operation, entry.source]));
     }
   return [...skips.values()];
@@ -243,17 +285,37 @@ function findUnseen(log: Log, unpolled: readonly Entry[], final: FinalPhase): re
   const lastByNode = [...new Map(late.map((poll) => [poll.operation.node, poll])).values()];
   const last = late.at(-1);
   if (last === undefined || lastByNode.length < final.nodes.size) return [];
-  const waited = inSeconds(nanoseconds(last.operation.invokedAt - final.startedAt)).toPrecision(3);
   return unpolled
     .filter(({ offset }) => lastByNode.every((poll) => lowerBound(poll) <= offset))
-    .map((entry) => {
-      const clause = `${describe(entry)}, but no poll returned it: after ${waited} s of final polls, a poll ${locate(last.operation)} still found nothing from offset ${last.from} on`;
-      return {
-        ...anomaly(log, 'unseen write', clause, [last.operation, entry.source]),
-        needsFinalPhase: true,
-        isOverdue: true,
-      };
-    });
+    .map((entry) => overdue(log, 'unseen write', last, entry, final));
+}
+
+/** Returns each client's last final poll, if it left messages unread that were known before the final phase. */
+function findPollsBehind(log: Log, polls: readonly Poll[], final: FinalPhase): readonly Poll[] {
+  const end = log.entries.findLast(({ source }) => source.returned < final.index)?.offset ?? -Infinity;
+  const lastPolls = new Map(polls.map((poll) => [poll.operation.process, poll]));
+  return [...lastPolls.values()].filter((poll) => (poll.isEmpty ? (poll.from ?? 0) : offsetAt(poll, -1) + 1) <= end);
+}
+
+/** Reports each message, once, that a node still lacked after it had time to catch up. */
+function findMissing(log: Log, behind: readonly Poll[], final: FinalPhase): readonly PropertyViolation[] {
+  const missing = new Map<Entry, PropertyViolation>();
+  for (const poll of behind) {
+    if (!poll.isEmpty || poll.operation.invokedAt < final.startedAt + catchUpTime) continue;
+    for (const entry of log.entries.slice(seek(log, lowerBound(poll)))) {
+      if (entry.source.returned > final.index || missing.has(entry)) continue;
+      const name = log.deliveries.has(entry.offset) ? 'unreplicated write' : 'lost write';
+      missing.set(entry, overdue(log, name, poll, entry, final));
+    }
+  }
+  return [...missing.values()];
+}
+
+/** Describes a message that is beyond the last, empty poll of the final phase. */
+function overdue(log: Log, name: string, last: Poll, entry: Entry, final: FinalPhase): PropertyViolation {
+  const waited = inSeconds(nanoseconds(last.operation.invokedAt - final.startedAt)).toPrecision(3);
+  const clause = `${describe(entry)}, but ${log.retainsMessages ? '' : 'no poll returned it: '}after ${waited} s of final polls, a poll ${locate(last.operation)} still found nothing from offset ${last.from} on`;
+  return { ...anomaly(log, name, clause, [last.operation, entry.source]), needsFinalPhase: true, isOverdue: true };
 }
 
 /**
@@ -262,7 +324,11 @@ function findUnseen(log: Log, unpolled: readonly Entry[], final: FinalPhase): re
  */
 function findLateDelivery(log: Log, { startedAt }: FinalPhase): Operation | undefined {
   const empty = log.polls.filter(({ operation, isEmpty }) => isEmpty && operation.invokedAt >= startedAt);
-  return [...log.deliveries].find(
+  // If every node must catch up, a later delivery of the same message is progress too.
+  const deliveries = log.retainsMessages
+    ? log.polls.flatMap((poll) => (poll.isEmpty ? [] : [[offsetAt(poll, 0), poll.operation] as const]))
+    : [...log.deliveries];
+  return deliveries.find(
     ([offset, { invokedAt, called }]) =>
       invokedAt >= startedAt + lateAfter &&
       empty.some(({ operation, from }) => operation.returned < called && from !== null && from <= offset),

@@ -1,6 +1,6 @@
 import type { Value } from 'knossos-ts';
 import { describe, expect, test } from 'vitest';
-import { type Step, operationsOf } from '../../testing/operations.ts';
+import { type Step, operationsOf } from '../testing/operations.ts';
 import { checkLogs } from './checker.ts';
 
 type Untimed = Omit<Step, 'from'> & { readonly from?: number };

@@ -1,7 +1,14 @@
-/** Splits a history of the kafka workload into the operations on each log. */
+/**
+ * Splits a history into the operations on each log. A store's poll has a key, an offset as its input and a list of
+ * messages as its output. A Kafka consumer's poll has no key, and maps keys to offsets and to lists.
+ */
 import type { Operation } from 'knossos-ts';
-import type { Json } from '../../../src/core/json.ts';
-import type { Messages, OffsetMessage, Offsets } from './consumer.ts';
+import type { Json } from '../../src/core/json.ts';
+
+export type Offsets = { readonly [key: string]: number };
+export type OffsetMessage = readonly [offset: number, message: Json];
+/** The result of a Kafka consumer's poll. */
+export type Messages = { readonly [key: string]: readonly OffsetMessage[] };
 
 /** The part of a successful poll that concerns one key. */
 export interface Poll {
@@ -39,8 +46,8 @@ export interface LogHistory {
 export function splitIntoLogs(operations: readonly Operation[]): readonly LogHistory[] {
   const logs = new Map<string, LogBuilder>();
   const logOf = (key: string): LogBuilder => {
-    const log = logs.get(key) ?? new LogBuilder(key);
-    logs.set(key, log);
+    let log = logs.get(key);
+    if (log === undefined) logs.set(key, (log = new LogBuilder(key)));
     return log;
   };
   for (const operation of operations) {
@@ -51,7 +58,11 @@ export function splitIntoLogs(operations: readonly Operation[]): readonly LogHis
     else if (f === 'list_committed_offsets')
       for (const [name, offset] of Object.entries((output ?? {}) as Offsets))
         logOf(name).history.listings.push({ operation, offset });
-    else {
+    else if (typeof input === 'number') {
+      const messages = output as readonly OffsetMessage[];
+      if (operation.type === 'ok')
+        logOf(key as string).history.polls.push({ operation, from: input, messages, isEmpty: messages.length === 0 });
+    } else {
       const requested = new Map(Object.entries(input as { readonly [key: string]: number | null }));
       const returned = new Map(Object.entries((output ?? {}) as Messages));
       const isEmpty = [...returned.values()].every((messages) => messages.length === 0);

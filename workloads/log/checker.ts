@@ -1,16 +1,20 @@
-/** Judges a history of the kafka workload. */
+/** Judges a history of sends and polls, for stores, Maelstrom's kafka workload and history files. */
 import type { Operation } from 'knossos-ts';
-import { pluralize } from '../../../src/core/format.ts';
-import { groupBy } from '../../../src/core/group-by.ts';
-import { type PropertyResult, excuseOverdue } from '../../../src/generators/workload.ts';
-import { formatRatio, locate } from '../../remarks.ts';
-import { type FinalPhase, analyzeLog } from './anomalies.ts';
+import { pluralize } from '../../src/core/format.ts';
+import { groupBy } from '../../src/core/group-by.ts';
+import { type PropertyResult, excuseOverdue } from '../../src/generators/workload.ts';
+import { formatRatio, locate } from '../remarks.ts';
+import { type FinalPhase, type LogRules, analyzeLog } from './anomalies.ts';
 import { splitIntoLogs } from './logs.ts';
 
-export function checkLogs(operations: readonly Operation[], finalFrom: number | null): PropertyResult {
+export function checkLogs(
+  operations: readonly Operation[],
+  finalFrom: number | null,
+  rules: LogRules = {},
+): PropertyResult {
   const final = findFinalPhase(operations, finalFrom);
   const logs = splitIntoLogs(operations).map((log) => ({
-    ...analyzeLog(log, final),
+    ...analyzeLog(log, final, rules),
     isRegular: log.regularUntil > (finalFrom ?? Number.MAX_SAFE_INTEGER),
   }));
   const acknowledged = logs.reduce((sum, log) => sum + log.acknowledged, 0);
@@ -41,7 +45,8 @@ export function checkLogs(operations: readonly Operation[], finalFrom: number | 
   }
   if (finalFrom === null) return { valid: true, summary: `${polled}, in order`, figures };
   if (acknowledged === 0) return { valid: 'unknown', summary: 'no send was acknowledged', figures };
-  if (unpolled === 0) return { valid: true, summary: `${polled}, in order`, figures };
+  if (unpolled === 0 && !logs.some(({ isPartlyRead }) => isPartlyRead))
+    return { valid: true, summary: `${polled}, in order`, figures };
   return { valid: 'unknown', summary: `${polled}, and the final polls failed or ended too early`, figures };
 }
 
@@ -50,5 +55,5 @@ function findFinalPhase(operations: readonly Operation[], finalFrom: number | nu
   const polls = final.filter(({ f, type }) => f === 'poll' && type === 'ok');
   return final[0] === undefined
     ? null
-    : { startedAt: final[0].invokedAt, nodes: new Set(polls.map(({ node }) => node)) };
+    : { index: final[0].called, startedAt: final[0].invokedAt, nodes: new Set(polls.map(({ node }) => node)) };
 }
