@@ -43,6 +43,7 @@ export { Attempts } from './protocol/attempts.ts';
 export type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } from './protocol/client.ts';
 export { answerOf, requestOf } from './protocol/key-value.ts';
 export type { TransactionPart } from './protocol/transactions.ts';
+export type { WatchRequest, WatchResponse } from './protocol/watches.ts';
 export { type Outcome, codes } from './protocol/outcomes.ts';
 export type { Dialect, Effects, Input, Machine, NodeContext, Protocol, ProtocolTypes } from './protocol/protocol.ts';
 export type { Picture, Shape } from './core/picture.ts';

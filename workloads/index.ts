@@ -20,6 +20,7 @@ import { queue } from './queue.ts';
 import { register } from './register.ts';
 import { set } from './set.ts';
 import { txnBank } from './txn-bank.ts';
+import { watch } from './watch/watch.ts';
 import { wr } from './wr.ts';
 
 export const workloads: {
@@ -35,6 +36,7 @@ export const workloads: {
   readonly lock: Workload;
   readonly coins: Workload;
   readonly log: Workload;
+  readonly watch: Workload;
 } = {
   register,
   converge,
@@ -48,6 +50,7 @@ export const workloads: {
   lock,
   coins,
   log,
+  watch,
 };
 
 /** The workloads of node programs (`--bin`). The first one is the default. */

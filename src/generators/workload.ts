@@ -112,6 +112,8 @@ export interface Settlement {
 
 export interface Property {
   readonly name: Guarantee;
+  /** The models that imply the property. In this workload, a claim of one of them is a claim of the property. */
+  readonly claimedAs?: readonly Guarantee[];
   /**
    * Checks the property. `operations` are sorted by invocation. The operations with `called > finalFrom` belong to the
    * final phase. `finalFrom` is null if the run was interrupted or had no final phase.

@@ -89,6 +89,7 @@ export const workloadProperties = [
   'at-least-once-log',
   'state-machine-safety',
   'finality',
+  'watch-integrity',
 ] as const;
 
 /** A guarantee that a system can claim. */

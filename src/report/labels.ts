@@ -16,6 +16,7 @@ const modelNouns: ReadonlyMap<string, string> = new Map([
   ['echo-integrity', 'echo integrity'],
   ['log-integrity', 'log integrity'],
   ['at-least-once-log', 'log integrity with duplicates allowed'],
+  ['watch-integrity', 'watch integrity'],
   ['state-machine-safety', 'state machine safety'],
 ]);
 

@@ -5,6 +5,7 @@ import type { AddressMap } from '../protocol/service.ts';
 import type { ModelAlias } from 'knossos-ts';
 import type { AnyConsistencyModel, AnyTransactionModel, LogModel, Survival, Violation } from '../protocol/system.ts';
 import type { TransactionPart } from '../protocol/transactions.ts';
+import type { KeyDeletion, KeysPut, WatchRequest, WatchResponse } from '../protocol/watches.ts';
 
 export type Options = { readonly [name: string]: string | number | boolean };
 
@@ -184,6 +185,15 @@ export interface StoreClient {
    * replaced by its result. A transaction never mixes lists and single values.
    */
   txn?(parts: readonly TransactionPart[]): Promise<readonly (readonly Json[])[]>;
+  /** Sets the keys `prefix/name` to the value in one revision, and returns that revision. */
+  putKeys?(prefix: string, put: KeysPut): Promise<number>;
+  deleteKey?(prefix: string, name: string): Promise<KeyDeletion>;
+  /** Returns the store's current revision, from a linearizable read. */
+  readRevision?(prefix: string): Promise<number>;
+  /** Discards the events before the revision. Succeeds even if they are gone already. */
+  compactAt?(prefix: string, revision: number): Promise<unknown>;
+  /** Watches the keys with the prefix, and returns the responses as they arrived. Must not resume a broken watch. */
+  watchKeys?(prefix: string, request: WatchRequest): Promise<readonly WatchResponse[]>;
   close?(): unknown;
 }
 

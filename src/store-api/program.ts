@@ -17,7 +17,7 @@ import { functionNames } from './store-connection.ts';
  * The functions whose response may omit `value`. All others must include it, because a missing value could be a zero
  * that the program's serializer dropped.
  */
-const valueIsOptional: ReadonlySet<string> = new Set(['write', 'delete', 'add', 'enqueue', 'increment']);
+const valueIsOptional: ReadonlySet<string> = new Set(['write', 'delete', 'add', 'enqueue', 'increment', 'compactAt']);
 
 /**
  * Creates the `client` of a store from a program: `client: program('./client.py')`. Each client of a run has its own

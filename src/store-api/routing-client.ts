@@ -10,7 +10,7 @@ import type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } f
 import { answerOf, isReadOnly, requestOf } from '../protocol/key-value.ts';
 import type { OperationError, Outcome } from '../protocol/outcomes.ts';
 
-const readOnlyFunctions: ReadonlySet<string> = new Set(['elements', 'count', 'poll']);
+const readOnlyFunctions: ReadonlySet<string> = new Set(['elements', 'count', 'poll', 'readRevision', 'watchKeys']);
 
 interface Operation {
   readonly call: Call;

@@ -218,3 +218,24 @@ describe('with value-bytes', () => {
     expect(await afterWrite((text) => Number(parse(text)), cas)).toMatchObject({ code: codes.abort });
   });
 });
+
+it('converts the 64-bit integers of a watch, and ends it at a compaction', async () => {
+  const responses = [{ events: [{ revision: 7n, name: 'a', value: '3' }] }, { compacted: '9' }, { progress: 9 }];
+  const client = { watchKeys: async () => responses } as unknown as StoreClient;
+
+  expect(await answer(client, { type: 'watchKeys', key: 'k1', value: {} })).toEqual({
+    type: 'watchKeys_ok',
+    value: [{ events: [{ revision: 7, name: 'a', value: 3 }] }, { compacted: 9 }],
+  });
+});
+
+it.each([
+  ['putKeys', undefined, 'putKeys must return a revision'],
+  ['deleteKey', { revision: 4, deleted: 1 }, 'deleteKey must return { revision, deleted }'],
+  ['watchKeys', [{ events: [{ revision: 4, name: 'a' }] }], 'with the value null for a delete'],
+  ['watchKeys', [{ events: [], progress: 0 }], 'exactly one of the fields'],
+])('rejects a malformed result of %s: %j', async (type, returned, message) => {
+  const client = { [type]: async () => returned } as StoreClient;
+
+  await expect(answer(client, { type, key: 'k1', value: null })).rejects.toThrow(message);
+});

@@ -4,6 +4,7 @@ import type { Json } from '../core/json.ts';
 import { codes } from '../protocol/outcomes.ts';
 import type { ServiceConnection } from '../protocol/service.ts';
 import { parseParts, parseTransactionPart, type TransactionPart } from '../protocol/transactions.ts';
+import type { KeysPut, WatchRequest } from '../protocol/watches.ts';
 import { type RequestBody, type ResponseBody, errorBody } from '../protocol/wire.ts';
 import type { ConnectionScope } from './address-translation.ts';
 import { isolated } from './isolation.ts';
@@ -17,6 +18,7 @@ import {
   isRedirect,
   rethrowRedacted,
 } from './failures.ts';
+import { validateDeletion, validateResponses, validateRevision } from './watch-results.ts';
 
 /** For each client function, a handler that calls it and converts the result into a response. */
 const functions: {
@@ -94,6 +96,26 @@ const functions: {
   async txn(client, { txn }, numbers, keyOf) {
     return { type: 'txn_ok', txn: await transact(client, parseParts(txn, parseTransactionPart) ?? [], numbers, keyOf) };
   },
+  putKeys: async (client, { key, value }) => ({
+    type: 'putKeys_ok',
+    value: validateRevision('putKeys', await client.putKeys?.(key as string, value as KeysPut)),
+  }),
+  deleteKey: async (client, { key, value }) => ({
+    type: 'deleteKey_ok',
+    value: validateDeletion(await client.deleteKey?.(key as string, value as string)),
+  }),
+  readRevision: async (client, { key }) => ({
+    type: 'readRevision_ok',
+    value: validateRevision('readRevision', await client.readRevision?.(key as string)),
+  }),
+  async compactAt(client, { key, value }) {
+    checkHttpStatus(await client.compactAt?.(key as string, value as number));
+    return { type: 'compactAt_ok' };
+  },
+  watchKeys: async (client, { key, value }) => ({
+    type: 'watchKeys_ok',
+    value: validateResponses(await client.watchKeys?.(key as string, value as WatchRequest)),
+  }),
 };
 
 const stringComparisonHint =

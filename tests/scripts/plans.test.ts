@@ -12,11 +12,15 @@ const plan = (workload: string): RunPlan => planTest({ system: 'two-phase-commit
 const resolve = (given: RunPlan): RunPlan =>
   resolveScript(given, given.script ?? scriptOf({}), catalogue, 'bug.json').plan;
 
-it.each(Object.keys(catalogue.workloads))('the workload %s accepts the calls that it makes', async (workload) => {
-  const test = planTest({ system: 'two-phase-commit', workload, nodeCount: 3, rate: 40, timeLimit: 1, seed: 1 });
-  const script = (await observeRun(test)).recorder.flatScript('stop');
-  expect(resolve({ ...test.plan, script })).toEqual({ ...test.plan, script });
-});
+// No built-in protocol has watches.
+it.each(Object.keys(catalogue.workloads).filter((name) => name !== 'watch'))(
+  'the workload %s accepts the calls that it makes',
+  async (workload) => {
+    const test = planTest({ system: 'two-phase-commit', workload, nodeCount: 3, rate: 40, timeLimit: 1, seed: 1 });
+    const script = (await observeRun(test)).recorder.flatScript('stop');
+    expect(resolve({ ...test.plan, script })).toEqual({ ...test.plan, script });
+  },
+);
 
 it.each<readonly [string, Call]>([
   ['register', { f: 'write', key: 'k1', value: null }],

@@ -104,6 +104,8 @@ const meanings: ReadonlyMap<string, Meaning> = new Map<string, Meaning>([
   ['poll', { target: 'other', readOnly: true }],
   ['acquire', { target: 'other', result: refusedIfFalse }],
   ['release', { target: 'other', result: refusedIfFalse }],
+  ['readRevision', { target: 'other', readOnly: true }],
+  ['watchKeys', { target: 'other', readOnly: true }],
   ['txn', { target: 'transaction', result: ({ output }) => ({ refused: tookEffect(output, 'committed') === false }) }],
 ]);
 

@@ -208,8 +208,11 @@ export const supportsLargeValues = ({ system, workload }: Pick<Test, 'system' | 
  */
 export function claimsOf({ system, plan, workload }: Pick<Test, 'system' | 'plan' | 'workload'>): readonly Claim[] {
   const own = ownClaims({ system, plan });
-  if (plan.claim === undefined) return claimsAbout(workload.functions(plan.workloadOptions), own);
-  const claim = plainClaim(plan.claim, system.operations);
+  const { property } = workload;
+  const restate = (claim: Claim): Claim =>
+    property?.claimedAs?.includes(claim.model) === true ? { ...claim, model: property.name } : claim;
+  if (plan.claim === undefined) return claimsAbout(workload.functions(plan.workloadOptions), own).map(restate);
+  const claim = restate(plainClaim(plan.claim, system.operations));
   const eventual = own.find(({ model }) => model === 'eventual');
   if (plan.claim !== 'eventual' || eventual === undefined) return [claim];
   // Keep the convergence rules of the system's own claim: which final values are allowed, and how long convergence may

@@ -7,10 +7,13 @@ import { expectGreeting } from '../greeting.ts';
 import { library } from '../library.ts';
 import { authenticate, connectTimeoutMs, fromVariables, loginOptions } from '../login.ts';
 import { acquire, release, revokeLeases } from './locks.ts';
+import { watchClient, watchFunctions } from './watches.ts';
 
 const supported = ['read', 'write', 'cas', 'delete', 'insert', 'add', 'elements', 'acquire', 'release', 'txn'] as const;
 
-export interface EtcdClient extends Required<Pick<StoreClient, (typeof supported)[number] | 'close'>> {
+export interface EtcdClient extends Required<
+  Pick<StoreClient, (typeof supported | typeof watchFunctions)[number] | 'close'>
+> {
   readonly connection: Etcd3;
   /** Opens another connection, by default to the same node. */
   readonly open: (url?: string) => Etcd3;
@@ -104,6 +107,7 @@ async function client(address: StoreAddress): Promise<EtcdClient> {
         throw new Refused('another transaction changed one of the keys');
       return done;
     },
+    ...watchClient(connection),
     close: () => connection.close(),
   };
 }
@@ -125,7 +129,7 @@ export const etcd: ClientDefinition<EtcdClient> = {
   usualPorts: [2379],
   usualClaims: ['linearizable', 'strict-serializable'],
   options: { ...loginOptions, ...etcdOptions },
-  functions: supported,
+  functions: [...supported, ...watchFunctions],
   locksExpire: true,
   transactions: ['list-append', 'key-value'],
   load,

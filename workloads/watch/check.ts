@@ -1,0 +1,126 @@
+/**
+ * Checks the watch guarantees of https://etcd.io/docs/v3.6/learning/api_guarantees/. Each watch must receive a prefix
+ * of the changes from its start revision on, in whole revisions. A watch may lag by any amount, so real time does not
+ * bind it. The check makes three passes over the events.
+ */
+import type { Operation } from 'knossos-ts';
+import { pluralize } from '../../src/core/format.ts';
+import { groupBy } from '../../src/core/group-by.ts';
+import type { PropertyResult, PropertyViolation } from '../../src/generators/workload.ts';
+import type { WatchEvent, WatchRequest } from '../../src/protocol/watches.ts';
+import { type Change, assignRevisions, describeEvent, describeWatch, eventsIn, responsesOf } from './revisions.ts';
+
+export function checkWatches(operations: readonly Operation[], finalFrom: number | null): PropertyResult {
+  const watches = operations
+    .filter(({ f, type }) => f === 'watchKeys' && type === 'ok')
+    .toSorted((a, b) => a.returned - b.returned);
+  const { changes, violations } = assignRevisions(operations, watches);
+  if (violations.length > 0) return refute(violations);
+  const log = [...changes.values()].toSorted((a, b) => a.revision - b.revision);
+  const broken = watches.flatMap((watch) => checkOrder(watch, changes) ?? checkCompleteness(watch, log) ?? []);
+  if (broken.length > 0) return refute(broken);
+
+  const final = log.findLast(({ write }) => write.type === 'ok')?.revision ?? Infinity;
+  const last = watches.filter(({ called }) => called > (finalFrom ?? Infinity));
+  if (last.length === 0) return { valid: 'unknown', summary: 'no final watch succeeded' };
+  const isAtEnd = (watch: Operation): boolean =>
+    responsesOf(watch).some((response) => eventsIn(response).some(({ revision }) => revision >= final));
+  const behind = [...groupBy(last, ({ node, process }) => node ?? `process ${process}`)]
+    .filter(([, own]) => !own.some(isAtEnd))
+    .map(([node]) => node);
+  if (behind.length > 0)
+    return { valid: 'unknown', summary: `the watches on ${behind.join(', ')} never reached the final revision` };
+  let events = 0;
+  for (const watch of watches) for (const response of responsesOf(watch)) events += eventsIn(response).length;
+  return {
+    valid: true,
+    summary: `${pluralize(watches.length, 'watch', 'watches')} received ${pluralize(events, 'event')}, in order and without gaps`,
+  };
+}
+
+/** Reports the earliest violation, and counts the calls that show each anomaly. */
+function refute(violations: readonly PropertyViolation[]): PropertyResult {
+  const sorted = violations.toSorted((a, b) => a.offending.returned - b.offending.returned);
+  const counts = [...groupBy(sorted, ({ name }) => name)].map(
+    ([name, { length }]) => `${name} in ${pluralize(length, 'call')}`,
+  );
+  return { valid: false, summary: counts.join(', '), violation: sorted[0] as PropertyViolation };
+}
+
+const violation = (name: string, watch: Operation, text: string, change?: Change): PropertyViolation => ({
+  name,
+  sentence: `${describeWatch(watch)} received ${text}.`,
+  offending: watch,
+  others: change === undefined ? [] : [change.write],
+});
+
+/** Finds a response that goes back, behind the start revision or an earlier response. */
+function checkOrder(watch: Operation, changes: ReadonlyMap<number, Change>): PropertyViolation | undefined {
+  const { from } = watch.input as WatchRequest;
+  const received: WatchEvent[] = [];
+  /** The highest revision of an event, and that of any response. */
+  let [latest, reached] = [-Infinity, -Infinity];
+  for (const response of responsesOf(watch)) {
+    if ('progress' in response) {
+      const notice = `a progress notice for revision ${response.progress}`;
+      // A client that resumes after such a notice gets events that it has seen, or did not ask for.
+      if (response.progress < reached)
+        return violation('stale progress notice', watch, `${notice} after it had reached revision ${reached}`);
+      if (response.progress < from - 1)
+        return violation('progress notice before the start', watch, `${notice}, which is before its start`);
+      reached = response.progress;
+    }
+    for (const event of eventsIn(response)) {
+      const { revision, name } = event;
+      const fail = (anomaly: string, text: string): PropertyViolation =>
+        violation(anomaly, watch, describeEvent(event) + text, changes.get(revision));
+      if (revision < from) return fail('event before the start', ', which is before its start');
+      for (let index = received.length - 1; (received[index]?.revision ?? -Infinity) >= revision; index--)
+        if (received[index]?.revision === revision && received[index]?.name === name)
+          return fail('duplicate event', ' twice');
+      if (revision < latest) return fail('unordered events', ` after an event at revision ${latest}`);
+      received.push(event);
+      latest = revision;
+      reached = Math.max(reached, revision);
+    }
+  }
+  return undefined;
+}
+
+const describe = (change: Change, name = change.names[0] ?? ''): string => describeEvent({ ...change, name });
+
+/** Finds a change that the watch passed without receiving all of it. The events must be genuine, ordered and unique. */
+function checkCompleteness(watch: Operation, log: readonly Change[]): PropertyViolation | undefined {
+  let next = indexOfRevision(log, (watch.input as WatchRequest).from);
+  for (const response of responsesOf(watch)) {
+    const due = log[next];
+    if ('progress' in response && due !== undefined && due.revision <= response.progress) {
+      const text = `a progress notice for revision ${response.progress} while ${describe(due)} was still undelivered`;
+      return violation('premature progress notice', watch, text, due);
+    }
+    const events = eventsIn(response);
+    for (let index = 0; index < events.length; next++) {
+      const [event, change] = [events[index] as WatchEvent, log[next] as Change];
+      if (event.revision !== change.revision)
+        return violation('missing event', watch, `${describeEvent(event)}, but skipped ${describe(change)}`, change);
+      const start = index;
+      while (events[index]?.revision === change.revision) index++;
+      if (index - start === change.names.length) continue;
+      const absent = change.names.find((name) => !events.slice(start, index).some((one) => one.name === name));
+      const text = `${describeEvent(event)} in a response that lacks ${describe(change, absent)}`;
+      return violation('split revision', watch, text, change);
+    }
+  }
+  return undefined;
+}
+
+/** Returns the index of the first change at or after the revision. */
+function indexOfRevision(log: readonly Change[], revision: number): number {
+  let [low, high] = [0, log.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((log[middle] as Change).revision < revision) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
