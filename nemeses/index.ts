@@ -10,6 +10,8 @@ import { packets } from './packets.ts';
 import { partition } from './partition.ts';
 import { pause } from './pause.ts';
 import { power } from './power.ts';
+import { stop } from './stop.ts';
+import { upgrade } from './upgrade.ts';
 
 export const nemeses: {
   readonly admin: Nemesis;
@@ -22,6 +24,8 @@ export const nemeses: {
   readonly partition: Nemesis;
   readonly pause: Nemesis;
   readonly power: Nemesis;
+  readonly stop: Nemesis;
+  readonly upgrade: Nemesis;
 } = {
   admin,
   clock,
@@ -33,4 +37,6 @@ export const nemeses: {
   partition,
   pause,
   power,
+  stop,
+  upgrade,
 };

@@ -188,6 +188,7 @@ function detailRows(run: RunReport, paint: Paint): readonly Row[] {
     ['Byzantine', byzantineLines(run)],
     ['faults', faultLines(run, paint)],
     ['groups', groupLines(run)],
+    ['upgrade', upgradeLines(run)],
     ['warnings', warningLines(run, paint)],
     ['coverage', coverageLines(run, paint)],
     [run.outcome.exitCode === 1 ? 'incident' : 'example', incidentLines(run)],
@@ -400,6 +401,14 @@ const groupLines = (run: RunReport): readonly string[] =>
     (group) => sanitize(`${groupName(group.name)} (${group.nodes.join(' ')}): ${describeGroup(group)}`),
     run,
   );
+
+/** Lists each version with its nodes, and the time of each upgrade. */
+const upgradeLines = ({ nodeVersions = [] }: RunReport): readonly string[] =>
+  [...new Set(nodeVersions.map(({ version }) => version))].map((version) => {
+    const own = nodeVersions.filter((one) => one.version === version);
+    const nodes = own.map(({ node, since }) => (since === 0 ? node : `${node} from ${formatTime(since)}`));
+    return sanitize(`${version}: ${nodes.toSorted().join(', ')}`);
+  });
 
 const warningLines = (run: RunReport, paint: Paint): readonly string[] =>
   listFirst(

@@ -10,6 +10,7 @@ import { claimStatus, formatDate, modelTitle } from '../wording.ts';
 import { coverageFold, errorsFold } from './checks.ts';
 import { facts } from './facts.ts';
 import { faultsFold } from './faults.ts';
+import { versionsFold } from './versions.ts';
 import { fold } from './fold.ts';
 import { formatNodes } from './incidents/context.ts';
 import { findFirstViolation } from './incidents/section.ts';
@@ -36,7 +37,7 @@ export function runSection(run: RunReport, history: readonly HistoryEvent[]): Ma
     ${figureList('Figures of the system', run.figures?.map(capitalize))} ${clusterContext(run)}
     <div class="card folds">
       ${fold('Figures', `${pluralize(run.counts.operations, 'operation')}, seed ${run.plan.seed}, ${formatDate(run.startedAt)}`, facts(run))}
-      ${warningsFold(warnings)} ${faultsFold(run, history)} ${modelsFold(run)} ${coverageFold(run)} ${errorsFold(run)}
+      ${warningsFold(warnings)} ${faultsFold(run, history)} ${versionsFold(run)} ${modelsFold(run)} ${coverageFold(run)} ${errorsFold(run)}
       ${filesFold(run.files.slice(0, maxFiles))}
     </div>
   </section>`;

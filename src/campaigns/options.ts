@@ -60,6 +60,8 @@ export type RunOptions = StoreOption &
     liveness: boolean;
     /** The time within which a simulated node program or store must serve again. By default, `explore` derives it. */
     recoveryTime: Seconds;
+    /** The old version for the nemesis `upgrade`: a folder with its programs, such as `./old/bin`, or an image. */
+    upgradeFrom: string;
     /** The length of the main phase. */
     timeLimit: Seconds;
     /** The number of clients, or `2n` for two per node. */

@@ -1,7 +1,9 @@
 /** Builds the request for a run from the options of a command, and rejects options that exclude each other. */
+import { resolve } from 'node:path';
 import { randomInt } from 'node:crypto';
 import type { Definitions } from '../catalogue/configuration.ts';
 import { UsageError } from '../core/errors.ts';
+import { namesNemesis } from '../core/nemesis-list.ts';
 import type { PlanRequest } from '../run/plan/expand.ts';
 import { type Source, isProgramSource } from '../run/plan/plan.ts';
 import type { TestOptions } from './options.ts';
@@ -12,6 +14,8 @@ export function buildRequest(
   { system, source, catalogue }: Definitions,
   suggested: readonly string[] = Object.keys(catalogue.systems),
 ): PlanRequest {
+  if (options.upgradeFrom !== undefined && options.schedule === undefined && !namesNemesis(options.nemesis, { name: 'upgrade' }))
+    throw new UsageError('--upgrade-from needs --nemesis upgrade. Add the nemesis, or remove the flag.');
   if (system === undefined)
     throw new UsageError(
       `Choose a system to test: --system ${suggested.join(' | ')}. For a node program, use --bin FILE.`,
@@ -67,6 +71,7 @@ export function buildSharedRequest(options: TestOptions, source: Source | undefi
     seed: options.seed ?? randomInt(2 ** 32),
     nodeLimits: { memory: options.nodeMemory ?? null, cpus: options.nodeCpus ?? null },
     liveness: options.liveness === true,
+    upgradeFrom: options.upgradeFrom?.replace(/^\..*/, (folder) => resolve(folder)),
     stopsEarly: options.stopEarly === true,
     availability: availability === 'total' ? 1 : availability,
     set: { ...options.set, ...(topology !== undefined && { topology }) },

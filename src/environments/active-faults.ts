@@ -52,6 +52,12 @@ export class ActiveFaults {
     return isUnder('pause') ? 'stopped' : 'running';
   }
 
+  /** Whether every active kill of the node is graceful, and there is one. */
+  stopsGracefully(node: NodeId): boolean {
+    const kills = [...this.#faults.values()].filter((fault) => fault.kind === 'kill' && fault.nodes.includes(node));
+    return kills.length > 0 && kills.every((fault) => 'graceful' in fault);
+  }
+
   /** The links that the active partitions cut. A link appears once for each partition that cuts it. */
   get cuts(): readonly Link[] {
     return [...this.#faults.values()].flatMap((fault) => (fault.kind === 'partition' ? fault.cut : []));

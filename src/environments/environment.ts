@@ -9,6 +9,7 @@ import type { NodeId } from '../core/ids.ts';
 import type { RoleChange } from '../core/inspection.ts';
 import type { Cancel, Duration, Instant } from '../core/time.ts';
 import type { Attempt } from '../protocol/client.ts';
+import type { UpgradeSource } from '../protocol/service.ts';
 import type { SystemOptions } from '../protocol/protocol.ts';
 import type { Bug, System } from '../protocol/system.ts';
 import type { ClientId, MessageCounters, RequestBody, ResponseBody } from '../protocol/wire.ts';
@@ -119,6 +120,8 @@ export interface Deployment {
   readonly hasDiskFaults?: boolean;
   /** Whether the run injects clock faults. Applies only to stores run as local processes. */
   readonly hasClockFaults?: boolean;
+  /** Set if the nodes of a store start on an old version. */
+  readonly upgradeFrom?: UpgradeSource | undefined;
   /** The initial offsets of the wall clocks, in nanoseconds. Simulation only. Default: random, up to 50 ms. */
   readonly clockOffsets?: ReadonlyMap<NodeId, number> | undefined;
   /** Whether the environment must track false suspicions for `Cluster.falseSuspicions`. */

@@ -10,7 +10,7 @@ import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
 import type { Random } from '../core/random.ts';
-import type { Duration } from '../core/time.ts';
+import { type Duration, inSeconds, seconds } from '../core/time.ts';
 
 /** A one-way link from the first node to the second. The opposite direction is a separate link. */
 export type Link = readonly [from: NodeId, to: NodeId];
@@ -21,8 +21,17 @@ export type Fault =
    * simulation supports this option.
    */
   | { readonly kind: 'partition'; readonly cut: readonly Link[]; readonly severs?: true }
-  /** With `power`, the kill also discards unflushed writes, as a power failure does. */
-  | { readonly kind: 'kill'; readonly nodes: readonly NodeId[]; readonly power?: true }
+  /**
+   * With `power`, the kill also discards unflushed writes, as a power failure does. With `graceful`, a store's nodes get
+   * SIGTERM, and are killed only after `gracePeriod`. With `upgrade`, they run the new version from then on.
+   */
+  | {
+      readonly kind: 'kill';
+      readonly nodes: readonly NodeId[];
+      readonly power?: true;
+      readonly graceful?: true;
+      readonly upgrade?: true;
+    }
   /**
    * `shuffles` makes a resumed node handle its pending timers and frames in random order. Only the simulation supports
    * it.
@@ -135,7 +144,9 @@ export type FaultVariant =
   | 'partition:one-way'
   | 'membership:transfer'
   | 'clock:within-bound'
-  | 'kill:power';
+  | 'kill:power'
+  | 'kill:graceful'
+  | 'kill:upgrade';
 
 export type FaultId = number;
 
@@ -205,6 +216,8 @@ export interface Faults {
    * `Machine.peek`).
    */
   peek(node: NodeId, key: string, done: Done<Json | undefined>): void;
+  /** Asks a store's node for its version. Absent if the environment cannot upgrade nodes. */
+  version?(node: NodeId, done: Done<string>): void;
 }
 
 /** Returns the nodes that a fault affects. The list may contain duplicates. */
@@ -217,6 +230,17 @@ export function affectedNodes(fault: Fault): readonly NodeId[] {
 /** Returns the nodes that a fault kills or pauses. */
 export const stoppedNodes = (fault: Fault): readonly NodeId[] =>
   fault.kind === 'kill' || fault.kind === 'pause' ? fault.nodes : [];
+
+/** Returns the nodes that a fault moves to the new version. */
+export const upgradedNodes = (fault: Fault): readonly NodeId[] =>
+  fault.kind === 'kill' && fault.upgrade === true ? fault.nodes : [];
+
+/** How long a node may take to exit after SIGTERM, as with `docker stop`. */
+export const gracePeriod: Duration = seconds(10);
+
+/** Completes the sentence "n2 ..." for a graceful stop. `hasExited` is false if the grace period ran out. */
+export const describeStop = (hasExited: boolean): string =>
+  hasExited ? 'exited after SIGTERM' : `was killed with SIGKILL, because it still ran ${inSeconds(gracePeriod)} s after SIGTERM`;
 
 /** Returns how a fault crashes its nodes, or null if it does not. */
 export function crashOf(fault: Fault): 'kill' | 'power' | null {

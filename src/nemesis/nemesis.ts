@@ -36,6 +36,8 @@ export interface Nemesis {
   /** The hooks that this nemesis offers to quorum churn. Requires `shortFault`. If omitted, churn uses only `shortFault`. */
   readonly churn?: ChurnHooks;
   readonly needs: readonly FaultKind[];
+  /** Whether the nemesis is left out of `all` and of the default matrix. */
+  readonly byNameOnly?: boolean;
   /** @deprecated Use `shortFault`. */
   readonly strike?: NonNullable<Nemesis['shortFault']>;
   /** @deprecated Use `churn`. */
@@ -137,6 +139,8 @@ export interface NemesisView {
   readonly group?: string | undefined;
   /** The active faults of all nemeses. */
   readonly active: readonly ActiveFault[];
+  /** The nodes that run the new version of a store. Set only for periodic faults. */
+  readonly upgraded?: ReadonlySet<NodeId> | undefined;
   readonly random: Random;
   readonly assumes: Assumptions;
   /**

@@ -53,7 +53,17 @@ export interface ConnectionContext {
   readonly onConnect?: (endpoint: Endpoint) => void;
 }
 
+/**
+ * The version that an upgrade starts on: the absolute path of a folder with its programs, the name of its image, or true
+ * for the one in the store's definition.
+ */
+export type UpgradeSource = string | true;
+
+export const isProgramFolder = (source: UpgradeSource): boolean => source !== true && source.startsWith('/');
+
 export interface LaunchContext {
+  /** Set while the node runs the old version. */
+  readonly upgradeFrom?: UpgradeSource | undefined;
   readonly self: NodeId;
   /** The nodes of the cluster. */
   readonly nodes: readonly NodeId[];

@@ -414,6 +414,8 @@ export interface ServiceSystem extends SystemBase {
   survives?(options: SystemOptions): Survival;
   /** Whether a node may need a manual repair before it starts again after a crash. Default: false. */
   readonly mayNeedRepair?: boolean;
+  /** Set if the definition has an old version to upgrade from. */
+  readonly upgradeFrom?: { readonly image?: string };
   launch(context: LaunchContext): ServiceLaunch;
   /** Loads the client's library. Rejects with a UsageError if it is not installed. */
   load?(): Promise<unknown>;

@@ -75,6 +75,8 @@ export interface RunReport {
   readonly brokenRing?: BrokenRing;
   /** The replication groups, such as shards. Missing if the nodes reported none. */
   readonly groups?: readonly GroupReport[];
+  /** The versions that the nodes reported, in order. Missing if the run had no upgrade. */
+  readonly nodeVersions?: readonly NodeVersion[];
   /** The nodes of each fixed role, such as `router`. Missing if all nodes run the same program. */
   readonly fixedRoles?: readonly { readonly name: string; readonly nodes: readonly string[] }[];
   /** The Compose service of each node. Missing if the system is not a Compose project. */
@@ -415,4 +417,11 @@ export interface PlanIdentity {
   readonly plan: string;
   /** The options that differ from the defaults: `reads=local, keys=10`. */
   readonly set: string;
+}
+
+export interface NodeVersion {
+  readonly node: string;
+  readonly version: string;
+  /** When the node restarted with this version, in nanoseconds since the start of the run. 0 for its first version. */
+  readonly since: number;
 }

@@ -342,6 +342,7 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
           nemesis.needs.includes('disk') || variants.some(({ needs }) => needs === 'kill:power'),
       ) || listFaults(plan).some((fault) => fault.kind === 'disk' || crashOf(fault) === 'power'),
     startFaults: listStartFaults(plan),
+    upgradeFrom: plan.upgradeFrom,
     clockOffsets: boundedClocks(planned)?.offsets,
     watchesSuspicions: assumesNoFalseSuspicion(planned),
     directory,

@@ -7,7 +7,7 @@ import { addSecrets } from '../core/secrets.ts';
 import { seconds } from '../core/time.ts';
 import type { ComposeProject } from '../protocol/compose-project.ts';
 import { listSecrets } from '../protocol/compose-project.ts';
-import type { ConnectionContext, Endpoint, ServiceLaunch, LaunchContext } from '../protocol/service.ts';
+import { type ConnectionContext, type Endpoint, type ServiceLaunch, type LaunchContext, isProgramFolder } from '../protocol/service.ts';
 import {
   type Claim,
   type ServiceSystem,
@@ -75,12 +75,13 @@ export function adaptStore<C extends StoreClient>(
     ...(store.failoverWithin === undefined ? {} : { failoverWithin: seconds(store.failoverWithin) }),
     ...(store.setup === undefined || store.status === undefined ? {} : { inspectsAfterSetUp: true }),
     ...(store.packages === undefined ? {} : { packages: store.packages }),
+    ...(store.upgradeFrom === undefined ? {} : { upgradeFrom: store.upgradeFrom }),
     startWithin: seconds(store.startWithin ?? 30),
     startFirst: store.order ?? [],
     survives: ({ values }) => claimedSurvival(store, values),
     mayNeedRepair: store.mayNeedRepair === true,
     ...(store.status === undefined ? { leadership: 'unreported' } : {}),
-    launch: (place) => buildLaunch(store, place),
+    launch: (place) => launchVersion(store, place),
     setOperations: (found) => void (operations = found),
     load: () => explainMissingPackage(store.name, Promise.resolve(store.load?.())),
     async connect(host, port, place) {
@@ -293,7 +294,19 @@ function validateClock(result: unknown): number {
   throw new TypeError(`clock must return milliseconds since 1970; got ${String(result)}`);
 }
 
-function buildLaunch<C extends StoreClient>(store: StoreDefinition<C>, place: LaunchContext): ServiceLaunch {
+/** Builds the launch of the version that the node runs. */
+function launchVersion<C extends StoreClient>(store: StoreDefinition<C>, place: LaunchContext): ServiceLaunch {
+  const { upgradeFrom } = place;
+  if (typeof upgradeFrom !== 'string') return buildLaunch(store, place, upgradeFrom && store.upgradeFrom);
+  if (!isProgramFolder(upgradeFrom)) return buildLaunch(store, place, { image: upgradeFrom });
+  const launch = buildLaunch(store, place);
+  if (launch.command.length === 0)
+    throw new UsageError(`The store ${store.name} has no command. Pass an image to --upgrade-from, not a folder.`);
+  return { ...launch, command: ['sh', '-c', 'PATH="$0:$PATH"; exec "$@"', upgradeFrom, ...launch.command] };
+}
+
+/** The fields of `old` take precedence over those of the node's role and of the store. */
+function buildLaunch<C extends StoreClient>(store: StoreDefinition<C>, place: LaunchContext, old: StoreRole = {}): ServiceLaunch {
   const { self, nodes, clientOf, peerOf, directory: folder, life, joins, options } = place;
   if (store.compose !== undefined)
     throw new UsageError(
@@ -305,9 +318,9 @@ function buildLaunch<C extends StoreClient>(store: StoreDefinition<C>, place: La
     peer: peerOf(name),
     ...locateNode(store, name),
   });
-  const role = roleFields(store, self);
+  const role = { ...roleFields(store, self), ...old };
   const { user = store.user, data = store.data } = role;
-  const { image, build } = (role.image ?? role.build) === undefined ? store : role;
+  const { image, build } = [old, role].find((one) => (one.image ?? one.build) !== undefined) ?? store;
   const hasCommand = role.command !== undefined || store.command !== undefined;
   if (!hasCommand && (role.ports ?? store.ports) === undefined && (image ?? build) !== undefined)
     throw new UsageError(`The field ports of the store ${store.name} is missing.`);

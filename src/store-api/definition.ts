@@ -254,6 +254,8 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
    * Returns the files to write into the node's folder before its first start, as a map from relative path to contents.
    */
   files?(me: StartedNode, all: readonly StoreNode[]): { readonly [path: string]: string };
+  /** The fields that differ in the old version, on which `--nemesis upgrade` starts the nodes. Requires `version`. */
+  readonly upgradeFrom?: Pick<StoreDefinition, 'command' | 'environment' | 'image'>;
   /** The startup timeout of a node, in seconds. Default: 30, or 300 with `compose`. */
   readonly startWithin?: number;
   /**

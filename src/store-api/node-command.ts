@@ -15,7 +15,8 @@ const shellQuote = (args: readonly unknown[]): string =>
  * which signals the main shell when the program exits. The main shell then terminates the other subshells, and ignores
  * their status 143 to find the program's exit status. If a signal killed the program, the shell re-raises it, because
  * the signal distinguishes a crash from a kill by another process. In a container, the shell is PID 1 and ignores the
- * re-raised signal, so only its exit status reports the signal.
+ * re-raised signal, so only its exit status reports the signal. It also passes SIGTERM on to the other
+ * processes of the container and waits for them, because an engine signals only PID 1.
  */
 const supervise = `
 require() {
@@ -49,6 +50,7 @@ finish() {
 }
 subshells= exited=
 trap exited=yes USR1
+[ $$ != 1 ] || trap 'trap "" USR1 TERM; kill -TERM -1; while kill -0 -1 2>/dev/null; do sleep 0.1; done; exit' TERM
 `;
 
 /** Installs the `finish` trap only after all subshells have been recorded in `subshells`. */

@@ -29,6 +29,7 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   user: 'string',
   environment: 'function',
   files: 'function',
+  upgradeFrom: 'object',
   startWithin: 'number',
   order: 'list',
   load: 'function',
@@ -59,6 +60,8 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
 };
 
 const wordKinds = { leader: 'string', follower: 'string', term: 'string' };
+
+const oldVersionKinds = { command: kinds.command, environment: kinds.environment, image: kinds.image };
 
 const roleKinds: { readonly [field in keyof Required<StoreRole>]: string } = {
   count: 'number',
@@ -97,6 +100,7 @@ export function validateDefinition(given: object): void {
     if (secret === true && (typeof fallback !== 'string' || choices !== undefined))
       throw new UsageError(`The secret option ${option} of ${title} must have a string as its value, and no choices.`);
   validateFields({ ...store.vocabulary }, wordKinds, `the vocabulary of ${title}`);
+  validateFields({ ...store.upgradeFrom }, oldVersionKinds, `upgradeFrom of ${title}`);
   if (store.functions?.length === 0)
     throw new UsageError(`The field functions of ${title} must list at least one function.`);
   const unknown = store.functions?.findIndex((f) => !functionNames.includes(f)) ?? -1;

@@ -52,7 +52,7 @@ describe('bad arguments', () => {
     [test('--system rfat'), unknownSystem(allSystems)],
     [
       test('--system raft --nemesis partitoin'),
-      'Unknown nemesis "partitoin". Did you mean partition? Known: admin, all, clock, disk, kill, membership, none, packets, partition, pause, power.',
+      'Unknown nemesis "partitoin". Did you mean partition? Known: admin, all, clock, disk, kill, membership, none, packets, partition, pause, power, stop, upgrade.',
     ],
     [
       test('--system raft --nemesis partition:rign'),

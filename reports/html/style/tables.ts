@@ -56,6 +56,16 @@ export const tablesStyle: string = css`
     color: var(--open);
     font-weight: 500;
   }
+  .versions {
+    margin: 0 18px 12px;
+  }
+  .versions svg {
+    display: block;
+    width: 100%;
+    height: 6px;
+    background: var(--line);
+    fill: var(--ok);
+  }
   .meter {
     width: 60px;
     height: 6px;

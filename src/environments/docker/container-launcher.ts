@@ -77,10 +77,18 @@ class ContainerIncarnation implements Incarnation {
   }
 
   kill(): void {
+    this.#signal('SIGKILL');
+  }
+
+  terminate(): void {
+    this.#signal('SIGTERM');
+  }
+
+  #signal(signal: NodeJS.Signals): void {
     this.#wasKilled = true;
     void this.started.then(() =>
       this.#container
-        .kill({ signal: 'SIGKILL' })
+        .kill({ signal })
         // The container is gone. Its exit is reported elsewhere.
         .catch(() => null),
     );

@@ -1,6 +1,7 @@
 /** Defines what runs in a node's container: the built-in node program, or the program of an existing service. */
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
+import { UsageError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type ServiceLaunch, type ServicePorts, peerPort } from '../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../protocol/system.ts';
@@ -101,9 +102,10 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchContext, system: 
   const { nodes, options } = deployment;
   const clientOf = (node: NodeId): string => `${addressOf(node)}:${portsOf(system, node).clients}`;
   const peerOf = (node: NodeId): string => `${addressOf(node)}:${peerPort(portsOf(system, node))}`;
-  const roster = new Roster(nodes);
-  const launchNode = (self: NodeId, incarnation: number = 1) =>
-    system.launch({ ...roster.placement(self, volume), options, addressOf, clientOf, peerOf, life: incarnation });
+  const roster = new Roster(nodes, deployment.upgradeFrom);
+  const contextOf = (self: NodeId) => ({ ...roster.placement(self, volume), options, addressOf, clientOf, peerOf });
+  const launchNode = (self: NodeId, life: number = 1) =>
+    system.launch({ ...contextOf(self), life, upgradeFrom: roster.oldVersion(self) });
   /** The image for each `build` or `image`. Null stands for the harness's node image. */
   const images = new Map<string | undefined, string | null>();
   return {
@@ -119,8 +121,12 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchContext, system: 
       const { packages = [] } = system;
       // Resolve each distinct image only once. A slow registry then delays the run only once, and all nodes get the
       // same fallback image.
-      for (const node of nodes) {
-        const { image, build } = launchNode(node);
+      const launches = nodes.flatMap((node) => [launchNode(node), system.launch({ ...contextOf(node), life: 1 })]);
+      for (const { image, build, command, data } of launches) {
+        if (deployment.upgradeFrom !== undefined && data === undefined && (command.length === 0 || build !== undefined))
+          throw new UsageError(
+            `An upgrade replaces the containers of ${system.name}, and keeps only ${volume} and the folders in data. List the store's data folders in its field data.`,
+          );
         if (!images.has(build ?? image))
           images.set(
             build ?? image,

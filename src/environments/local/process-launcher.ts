@@ -79,7 +79,8 @@ export class ProcessLauncher implements NodeLauncher {
     const identity = pid === null ? null : identify(pid);
     this.#pid = pid;
     if (identity !== null) this.#options.onStarted(identity);
-    const exited = child.then(({ exitCode, signal, shortMessage }): Exit => {
+    const exited = child.then(async ({ exitCode, signal, shortMessage }): Promise<Exit> => {
+      await running.awaitShutdown();
       if (this.#pid === pid) this.#pid = null;
       // Kill the rest of the process group, because the program may have been a wrapper script around the node.
       if (pid !== null) send(pid, 'SIGKILL');
@@ -96,7 +97,8 @@ export class ProcessLauncher implements NodeLauncher {
       // The process could not be created, for example for lack of memory.
       return notStarted(shortMessage ?? 'unknown error');
     });
-    return new ProcessIncarnation(pid ?? 0, identity, exited);
+    const running: ProcessIncarnation = new ProcessIncarnation(pid ?? 0, identity, exited);
+    return running;
   }
 
   /**
@@ -145,8 +147,9 @@ class ProcessIncarnation implements Incarnation {
   readonly exited: Promise<Exit>;
   readonly #pid: number;
   readonly #identity: ProcessIdentity | null;
-  /** The process's descendants at the time it was killed. */
+  /** The process's descendants at the time it was terminated or killed. */
   #orphans: readonly ProcessIdentity[] = [];
+  #isTerminating = false;
 
   constructor(pid: number, identity: ProcessIdentity | null, exited: Promise<Exit>) {
     this.#pid = pid;
@@ -155,9 +158,27 @@ class ProcessIncarnation implements Incarnation {
   }
 
   kill(): void {
-    this.#orphans = this.#identity === null ? [] : findDescendants(this.#identity);
+    this.#isTerminating = false;
+    this.#findOrphans();
     send(this.#pid, 'SIGKILL');
     for (const one of this.#orphans) killProcess(one);
+  }
+
+  /** Signals each process once, as systemd does, because a wrapper script may not pass the signal on. */
+  terminate(): void {
+    if (this.#identity === null) return;
+    this.#isTerminating = true;
+    this.#findOrphans();
+    for (const { pid } of [this.#identity, ...this.#orphans]) ignoreErrors(() => process.kill(pid, 'SIGTERM'));
+  }
+
+  /** After `terminate`, waits until the descendants have exited too, or until `kill`. */
+  async awaitShutdown(): Promise<void> {
+    await poll(Infinity, () => (this.#isTerminating && !this.isGone() ? null : true));
+  }
+
+  #findOrphans(): void {
+    if (this.#identity !== null) this.#orphans = [...this.#orphans.filter(isAlive), ...findDescendants(this.#identity)];
   }
 
   isGone(): boolean {

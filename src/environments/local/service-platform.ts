@@ -61,7 +61,7 @@ export class ServicePlatform extends LocalPlatform {
   constructor(deployment: Deployment, system: ServiceSystem) {
     super(deployment, ((deployment.clients ?? 0) + 4) * deployment.nodes.length + spareFiles);
     this.#system = system;
-    this.#roster = new Roster(deployment.nodes);
+    this.#roster = new Roster(deployment.nodes, deployment.upgradeFrom);
     this.members = {
       roster: this.#roster,
       all: () => deployment.nodes.map((name) => ({ name, client: this.#clientOf(name), peer: this.#peerOf(name) })),
@@ -96,6 +96,7 @@ export class ServicePlatform extends LocalPlatform {
         clientOf: (node) => this.#clientOf(node),
         peerOf: (node) => this.#peerOf(node),
         life: incarnation,
+        upgradeFrom: this.#roster.oldVersion(self),
       });
       // On this machine, the nodes would share the folders in `data`, and might overwrite the user's own files there.
       if (command.length === 0 || data !== undefined)

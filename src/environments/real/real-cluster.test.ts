@@ -16,6 +16,7 @@ const folder = join(tmpdir(), 'real-cluster-that-writes-nothing');
 const failedStart: Incarnation = {
   exited: Promise.resolve({ code: null, how: 'could not be started', isEnvironmentFailure: true }),
   kill: () => {},
+  terminate: () => {},
   isGone: () => true,
   killed: 'is gone',
   stop: async () => null,
@@ -69,6 +70,7 @@ function runningIncarnation(): Incarnation {
   return {
     exited,
     kill: () => end(),
+    terminate: () => {},
     isGone: () => true,
     killed: 'is gone',
     stop: async () => null,

@@ -166,6 +166,7 @@ export class RealCluster implements Cluster {
       ...parts,
       admin: this.#admin,
       corrupt: platform.corrupt?.bind(platform),
+      upgrade: (node) => members?.roster.upgrade(node),
       takesProbes: capabilitiesOf(system).takesProbes,
       ...(platform.power === undefined ? {} : { power: platform.power }),
       onSilent: (node) => void this.#detectExternalPause(node),
@@ -347,6 +348,7 @@ export class RealCluster implements Cluster {
       now: () => this.world.now(),
       launcher: this.#platform.createLauncher(name, folder),
       wanted: () => this.faults.wanted(name),
+      stopsGracefully: () => this.faults.stopsGracefully(name),
       responds: async (incarnation) => {
         if (isBuiltIn) await this.#control.inspect(name);
         else if (incarnation > 1 || this.#served.has(name)) return false;

@@ -16,6 +16,7 @@ import {
   combineResults,
   failure,
   success,
+  upgradedNodes,
   type MembershipFault,
 } from '../faults.ts';
 import { ActiveFaults } from '../active-faults.ts';
@@ -70,6 +71,8 @@ export interface RealParts {
   readonly admin: Pick<AdminCalls, 'inject' | 'heal'>;
   /** Damages a file of a node that is down, and returns the evidence. */
   readonly corrupt?: ((node: NodeId, corruption: Corruption) => Promise<string>) | undefined;
+  /** Makes a store's node run the new version from its next start on. */
+  readonly upgrade?: (node: NodeId) => void;
   /** Called whenever an inspection of the node fails. */
   readonly onSilent?: (node: NodeId) => void;
   /** Cuts and restores the power to the nodes' disks. The nodes must be down. */
@@ -107,6 +110,10 @@ export class RealFaults implements Faults {
   /** Returns the desired state of a node under the active faults. */
   wanted(node: NodeId): NodeState {
     return this.#downtimes.some((faults) => faults.isDown?.(node)) ? 'down' : this.#active.stateOf(node);
+  }
+
+  stopsGracefully(node: NodeId): boolean {
+    return this.#active.stopsGracefully(node);
   }
 
   /** Reports whether a fault explains an exit of the node. */
@@ -155,6 +162,10 @@ export class RealFaults implements Faults {
     reportWithTimeout(this.#parts.control.peek(node, key).then(success), timeoutMs, done);
   }
 
+  version(node: NodeId, done: Done<string>): void {
+    reportWithTimeout(this.#parts.control.version(node).then(success), timeoutMs, done);
+  }
+
   async #inject(id: FaultId, fault: Fault): Promise<Result<string>> {
     if (fault.kind === 'partition') {
       await this.#applyCuts();
@@ -165,6 +176,7 @@ export class RealFaults implements Faults {
     if (fault.kind === 'corrupt') return await this.#corrupt(fault);
     if (fault.kind !== 'kill' && fault.kind !== 'pause')
       return (await this.#extraHandler(fault)?.inject(id, fault)) ?? unknown(fault);
+    for (const node of upgradedNodes(fault)) this.#parts.upgrade?.(node);
     const settled = await this.#settle(fault.nodes);
     const down = fault.nodes.filter((node) => this.wanted(node) === 'down');
     if (fault.kind === 'kill' && fault.power === true && settled.ok) return await this.#losePower(fault.nodes, settled);

@@ -39,6 +39,10 @@ class ManualIncarnation implements Incarnation {
     this.kills++;
   }
 
+  terminate(): void {
+    this.exit({ code: 0, how: 'exited with code 0' });
+  }
+
   isGone(): boolean {
     return this.isOver;
   }
@@ -57,7 +61,7 @@ class ManualIncarnation implements Incarnation {
   }
 }
 
-function setUp(launched: Promise<unknown> = Promise.resolve(), more: { service?: string } = {}) {
+function setUp(launched: Promise<unknown> = Promise.resolve(), more: { service?: string; stopsGracefully?: () => boolean } = {}) {
   const incarnations: ManualIncarnation[] = [];
   const exits: Exit[] = [];
   const texts: string[] = [];
@@ -103,6 +107,12 @@ it('does not retry after a usage error', async () => {
   state.error = new UsageError('The client has no functions.');
   await expect(become('running')).rejects.toBe(state.error);
   expect(state.checks).toBe(1);
+});
+
+it('does not report the exit after SIGTERM', async () => {
+  const { become, exits } = setUp(undefined, { stopsGracefully: () => true });
+  await become('running');
+  expect([await become('down'), exits]).toEqual(['exited after SIGTERM', []]);
 });
 
 describe('a node that is slow to die', () => {

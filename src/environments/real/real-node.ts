@@ -7,7 +7,8 @@ import { HarnessError, isUsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import { downRoleText, formatExternalStart, formatRole, teardownText, upRoleText } from '../../core/log-lines.ts';
-import type { Instant } from '../../core/time.ts';
+import { type Instant, inMilliseconds } from '../../core/time.ts';
+import { describeStop, gracePeriod } from '../faults.ts';
 import { interruption, type Exit } from './exit.ts';
 import { logEvents, withLog } from './node-log.ts';
 import { withTimeout, poll } from '../os/timeouts.ts';
@@ -41,6 +42,8 @@ export interface Incarnation {
   readonly ended?: Promise<unknown>;
   /** Kills the node without waiting for its exit. */
   kill(): void;
+  /** Sends SIGTERM without waiting for the exit. */
+  terminate(): void;
   /** Reports whether the process or container is completely gone after the exit. */
   isGone(): boolean | Promise<boolean>;
   /** Describes the node after it was killed, by completing the sentence "n2 ...". */
@@ -66,6 +69,8 @@ export interface RealNodeOptions {
   now(): Instant;
   /** Returns the desired state under the active faults. */
   wanted(): NodeState;
+  /** Whether the node gets SIGTERM before it is killed. Default: false. */
+  readonly stopsGracefully?: () => boolean;
   /**
    * Checks whether the node responds. Resolves to true if it does, and rejects if it does not respond yet. Resolves to
    * false if the check was skipped. Skipping is needed because a healthy node may be unable to serve while its peers
@@ -245,22 +250,29 @@ export class RealNode {
 
   async #kill(): Promise<string> {
     const incarnation = this.#current;
+    const isGraceful = this.#state === 'running' && this.#options.stopsGracefully?.() === true;
     this.#state = 'absent';
     this.#current = null;
     const failed = this.#failed;
     this.#failed = null;
-    if (incarnation !== null) {
-      this.#dying = incarnation;
-      incarnation.kill();
-    }
+    this.#dying = incarnation ?? this.#dying;
+    const stopped = incarnation !== null && isGraceful ? await this.#terminate(incarnation) : undefined;
+    incarnation?.kill();
     return (
-      (await this.#awaitGone(this.#timeoutsMs.change)) ??
+      (await this.#awaitGone(this.#timeoutsMs.change, stopped)) ??
       (failed === null ? this.#options.launcher.absence : `had already exited (${failed})`)
     );
   }
 
+  /** Sends SIGTERM, waits for at most the grace period, and describes the outcome. */
+  async #terminate(incarnation: Incarnation): Promise<string> {
+    this.#log('got SIGTERM');
+    incarnation.terminate();
+    return describeStop((await withTimeout(inMilliseconds(gracePeriod), incarnation.exited)) !== null);
+  }
+
   /** Waits until a killed incarnation is gone, and returns a description. Returns null if none was killed. */
-  async #awaitGone(within: number): Promise<string | null> {
+  async #awaitGone(within: number, stopped?: string): Promise<string | null> {
     const incarnation = this.#dying;
     if (incarnation === null) return null;
     const deadline = performance.now() + within;
@@ -274,8 +286,8 @@ export class RealNode {
       throw new HarnessError(`${this.name} still exists ${within} ms after SIGKILL`);
     }
     this.#dying = null;
-    this.#log('was killed', downRoleText);
-    return incarnation.killed;
+    this.#log(stopped ?? 'was killed', downRoleText);
+    return stopped ?? incarnation.killed;
   }
 
   async #stop(): Promise<string> {

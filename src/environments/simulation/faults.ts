@@ -144,12 +144,16 @@ export class SimulatedFaults implements Faults {
   }
 
   peek(node: NodeId, key: string, done: Done<Json | undefined>): void {
-    if (this.#parts.servers !== undefined) return this.#parts.servers.peek(node, key, done);
+    if (this.#parts.servers !== undefined) return this.#parts.servers.ask((control) => control.peek(node, key), done);
     // Wrap the value in an object, so that null can mean that the node is down. A bare null is also the value of a key
     // that was never written.
     const held = (it: SimulatedNode): { readonly value: Json | undefined } | null =>
       it.inspect() === null ? null : { value: it.peek(key) };
     this.#nodes.query(node, held, (result) => done(result.ok ? { ok: true, value: result.value.value } : result), true);
+  }
+
+  version(node: NodeId, done: Done<string>): void {
+    this.#parts.servers?.ask((control) => control.version(node), done);
   }
 
   #inspectWithDisk(node: SimulatedNode): Inspection | null {

@@ -7,9 +7,9 @@ import type { NodeId } from '../../core/ids.ts';
 import { type Duration, inMilliseconds, microseconds, milliseconds } from '../../core/time.ts';
 import { describePowerLosses } from './server/power-loss.ts';
 import type { SimulatedNode } from './runtime/node.ts';
-import { type Done, type Fault, type FaultId, combineResults, failure, success } from '../faults.ts';
+import { type Done, type Fault, type FaultId, combineResults, failure, success, upgradedNodes } from '../faults.ts';
 import { encodeFrame } from '../../protocol/wire.ts';
-import { endedEarly, type FaultHandler, getNode, type SimulatedParts } from './parts.ts';
+import { collectResults, endedEarly, type FaultHandler, getNode, type SimulatedParts } from './parts.ts';
 
 type NodeFault = Extract<Fault, { kind: 'kill' | 'pause' | 'corrupt' }>;
 
@@ -64,7 +64,9 @@ export class NodeFaults implements FaultHandler<NodeFault> {
       return done(combineResults(results));
     }
     if (fault.kind === 'kill') {
-      const { disks } = this.#parts;
+      const { disks, servers } = this.#parts;
+      for (const node of upgradedNodes(fault)) servers?.upgrade(node);
+      if (fault.graceful === true) return this.#terminate(id, nodes, done);
       if (fault.power === true) for (const node of nodes) disks?.powerOff?.(node);
       for (const node of nodes) this.kill(id, node);
       if (fault.power !== true || disks === undefined) return this.#confirmSilent(nodes, 'killed', done);
@@ -82,6 +84,21 @@ export class NodeFaults implements FaultHandler<NodeFault> {
     this.#confirmSilent(fault.nodes, '', (lasted) => {
       this.#undo(id, fault, (healed) => done(endedEarly(lasted) ?? healed));
     });
+  }
+
+  #terminate(id: FaultId, nodes: readonly NodeId[], done: Done<string>): void {
+    const { servers } = this.#parts;
+    if (servers === undefined) return done(failure('only stores have this fault'));
+    const report = collectResults(nodes.length, (stopped) =>
+      this.#confirmSilent(nodes, '', (silent) => done(silent.ok ? stopped : silent)),
+    );
+    for (const node of nodes) {
+      this.keepDown(id, node);
+      servers.terminate(node, (outcome) => {
+        this.kill(id, node);
+        report(success(`${node} ${outcome}`));
+      });
+    }
   }
 
   #undo(id: FaultId, fault: NodeFault, done: Done<string>): void {

@@ -7,7 +7,7 @@ import { posix } from 'node:path';
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { milliseconds } from '../../core/time.ts';
-import type { ServiceNode, LaunchContext } from '../../protocol/service.ts';
+import type { ServiceNode, LaunchContext, UpgradeSource } from '../../protocol/service.ts';
 import type { World } from '../environment.ts';
 import { failure, success, type Result, type Done, type MembershipFault } from '../faults.ts';
 import type { Control } from './control.ts';
@@ -15,13 +15,13 @@ import type { Control } from './control.ts';
 export interface ServiceMembers {
   /** Returns all nodes, with the addresses at which they reach each other. */
   all(): readonly ServiceNode[];
-  readonly roster: Pick<Roster, 'renew'>;
+  readonly roster: Pick<Roster, 'renew' | 'upgrade'>;
 }
 
 export interface ServiceMembershipParts {
   readonly nodes: ReadonlyMap<NodeId, { readonly isAlive: boolean; settle(): Promise<string> }>;
   readonly control: Pick<Control, 'members' | 'setMembers'>;
-  readonly members: ServiceMembers;
+  readonly members: Pick<ServiceMembers, 'all'> & { readonly roster: Pick<Roster, 'renew'> };
   readonly world: Pick<World, 'now' | 'after'>;
   /** The deadline for confirming a change. */
   readonly timeoutMs?: number;
@@ -207,10 +207,22 @@ export class Roster {
   readonly #joined = new Map<NodeId, { readonly members: readonly NodeId[]; readonly times: number }>();
   /** The nodes whose data folder has not been created yet. */
   readonly #fresh: Set<NodeId>;
+  /** The nodes that still run the old version. */
+  readonly #old: Map<NodeId, UpgradeSource | undefined>;
 
-  constructor(nodes: readonly NodeId[]) {
+  constructor(nodes: readonly NodeId[], upgradeFrom?: UpgradeSource) {
     this.#nodes = nodes;
+    this.#old = new Map(nodes.map((node) => [node, upgradeFrom]));
     this.#fresh = new Set(nodes);
+  }
+
+  /** Returns the old version, or undefined if the node runs the new one. */
+  oldVersion(node: NodeId): UpgradeSource | undefined {
+    return this.#old.get(node);
+  }
+
+  upgrade(node: NodeId): void {
+    this.#old.delete(node);
   }
 
   /**

@@ -139,6 +139,11 @@ const recoverySummary = 'fail if a simulated node program or store still serves 
 
 const faultBursts = hidden(patternSettings.timeout, 'TIME');
 
+const upgradeFrom = withValue(
+  'FOLDER|IMAGE',
+  'with --nemesis upgrade: the old version, as a folder with its programs, such as ./old/bin, or an image',
+);
+
 const faultTiming = {
   'nemesis-interval': withTime(
     'average length of a fault, and of the pause between faults (default 5s; in simulation 2s)',
@@ -154,6 +159,7 @@ const faultTiming = {
   'churn-profile': hidden(patternSettings.profile, 'NAME'),
   liveness: toggle('at the end, keep some nodes healthy, fail the others permanently, and require progress'),
   'recovery-time': withTime(`${recoverySummary} (default: no limit)`),
+  'upgrade-from': upgradeFrom,
 };
 
 const load = inGroup('Load', {
@@ -295,6 +301,7 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): FlagsFor
       'never add --liveness or --recovery-time to a run; by default, some runs end with a liveness phase',
     ),
     'recovery-time': withTime(`${recoverySummary} (default: at least 40 of its timeouts)`),
+    'upgrade-from': upgradeFrom,
   }),
   ...inGroup('Sweep', {
     sweep: toggle('instead of random faults, crash or fail each disk call of a store or a node program once'),
@@ -347,7 +354,7 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
     nemesis: withReader(
       (given, flag) => asAxis(given, flag)?.map((cell) => asNemeses(cell, flag)),
       'NAMES',
-      `faults to inject, one cell each; join faults with + to combine them, as in kill,partition+kill: ${nemeses.join(', ')} (default: each except none; with --bin, partition, pause and packets)`,
+      `faults to inject, one cell each; join faults with + to combine them, as in kill,partition+kill: ${nemeses.join(', ')} (default: each except none, stop and upgrade; with --bin, partition, pause and packets)`,
     ),
     ...faultTiming,
     // Earlier releases accepted this flag. It is still parsed, so that the command can reject it with an explanation.

@@ -51,6 +51,7 @@ import { agreementLimit, serviceRequirement, recoversWithin, settlesWithin } fro
 import { type PlayerTargets, ScriptPlayer } from './script-player.ts';
 import { TermWatch } from './term-watch.ts';
 import { TimingWatch } from './timing-watch.ts';
+import { VersionWatch } from './version-watch.ts';
 
 export interface DriveOptions {
   readonly test: Test;
@@ -98,6 +99,7 @@ class Driver {
   readonly #events: EventRecorder;
   readonly #groups = new GroupWatch((mark) => this.#mark(mark));
   readonly #terms: TermWatch;
+  readonly #versions: VersionWatch;
   /** Undefined unless the system is a store. */
   readonly #timing: TimingWatch | undefined;
   /** The member ids that the nodes of a store have reported, by node and id. */
@@ -158,6 +160,8 @@ class Driver {
     this.#deadline = plus(world.now(), this.#recoveryLimit);
     this.#events = new EventRecorder(cluster, (mark) => this.#mark(mark));
     this.#terms = new TermWatch(test.system.kind, honestNodes(test), test.system.vocabulary?.term);
+    const versioned = test.plan.upgradeFrom === undefined ? [] : cluster.nodes;
+    this.#versions = new VersionWatch(versioned, faults, (mark) => this.#phase === 'end' || this.#mark(mark));
     this.#watch = this.#makeWatch();
     this.#player = this.#makePlayer(safe);
     this.#operations = this.#makeOperations(choices);
@@ -287,6 +291,7 @@ class Driver {
     const now = this.#world.now();
     this.#hasStalled ||= mark.mark === 'finding' && mark.kind === 'liveness';
     this.#terms.marked(mark);
+    this.#versions.marked(mark);
     this.#timing?.marked(now, mark);
     this.#append(markEvent(now, mark));
     return now;
@@ -302,6 +307,7 @@ class Driver {
   }
 
   #tick(): void {
+    this.#versions.poll();
     this.#extendDeadlines();
     this.#operations.sweep();
     if (shouldInspect(this.#phase, this.#ticks++)) this.#watch.poll();
@@ -680,6 +686,7 @@ const guardedFaults = ({ faults }: Cluster, safe: Guard): Faults => {
   const answer = <T>(done: Done<T>): Done<T> => safe(done);
   return {
     kinds: faults.kinds,
+    version: (node, done) => faults.version?.(node, answer(done)),
     inject: (id, fault, done) => faults.inject(id, fault, answer(done)),
     heal: (id, done) => faults.heal(id, answer(done)),
     inspect: (node, done) => faults.inspect(node, answer(done)),

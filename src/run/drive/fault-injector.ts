@@ -219,6 +219,7 @@ const schedulePlan = (test: Test, nodes: readonly NodeId[]): SchedulePlan => ({
   clocks: boundedClocks(test),
   stopsRemoved: capabilitiesOf(test.system).stopsRemovedNodes,
   awaitsLeader: primaryTargets(test),
+  upgraded: new Set(),
   script: (test.plan.schedule ?? test.plan.script) && ((start) => injectedFaults(test.plan, start)),
   matchesRoles: test.plan.schedule?.matchesRoles,
 });

@@ -13,6 +13,7 @@ import { type MarkEvent, mainPhaseStart } from '../results/marks.ts';
 import { checkAdminCoverage, isAdminCall, wasHitAtSite } from './admin-coverage.ts';
 import { type LoggedFault, findAffectedCall, withinAnyFault } from './fault-log.ts';
 import { GroupHistory } from './group-history.ts';
+import { checkUpgradeCoverage } from './upgrades.ts';
 import { joinNames } from '../explain/incidents/circumstances.ts';
 import type { SystemCapabilities } from '../../protocol/system-capabilities.ts';
 
@@ -45,6 +46,7 @@ export function checkFaultCoverage(input: FaultCoverageInput): readonly Coverage
     ...checkAdminCoverage(input.faults, input.namedTargets ?? []),
     faultsInjected(input),
     ...targetsHit(input),
+    ...checkUpgradeCoverage(input),
     faultsConfirmed(input.faults.filter((fault) => !isAdminCall(fault))),
     faultsHealed(input),
     servedDuringFaults(input),

@@ -11,6 +11,7 @@ import { listStartFaults } from '../plan/scheduled-faults.ts';
 import { strictestAssumptions } from './assumptions.ts';
 import type { FaultCoverageInput } from './fault-coverage.ts';
 import { firstLine } from './findings.ts';
+import { refusesNewerFormat } from './upgrades.ts';
 
 export const exceedsSurvival = (test: Test, faults: readonly Fault[]): boolean =>
   explainExcess(strictestAssumptions([{ assumes: survivalAssumptions[survivalOf(test)] }]), faults, []) !== null;
@@ -33,7 +34,9 @@ export function excuseRefusedStarts(
 ): { readonly [list in 'refusedToStart' | 'notes']: readonly string[] } & {
   readonly findings: readonly FindingReport[];
 } {
-  const excuses = recorded.map(({ kind, node, at }) => {
+  const excuses = recorded.map(({ kind, node, at, text }) => {
+    if ((kind === 'exit' || kind === 'no-restart') && refusesNewerFormat(faults, { node, at, text }))
+      return 'an old version may refuse a newer format';
     const healed = faults.filter(({ active }) => active.to <= at);
     const why = (one: string, after = healed): string | null =>
       whyMayStayDown(test, [...listStartFaults(test.plan), ...after.map(({ begin }) => begin.fault)], one);

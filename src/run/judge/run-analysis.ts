@@ -32,6 +32,7 @@ import { readClocks, withClockOffsets } from './clock-error.ts';
 import { findBoundaryModels, hasTraceableReads, keyType, reportDataType } from './consistency.ts';
 import { judgeCorruption } from './corruption.ts';
 import { checkByzantineCoverage, checkCoverage, finalReadRemarks, idleGroupRemarks } from './coverage.ts';
+import { reportVersions, upgradeRemarks } from './upgrades.ts';
 import { excuseFailedRestarts } from './failed-restarts.ts';
 import { describeSuspicion, findFalseSuspicions } from './false-suspicions.ts';
 import { failoverRemark, type FaultCoverageInput, unreachedRemarks, unservedRemarks } from './fault-coverage.ts';
@@ -154,6 +155,7 @@ export async function analyze(
     faults: labelFaults(faultReports(faults, operations, plan.nodes), test.system.vocabulary),
     findings,
     ...(refusedToStart.length > 0 && { refusedToStart }),
+    ...reportVersions({ marks, faults }, recording.versions),
     durations: measureDurations(recording, checkStart),
     leaderChanges: countLeaderChanges(marks),
     trace: end?.trace ?? null,
@@ -429,6 +431,7 @@ function collectNotes(
     ...adminRemarks(faults, adminVariants(test), namedTargets(test)),
     ...idleGroupRemarks(injected, servingNodes(test)),
     ...unreachedRemarks(injected, plan.nodes),
+    ...(plan.script === undefined ? upgradeRemarks(injected, plan.nodes) : []),
     ...(failover === null ? [] : [failover]),
     ...(plan.script === undefined ? unservedRemarks(injected) : []),
     ...(plan.script === undefined

@@ -79,6 +79,7 @@ function planFlags(test: Test): readonly string[] {
   if (plan.assertions === false) args.push('--no-assertions');
   if (plan.liveness) args.push('--liveness');
   if (plan.recoveryTime !== undefined) args.push(`--recovery-time ${inSeconds(plan.recoveryTime)}`);
+  if (typeof plan.upgradeFrom === 'string') args.push(`--upgrade-from ${quote(plan.upgradeFrom)}`);
   if (plan.stopsEarly === true) args.push('--stop-early');
   if (plan.claim !== undefined) args.push(`--claim ${plan.claim}`);
   if (plan.availability !== undefined)

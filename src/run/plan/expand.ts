@@ -21,6 +21,7 @@ import { strictestAssumptions } from '../judge/assumptions.ts';
 import { currentOptionName, renameKeys } from '../../core/aliases.ts';
 import { type Catalogue, find, systemFor } from './catalogue.ts';
 import { withFaultPattern } from './fault-pattern.ts';
+import { readUpgrade } from './upgrade.ts';
 import { type EnvironmentFaults, faultSupport, optInFaults } from './fault-support.ts';
 import { parseNetwork } from './network.ts';
 import { checkNodeNames, defaultNodes } from './nodes.ts';
@@ -86,6 +87,7 @@ export interface PlanRequest {
   readonly liveness?: boolean | undefined;
   /** In seconds. */
   readonly recoveryTime?: number | undefined;
+  readonly upgradeFrom?: string | undefined;
   readonly stopsEarly?: boolean | undefined;
   /** The value of `--claim`: the name of a consistency model. */
   readonly claim?: string | undefined;
@@ -160,6 +162,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     nodeLimits: { memory: null, cpus: null, ...request.nodeLimits },
     ...readTiming(request, system),
     ...readLiveness(request),
+    ...readUpgrade(request, selections),
     ...(request.stopsEarly === true ? { stopsEarly: true } : {}),
     ...(claim === undefined ? {} : { claim }),
     ...(request.availability === undefined ? {} : { availability: request.availability }),

@@ -42,6 +42,9 @@ export function faultSupport(system: System, environment: EnvironmentFaults): Ne
   if (name !== 'sim' || !isSupervised)
     for (const variant of ['disk:call', 'disk:nearly-full'] as const)
       limitations.set(variant, `${variant} works only for stores and node programs, with --env sim.`);
+  if (name === 'attached' || system.kind !== 'service')
+    for (const variant of ['kill:graceful', 'kill:upgrade'] as const)
+      limitations.set(variant, 'Graceful stops and upgrades work only for stores that harness starts. Use kill.');
   if (name === 'attached') {
     limitations.set('admin', 'Admin functions are not called on a running cluster. Remove admin from --nemesis.');
     limitations.set('corrupt', noCorruption);

@@ -3,6 +3,7 @@
  * be analyzed and repeated. A `Test` is a plan whose names have been resolved.
  */
 import { groupBy } from '../../core/group-by.ts';
+import type { UpgradeSource } from '../../protocol/service.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Duration, milliseconds } from '../../core/time.ts';
 import type { EnvironmentName } from '../../environments/environment.ts';
@@ -115,6 +116,8 @@ export interface RunPlan {
    * phase even without `liveness`, in which all nodes are healthy.
    */
   readonly recoveryTime?: Duration | undefined;
+  /** Set if the nodes of a store start on an old version. */
+  readonly upgradeFrom?: UpgradeSource | undefined;
   /** Whether the run ends at the first violation. If so, a scripted run also skips the final reads after a stall. */
   readonly stopsEarly?: boolean | undefined;
   /** `--claim`: if set, the history is checked against this model instead of the system's claims. */

@@ -6,6 +6,7 @@ import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { areClaimsDecidable } from '../judge/model-reports.ts';
 import { hasRealShortFaults } from '../schedule/real/pattern.ts';
 import { type Test, isFaulty, supportsLargeValues, valueBytesOf } from './plan.ts';
+import { validateUpgrade } from './upgrade.ts';
 import { supportedBy, unsupported } from './workload-support.ts';
 
 export function validate(test: Test): void {
@@ -17,6 +18,7 @@ export function validate(test: Test): void {
     throw new UsageError(`The claims of ${system.name} determine its recovery time. Remove --recovery-time.`);
   if (plan.recoveryTime !== undefined && plan.environment !== 'sim')
     throw new UsageError('--recovery-time works only in simulation. Add --env sim, or remove the flag.');
+  validateUpgrade(test);
   if (plan.attemptTimeout > plan.operationTimeout)
     throw new UsageError(
       `--attempt-timeout ${inSeconds(plan.attemptTimeout)} must not be longer than --operation-timeout ` +

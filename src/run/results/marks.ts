@@ -12,6 +12,7 @@
  * - `false-suspicion`: a node presumed an incarnation dead that was not known to have ended.
  * - `refusal`: the simulation failed a system call that works on Linux.
  * - `failed-restart`: a store's `afterRestart` function kept failing after all faults had healed.
+ * - `version`: the version that a node reported at the start of a run with an upgrade, or after its upgrade.
  * - `broken-ring`: the successor pointers of a ring that did not stabilize after the last fault.
  * - `note`: a missed deadline or another problem that makes the run at best inconclusive.
  * - `warning`: several leaders in one term, or a term that went back. Written just before the end.
@@ -91,6 +92,7 @@ export type Mark =
   | ({ readonly mark: 'failed-restart' } & PendingRestart)
   | ({ readonly mark: 'broken-ring' } & Omit<BrokenRing, 'at'>)
   | { readonly mark: 'warning'; readonly warning: NodeWarning }
+  | { readonly mark: 'version'; readonly node: string; readonly version: string }
   | { readonly mark: 'member'; readonly node: string; readonly id: string }
   | ({ readonly mark: 'timing'; readonly timeLimit: Duration } & Timing)
   | { readonly mark: 'note'; readonly text: string }
@@ -163,7 +165,7 @@ const diskFault = v.variant('type', [
 ]);
 const faultSchema = v.variant('kind', [
   v.object({ kind: v.literal('partition'), cut: links, severs: flag }),
-  v.object({ kind: v.literal('kill'), nodes: nodeNames, power: flag }),
+  v.object({ kind: v.literal('kill'), nodes: nodeNames, power: flag, graceful: flag, upgrade: flag }),
   v.object({ kind: v.literal('pause'), nodes: nodeNames, shuffles: flag }),
   v.object({ kind: v.literal('clock'), nodes: nodeNames, skew }),
   v.object({ kind: v.literal('packets'), links, weather: packetEffect }),
@@ -228,6 +230,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
       text,
     }),
   }),
+  v.object({ mark: v.literal('version'), node: text, version: text }),
   v.object({ mark: v.literal('member'), node: text, id: text }),
   v.object({ mark: v.literal('refusal'), node: text, call: text, at: number }),
   v.object({ mark: v.literal('failed-restart'), node: text, since: number, error: text }),

@@ -167,6 +167,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     nodeLimits: v.optional(nodeLimits, { memory: null, cpus: null }),
     liveness: v.optional(v.boolean(), false),
     recoveryTime: v.optional(duration),
+    upgradeFrom: v.optional(v.union([v.string(), v.literal(true)])),
     stopsEarly: v.optional(v.boolean()),
     promise: v.optional(v.picklist([...anyConsistencyModels, ...workloadProperties])),
     availability: v.optional(fraction),

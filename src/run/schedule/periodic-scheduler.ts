@@ -6,7 +6,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { type Inspection, hasLeadership } from '../../core/inspection.ts';
 import type { Random } from '../../core/random.ts';
 import { nanoseconds, plus, type Duration, type Instant } from '../../core/time.ts';
-import { affectedNodes, type Result, type Fault } from '../../environments/faults.ts';
+import { affectedNodes, upgradedNodes, type Result, type Fault } from '../../environments/faults.ts';
 import { explainExcess, keepsMajorities } from '../../nemesis/bounds.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import { GroupRotation } from './group-rotation.ts';
@@ -103,12 +103,12 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
   }
 
   #plan(now: Instant, effects: ScheduleEffects): void {
-    const { nodes, clocks, interval, pacing, active, sparing } = this.context;
+    const { nodes, clocks, interval, pacing, active, sparing, upgraded } = this.context;
     const seen = this.closeRound();
     // Another nemesis may have injected its fault during the inspection.
     if (pacing?.isQuiet(now) === true) return this.#pause(now, this.#retryPause);
     const unresponsive = this.#isInspectable ? nodes.filter((node) => !seen.inspections.has(node)) : [];
-    const view = { ...seen, unresponsive, clocks };
+    const view = { ...seen, unresponsive, clocks, upgraded };
     const plan = (variant: NemesisVariant): PlannedFault | null =>
       this.#groups.next(variant, view, (turn) => this.#planWithin(variant, turn));
     const spares = pacing?.sparesMajorities === true && this.#count % 2 === 0;
@@ -122,6 +122,7 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
     const endTime = (startedAt: Instant): Instant => plus(startedAt, this.#jittered(interval));
     this.stage = null;
     this.#count++;
+    for (const node of upgradedNodes(planned.fault)) upgraded?.add(node);
     const id = this.tracker.start(now, { nemesis: this.#name, variant: variant.name, ...planned }, endTime, effects);
     if (spares && this.#keepsMajorities([])) sparing?.add(id);
   }

@@ -70,6 +70,8 @@ export interface SchedulePlan {
    * schedulers have stopped. Default: they run until `stop`.
    */
   readonly lastFaultsFrom?: Instant;
+  /** Collects the upgraded nodes. The schedules of one run share it. */
+  readonly upgraded?: Set<NodeId>;
   /** The highest fault ID that the run has already used (default 0). */
   readonly lastFaultId?: FaultId;
 }
@@ -142,6 +144,7 @@ export class Schedule {
       awaitsLeader,
       active: new Map(),
       corrupted: new Set(),
+      upgraded: plan.upgraded,
       isQuiet: (now) => this.#quiet?.isQuiet(now) === true || pacing?.isQuiet(now) === true,
       isHeldBack: () => this.#schedulers?.some(({ holdsBackOthers }) => holdsBackOthers) === true,
       nextRound: () => ++rounds,

@@ -43,6 +43,8 @@ export interface SchedulerContext {
   readonly sparing?: Set<FaultId>;
   /** The nodes whose data has been corrupted. */
   readonly corrupted: Set<NodeId>;
+  /** The nodes that have been upgraded. */
+  readonly upgraded?: Set<NodeId> | undefined;
   /** Whether new periodic faults must wait. Default: never. */
   isQuiet?(now: Instant): boolean;
   /** Whether new periodic faults must wait for another scheduler. Default: never. */

@@ -160,7 +160,7 @@ export function listNemeses(list: NemesisList, known: Registry, context: Nemesis
   if (!includesAll(list)) return named;
   const supported = Object.keys(known).filter((name) => {
     const nemesis = known[name];
-    if (nemesis === undefined || checkNemesis(nemesis, context) !== null) return false;
+    if (nemesis === undefined || nemesis.byNameOnly === true || checkNemesis(nemesis, context) !== null) return false;
     if (nemesis.needs.some((kind) => context.system.onlyByName?.has(kind) === true)) return false;
     if (risksClockError(nemesis, context)) return findBoundedVariants(nemesis, context).length > 0;
     const eligible = nemesis.variants.filter(

@@ -41,6 +41,11 @@ export class RestartingIncarnation implements Incarnation {
     this.#current.kill();
   }
 
+  terminate(): void {
+    this.#isKilled = true;
+    this.#current.terminate();
+  }
+
   isGone(): boolean | Promise<boolean> {
     return this.#current.isGone();
   }

@@ -136,6 +136,11 @@ export class SimulatedNode {
     this.#end('was killed', tearing);
   }
 
+  /** Ends the incarnation after a graceful stop. `outcome` is logged. */
+  stop(outcome: string): void {
+    this.#end(outcome, false);
+  }
+
   /** Kills the node because the cluster is shutting down. */
   close(): void {
     this.#end(teardownText, false);

@@ -7,7 +7,7 @@ import { isUsageError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { type ComposeProject, projectAddresses } from '../../../protocol/compose-project.ts';
 import type { SystemOptions } from '../../../protocol/protocol.ts';
-import type { ServiceLaunch, ServiceNode } from '../../../protocol/service.ts';
+import type { LaunchContext, ServiceLaunch, ServiceNode } from '../../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
 import type { ClientId, RequestBody, ResponseBody } from '../../../protocol/wire.ts';
 import type { Address } from '../../os/address.ts';
@@ -42,6 +42,7 @@ export interface LaunchRequest {
   readonly folder: string | undefined;
   /** The members that the node has rejoined, if it has been removed before. */
   readonly joined?: readonly NodeId[] | undefined;
+  readonly upgradeFrom?: LaunchContext['upgradeFrom'];
 }
 
 export type HostRequest =
@@ -160,13 +161,14 @@ class ClientHost {
     this.#connections.delete(request.client);
   }
 
-  #launch({ node: self, life, folder: directory = nodeFolder, joined }: LaunchRequest): HostAnswer {
+  #launch({ node: self, life, folder: directory = nodeFolder, joined, upgradeFrom }: LaunchRequest): HostAnswer {
     try {
       const launch = this.#system.launch({
         self,
         life,
         nodes: joined ?? this.#nodes,
         joins: joined !== undefined,
+        upgradeFrom,
         options: this.#settings.options,
         directory,
         addressOf: (node) => this.#ip(node),

@@ -2,6 +2,7 @@
  * Presents one incarnation of a supervised server as a state machine. The machine receives no messages. Instead, socket
  * and disk events are queued, and the machine's only timer delivers them and lets the server run.
  */
+import { constants } from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
@@ -45,6 +46,8 @@ export class ServerNode implements Machine<ProtocolTypes> {
   #isWaking = false;
   #isStopped = false;
   #wakeAt: Instant | null = null;
+  /** Set after SIGTERM. */
+  #onExit: (() => void) | null = null;
 
   /** Does not start the server. The server starts in a separate step, at the same instant. */
   constructor({ self, random }: NodeContext, options: ServerNodeOptions) {
@@ -81,6 +84,7 @@ export class ServerNode implements Machine<ProtocolTypes> {
       else if (event.number > standardStreams.stderr) this.#sockets.handle(event);
       else this.#readOutput(this.#decoder.write(event.bytes), effects);
     }
+    if (end?.kind === 'exit' && this.#onExit !== null) return this.#onExit();
     if (end !== null) {
       // The threads that outlive an exit belong to child processes, and do not explain it.
       const diagnosis = { ...supervisor.diagnose(), ...(end.kind === 'exit' ? { threads: [] } : {}) };
@@ -104,6 +108,12 @@ export class ServerNode implements Machine<ProtocolTypes> {
   /** Returns lines on what the server waits for, and on its last failed calls. */
   diagnose(): readonly string[] {
     return describeDiagnosis(this.#options.supervisor.diagnose());
+  }
+
+  /** Sends SIGTERM to the server's processes. Their exit is then no crash, and calls `onExit`, possibly more than once. */
+  terminate(onExit: () => void): void {
+    this.#onExit = onExit;
+    this.send({ kind: eventKinds.signal, number: constants.signals.SIGTERM, data: '' });
   }
 
   /** Kills the server's processes. */

@@ -8,9 +8,9 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import { type Json, sameJson } from '../../../core/json.ts';
 import type { Random } from '../../../core/random.ts';
-import { type Duration, inSeconds, milliseconds, seconds } from '../../../core/time.ts';
+import { type Cancel, type Duration, inSeconds, milliseconds, seconds } from '../../../core/time.ts';
 import type { NodeContext, Protocol, ProtocolTypes } from '../../../protocol/protocol.ts';
-import type { ServiceNode } from '../../../protocol/service.ts';
+import type { ServiceLaunch, ServiceNode } from '../../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
 import { ProgramLog } from '../program/program-log.ts';
 import { wakeTimer } from '../program/program-node.ts';
@@ -26,7 +26,7 @@ import type { SimulatedNetwork } from '../runtime/network.ts';
 import type { NodeState, SimulatedNode } from '../runtime/node.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import type { Deployment, Executable, PendingRestart, StoreVersion, UnstartedNode, World } from '../../environment.ts';
-import { type Corruption, type Done, type Result, failure, success } from '../../faults.ts';
+import { type Corruption, type Done, type Result, describeStop, failure, gracePeriod, success } from '../../faults.ts';
 import { corruptFolder } from '../../corruption.ts';
 import { Control } from '../../stores/control.ts';
 import { withOutput } from '../../program-error.ts';
@@ -130,6 +130,7 @@ export class Servers {
   readonly #project: SimulatedProject | undefined;
   /** A warning for each node that has exited during a recovery, and has started after all. */
   readonly #lateStarts = new Map<NodeId, string>();
+  readonly #upgraded = new Set<NodeId>();
   #hasStarted = false;
 
   constructor(options: ServersOptions) {
@@ -229,6 +230,29 @@ export class Servers {
     this.#poller.follow(node, state === 'running' && server.machine !== null);
   }
 
+  /** Stops the node gracefully, and reports the outcome as the end of the sentence "n2 ...". */
+  terminate(node: NodeId, done: (outcome: string) => void): void {
+    const [{ timeline }, server] = [this.#options, this.#server(node)];
+    const { machine } = server;
+    if (machine === null) return done('was already down');
+    let cancel: Cancel | undefined;
+    const finishAfter = (delay: Duration, hasExited: boolean): void => {
+      cancel?.();
+      cancel = timeline.after(delay, () => {
+        if (server.machine !== machine) return done('was killed by another fault after SIGTERM');
+        this.#options.node(node).stop(describeStop(hasExited));
+        done(describeStop(hasExited));
+      });
+    };
+    finishAfter(gracePeriod, false);
+    machine.terminate(() => finishAfter(seconds(0), true));
+  }
+
+  /** Makes the node run the new version from its next start on. */
+  upgrade(node: NodeId): void {
+    this.#upgraded.add(node);
+  }
+
   /** Must be called before the kill of a power loss, so that the node's connections are left half-open. */
   powerOff(node: NodeId): void {
     this.#streams.powerOff(this.#server(node).host);
@@ -277,8 +301,9 @@ export class Servers {
     return this.#poller.status(node);
   }
 
-  peek(node: NodeId, key: string, done: Done<Json | undefined>): void {
-    this.control.peek(node, key).then(
+  /** Sends a control request, and reports its result. */
+  ask<T>(request: (control: Control) => Promise<T>, done: Done<T>): void {
+    request(this.control).then(
       (value) => done(success(value)),
       (error: unknown) => done(failure(messageOf(error))),
     );
@@ -422,7 +447,7 @@ export class Servers {
     // Build the command before the node starts, so that a mistake in the definition is not reported as a crash of the
     // node.
     if (this.#project === undefined) {
-      const launch = this.#clients.launch({ node, life: 1, folder: server.container && imageFolder });
+      const launch = this.#launch(node, 1);
       server.container?.create(toContainerSettings(launch));
     }
     this.#options.node(node).start();
@@ -457,12 +482,18 @@ export class Servers {
     return new StartupError(`${error.message}\n${details}`, { cause: error });
   }
 
+  #launch(node: NodeId, life: number): ServiceLaunch {
+    const { container, joined } = this.#server(node);
+    const upgradeFrom = this.#upgraded.has(node) ? undefined : this.#options.deployment.upgradeFrom;
+    return this.#clients.launch({ node, life, folder: container && imageFolder, joined, upgradeFrom });
+  }
+
   #prepareLaunch(node: NodeId, life: number): ServerLaunch {
     const server = this.#server(node);
     const { container, folder, joined, isFresh } = server;
     server.isFresh = false;
     if (container !== undefined && this.#project !== undefined) return container.launch(this.#project.service(node));
-    const launch = this.#clients.launch({ node, life, folder: container && imageFolder, joined });
+    const launch = this.#launch(node, life);
     if (isFresh && joined !== undefined) container?.create(toContainerSettings(launch));
     const files = isFresh ? Object.entries(launch.files ?? {}) : [];
     for (const [path] of files)

@@ -70,6 +70,8 @@ export function describeFault(fault: LoggedFault, at: number): string | null {
     case 'partition':
       return describePartition(begin, begin.fault.cut, at < fault.active.from && fault.proof.held);
     case 'kill':
+      if (begin.fault.graceful === true)
+        return `while ${nodes} ${was} ${begin.fault.upgrade === true ? 'down for an upgrade' : 'stopped'}`;
       return `while ${nodes} ${was} ${begin.fault.power === true ? 'without power' : 'down after a kill'}`;
     case 'pause':
       return `while ${nodes} ${was} paused`;

@@ -211,6 +211,8 @@ function describe(fault: Fault, nodes: readonly string[], style: StoryStyle): Wo
   const [was, each] = nodes.length === 1 ? ['was', 'The'] : ['were', 'Each'];
   switch (fault.kind) {
     case 'kill':
+      if (fault.graceful === true)
+        return { subject: names, start: `${was} stopped${fault.upgrade === true ? ' for an upgrade' : ''}` };
       return { subject: names, start: fault.power === true ? 'lost power' : `${was} killed` };
     case 'pause':
       return { subject: names, start: `${was} paused` };

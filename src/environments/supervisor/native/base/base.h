@@ -38,7 +38,7 @@ typedef enum {
   EVENT_DIRECTORY,   // The working directory.
   EVENT_START,       // "SEED PID_OFFSET CPU_LIMIT_MS MEMORY_LIMIT_MIB MAX_OUTPUT_BYTES CLOCK_READ_NS"
   EVENT_EXIT,        // The number is the exit code. This kind and the next four end the program.
-  EVENT_SIGNAL,      // The number is the fatal signal. Harness sends it to kill the program and get its last events.
+  EVENT_SIGNAL,      // The number is the fatal signal. Harness sends SIGTERM, or 0 to kill and get the last events.
   EVENT_EXEC_ERROR,  // The number is an errno.
   EVENT_FLOOD,       // The number is the stream to which the program wrote too much, or of which it read too little.
   EVENT_UNSUPPORTED, // The bytes are the reason.

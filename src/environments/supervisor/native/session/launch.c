@@ -23,6 +23,7 @@ enum {
 // Points to the errno of a failed exec. The main process shares this memory with the supervisor until it execs.
 static int *exec_error;
 static pid_t main_pid;
+static bool is_terminating;
 
 const char *launch_check(void) {
   enum { ALLOWED, NO_PTRACE, NO_SECCOMP };
@@ -88,10 +89,27 @@ static _Noreturn void report_exit(int status) {
   session_end(EVENT_EXIT, WEXITSTATUS(status), "");
 }
 
+static bool is_live_process(const Thread *thread) {
+  return thread->tid == thread->process->pid && !thread->process->gone;
+}
+
+void launch_terminate(void) {
+  is_terminating = true;
+  for (size_t i = 0; i < thread_count; i++)
+    if (is_live_process(threads[i]))
+      signal_send(threads[i]->process, 0, &(siginfo_t){.si_signo = SIGTERM, .si_code = SI_USER});
+}
+
+static bool has_live_thread(void) {
+  for (size_t i = 0; i < thread_count; i++)
+    if (threads[i]->state != GONE) return true;
+  return false;
+}
+
 static void on_death(Thread *thread, int status) {
   Process *process = thread->process;
   if (!process->gone) return;
-  if (process->pid == main_pid) report_exit(status);
+  if (is_terminating ? !has_live_thread() : process->pid == main_pid) report_exit(status);
   descriptors_forget_all(process);
   timers_remove(process, false);
   // The parent gets SIGCHLD, and children may have requested a parent-death signal.

@@ -72,7 +72,9 @@ static void handle(const Event *event) {
     break;
   }
   case EVENT_SIGNAL:
-    session_end(EVENT_SIGNAL, SIGKILL, "");
+    if (event->number != SIGTERM) session_end(EVENT_SIGNAL, SIGKILL, "");
+    launch_terminate();
+    break;
   case EVENT_DISK:
     disk_receive(event);
     break;

@@ -1,0 +1,69 @@
+/** Judges an upgrade by the versions that the nodes reported. */
+import type { CoverageItem, NodeVersion, RunReport } from '../../report/run-report.ts';
+import { upgradedNodes } from '../../environments/faults.ts';
+import { joinNames } from '../explain/incidents/circumstances.ts';
+import type { MarkEvent } from '../results/marks.ts';
+import type { LoggedFault } from './fault-log.ts';
+
+type Recorded = { readonly marks: readonly MarkEvent[]; readonly faults: readonly LoggedFault[] };
+
+const findUpgrade = (faults: readonly LoggedFault[], node: string): LoggedFault | undefined =>
+  faults.find(({ begin }) => upgradedNodes(begin.fault).some((one) => one === node));
+
+/** Returns each node's versions, in order. A new version counts from the restart, even if it was reported later. */
+const listVersions = ({ marks, faults }: Recorded): readonly NodeVersion[] =>
+  marks.flatMap(({ at, mark }) => {
+    if (mark.mark !== 'version') return [];
+    const restartedAt = findUpgrade(faults, mark.node)?.active.to ?? Infinity;
+    return { node: mark.node, version: mark.version, since: restartedAt <= at ? restartedAt : 0 };
+  });
+
+/** Returns the fields of a report that an upgrade changes. The store's version becomes `3.3 to 3.4`. */
+export function reportVersions(
+  recorded: Recorded,
+  versions: RunReport['versions'],
+): Pick<RunReport, 'versions' | 'nodeVersions'> {
+  const nodeVersions = listVersions(recorded);
+  const store = [...new Set(nodeVersions.map(({ version }) => version))].join(' to ');
+  return store === '' ? { versions } : { versions: { ...versions, store }, nodeVersions };
+}
+
+const listChanged = (versions: readonly NodeVersion[], nodes: readonly string[]): readonly string[] =>
+  nodes.filter((node) => new Set(versions.filter((one) => one.node === node).map(({ version }) => version)).size > 1);
+
+/** Requires that some node reports another version after its upgrade. */
+export function checkUpgradeCoverage(recorded: Recorded): readonly CoverageItem[] {
+  const upgraded = [...new Set(recorded.faults.flatMap(({ begin }) => upgradedNodes(begin.fault)))].toSorted();
+  if (upgraded.length === 0) return [];
+  const versions = listVersions(recorded);
+  const changed = listChanged(versions, upgraded);
+  const met = changed.length > 0;
+  const seen = joinNames([...new Set(versions.map(({ version }) => version))]) || 'none';
+  const text = met
+    ? `The version of ${joinNames(changed)} changed (${seen}).`
+    : `No node reported another version after its upgrade (reported: ${seen}). Check that the old version differs from the new one, and that the new one starts.`;
+  return [{ name: 'version changed', met, text }];
+}
+
+/** Returns a remark if the run ended before every node was upgraded. */
+export function upgradeRemarks({ faults }: Recorded, nodes: readonly string[]): readonly string[] {
+  const old = nodes.filter((node) => findUpgrade(faults, node) === undefined);
+  if (old.length === 0 || old.length === nodes.length) return [];
+  return [`The run ended before the upgrade of ${joinNames(old)}. Run longer, or lower --nemesis-interval.`];
+}
+
+/**
+ * Whether a node exited because it refuses the data of a newer one: it still ran the old version, another node had
+ * restarted with the new one, and its last output is about a version or format that it cannot read.
+ */
+export function refusesNewerFormat(
+  faults: readonly LoggedFault[],
+  { node, at, text }: { readonly node: string; readonly at: number; readonly text: string },
+): boolean {
+  const isOld = (findUpgrade(faults, node)?.active.to ?? Infinity) > at;
+  const hasNewer = faults.some(({ begin, active }) => upgradedNodes(begin.fault).length > 0 && active.to <= at);
+  return isOld && hasNewer && text.split('\n').some((line) => formatWords.test(line) && refusalWords.test(line));
+}
+
+const formatWords = /\b(?:format|version)\b/i;
+const refusalWords = /\b(?:can't|cannot|unsupported|not supported|unknown|incompatible|newer)\b/i;

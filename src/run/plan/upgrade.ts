@@ -1,0 +1,38 @@
+/** The old version of a run with an upgrade. */
+import { UnsupportedError } from '../../core/errors.ts';
+import { isProgramFolder } from '../../protocol/service.ts';
+import type { RunPlan, Test } from './plan.ts';
+
+/**
+ * Returns the field of a plan with an upgrade. Other plans start on the new version, because a search or a matrix selects
+ * the upgrade for only some of its runs. A shrunk schedule may need the old version without an upgrade.
+ */
+export function readUpgrade(
+  { upgradeFrom, schedule }: Pick<RunPlan, 'upgradeFrom' | 'schedule'>,
+  selections: Test['selections'],
+): Pick<RunPlan, 'upgradeFrom'> {
+  const isSelected = selections.some(({ variants }) => variants.some(({ needs }) => needs === 'kill:upgrade'));
+  return isSelected || (schedule !== undefined && upgradeFrom !== undefined) ? { upgradeFrom: upgradeFrom ?? true } : {};
+}
+
+/** Throws an UnsupportedError if the run cannot start on its old version, or could not confirm an upgrade. */
+export function validateUpgrade({ plan, system }: Test): void {
+  const source = plan.upgradeFrom;
+  if (source === undefined) return;
+  if (system.kind !== 'service') throw new UnsupportedError('Only stores can be upgraded. Remove --upgrade-from.');
+  if (system.project !== undefined)
+    throw new UnsupportedError('Compose projects cannot be upgraded. Describe the nodes with image and data instead.');
+  if (source === true && system.upgradeFrom === undefined)
+    throw new UnsupportedError(
+      `The store ${system.name} has no old version to upgrade from. Pass --upgrade-from, or add upgradeFrom to its definition.`,
+    );
+  if (system.version === undefined)
+    throw new UnsupportedError(
+      `The store ${system.name} does not define version, so harness cannot confirm an upgrade. Add version to its definition.`,
+    );
+  const isImage = source === true ? system.upgradeFrom?.image !== undefined : !isProgramFolder(source);
+  if (isImage && plan.environment !== 'docker')
+    throw new UnsupportedError(
+      'An upgrade from an image works only with --env docker. To name a folder of programs, start it with / or ./',
+    );
+}
