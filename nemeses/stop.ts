@@ -1,6 +1,13 @@
 /** Graceful stops. They run a store's shutdown code, which a kill skips. */
 import type { Nemesis, NemesisVariant, NemesisView, PlannedFault } from '../src/nemesis/nemesis.ts';
-import { type TargetName, choose, describeNodes, minClusterSize, targetVariant, untouchedBy } from '../src/nemesis/targets.ts';
+import {
+  type TargetName,
+  choose,
+  describeNodes,
+  minClusterSize,
+  targetVariant,
+  untouchedBy,
+} from '../src/nemesis/targets.ts';
 
 const planStop = (nodes: NemesisView['nodes'], view: NemesisView): PlannedFault => ({
   fault: { kind: 'kill', nodes, graceful: true },

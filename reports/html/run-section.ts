@@ -37,8 +37,8 @@ export function runSection(run: RunReport, history: readonly HistoryEvent[]): Ma
     ${figureList('Figures of the system', run.figures?.map(capitalize))} ${clusterContext(run)}
     <div class="card folds">
       ${fold('Figures', `${pluralize(run.counts.operations, 'operation')}, seed ${run.plan.seed}, ${formatDate(run.startedAt)}`, facts(run))}
-      ${warningsFold(warnings)} ${faultsFold(run, history)} ${versionsFold(run)} ${modelsFold(run)} ${coverageFold(run)} ${errorsFold(run)}
-      ${filesFold(run.files.slice(0, maxFiles))}
+      ${warningsFold(warnings)} ${faultsFold(run, history)} ${versionsFold(run)} ${modelsFold(run)} ${coverageFold(run)}
+      ${errorsFold(run)} ${filesFold(run.files.slice(0, maxFiles))}
     </div>
   </section>`;
 }

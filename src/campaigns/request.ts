@@ -14,7 +14,11 @@ export function buildRequest(
   { system, source, catalogue }: Definitions,
   suggested: readonly string[] = Object.keys(catalogue.systems),
 ): PlanRequest {
-  if (options.upgradeFrom !== undefined && options.schedule === undefined && !namesNemesis(options.nemesis, { name: 'upgrade' }))
+  if (
+    options.upgradeFrom !== undefined &&
+    options.schedule === undefined &&
+    !namesNemesis(options.nemesis, { name: 'upgrade' })
+  )
     throw new UsageError('--upgrade-from needs --nemesis upgrade. Add the nemesis, or remove the flag.');
   if (system === undefined)
     throw new UsageError(

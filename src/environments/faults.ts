@@ -240,7 +240,9 @@ export const gracePeriod: Duration = seconds(10);
 
 /** Completes the sentence "n2 ..." for a graceful stop. `hasExited` is false if the grace period ran out. */
 export const describeStop = (hasExited: boolean): string =>
-  hasExited ? 'exited after SIGTERM' : `was killed with SIGKILL, because it still ran ${inSeconds(gracePeriod)} s after SIGTERM`;
+  hasExited
+    ? 'exited after SIGTERM'
+    : `was killed with SIGKILL, because it still ran ${inSeconds(gracePeriod)} s after SIGTERM`;
 
 /** Returns how a fault crashes its nodes, or null if it does not. */
 export function crashOf(fault: Fault): 'kill' | 'power' | null {

@@ -101,7 +101,10 @@ function describeSelection(planned: Test, { nemeses }: Catalogue): string {
   if (isProgramSource(source))
     return `Faults: ${selected.join(', ')}. A program gets kill, clock and packets:duplicate only if you name them.`;
   const names = Object.keys(nemeses).filter(
-    (name) => nemeses[name]?.variants.length !== 0 && nemeses[name]?.byNameOnly !== true && !faultNemesisNames(planned).includes(name),
+    (name) =>
+      nemeses[name]?.variants.length !== 0 &&
+      nemeses[name]?.byNameOnly !== true &&
+      !faultNemesisNames(planned).includes(name),
   );
   const skipped = ` Skipped: ${names.join(', ')} (unsupported, or beyond the claims' assumptions); name one with --nemesis to see why.`;
   const rest = names.length === 0 ? '' : skipped;

@@ -7,7 +7,13 @@ import { addSecrets } from '../core/secrets.ts';
 import { seconds } from '../core/time.ts';
 import type { ComposeProject } from '../protocol/compose-project.ts';
 import { listSecrets } from '../protocol/compose-project.ts';
-import { type ConnectionContext, type Endpoint, type ServiceLaunch, type LaunchContext, isProgramFolder } from '../protocol/service.ts';
+import {
+  type ConnectionContext,
+  type Endpoint,
+  type ServiceLaunch,
+  type LaunchContext,
+  isProgramFolder,
+} from '../protocol/service.ts';
 import {
   type Claim,
   type ServiceSystem,
@@ -306,7 +312,11 @@ function launchVersion<C extends StoreClient>(store: StoreDefinition<C>, place: 
 }
 
 /** The fields of `old` take precedence over those of the node's role and of the store. */
-function buildLaunch<C extends StoreClient>(store: StoreDefinition<C>, place: LaunchContext, old: StoreRole = {}): ServiceLaunch {
+function buildLaunch<C extends StoreClient>(
+  store: StoreDefinition<C>,
+  place: LaunchContext,
+  old: StoreRole = {},
+): ServiceLaunch {
   const { self, nodes, clientOf, peerOf, directory: folder, life, joins, options } = place;
   if (store.compose !== undefined)
     throw new UsageError(

@@ -27,7 +27,9 @@ export function describeOmittedFaults(
   };
   const selected = [...plan.nemeses, ...added];
   const omitted = Object.values(nemesesFor(system, catalogue)).flatMap((nemesis) =>
-    nemesis.variants.length === 0 || nemesis.byNameOnly === true || namesNemesis(selected, nemesis) ? [] : [nemesis.name],
+    nemesis.variants.length === 0 || nemesis.byNameOnly === true || namesNemesis(selected, nemesis)
+      ? []
+      : [nemesis.name],
   );
   const unsupported = omitted.filter((name) => !isSupported(name));
   const optional = omitted.filter((name) => !unsupported.includes(name));

@@ -27,7 +27,9 @@ export function planCells(
   const listNemeses = (): NemesisList =>
     source?.flag === 'bin'
       ? expand({ system, nemesis: [everything], seed: shared.seed }, choice, catalogue).plan.nemeses
-      : Object.values(catalogue.nemeses).flatMap(({ name, variants, byNameOnly }) => (variants.length > 0 && byNameOnly !== true ? [name] : []));
+      : Object.values(catalogue.nemeses).flatMap(({ name, variants, byNameOnly }) =>
+          variants.length > 0 && byNameOnly !== true ? [name] : [],
+        );
   const axes: Axes = {
     systems,
     sets: options.set ?? [{}],

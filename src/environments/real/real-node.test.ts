@@ -61,7 +61,10 @@ class ManualIncarnation implements Incarnation {
   }
 }
 
-function setUp(launched: Promise<unknown> = Promise.resolve(), more: { service?: string; stopsGracefully?: () => boolean } = {}) {
+function setUp(
+  launched: Promise<unknown> = Promise.resolve(),
+  more: { service?: string; stopsGracefully?: () => boolean } = {},
+) {
   const incarnations: ManualIncarnation[] = [];
   const exits: Exit[] = [];
   const texts: string[] = [];

@@ -12,7 +12,9 @@ export function readUpgrade(
   selections: Test['selections'],
 ): Pick<RunPlan, 'upgradeFrom'> {
   const isSelected = selections.some(({ variants }) => variants.some(({ needs }) => needs === 'kill:upgrade'));
-  return isSelected || (schedule !== undefined && upgradeFrom !== undefined) ? { upgradeFrom: upgradeFrom ?? true } : {};
+  return isSelected || (schedule !== undefined && upgradeFrom !== undefined)
+    ? { upgradeFrom: upgradeFrom ?? true }
+    : {};
 }
 
 /** Throws an UnsupportedError if the run cannot start on its old version, or could not confirm an upgrade. */

@@ -84,7 +84,10 @@ function faultNeed(fault: Fault): Need {
     case 'kill':
       return fault.power === true
         ? { noun: 'power failure', detail: `on ${joinNames(fault.nodes)}` }
-        : { noun: fault.upgrade === true ? 'upgrade' : fault.graceful === true ? 'graceful stop' : 'kill', detail: `of ${joinNames(fault.nodes)}` };
+        : {
+            noun: fault.upgrade === true ? 'upgrade' : fault.graceful === true ? 'graceful stop' : 'kill',
+            detail: `of ${joinNames(fault.nodes)}`,
+          };
     case 'pause':
       return { noun: 'pause', detail: `of ${joinNames(fault.nodes)}` };
     case 'clock':
