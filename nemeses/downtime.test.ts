@@ -27,6 +27,8 @@ test('every registry key matches the name of its nemesis', () => {
     'partition partition',
     'pause pause',
     'power power',
+    'stop stop',
+    'upgrade upgrade',
   ]);
 });
 

@@ -28,7 +28,13 @@ const isPossible = (nemesis: string, parts: Catalogue, environment: EnvironmentC
   Object.values(parts.systems).some(({ name: system, kind }) => {
     try {
       expand(
-        { system, nemesis: [nemesis], seed: 1, workload: kind === 'program' ? 'lin-kv' : undefined },
+        {
+          system,
+          nemesis: [nemesis],
+          seed: 1,
+          upgradeFrom: '/old',
+          workload: kind === 'program' ? 'lin-kv' : undefined,
+        },
         environment,
         parts,
       );
@@ -63,10 +69,11 @@ export function faultSupportPage(): string {
     '`harness doctor` checks these on your machine.',
     [
       '- `sim`: node programs and stores need Linux on x86-64 and a C compiler, but not root.',
-      '- `local`: for a store, every fault but `kill`, `pause`, `admin`, `membership` and `disk:corrupt` needs root on Linux.',
+      '- `local`: for a store, every fault but `kill`, `stop`, `upgrade`, `pause`, `admin`, `membership` and `disk:corrupt` needs root on Linux.',
       '- `clock` on real nodes needs libfaketime. A store must also define `clock`, and its server must get the time from the C library, which Go programs do not.',
       '- In containers, and for a store on local processes, `packets:delay` needs netem in the kernel, and `packets:rate` needs htb.',
       '- `admin` needs [admin functions](../store-faults.md#admin-calls).',
+      '- `upgrade` needs [an old version](../store-reference.md#graceful-stops-and-upgrades).',
       '- `membership` needs a system that supports it; for a store, `members` and `setMembers`. `zone` variants need a system with zones, and `clock:within-bound` one with a bound on the clock error.',
     ].join('\n'),
   ]
