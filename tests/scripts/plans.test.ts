@@ -12,8 +12,8 @@ const plan = (workload: string): RunPlan => planTest({ system: 'two-phase-commit
 const resolve = (given: RunPlan): RunPlan =>
   resolveScript(given, given.script ?? scriptOf({}), catalogue, 'bug.json').plan;
 
-// No built-in protocol has watches.
-it.each(Object.keys(catalogue.workloads).filter((name) => name !== 'watch'))(
+// No built-in protocol has logs or watches.
+it.each(Object.keys(catalogue.workloads).filter((name) => !['log', 'watch'].includes(name)))(
   'the workload %s accepts the calls that it makes',
   async (workload) => {
     const test = planTest({ system: 'two-phase-commit', workload, nodeCount: 3, rate: 40, timeLimit: 1, seed: 1 });
