@@ -8,6 +8,7 @@ import { insert } from './insert.ts';
 import { kvraft } from './lab/kvraft.ts';
 import { raft } from './lab/raft.ts';
 import { lock } from './lock.ts';
+import { jepsenKafka } from './log/jepsen-kafka.ts';
 import { log } from './log/log.ts';
 import { gCounter, pnCounter } from './maelstrom/counters.ts';
 import { echo } from './maelstrom/echo.ts';
@@ -66,6 +67,9 @@ export const programWorkloads: { readonly [name: string]: ProgramWorkload } = {
   'pn-counter': pnCounter,
   kafka,
 };
+
+/** The workloads whose histories `harness check` reads. `log` reads those of Jepsen's Kafka tests. */
+export const recordedWorkloads: typeof programWorkloads = { ...programWorkloads, log: jepsenKafka };
 
 /** The workloads of `--lab`, named after the course's packages. */
 export const labWorkloads: { readonly [Name in 'raft' | 'kvraft' | 'kvraft1']: LabWorkload } = {

@@ -4,7 +4,7 @@
  */
 import { nemeses } from '../../nemeses/index.ts';
 import { systems } from '../../systems/index.ts';
-import { labWorkloads, programWorkloads, workloads } from '../../workloads/index.ts';
+import { labWorkloads, programWorkloads, recordedWorkloads, workloads } from '../../workloads/index.ts';
 import type { Catalogue } from '../run/plan/catalogue.ts';
 import { labName, labSystem } from '../protocol/maelstrom/lab-system.ts';
 import { programSystem } from '../protocol/maelstrom/program-system.ts';
@@ -14,6 +14,9 @@ export const catalogue: Catalogue = { systems, workloads, nemeses };
 
 /** The workloads of node programs, by their names in Maelstrom. */
 export const maelstromWorkloads: typeof programWorkloads = programWorkloads;
+
+/** The workloads that `harness check --workload` accepts. */
+export const historyWorkloads: typeof programWorkloads = recordedWorkloads;
 
 /** Returns the catalogue of a node program: the program as the only system, and Maelstrom's workloads. */
 export function programCatalogue(name: string, command: ProgramSystem['command']): Catalogue {

@@ -300,6 +300,22 @@ describe.each(cases)('$name', needs(whyNoLinux), (one) => {
     });
   });
 
+  if (client.functions?.includes('send') === true)
+    test('a poll returns the messages of one log from an offset on', async () => {
+      await use(async (own) => {
+        const offsets = await Promise.all(
+          [1, 2, 3, 4].map(async (value) => await own.send?.(`foreign-g${value % 2}`, value)),
+        );
+        const [start = 0, , next] = offsets;
+        expect(await own.poll?.('foreign-g1', 0)).toEqual([
+          [start, 1],
+          [next, 3],
+        ]);
+        expect(await own.poll?.('foreign-g1', start + 1)).toEqual([[next, 3]]);
+        expect(await own.poll?.('foreign-none', 0)).toEqual([]);
+      });
+    });
+
   if ('password' in login)
     test('a wrong password names the option', async () => {
       await expect(client.client(first({ password: 'wrong' }))).rejects.toThrow(

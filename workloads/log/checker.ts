@@ -2,10 +2,20 @@
 import type { Operation } from 'knossos-ts';
 import { pluralize } from '../../src/core/format.ts';
 import { groupBy } from '../../src/core/group-by.ts';
-import { type PropertyResult, excuseOverdue } from '../../src/generators/workload.ts';
+import { type Property, type PropertyResult, excuseOverdue } from '../../src/generators/workload.ts';
 import { formatRatio, locate } from '../remarks.ts';
 import { type FinalPhase, type LogRules, analyzeLog } from './anomalies.ts';
 import { splitIntoLogs } from './logs.ts';
+
+/** Returns the property of a log workload. Its weaker form allows duplicates. */
+export const logProperty = (rules: LogRules, check: typeof checkLogs = checkLogs): Property => ({
+  name: 'log-integrity',
+  check: (operations, finalFrom) => check(operations, finalFrom, rules),
+  weaker: {
+    name: 'at-least-once-log',
+    check: (operations, finalFrom) => check(operations, finalFrom, { ...rules, allowsDuplicates: true }),
+  },
+});
 
 export function checkLogs(
   operations: readonly Operation[],

@@ -5,21 +5,10 @@
 import type { Generator, GeneratorContext, GeneratorEvent, GeneratorStep } from '../../src/generators/generator.ts';
 import { callsWith, integerInput } from '../../src/generators/inputs.ts';
 import { KeyRotation } from '../../src/generators/key-rotation.ts';
-import type { Property, Workload } from '../../src/generators/workload.ts';
+import type { Workload } from '../../src/generators/workload.ts';
 import { rotationOptions } from '../rotating-keys.ts';
-import type { LogRules } from './anomalies.ts';
-import { checkLogs } from './checker.ts';
+import { logProperty } from './checker.ts';
 import { lastOffset, readLogs } from './read-logs.ts';
-
-/** Returns the property of a log workload. Its weaker form allows duplicates. */
-export const logProperty = (rules: LogRules): Property => ({
-  name: 'log-integrity',
-  check: (operations, finalFrom) => checkLogs(operations, finalFrom, rules),
-  weaker: {
-    name: 'at-least-once-log',
-    check: (operations, finalFrom) => checkLogs(operations, finalFrom, { ...rules, allowsDuplicates: true }),
-  },
-});
 
 export const log: Workload = {
   name: 'log',

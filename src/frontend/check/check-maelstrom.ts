@@ -1,10 +1,10 @@
-/** `harness check PATH --workload NAME`: checks a history that Maelstrom recorded, and prints the summary of a run. */
+/** `harness check PATH --workload NAME`: checks a history of Maelstrom or Jepsen, and prints the summary of a run. */
 import { readEdnFile } from 'knossos-ts';
 import { resultsText, summaryText } from '../../../reports/index.ts';
 import type { Result } from '../result.ts';
 import { programName } from '../../campaigns/installation.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
-import { catalogue, maelstromWorkloads } from '../../catalogue/built-in.ts';
+import { catalogue, historyWorkloads } from '../../catalogue/built-in.ts';
 import { checkImported, importedTest } from '../../run/imported/check-imported.ts';
 import { find } from '../../run/plan/catalogue.ts';
 import { quote } from '../../run/plan/command.ts';
@@ -20,7 +20,7 @@ export async function checkMaelstrom(
   options: CheckArguments,
   terminal: Terminal,
 ): Promise<Result> {
-  const workload = find('workload', name, maelstromWorkloads);
+  const workload = find('workload', name, historyWorkloads);
   const claim = options.claim;
   const timeLimit = options.timeLimit;
   const test = importedTest({ workload, claim, nemeses: catalogue.nemeses });

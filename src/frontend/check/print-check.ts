@@ -56,6 +56,7 @@ function suggestWorkload(
     return own.length > 0 && own.every((f) => functions.includes(f)) && !own.includes('read') && !own.includes('txn');
   });
   if (fitting !== undefined) terminal.note(`If Maelstrom recorded this history, use --workload ${fitting.name}.`);
+  if (fitting?.name === 'kafka') terminal.note("If one of Jepsen's Kafka tests recorded it, use --workload log.");
 }
 
 function toCheckFlags(options: CheckArguments): CheckFlags {

@@ -43,7 +43,7 @@ export const historyFileFlags: FlagsFor<Omit<HistoryOptions, MaelstromOption>> =
 export const maelstromFlags: FlagsFor<Pick<HistoryOptions, MaelstromOption>> = inGroup("Maelstrom's histories", {
   workload: withValue(
     'NAME',
-    'check history.edn as a run of this workload of Maelstrom, such as broadcast (default: detected from a folder store/NAME/TIME)',
+    "check history.edn as a run of this workload of Maelstrom, such as broadcast, or log for Jepsen's Kafka tests (default: detected from a folder store/NAME/TIME)",
   ),
   claim: withValue('MODEL', "consistency model to check, in place of the workload's own"),
 });

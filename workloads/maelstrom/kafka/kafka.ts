@@ -5,7 +5,7 @@ import { integerInput, keylessCallsWith, noInput } from '../../../src/generators
 import type { ProgramWorkload } from '../../../src/generators/workload.ts';
 import type { Call } from '../../../src/protocol/client.ts';
 import type { RequestBody, ResponseBody } from '../../../src/protocol/wire.ts';
-import { logProperty } from '../../log/log.ts';
+import { logProperty } from '../../log/checker.ts';
 import { finalPolls } from './final-polls.ts';
 import { sendsAndPolls } from './generator.ts';
 import { KafkaConverter } from './recorded.ts';
