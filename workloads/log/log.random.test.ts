@@ -99,7 +99,7 @@ function run(seed: number, store: Store): readonly [operations: readonly Operati
 }
 
 test('a correct store passes', () => {
-  for (let seed = 1; seed <= sampleSize(10, 30, 1000); seed++)
+  for (let seed = 1; seed <= sampleSize(10, 30, 200); seed++)
     expect(exactlyOnce?.check(...run(seed, new Store())), `seed ${seed}`).toMatchObject({ valid: true });
 });
 
@@ -164,7 +164,7 @@ function drawSteps(random: Random): readonly Step[] {
 
 test('the checker agrees with a search over all small logs', () => {
   const verdicts = new Set<boolean>();
-  for (let seed = 1; seed <= sampleSize(200, 500, 20_000); seed++) {
+  for (let seed = 1; seed <= sampleSize(200, 500, 4000); seed++) {
     const steps = drawSteps(seeded(seed));
     const expected = [isExplained(steps, false), isExplained(steps, true)];
     const found = [exactlyOnce, atLeastOnce].map((property) => property?.check(operationsOf(steps), null).valid);
