@@ -28,6 +28,7 @@ interface Bucket {
 export class Spill implements Disposable {
   readonly #folder: string;
   readonly #buckets: Bucket[] = [];
+  #isOpen = true;
 
   /** Creates `count` files in a new temporary folder inside `folder`. */
   constructor(count: number, folder: string = tmpdir()) {
@@ -58,10 +59,13 @@ export class Spill implements Disposable {
 
   /** Must be called after the last write and before the first read. */
   finish(): void {
-    for (const bucket of this.#buckets) {
-      flush(bucket);
-      closeSync(bucket.file);
-    }
+    for (const bucket of this.#buckets) flush(bucket);
+    this.#close();
+  }
+
+  #close(): void {
+    if (this.#isOpen) for (const { file } of this.#buckets) closeSync(file);
+    this.#isOpen = false;
   }
 
   read(number: number): Iterable<HistoryEvent> {
@@ -74,6 +78,7 @@ export class Spill implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    this.#close();
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
