@@ -58,11 +58,11 @@ function correctHistory(model: Model, isSlow: boolean, random: Random): Event[] 
 test.each(['eventual-set', 'eventual-counter'] as const)(
   `%s blames none of ${runs} correct stores whose final reads are not marked (seed ${seed})`,
   (model) => {
-    const histories = Array.from({ length: runs }, (_, run) =>
-      correctHistory(model, run % 2 === 0, seeded(seed + run)),
+    const blamed = Array.from({ length: runs }, (_, run) => seed + run).find(
+      (own) => validity(model, correctHistory(model, own % 2 === 0, seeded(own))) === false,
     );
 
-    expect(histories.find((events) => validity(model, events) === false)).toBeUndefined();
+    expect(blamed).toBeUndefined();
   },
 );
 
