@@ -22,8 +22,6 @@ export function validateUpgrade({ plan, system }: Test): void {
   const source = plan.upgradeFrom;
   if (source === undefined) return;
   if (system.kind !== 'service') throw new UnsupportedError('Only stores can be upgraded. Remove --upgrade-from.');
-  if (system.project !== undefined)
-    throw new UnsupportedError('Compose projects cannot be upgraded. Describe the nodes with image and data instead.');
   if (source === true && system.upgradeFrom === undefined)
     throw new UnsupportedError(
       `The store ${system.name} has no old version to upgrade from. Pass --upgrade-from, or add upgradeFrom to its definition.`,
@@ -33,6 +31,8 @@ export function validateUpgrade({ plan, system }: Test): void {
       `The store ${system.name} does not define version, so harness cannot confirm an upgrade. Add version to its definition.`,
     );
   const isImage = source === true ? system.upgradeFrom?.image !== undefined : !isProgramFolder(source);
+  if (!isImage && system.project !== undefined)
+    throw new UnsupportedError('A Compose project can be upgraded only from an image. Pass one to --upgrade-from.');
   if (isImage && plan.environment !== 'docker')
     throw new UnsupportedError(
       'An upgrade from an image works only with --env docker. To name a folder of programs, start it with / or ./',

@@ -22,12 +22,14 @@ import type { ContainerOptions } from '../container-launcher.ts';
 import type { LauncherOptions, NodeContainers, RunContext, SidecarSettings } from '../node-containers.ts';
 import { type DataFolder, listVolumes } from '../save-data.ts';
 import type { Sidecar } from '../sidecar/sidecar.ts';
+import { serviceImage } from '../images/service-image.ts';
 import { writeText } from './copies.ts';
 import { projectImages } from './images.ts';
 import { projectModel } from './model.ts';
 import { createMounts, listWrittenFiles } from './mounts.ts';
+import { findOldImage } from './old-image.ts';
 import { runGenerated } from './program.ts';
-import { containerName, runModel, serviceAddress, sidecarSettings } from './run-model.ts';
+import { type RunResources, containerName, runModel, serviceAddress, sidecarSettings } from './run-model.ts';
 import { ServiceContainer, now } from './service-container.ts';
 
 /** The host names, published ports and subnets of this process's runs, each with the end of the run that has it. */
@@ -45,7 +47,11 @@ export class ComposeContainers implements NodeContainers {
   readonly #stopped = new AbortController();
   readonly #order: StartOrder;
   #images: ReadonlyMap<string, string> = new Map();
-  #created: Promise<void> | null = null;
+  #created: Promise<RunResources> | null = null;
+  readonly #roster: Roster;
+  #oldImage: string | undefined;
+  /** The nodes whose container has the old image. */
+  readonly #outdated = new Set<NodeId>();
   /** When the last node became ready. Restarts before that are routine. */
   #readyAt = Infinity;
 
@@ -70,7 +76,8 @@ export class ComposeContainers implements NodeContainers {
       const client = `${serviceAddress(context, project, this.#service(name))}:${this.portsOf(name).clients}`;
       return { name, client, peer: client };
     };
-    this.members = { roster: new Roster(deployment.nodes), all: () => deployment.nodes.map(describe) };
+    this.#roster = new Roster(deployment.nodes, deployment.upgradeFrom);
+    this.members = { roster: this.#roster, all: () => deployment.nodes.map(describe) };
     for (const service of this.#others)
       this.#add(service, {
         docker: parts.engine.docker,
@@ -88,9 +95,12 @@ export class ComposeContainers implements NodeContainers {
   }
 
   async prepare(signal: AbortSignal): ReturnType<NodeContainers['prepare']> {
-    const { parts } = this.#context;
+    const { parts, deployment } = this.#context;
     await this.#reserveNames(signal);
     this.#images = await projectImages(parts.engine, this.#project, { ...parts, signal });
+    this.#oldImage = findOldImage(deployment, this.#system, this.#project, this.#images);
+    if (this.#oldImage !== undefined)
+      await serviceImage(parts.engine, { image: this.#oldImage, packages: [] }, { ...parts, signal });
     const networks = Object.values(projectModel(this.#project).networks ?? {});
     const declared = networks.flatMap(({ ipam }) => ipam?.config ?? []);
     const { subnet: range, gateway } = declared.find(({ subnet }) => subnet === this.#project.subnet) ?? {};
@@ -124,16 +134,34 @@ export class ComposeContainers implements NodeContainers {
     await (this.#created ??= this.#createAll(sidecars));
   }
 
-  async #createAll(pending: ReadonlyMap<NodeId, Promise<Sidecar>>): Promise<void> {
-    const { parts, run, janitor } = this.#context;
+  async #createAll(pending: ReadonlyMap<NodeId, Promise<Sidecar>>): Promise<RunResources> {
     using _ = waitingFor('the containers to be created');
     const mounts = await createMounts(this.#context, this.#project);
     const sidecars = new Map<NodeId, string>();
     for (const [node, sidecar] of pending) sidecars.set(node, (await sidecar).id);
-    const model = runModel(this.#context, this.#project, { images: this.#images, mounts, sidecars });
+    const resources = { images: this.#images, mounts, sidecars };
+    const images = new Map(this.#images);
+    for (const { node, name } of this.#project.services)
+      if (node !== null && this.#oldImage !== undefined) {
+        images.set(name, this.#oldImage);
+        this.#outdated.add(node);
+      }
+    await this.#createContainers({ ...resources, images });
+    return resources;
+  }
+
+  /** Replaces the container of an upgraded node. Compose keeps its volumes, including the anonymous ones. */
+  async #replaceIfOutdated(node: NodeId): Promise<void> {
+    if (this.#roster.oldVersion(node) !== undefined || !this.#outdated.delete(node)) return;
+    await this.#createContainers((await this.#created) as RunResources, this.#service(node));
+  }
+
+  async #createContainers(resources: RunResources, only?: ComposeService): Promise<void> {
+    const { parts, run, janitor } = this.#context;
+    const model = runModel(this.#context, this.#project, resources);
     // The command is never aborted, because the engine would finish creating its containers after the cleanup.
     await runGenerated(`harness-${run}`, model, {
-      words: ['create'],
+      words: only === undefined ? ['create'] : ['create', '--force-recreate', only.name],
       failure: 'Compose could not create the containers',
       engine: parts.engine,
       onSpawn: (pid) => {
@@ -141,12 +169,17 @@ export class ComposeContainers implements NodeContainers {
         if (process !== null) janitor.register('compose', { kind: 'process', process });
       },
     });
-    for (const service of this.#project.services)
+    for (const service of only === undefined ? this.#project.services : [only])
       for (const file of listWrittenFiles(service)) await writeText(this.#engineContainer(service), '/', file);
   }
 
   createLauncher(node: NodeId, options: LauncherOptions): NodeLauncher {
-    return this.#add(this.#service(node), { ...options, prepare: async () => (options.sidecar(), '') });
+    const prepare = async (): Promise<string> => {
+      options.sidecar();
+      await this.#replaceIfOutdated(node);
+      return '';
+    };
+    return this.#add(this.#service(node), { ...options, prepare });
   }
 
   async startInOrder(node: NodeId, start: () => Promise<void>): Promise<void> {

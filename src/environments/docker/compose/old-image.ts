@@ -1,0 +1,29 @@
+/** The image on which the nodes of a Compose project start in a run with an upgrade. */
+import { UsageError } from '../../../core/errors.ts';
+import type { ComposeProject } from '../../../protocol/compose-project.ts';
+import type { ServiceSystem } from '../../../protocol/system.ts';
+import type { Deployment } from '../../environment.ts';
+
+/**
+ * Returns undefined if the run has no upgrade. `images` has the new image of each service.
+ * @throws UsageError if one old image cannot stand for all nodes, or if a node would lose its data.
+ */
+export function findOldImage(
+  { upgradeFrom }: Pick<Deployment, 'upgradeFrom'>,
+  system: Pick<ServiceSystem, 'upgradeFrom'>,
+  { services }: ComposeProject,
+  images: ReadonlyMap<string, string>,
+): string | undefined {
+  if (upgradeFrom === undefined) return undefined;
+  const nodes = services.filter(({ node }) => node !== null);
+  if (new Set(nodes.map(({ name }) => images.get(name))).size > 1)
+    throw new UsageError('An upgrade needs nodes with the same image. Choose such services with --services.');
+  const bare = nodes.find(
+    ({ mounts }) => !mounts.some((one) => (one.kind === 'volume' || one.kind === 'bind') && !one.isReadOnly),
+  );
+  if (bare !== undefined)
+    throw new UsageError(
+      `An upgrade replaces the container of ${bare.name}, which has no volume. Put its data in a volume.`,
+    );
+  return upgradeFrom === true ? system.upgradeFrom?.image : upgradeFrom;
+}
