@@ -32,7 +32,7 @@ import { readClocks, withClockOffsets } from './clock-error.ts';
 import { findBoundaryModels, hasTraceableReads, keyType, reportDataType } from './consistency.ts';
 import { judgeCorruption } from './corruption.ts';
 import { checkByzantineCoverage, checkCoverage, finalReadRemarks, idleGroupRemarks } from './coverage.ts';
-import { reportVersions, upgradeRemarks } from './upgrades.ts';
+import { listLeftBehind, reportVersions, upgradeRemarks } from './upgrades.ts';
 import { excuseFailedRestarts } from './failed-restarts.ts';
 import { describeSuspicion, findFalseSuspicions } from './false-suspicions.ts';
 import { failoverRemark, type FaultCoverageInput, unreachedRemarks, unservedRemarks } from './fault-coverage.ts';
@@ -232,9 +232,10 @@ function checkEventual(
   operations: readonly Operation[],
   marks: readonly MarkEvent[],
   damaged: readonly string[],
-  { isComplete, finalFrom }: { readonly isComplete: boolean; readonly finalFrom: number },
+  { finalFrom, ...run }: { readonly isComplete: boolean; readonly finalFrom: number },
 ): { readonly replicas: ReturnType<typeof checkConvergence> } & ReturnType<typeof checkSettlement> {
-  const { workload } = test;
+  const { workload, plan } = test;
+  const isComplete = run.isComplete && listLeftBehind(faultLog(marks), plan.nodes).length === 0;
   const onlyCompare = !hasTraceableReads(keyType(workload) ?? '');
   // Do not enforce `keepsKeys` if the cluster missed a deadline without violating a claim. A missing key may then still
   // be in transit.

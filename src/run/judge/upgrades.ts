@@ -45,11 +45,19 @@ export function checkUpgradeCoverage(recorded: Recorded): readonly CoverageItem[
   return [{ name: 'version changed', met, text }];
 }
 
+/** Returns the old nodes of a cluster that ended with both versions. They may be unable to copy a newer node's data. */
+export function listLeftBehind(faults: readonly LoggedFault[], nodes: readonly string[]): readonly string[] {
+  const old = nodes.filter((node) => findUpgrade(faults, node) === undefined);
+  return old.length === nodes.length ? [] : old;
+}
+
 /** Returns a remark if the run ended before every node was upgraded. */
 export function upgradeRemarks({ faults }: Recorded, nodes: readonly string[]): readonly string[] {
-  const old = nodes.filter((node) => findUpgrade(faults, node) === undefined);
-  if (old.length === 0 || old.length === nodes.length) return [];
-  return [`The run ended before the upgrade of ${joinNames(old)}. Run longer, or lower --nemesis-interval.`];
+  const old = listLeftBehind(faults, nodes);
+  if (old.length === 0) return [];
+  return [
+    `The run ended before the upgrade of ${joinNames(old)}. Replicas of different versions need not converge. Run longer, or lower --nemesis-interval.`,
+  ];
 }
 
 /**
