@@ -138,6 +138,23 @@ test('a send and a poll show both their input and their result', () => {
   ]);
 });
 
+test('a put and a watch show their revisions', () => {
+  const watch = { f: 'watchKeys', input: { from: 2, until: 9, milliseconds: 300, progress: true } };
+  const events = [2, 2, 3].map((revision) => ({ revision, name: 'a', value: 7 }));
+  const calls = [
+    operation({ f: 'putKeys', input: { names: ['a', 'c'], value: 7 }, output: 2 }),
+    operation({ ...watch, output: [{ events }, { progress: 4 }, { compacted: 6 }] }),
+    operation({ ...watch, output: [] }),
+    operation({ ...watch, type: 'fail', output: null }),
+  ];
+  expect(calls.map((one) => formatOperation(one))).toEqual([
+    'putKeys a, c := 7 → 2',
+    'watchKeys from 2 → 2, 3, progress 4, compacted 6',
+    'watchKeys from 2 → nothing',
+    'watchKeys from 2',
+  ]);
+});
+
 test('formats an operation with its result', () => {
   const calls = [
     operation({ output: 41 }),

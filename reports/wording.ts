@@ -5,6 +5,7 @@ import { capitalize, formatCount, formatPercentFloor } from '../src/core/format.
 import { unmarkNumbers } from '../src/core/json.ts';
 import type { DeltaReport, FaultReport, ModelReport, RunPlanSummary, RunReport } from '../src/report/run-report.ts';
 import type { RunSummary } from '../src/report/run-summary.ts';
+import { describeWatchCall } from './watch-labels.ts';
 
 /** Formats seeds as `seed 118`, `20 seeds from 1` or `20 seeds from 1, 3 of them failed`. */
 export function formatSeeds({ first, count: seeds, failed }: RunSummary['seeds']): string {
@@ -75,6 +76,8 @@ export const isTransaction = (operation: Operation): boolean => effectsOf(operat
 
 /** Formats an operation with its result: `read 41`, `write 42`, `cas 3→4`, `cas 3→4 found 7`, `insert 4 found 7`. */
 export function formatOperation(operation: Operation, limit = 40): string {
+  const watchCall = describeWatchCall(operation);
+  if (watchCall !== undefined) return `${operation.f} ${clip(printable(watchCall), 2 * limit)}`;
   const value = (one: Value): string => formatValue(one, isTransaction(operation) ? undefined : limit);
   const label = phrase({ ...operation, f: clip(operation.f, limit) }, 'label', { value, key: formatKey });
   return isTransaction(operation) ? clip(label, limit) : label;
