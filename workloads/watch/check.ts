@@ -4,6 +4,7 @@
  * bind it. The check makes three passes over the events.
  */
 import type { Operation } from 'knossos-ts';
+import { findFirstIndex } from '../../src/core/binary-search.ts';
 import { pluralize } from '../../src/core/format.ts';
 import { groupBy } from '../../src/core/group-by.ts';
 import type { PropertyResult, PropertyViolation } from '../../src/generators/workload.ts';
@@ -20,22 +21,30 @@ export function checkWatches(operations: readonly Operation[], finalFrom: number
   const broken = watches.flatMap((watch) => checkOrder(watch, changes) ?? checkCompleteness(watch, log) ?? []);
   if (broken.length > 0) return refute(broken);
 
-  const final = log.findLast(({ write }) => write.type === 'ok')?.revision ?? Infinity;
-  const last = watches.filter(({ called }) => called > (finalFrom ?? Infinity));
-  if (last.length === 0) return { valid: 'unknown', summary: 'no final watch succeeded' };
-  const isAtEnd = (watch: Operation): boolean =>
-    responsesOf(watch).some((response) => eventsIn(response).some(({ revision }) => revision >= final));
-  const behind = [...groupBy(last, ({ node, process }) => node ?? `process ${process}`)]
-    .filter(([, own]) => !own.some(isAtEnd))
-    .map(([node]) => node);
-  if (behind.length > 0)
-    return { valid: 'unknown', summary: `the watches on ${behind.join(', ')} never reached the final revision` };
+  const gap = finalFrom === null ? undefined : findUntested(watches, log, finalFrom);
+  if (gap !== undefined) return { valid: 'unknown', summary: gap };
   let events = 0;
   for (const watch of watches) for (const response of responsesOf(watch)) events += eventsIn(response).length;
   return {
     valid: true,
     summary: `${pluralize(watches.length, 'watch', 'watches')} received ${pluralize(events, 'event')}, in order and without gaps`,
   };
+}
+
+const revisionsOf = (watch: Operation): readonly number[] =>
+  responsesOf(watch).flatMap((response) => eventsIn(response).map(({ revision }) => revision));
+
+/** Returns why a complete run tested too little to pass, if it did. */
+function findUntested(watches: readonly Operation[], log: readonly Change[], finalFrom: number): string | undefined {
+  const final = log.findLast(({ write }) => write.type === 'ok')?.revision ?? Infinity;
+  const last = watches.filter(({ called }) => called > finalFrom);
+  if (last.length === 0) return 'no final watch succeeded';
+  const behind = [...groupBy(last, ({ node, process }) => node ?? `process ${process}`)]
+    .filter(([, own]) => !own.some((watch) => revisionsOf(watch).some((revision) => revision >= final)))
+    .map(([node]) => node);
+  if (behind.length > 0) return `the watches on ${behind.join(', ')} never reached the final revision`;
+  const showsOrder = watches.some((watch) => new Set(revisionsOf(watch)).size > 1);
+  return showsOrder ? undefined : 'no watch received more than one revision';
 }
 
 /** Reports the earliest violation, and counts the calls that show each anomaly. */
@@ -91,7 +100,8 @@ const describe = (change: Change, name = change.names[0] ?? ''): string => descr
 
 /** Finds a change that the watch passed without receiving all of it. The events must be genuine, ordered and unique. */
 function checkCompleteness(watch: Operation, log: readonly Change[]): PropertyViolation | undefined {
-  let next = indexOfRevision(log, (watch.input as WatchRequest).from);
+  const { from } = watch.input as WatchRequest;
+  let next = findFirstIndex(log.length, (index) => (log[index] as Change).revision >= from);
   for (const response of responsesOf(watch)) {
     const due = log[next];
     if ('progress' in response && due !== undefined && due.revision <= response.progress) {
@@ -112,15 +122,4 @@ function checkCompleteness(watch: Operation, log: readonly Change[]): PropertyVi
     }
   }
   return undefined;
-}
-
-/** Returns the index of the first change at or after the revision. */
-function indexOfRevision(log: readonly Change[], revision: number): number {
-  let [low, high] = [0, log.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((log[middle] as Change).revision < revision) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -113,6 +113,23 @@ it.each<[string, Delivery]>([
   });
 });
 
+it('is inconclusive if the store refuses all but its latest revision as compacted', () => {
+  const latestOnly: Delivery = (batches, from, revision) =>
+    from < revision ? [{ compacted: revision }] : deliver(batches);
+
+  expect(check(memoryStore(latestOnly))).toEqual({
+    valid: 'unknown',
+    summary: 'no watch received more than one revision',
+  });
+});
+
+it('passes a script that ends without final watches', () => {
+  const { operations, finalFrom } = run(memoryStore(correct), 1);
+  const main = operations.filter(({ called }) => called <= finalFrom);
+
+  expect(checkWatches(main, null).valid).toBe(true);
+});
+
 /** Makes one random change to a number, a name or a list within the value. */
 function mutate(value: Json, random: Random): Json {
   if (typeof value === 'number') return Math.max(1, value + random.pick([-2, -1, 1, 2]));
