@@ -148,7 +148,7 @@ describe('the outcome', () => {
     });
     expect(judge(evidence({ models: [], unclaimed: ['txn'] })).reasons).toMatchInlineSnapshot(`
       [
-        "Raft makes no claim about txn, so there was nothing to check.",
+        "Raft makes no claim about txn, so there was nothing to check. Name a model with --claim.",
       ]
     `);
   });

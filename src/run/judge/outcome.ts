@@ -114,7 +114,7 @@ export function judge({
     gaps.unshift(
       unclaimed.length === 0
         ? `No claim of ${midSentence(subject)} applies to this run. Use --claim MODEL to enforce a model regardless of its assumptions.`
-        : `${subject} makes no claim about ${unclaimed.join(', ')}, so there was nothing to check.`,
+        : `${subject} makes no claim about ${unclaimed.join(', ')}, so there was nothing to check. Name a model with --claim.`,
     );
   if (gaps.length > 0 && refusedToStart.length > 0)
     return inconclusive(`${refusedToStart.join(', ')} refused to start again.`, [...notes, ...gaps]);
