@@ -8,6 +8,7 @@ import { reporters } from '../../src/frontend/run-reports.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { nodeNames } from '../../src/core/ids.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
+import { listProperties } from '../../src/generators/workload.ts';
 import { markdownTable } from '../../src/campaigns/measure/markdown-table.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import { defaultNodeCount } from '../../src/run/plan/plan.ts';
@@ -118,11 +119,11 @@ const systemSections = (): readonly string[] => [
 
 const workloadSections = (): readonly string[] => [
   '## Workloads',
-  rows(['workload', 'description', 'can check', 'systems'], workloads, ({ name, summary, decides }) => [
+  rows(['workload', 'description', 'can check', 'systems'], workloads, ({ name, summary, decides, property }) => [
     code(name),
     summary,
-    decides.map(({ model }) => model).join(', '),
-    supportedSystems(systems, (system) => ({ system: system.name, workload: name })),
+    [...decides.map(({ model }) => model), ...listProperties({ property }).map((one) => one.name)].join(', '),
+    supportedSystems(systems, (system) => ({ system: system.name, workload: name })) || '[stores](../clients.md)',
   ]),
   'A workload is rejected before the run starts if it needs an operation that the system does not support.',
   ...workloads.flatMap(optionSection),
