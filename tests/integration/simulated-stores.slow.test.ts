@@ -13,6 +13,18 @@ it('etcd is linearizable under faults, and repeats from another folder and envir
   expect(confirmedFaults(run)).toEqual(new Set(['partition', 'kill']));
 });
 
+it("etcd's client reports events, deletes, compactions and progress notices", async () => {
+  using project = await projectWith('etcd');
+  const flags = '--workload watch --node-count 1 --concurrency 4 --rate 200 --seed 1 --set';
+  // These options avoid the known bugs of old releases.
+  const control = await simulate(project, `${flags} compact=puts,progress-fraction=0 --time-limit 1.5`);
+  expect(control.report.outcome.headline).toBe('etcd passed: the history satisfies watch integrity.');
+  expect(control.repeatable['history.jsonl']).toMatch(/"name":"\w","value":null/);
+  expect(control.repeatable['history.jsonl']).toMatch(/"compacted":[1-9]/);
+  const { repeatable } = await simulate(project, `${flags} compact=none,progress-fraction=1 --time-limit 0.5`);
+  expect(repeatable['history.jsonl']).toMatch(/"progress":[1-9]/);
+});
+
 const shortRun = '--node-count 1 --concurrency 2 --rate 25 --time-limit 1 --seed 1';
 const ignoreWrites = ['    data[path] = value\n\n\nclass', '\n\nclass'] as const;
 
