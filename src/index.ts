@@ -6,6 +6,7 @@ export { clients } from '../systems/clients/index.ts';
 export { defineStore } from './store-api/define-store.ts';
 export type {
   ClientDefinition,
+  ExtendedStoreClient,
   Options,
   StartedNode,
   StoreAddress,

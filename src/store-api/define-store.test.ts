@@ -2,7 +2,7 @@ import { describe, expect, it, test } from 'vitest';
 import { nodeId, nodeNames } from '../core/ids.ts';
 import { defineConfig } from './define-config.ts';
 import { defineStore, findLikelyCause } from './define-store.ts';
-import type { StoreDefinition } from './definition.ts';
+import type { StoreClient, StoreDefinition } from './definition.ts';
 import { Redirect } from './failures.ts';
 
 const plain: StoreDefinition = {
@@ -263,4 +263,23 @@ describe('a store with different nodes', () => {
     const store = defineStore({ ...plain, status: async () => status });
     expect(await store.inspect(await store.connect('127.0.0.1', 1, place)).catch(String)).toEqual(expected);
   });
+});
+
+test('a client may have helpers with the names of the functions for logs and watches', () => {
+  class Client implements StoreClient {
+    readonly poll = 50;
+    read = (key: string): Promise<string> => this.send(`GET ${key}`);
+    deleteKey = (key: string): Promise<string> => this.send(`DEL ${key}`);
+    private send(command: string): Promise<string> {
+      return Promise.resolve(command);
+    }
+  }
+  const base = { name: 'mykv', ports: { client: 8080 }, command: () => ['./mykv'] };
+
+  const stores = [
+    defineStore({ ...base, claim: 'linearizable', client: () => new Client() }),
+    defineStore({ ...base, claim: 'log-integrity', client: () => ({ send: async (key) => key.length }) }),
+  ];
+
+  expect(stores.map(({ workload }) => workload)).toEqual([undefined, 'log']);
 });

@@ -30,6 +30,7 @@ import type {
   ServiceSettings,
   StartedNode,
   StoreAddress,
+  ExtendedStoreClient,
   StoreClient,
   StoreDefinition,
   StoreNode,
@@ -52,7 +53,7 @@ import { validateDefinition } from './validate-definition.ts';
  * Creates a system that the harness can test from a store definition.
  * @throws UsageError if the definition is invalid.
  */
-export function defineStore<C extends StoreClient>(store: StoreDefinition<C>): ServiceSystem {
+export function defineStore<C extends StoreClient | ExtendedStoreClient>(store: StoreDefinition<C>): ServiceSystem {
   validateDefinition(store);
   return recordDefinition(adaptStore(store), defineStore);
 }

@@ -165,13 +165,6 @@ export interface StoreClient {
   dequeue?(key: string): Promise<Json>;
   /** Removes and returns all values of a queue. */
   drain?(key: string): Promise<readonly Json[]>;
-  /** Appends a value to a log. Returns its offset, a nonnegative integer. Offsets may have gaps. */
-  send?(key: string, value: Json): Promise<number>;
-  /**
-   * Returns the next messages of a log, from the offset `from` on, without removing them. It may return any number, but
-   * none only at the end of the log.
-   */
-  poll?(key: string, from: number): Promise<readonly (readonly [offset: number, value: Json])[]>;
   /**
    * Tries to acquire a lock. Returns true or a fencing token on success, and false otherwise. The lock must not expire
    * during a run without faults, or when a connection closes.
@@ -185,6 +178,21 @@ export interface StoreClient {
    * replaced by its result. A transaction never mixes lists and single values.
    */
   txn?(parts: readonly TransactionPart[]): Promise<readonly (readonly Json[])[]>;
+  close?(): unknown;
+}
+
+/**
+ * A client with the functions of every workload. They are not part of `StoreClient`, because its implementations may use
+ * these names for their own helpers. Add new functions here.
+ */
+export interface ExtendedStoreClient extends StoreClient {
+  /** Appends a value to a log. Returns its offset, a nonnegative integer. Offsets may have gaps. */
+  send?(key: string, value: Json): Promise<number>;
+  /**
+   * Returns the next messages of a log, from the offset `from` on, without removing them. It may return any number, but
+   * none only at the end of the log.
+   */
+  poll?(key: string, from: number): Promise<readonly (readonly [offset: number, value: Json])[]>;
   /** Sets the keys `prefix/name` to the value in one revision, and returns that revision. */
   putKeys?(prefix: string, put: KeysPut): Promise<number>;
   deleteKey?(prefix: string, name: string): Promise<KeyDeletion>;
@@ -194,7 +202,6 @@ export interface StoreClient {
   compactAt?(prefix: string, revision: number): Promise<unknown>;
   /** Watches the keys with the prefix, and returns the responses as they arrived. Must not resume a broken watch. */
   watchKeys?(prefix: string, request: WatchRequest): Promise<readonly WatchResponse[]>;
-  close?(): unknown;
 }
 
 export interface StoreDefinition<C extends StoreClient = StoreClient> {
@@ -272,7 +279,7 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
    * The functions that the client implements. If omitted, they are detected once the nodes are running, so an
    * unsupported workload is only rejected at that point.
    */
-  readonly functions?: readonly Exclude<keyof StoreClient, 'close'>[];
+  readonly functions?: readonly Exclude<keyof ExtendedStoreClient, 'close'>[];
   /**
    * Whether a lock expires when its owner is unresponsive for some time. If so, the claims about locks apply only to
    * runs without faults. Default: false.

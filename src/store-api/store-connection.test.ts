@@ -2,16 +2,26 @@ import { describe, expect, it } from 'vitest';
 import type { Json } from '../core/json.ts';
 import { codes } from '../protocol/outcomes.ts';
 import type { RequestBody, ResponseBody } from '../protocol/wire.ts';
-import type { StoreClient } from './definition.ts';
+import type { ExtendedStoreClient, StoreClient } from './definition.ts';
 import { Refused } from './failures.ts';
 import { StoreConnection, WrittenNumbers } from './store-connection.ts';
 
 const address = { host: 'here', port: 1, url: 'http://here:1', node: 'n1', options: {} };
 
-async function answer(client: StoreClient, body: RequestBody): Promise<ResponseBody> {
+async function answer(client: ExtendedStoreClient, body: RequestBody): Promise<ResponseBody> {
   const connection = await StoreConnection.open(() => client, address, 'run-', new WrittenNumbers());
   return await connection.request(body);
 }
+
+it('closes the client only once', async () => {
+  let closes = 0;
+  const connection = await StoreConnection.open(() => ({ close: () => closes++ }), address, '', new WrittenNumbers());
+
+  connection.close();
+  connection.close();
+
+  expect(closes).toBe(1);
+});
 
 it('adds and returns set elements under a key with the run prefix', async () => {
   const sets = new Map<string, unknown[]>();

@@ -9,7 +9,7 @@ import { type RequestBody, type ResponseBody, errorBody } from '../protocol/wire
 import type { ConnectionScope } from './address-translation.ts';
 import { isolated } from './isolation.ts';
 import { pad, unpad } from './padding.ts';
-import type { StoreAddress, StoreClient } from './definition.ts';
+import type { ExtendedStoreClient, StoreAddress, StoreClient } from './definition.ts';
 import {
   httpFailure,
   countRequests,
@@ -22,8 +22,8 @@ import { validateDeletion, validateResponses, validateRevision } from './watch-r
 
 /** For each client function, a handler that calls it and converts the result into a response. */
 const functions: {
-  readonly [f in Exclude<keyof StoreClient, 'close'>]: (
-    client: StoreClient,
+  readonly [f in Exclude<keyof ExtendedStoreClient, 'close'>]: (
+    client: ExtendedStoreClient,
     body: RequestBody,
     numbers: WrittenNumbers,
     keyOf: (key: string) => string,
@@ -191,6 +191,7 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Ser
   readonly #pendingRejects = new Set<(error: unknown) => void>();
   readonly #scope: ConnectionScope;
   #isLost = false;
+  #isClosed = false;
 
   private constructor(
     client: C,
@@ -273,6 +274,9 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Ser
   }
 
   close(): void {
+    // Each request that was pending on a failed connection closes it.
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     void this.run(async () => await this.client.close?.()).catch(() => null);
   }
 

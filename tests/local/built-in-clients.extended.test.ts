@@ -11,7 +11,7 @@ import { local } from '../../src/environments/local/local.ts';
 import { needs, whyNoLinux } from '../../src/environments/testing/needs.ts';
 import type { Endpoint } from '../../src/protocol/service.ts';
 import type { ServiceSystem } from '../../src/protocol/system.ts';
-import type { ClientDefinition, Options, StoreAddress, StoreClient } from '../../src/store-api/definition.ts';
+import type { ClientDefinition, Options, StoreAddress, ExtendedStoreClient } from '../../src/store-api/definition.ts';
 import { isRefused } from '../../src/store-api/failures.ts';
 import { defaultOptions } from '../../src/store-api/options.ts';
 import { amqp } from '../../systems/clients/amqp/amqp.ts';
@@ -30,7 +30,7 @@ import { TempProject, program } from '../integration/temp-project.ts';
 import { minio, rabbitmq } from './extra-stores.ts';
 import { ledgerNode } from './programs.ts';
 
-interface Case<C extends StoreClient = StoreClient> {
+interface Case<C extends ExtendedStoreClient = ExtendedStoreClient> {
   readonly name: string;
   readonly client: ClientDefinition<C>;
   /** The store that starts the servers. Its first node must accept writes. */
@@ -44,7 +44,7 @@ interface Case<C extends StoreClient = StoreClient> {
   list(client: C): Promise<readonly string[]>;
 }
 
-const row = <C extends StoreClient>(one: Case<C>): Case => one;
+const row = <C extends ExtendedStoreClient>(one: Case<C>): Case => one;
 
 const cases: readonly Case[] = [
   row({
@@ -196,7 +196,7 @@ describe.each(cases)('$name', needs(whyNoLinux), (one) => {
   let cluster: Cluster | undefined;
   let nodes: readonly Endpoint[] = [];
   const first = (options?: Options): StoreAddress => addressOf(one, nodes[0] as Endpoint, options);
-  const use = <T>(action: (own: StoreClient) => Promise<T>) =>
+  const use = <T>(action: (own: ExtendedStoreClient) => Promise<T>) =>
     withClient(Promise.resolve(client.client(first())), action);
   const list = async () => (await use((own) => one.list(own))).toSorted();
   const flags = (endpoints: readonly Endpoint[]) => [

@@ -1,7 +1,7 @@
 /** The client for etcd's v3 API. */
 import type { Etcd3 } from 'etcd3';
 import type { Json } from '../../../src/core/json.ts';
-import type { ClientDefinition, StoreAddress, StoreClient } from '../../../src/store-api/definition.ts';
+import type { ClientDefinition, StoreAddress, ExtendedStoreClient } from '../../../src/store-api/definition.ts';
 import { Refused } from '../../../src/store-api/failures.ts';
 import { expectGreeting } from '../greeting.ts';
 import { library } from '../library.ts';
@@ -12,7 +12,7 @@ import { watchClient, watchFunctions } from './watches.ts';
 const supported = ['read', 'write', 'cas', 'delete', 'insert', 'add', 'elements', 'acquire', 'release', 'txn'] as const;
 
 export interface EtcdClient extends Required<
-  Pick<StoreClient, (typeof supported | typeof watchFunctions)[number] | 'close'>
+  Pick<ExtendedStoreClient, (typeof supported | typeof watchFunctions)[number] | 'close'>
 > {
   readonly connection: Etcd3;
   /** Opens another connection, by default to the same node. */

@@ -1,11 +1,13 @@
 /** The functions of the watch workload. */
 import type { Etcd3, IWatchResponse } from 'etcd3';
-import type { StoreClient } from '../../../src/store-api/definition.ts';
+import type { ExtendedStoreClient } from '../../../src/store-api/definition.ts';
 import type { WatchRequest, WatchResponse } from '../../../src/protocol/watches.ts';
 
 export const watchFunctions = ['putKeys', 'deleteKey', 'readRevision', 'compactAt', 'watchKeys'] as const;
 
-export const watchClient = (connection: Etcd3): Required<Pick<StoreClient, (typeof watchFunctions)[number]>> => ({
+export const watchClient = (
+  connection: Etcd3,
+): Required<Pick<ExtendedStoreClient, (typeof watchFunctions)[number]>> => ({
   async putKeys(prefix, { names, value }) {
     const success = names.map((name) => ({
       request_put: { key: Buffer.from(`${prefix}/${name}`), value: Buffer.from(String(value)) },

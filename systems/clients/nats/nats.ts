@@ -7,7 +7,7 @@ import type {
   ClientDefinition,
   DescribedOption,
   StoreAddress,
-  StoreClient,
+  ExtendedStoreClient,
 } from '../../../src/store-api/definition.ts';
 import { Refused } from '../../../src/store-api/failures.ts';
 import { expectGreeting } from '../greeting.ts';
@@ -16,7 +16,9 @@ import { authenticate, connectTimeoutMs, findFlag, fromVariables, loginOptions }
 import { retryRefused } from '../primary.ts';
 import { swap } from './swap.ts';
 
-export interface NatsClient extends Required<Pick<StoreClient, 'read' | 'write' | 'cas' | 'send' | 'poll' | 'close'>> {
+export interface NatsClient extends Required<
+  Pick<ExtendedStoreClient, 'read' | 'write' | 'cas' | 'send' | 'poll' | 'close'>
+> {
   readonly connection: NatsConnection;
   readonly manager: JetStreamManager;
   /** The name of the bucket's stream. */

@@ -4,7 +4,7 @@ import type {
   ClientDefinition,
   DescribedOption,
   StoreAddress,
-  StoreClient,
+  ExtendedStoreClient,
 } from '../../../src/store-api/definition.ts';
 import { Redirect, isRedirect } from '../../../src/store-api/failures.ts';
 import { loginOptions } from '../login.ts';
@@ -26,7 +26,8 @@ const functions = [
   'poll',
 ] as const;
 
-export interface RedisClient extends Connection, Required<Pick<StoreClient, (typeof functions)[number] | 'close'>> {
+export interface RedisClient
+  extends Connection, Required<Pick<ExtendedStoreClient, (typeof functions)[number] | 'close'>> {
   /** Runs a command on the primary. Throws `Redirect` on a replica. */
   call(command: string, ...args: readonly (string | number)[]): Promise<unknown>;
   /** Reads the node's own copy of a key. */

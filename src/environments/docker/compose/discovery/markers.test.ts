@@ -47,3 +47,8 @@ test('follows redirects, even if no shard accepts its own marker', async () => {
   const servers = { a: redirectTo('b'), b: redirectTo('a'), c: redirectTo(null), cache: createStore() };
   expect(await findGroups(['read', 'write'], servers)).toBe('a,b,c cache');
 });
+
+test("does not call a lock client's own helpers named send and poll", async () => {
+  const servers = { a: createStore(), b: createStore() };
+  expect(await findGroups(['send', 'poll', 'acquire', 'release'], servers)).toBe('a,b');
+});

@@ -33,8 +33,9 @@ const pairs = [
   ['send', 'poll'],
 ] as const;
 
-export const findPair = ({ operations }: ServiceSystem): (typeof pairs)[number] | undefined =>
-  pairs.find((pair) => pair.every((f) => operations.includes(f)));
+/** Unless the store is a log, `send` and `poll` may be its client's own helpers, which must not be called. */
+export const findPair = ({ operations, workload }: ServiceSystem): (typeof pairs)[number] | undefined =>
+  pairs.find((pair) => pair.every((f) => operations.includes(f)) && (pair[0] !== 'send' || workload === 'log'));
 
 export const readRequest = (type: string, key: string): RequestBody =>
   type === 'txn' ? { type, txn: [['read', key, null]] } : { type, key };
