@@ -37,6 +37,11 @@ const options: readonly OptionDefinition[] = [
   weightOption('cas', 25),
   weightOption('delete', 0),
   {
+    name: 'scan',
+    summary: "Read with the client's scan function. Each key in use, listed or missing, is checked as a read.",
+    fallback: false,
+  },
+  {
     name: 'hot-key-fraction',
     summary: 'Fraction of the operations that go to one hot key. The rest are spread evenly over all keys.',
     fallback: 0,
@@ -60,6 +65,8 @@ interface Weights {
 }
 
 const number = (values: OptionValues, name: string): number => Number(values[name]);
+
+const usesScans = (values: OptionValues): boolean => values['scan'] === true;
 
 const parseWeights = (values: OptionValues): Weights => ({
   read: number(values, 'read'),
@@ -91,6 +98,7 @@ interface Settings {
   readonly weights: Weights;
   readonly readers: number;
   readonly hotFraction: number;
+  readonly scans: boolean;
 }
 
 /**
@@ -107,12 +115,13 @@ class RegisterCalls implements Generator {
   }
 
   next({ free, random, keyEpoch }: GeneratorContext): GeneratorStep {
-    const { weights, readers, hotFraction } = this.#settings;
+    const { weights, readers, hotFraction, scans } = this.#settings;
     const thread = random.pick(free);
     const keys = this.#keys.inEpoch(keyEpoch);
     const { key, state } = keys.draw(random, hotFraction);
     const f = thread.index < readers ? 'read' : drawFunction(weights, random);
-    const { call, state: next } = makeCall(f, key, state, random);
+    const { call, state: next } =
+      f === 'read' && scans ? { call: { f: 'scan', key, value: keys.keys }, state } : makeCall(f, key, state, random);
     const rest = new RegisterCalls(this.#settings, keys.use(key, next));
     return { kind: 'call', process: thread.process, call, rest };
   }
@@ -151,9 +160,10 @@ function drawWrongValue({ issued }: Register, seen: number, random: Random): num
 }
 
 /** Returns the value of the key as revealed by a successful operation, or null if it reveals none. */
-function observedValue({ f, value: input }: Call, output: Json): number | null {
+function observedValue({ f, key, value: input }: Call, output: Json): number | null {
   if (f === 'write' || f === 'delete') return input as number | null;
   if (f === 'read') return output as number | null;
+  if (f === 'scan') return (output as readonly (number | null)[])[(input as readonly string[]).indexOf(key)] ?? null;
   const { swapped, current } = output as { readonly swapped: boolean; readonly current?: number | null };
   return swapped ? (input as readonly [number, number])[1] : (current ?? null);
 }
@@ -163,8 +173,11 @@ export const register: Workload = {
   summary: 'Reads, writes, compare-and-sets and optional deletes of single keys. Keys are replaced as the run goes on.',
   options,
   functions: (values) => ['read', ...(['write', 'cas', 'delete'] as const).filter((f) => parseWeights(values)[f] > 0)],
+  needs: (values) => (usesScans(values) ? ['scan'] : []),
   accepts: callsWith({
     read: noInput,
+    scan: (keys) =>
+      Array.isArray(keys) && keys.length > 0 && keys.every((key) => typeof key === 'string' && key !== ''),
     write: integerInput,
     delete: noInput,
     cas: (pair) => Array.isArray(pair) && pair.length === 2 && pair.every(integerInput),
@@ -173,6 +186,8 @@ export const register: Workload = {
     const { read, write, cas, delete: deletes } = parseWeights(values);
     if (deletes > 0 && write === 0)
       throw new UsageError('delete needs a written value to remove. Set the weight of write above 0.');
+    if (read === 0 && usesScans(values))
+      throw new UsageError('Scans replace the reads, so there would be none. Set the weight of read above 0.');
     if (read + write + cas === 0)
       throw new UsageError(
         'The weights of read, write and cas are all 0, so there is nothing to run. Set at least one above 0.',
@@ -192,9 +207,14 @@ export const register: Workload = {
       weights,
       readers: weights.read === 0 ? 0 : countReaders(plan),
       hotFraction: number(values, 'hot-key-fraction'),
+      scans: usesScans(values),
     };
     const keys = KeyRotation.of(number(values, 'keys'), number(values, 'operations-per-key'), unwritten);
     return new RegisterCalls(settings, keys);
   },
+  remarks: (_, values) =>
+    usesScans(values)
+      ? ['Before the final phase, each read is one key of a scan. A read of null means that the key was not listed.']
+      : [],
   final: ({ values }) => finalReads(recentKeys(values)),
 };

@@ -2,7 +2,7 @@
  * Runs a generator: dispatches its calls to processes and feeds their results back. The interpreter is a synchronous
  * state machine that only requests effects, so the same code drives both simulated and real clients. Processes follow
  * Jepsen's rules (jepsen.generator.interpreter): a process whose operation ended in `info` never acts again, and its
- * thread continues with the old process number plus the concurrency.
+ * thread continues with the old process number plus the concurrency, or the next such number that is unused.
  */
 import { invariant } from '../core/errors.ts';
 import { processId, type NodeId, type ProcessId } from '../core/ids.ts';
@@ -73,6 +73,8 @@ export class Interpreter {
   #random: Random;
   readonly #finalRandom: Random;
   readonly #threads: Thread[];
+  /** The highest process number of each thread. */
+  readonly #newest: number[];
   /** The free threads, in any order. `#freeIndex` holds each thread's index in this list, or -1 while it is busy. */
   readonly #free: Thread[];
   readonly #freeIndex: number[];
@@ -94,6 +96,7 @@ export class Interpreter {
     this.#generator = main;
     this.#final = final;
     this.#threads = Array.from({ length: concurrency }, (_, index) => this.#thread(index, index));
+    this.#newest = this.#threads.map((thread) => thread.index);
     this.#free = [...this.#threads];
     this.#freeIndex = this.#threads.map((thread) => thread.index);
     this.#calls = this.#threads.map(() => null);
@@ -110,6 +113,12 @@ export class Interpreter {
 
   step(now: Instant, input: InterpreterInput, effects: InterpreterEffects): void {
     this.#serial.step(now, input, effects);
+  }
+
+  /** Returns an unused process number of the same thread as `process`. */
+  newProcess(process: ProcessId): ProcessId {
+    const index = process % this.#threads.length;
+    return processId((this.#newest[index] = (this.#newest[index] as number) + this.#threads.length));
   }
 
   #thread(index: number, process: number): Thread {
@@ -164,7 +173,7 @@ export class Interpreter {
       call !== null && thread.process === process,
       () => `process ${process} completed an operation that it did not invoke`,
     );
-    const next = outcome.type === 'info' ? this.#thread(index, process + this.#threads.length) : thread;
+    const next = outcome.type === 'info' ? this.#thread(index, this.newProcess(process)) : thread;
     this.#threads[index] = next;
     this.#calls[index] = null;
     this.#freeIndex[index] = this.#free.length;

@@ -45,6 +45,10 @@ export class KeyRotation<State> {
     return new KeyRotation(fresh, operationsPerKey, active, count);
   }
 
+  get keys(): readonly string[] {
+    return this.#active.map(({ key }) => key);
+  }
+
   /**
    * Draws an active key. With probability `hotFraction`, returns the first active key. Otherwise picks uniformly among
    * all active keys.

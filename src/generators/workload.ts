@@ -14,6 +14,8 @@ export interface Workload {
   check?(values: OptionValues): void;
   /** Returns the functions that the workload generates with these options. */
   functions(values: OptionValues): readonly string[];
+  /** Returns the further functions that a client needs, which the history records under one of `functions`. */
+  needs?(values: OptionValues): readonly string[];
   /**
    * Whether the key and the input of a call have the form that the workload generates. Used to validate script files.
    */

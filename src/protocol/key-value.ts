@@ -25,9 +25,10 @@ export function requestOf({ f, key, value }: Call): RequestBody {
   return { type: f, key, from, to, ...(from === null ? { create_if_not_exists: true } : {}) };
 }
 
-/** Whether the call is a read or a transaction without writes. */
+/** Whether the call is a read, a scan or a transaction without writes. */
 export const isReadOnly = ({ f, value }: Call): boolean =>
   f === 'read' ||
+  f === 'scan' ||
   (f === 'txn' &&
     Array.isArray(value) &&
     value.every((part) => Array.isArray(part) && !['w', 'append', 'write'].includes(part[0] as string)));
@@ -53,6 +54,7 @@ export function answerOf(call: Call, body: ResponseBody): Answer {
 function parseResult({ f, value }: Call, body: ResponseBody): Answer {
   const results = {
     read: body['value'],
+    scan: body['value'],
     elements: body['value'],
     // An increment has no result. If it returned its amount, that could be mistaken for the new count.
     increment: null,

@@ -62,7 +62,7 @@ it('rejects a client without functions, and lists the supported ones', async () 
   const store = defineStore({ ...plain, client: () => misnamed });
   const place = { node: 'n1' as never, options: { bug: null, values: {} }, run: 'r' };
   await expect(store.connect('127.0.0.1', 1, place)).rejects.toThrow(
-    /^The client of the store mykv has no functions\. Implement at least one of: read, write, delete, cas/,
+    /^The client of the store mykv has no functions\. Implement at least one of: read, scan, write, delete, cas/,
   );
 });
 

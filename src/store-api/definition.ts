@@ -145,6 +145,8 @@ export interface StoreAddress extends ServiceSettings {
 export interface StoreClient {
   /** Returns the value, or null if the key does not exist. */
   read?(key: string): Promise<Json>;
+  /** Lists all keys that start with the prefix, in any order. Called only with `--set scan=true`. */
+  scan?(prefix: string): Promise<readonly (readonly [key: string, value: Json])[]>;
   write?(key: string, value: Json): Promise<unknown>;
   /** Removes the key, and succeeds even if it does not exist. Called only with `--set delete=WEIGHT`. */
   delete?(key: string): Promise<unknown>;

@@ -33,6 +33,12 @@ const functions: {
     type: 'read_ok',
     value: numbers.restore(await client.read?.(key as string)),
   }),
+  async scan(client, { value }, numbers, keyOf) {
+    const keys = (value as readonly string[]).map(keyOf);
+    const prefix = commonPrefix(keys);
+    const listed = validateListing(await client.scan?.(prefix), prefix);
+    return { type: 'scan_ok', value: keys.map((key) => numbers.restore(listed.get(key))) };
+  },
   async write(client, { key, value }, numbers) {
     checkHttpStatus(await client.write?.(key as string, numbers.pad(value)));
     return { type: 'write_ok' };
@@ -145,6 +151,22 @@ function validateCount(result: unknown): number {
   const count = result === null || result === undefined ? 0 : Number(result);
   if (result !== '' && typeof result !== 'boolean' && Number.isSafeInteger(count)) return count;
   throw new TypeError(`count must return an integer; got ${JSON.stringify(result) ?? String(result)}`);
+}
+
+function commonPrefix([first = '', ...others]: readonly string[]): string {
+  let prefix = first;
+  for (const key of others) while (!key.startsWith(prefix)) prefix = prefix.slice(0, -1);
+  return prefix;
+}
+
+/** Validates a scan's result. Keys in another form would all look missing, which the checker would blame on the store. */
+function validateListing(result: unknown, prefix: string): ReadonlyMap<string, Json> {
+  const isEntry = (entry: unknown): boolean =>
+    Array.isArray(entry) && entry.length === 2 && typeof entry[0] === 'string' && entry[0].startsWith(prefix);
+  if (Array.isArray(result) && result.every(isEntry)) return new Map(result as readonly [string, Json][]);
+  throw new TypeError(
+    `scan must return [key, value] pairs whose keys start with the prefix; got ${formatValue(result)}`,
+  );
 }
 
 /** Validates an offset. Many libraries return offsets as strings or bigints. */

@@ -5,7 +5,7 @@
  * The driver uses only callbacks and the cluster's clock, so the same code drives simulations and real processes. Every
  * wait has a deadline; a missed deadline adds a note to the history.
  */
-import { type HistoryEvent, operationsIn } from 'knossos-ts';
+import { operationsIn } from 'knossos-ts';
 import { renamePrimary } from '../../nemesis/target-label.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { formatElapsed } from '../../core/time-format.ts';
@@ -21,11 +21,11 @@ import { ViolationWatch } from '../judge/violation-watch.ts';
 import { byzantineNodes, honestNodes } from '../plan/byzantine.ts';
 import { type Test, canPeek, keepsKeys } from '../plan/plan.ts';
 import { isStartFault, mainPhaseLength } from '../plan/scheduled-faults.ts';
-import type { Journal, JournalEntry } from '../results/journal.ts';
+import type { Journal } from '../results/journal.ts';
 import { type Mark, markEvent } from '../results/marks.ts';
 import { checkFailovers } from '../script/recorded-failure.ts';
 import type { ScriptRecorder } from '../script/recorder.ts';
-import { faultsIn } from '../script/script.ts';
+import { type Position, faultsIn } from '../script/script.ts';
 import { ConvergenceCheck } from './convergence.ts';
 import { DurabilityCheck } from './durability.ts';
 import { FaultInjector, createSchedule } from './fault-injector.ts';
@@ -269,7 +269,8 @@ class Driver {
     const hooks: Parameters<typeof createOperations>[2] = {
       world: this.#world,
       choices,
-      append: (entry) => this.#violations.note(this.#append(entry), this.#world.now()),
+      append: (entry) => this.#violations.note(this.#journal.append(entry), this.#world.now()),
+      called: (process, call) => this.#recorder?.call(this.#position(), process, call),
       finding: (text) => this.#addFinding('client', '', this.#world.now(), text),
       timeouts: this.#timing?.timeouts.bind(this.#timing),
       ended: (operation) => {
@@ -282,9 +283,9 @@ class Driver {
     return createOperations(this.#test, this.#cluster.nodes, hooks, this.#player ?? undefined);
   }
 
-  #append(entry: JournalEntry): HistoryEvent {
-    this.#recorder?.event(entry, this.#cluster.sequencer?.order ?? 0);
-    return this.#journal.append(entry);
+  #position(): Position {
+    const order = this.#cluster.sequencer?.order ?? 0;
+    return { at: this.#world.now(), ...(order === 0 ? {} : { order }) };
   }
 
   #mark(mark: Mark): Instant {
@@ -293,7 +294,8 @@ class Driver {
     this.#terms.marked(mark);
     this.#versions.marked(mark);
     this.#timing?.marked(now, mark);
-    this.#append(markEvent(now, mark));
+    this.#recorder?.mark(this.#position(), mark);
+    this.#journal.append(markEvent(now, mark));
     return now;
   }
 

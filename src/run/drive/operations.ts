@@ -17,6 +17,7 @@ import type { Call, ClientContext, ClientMachine, ClientEffects, ClientInput } f
 import { setStepOwner } from '../../protocol/current-step.ts';
 import { isReadOnly } from '../../protocol/key-value.ts';
 import type { Outcome } from '../../protocol/outcomes.ts';
+import { splitCall, splitOutcome } from '../../protocol/scans.ts';
 import { clientId } from '../../protocol/wire.ts';
 import { type Test, simulationSeed, systemOptionsOf, workloadPlanOf } from '../plan/plan.ts';
 import type { JournalEntry } from '../results/journal.ts';
@@ -33,6 +34,8 @@ export interface OperationsOptions {
   /** A client counts as hung once its operation has been overdue for more than this many calls of `sweep`. */
   readonly maxLateSweeps: number;
   readonly append: (entry: JournalEntry) => void;
+  /** Called before a client receives a call. */
+  readonly called?: ((process: ProcessId, call: Call) => void) | undefined;
   readonly finding: (text: string) => void;
   /** Called whenever an operation completes. */
   readonly ended: (ended: EndedOperation & { readonly process: ProcessId }) => void;
@@ -70,7 +73,7 @@ const maxLateSweeps = 10;
 export function createOperations(
   { plan, system, workload }: Test,
   nodes: readonly NodeId[],
-  hooks: Pick<OperationsOptions, 'world' | 'choices' | 'append' | 'finding' | 'ended' | 'timeouts'>,
+  hooks: Pick<OperationsOptions, 'world' | 'choices' | 'append' | 'called' | 'finding' | 'ended' | 'timeouts'>,
   main?: Generator,
 ): Operations {
   const random = seeded(simulationSeed(plan));
@@ -105,6 +108,11 @@ export class Operations {
   readonly #options: OperationsOptions;
   readonly #open = new Map<ProcessId, OpenOperation>();
   readonly #clients = new Map<ProcessId, ClientProcess>();
+  /**
+   * For each client's process, the processes under which the history records the reads of its scans, because a process
+   * has only one operation in flight. The first is the process itself.
+   */
+  readonly #recordedAs = new Map<ProcessId, ProcessId[]>();
   readonly #effects: InterpreterEffects;
   readonly counts: { ok: number; fail: number; info: number } = { ok: 0, fail: 0, info: 0 };
   readonly #keys = new Set<string>();
@@ -208,12 +216,22 @@ export class Operations {
       timeouts: this.#options.timeouts?.(call, now) ?? this.#options.shared,
       late: 0,
     });
-    const { f, key, value } = call;
-    if (key !== noKey) this.#keys.add(key);
-    this.#options.append({ time: now, process, type: 'invoke', f, key: historyKey(key), value });
+    this.#options.called?.(process, call);
+    for (const [index, { f, key, value }] of splitCall(call).entries()) {
+      if (key !== noKey) this.#keys.add(key);
+      const own = this.#processOf(process, index);
+      this.#options.append({ time: now, process: own, type: 'invoke', f, key: historyKey(key), value });
+    }
     let client = this.#clients.get(process);
     if (client === undefined) this.#clients.set(process, (client = this.#connect(process)));
     client.invoke(call);
+  }
+
+  #processOf(process: ProcessId, index: number): ProcessId {
+    if (index === 0) return process;
+    const all = this.#recordedAs.get(process) ?? [process];
+    this.#recordedAs.set(process, all);
+    return (all[index] ??= this.#options.interpreter.newProcess(process));
   }
 
   #connect(process: ProcessId): ClientProcess {
@@ -242,28 +260,34 @@ export class Operations {
     const open = this.#open.get(process);
     if (open === undefined) return;
     this.#open.delete(process);
-    this.counts[outcome.type]++;
     const now = this.#options.world.now();
-    const { f, key, value } = open.call;
-    const entry: JournalEntry =
-      outcome.type === 'ok'
-        ? { time: now, process, type: 'ok', f, key: historyKey(key), value: outcome.value }
-        : { time: now, process, type: outcome.type, f, key: historyKey(key), value, error: outcome.error };
-    this.#options.append(node === undefined ? entry : Object.assign(entry, { node }));
     const home = homeOf(process, this.#options.shared.nodes);
-    this.#options.ended({
-      process,
-      home,
-      call: open.call,
-      invokedAt: open.invokedAt,
-      outcome,
-      node: node as NodeId | undefined,
-    });
+    for (const [index, call] of splitCall(open.call).entries())
+      this.#record(now, {
+        process: this.#processOf(process, index),
+        home,
+        call,
+        invokedAt: open.invokedAt,
+        outcome: splitOutcome(open.call, outcome, index),
+        node: node as NodeId | undefined,
+      });
     if (outcome.type === 'info') {
       this.#clients.get(process)?.close();
       this.#clients.delete(process);
     }
     this.#options.interpreter.step(now, { kind: 'completed', process, outcome }, this.#effects);
+  }
+
+  #record(time: Instant, ended: EndedOperation & { readonly process: ProcessId }): void {
+    const { process, call, outcome, node } = ended;
+    const { f, key, value } = call;
+    this.counts[outcome.type]++;
+    const entry: JournalEntry =
+      outcome.type === 'ok'
+        ? { time, process, type: 'ok', f, key: historyKey(key), value: outcome.value }
+        : { time, process, type: outcome.type, f, key: historyKey(key), value, error: outcome.error };
+    this.#options.append(node === undefined ? entry : Object.assign(entry, { node }));
+    this.#options.ended(ended);
   }
 }
 

@@ -48,7 +48,8 @@ function checkCalls({ plan, system, workload }: Test, { actions }: Script): void
   const supported = workload.decides
     .flatMap(({ operations }) => operations)
     .filter((f) => system.operations.includes(f));
-  const functions = [...new Set([...workload.functions(plan.workloadOptions), ...supported])];
+  const needed = workload.needs?.(plan.workloadOptions) ?? [];
+  const functions = [...new Set([...workload.functions(plan.workloadOptions), ...needed, ...supported])];
   for (const [index, action] of actions.entries()) {
     if (action.type !== 'call') continue;
     const [name, f] = [`script.actions.${index}`, JSON.stringify(action.f.slice(0, 40))];

@@ -20,13 +20,13 @@ export function restrictTo(system: System, options: SystemOptions): System {
  * as in `supportedBy`.
  */
 export function unsupported(
-  workload: Pick<Workload, 'functions' | 'decides'>,
+  workload: Pick<Workload, 'functions' | 'needs' | 'decides'>,
   system: Capabilities,
   values: OptionValues,
 ): readonly string[] {
   const types = workload.decides.flatMap(({ operations, dataModel }) => (operations.includes('txn') ? dataModel : []));
   const isKnown = types.length === 0 || types.some((type) => system.transactions?.includes(type) ?? true);
-  return workload.functions(values).flatMap((f) => {
+  return [...workload.functions(values), ...(workload.needs?.(values) ?? [])].flatMap((f) => {
     if (!system.operations.includes(f)) return f;
     return f === 'txn' && !isKnown ? transactionsOver(types) : [];
   });

@@ -1,14 +1,13 @@
 /** Records a simulated run as a script. Recording does not affect the run. */
 import { withoutRoles } from '../../nemesis/target-label.ts';
 import type { Choices, Replay, Route, Transmission } from '../../core/choices.ts';
-import { type NodeId, noKey } from '../../core/ids.ts';
+import type { NodeId } from '../../core/ids.ts';
 import type { RoleChange } from '../../core/inspection.ts';
-import type { Json } from '../../core/json.ts';
 import { type Instant, instant } from '../../core/time.ts';
+import type { Call } from '../../protocol/client.ts';
 import type { SentMessage } from '../../report/shrinkage.ts';
 import type { Phase } from '../drive/phases.ts';
 import { type RunPlan, hasShortFaults, simulationSeed } from '../plan/plan.ts';
-import type { JournalEntry } from '../results/journal.ts';
 import type { Mark, MarkOf } from '../results/marks.ts';
 import {
   type Action,
@@ -86,15 +85,13 @@ export class ScriptRecorder implements Choices {
     return this.#build(actions, { at: instant(last + 1) }, { kind });
   }
 
-  /** Must be called for every event of the history. `order` is the event's position within its instant. */
-  event({ time, process, type, f, key, value }: JournalEntry, order: number): void {
-    const position = { at: instant(time), ...(order === 0 ? {} : { order }) };
-    if (typeof process === 'number') {
-      if (type !== 'invoke') return;
-      const call = { f, key: (key ?? noKey) as string, value: value as Json };
-      return this.#add({ ...position, type: 'call', client: process % this.#plan.concurrency, ...call });
-    }
-    const mark = value as unknown as Mark;
+  /** Must be called for every call of a client. */
+  call(position: Position, process: number, { f, key, value }: Call): void {
+    this.#add({ ...position, type: 'call', client: process % this.#plan.concurrency, f, key, value });
+  }
+
+  /** Must be called for every mark of the history. */
+  mark(position: Position, mark: Mark): void {
     if (mark.mark === 'begin') this.#add({ ...position, ...toInjection(mark, this.#plan.nodes) });
     if (mark.mark === 'end') this.#add({ ...position, type: 'heal', id: mark.id });
     if (mark.mark !== 'phase') return;

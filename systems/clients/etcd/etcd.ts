@@ -9,7 +9,19 @@ import { authenticate, connectTimeoutMs, fromVariables, loginOptions } from '../
 import { acquire, release, revokeLeases } from './locks.ts';
 import { watchClient, watchFunctions } from './watches.ts';
 
-const supported = ['read', 'write', 'cas', 'delete', 'insert', 'add', 'elements', 'acquire', 'release', 'txn'] as const;
+const supported = [
+  'read',
+  'scan',
+  'write',
+  'cas',
+  'delete',
+  'insert',
+  'add',
+  'elements',
+  'acquire',
+  'release',
+  'txn',
+] as const;
 
 export interface EtcdClient extends Required<
   Pick<ExtendedStoreClient, (typeof supported | typeof watchFunctions)[number] | 'close'>
@@ -62,11 +74,13 @@ async function client(address: StoreAddress): Promise<EtcdClient> {
   const { connection, open } = await connect(address);
   const isSerializable = options['reads'] === 'serializable';
   const get = (key: string) => connection.get(key).serializable(isSerializable);
+  const list = (prefix: string) => connection.getAll().serializable(isSerializable).prefix(prefix).strings();
   const lastChange = async (key: string) => (await connection.get(key).exec()).kvs[0];
   return {
     connection,
     open,
     read: async (key) => decode(await get(key)),
+    scan: async (prefix) => Object.entries(await list(prefix)).map(([key, text]) => [key, decode(text)]),
     write: async (key, value) => await connection.put(key).value(encode(value)),
     delete: async (key) => await connection.delete().key(key),
     async cas(key, from, to) {
@@ -81,8 +95,7 @@ async function client(address: StoreAddress): Promise<EtcdClient> {
           .commit()
       ).succeeded,
     add: async (key, element) => await connection.put(`${key}/${encode(element)}`).value(encode(element)),
-    elements: async (key) =>
-      Object.values(await connection.getAll().serializable(isSerializable).prefix(`${key}/`).strings()).map(decode),
+    elements: async (key) => Object.values(await list(`${key}/`)).map(decode),
     acquire: (key, owner) => acquire(connection, { key, owner }, { url, seconds: Number(options['lease']), open }),
     release: (key, owner) => release(connection, key, owner),
     /**

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { type RequestListener, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -56,4 +57,22 @@ test("a failed write is sent once and is indeterminate, whatever the user's AWS 
 
 test.each(['<html><body>Console</body></html>', ''])('a web server that answers %j is not a store', async (page) => {
   await expect(connect('r2', (_, response) => void response.end(page))).rejects.toThrow(/./);
+});
+
+test('a scan reads every page, and identifies values by their MD5 digests', async () => {
+  const tags = {
+    first: createHash('md5').update('7').digest('hex'),
+    second: createHash('md5').update('8').digest('hex'),
+  };
+  const { own } = await connect('r3', ({ method, url = '' }, response) => {
+    const isFirst = !url.includes('continuation-token');
+    const entry = `<Contents><Key>${isFirst ? 'k1' : 'k2'}</Key><ETag>"${isFirst ? tags.first : tags.second}"</ETag></Contents>`;
+    const page = `<ListBucketResult>${entry}${isFirst ? '<NextContinuationToken>t</NextContinuationToken>' : ''}</ListBucketResult>`;
+    response.end(method === 'PUT' ? '' : url.includes('list-type') ? page : buckets);
+  });
+  await Promise.all([own.write('k1', 7), own.write('k2', 8)]);
+
+  expect(Object.fromEntries(await own.scan('k'))).toEqual({ k1: 7, k2: 8 });
+  tags.second = 'mtime-1';
+  await expect(own.scan('k')).rejects.toThrow('not the MD5 digest');
 });

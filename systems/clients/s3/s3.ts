@@ -1,4 +1,5 @@
 /** The client for S3 over plain HTTP. Each key is an object in the run's bucket. */
+import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { S3, S3ClientConfig } from '@aws-sdk/client-s3';
 import { ignoreErrors, messageOf } from '../../../src/core/errors.ts';
@@ -8,7 +9,7 @@ import { Refused } from '../../../src/store-api/failures.ts';
 import { library } from '../library.ts';
 import { authenticate, connectTimeoutMs, fromVariables, loginOptions } from '../login.ts';
 
-export interface S3Client extends Required<Pick<StoreClient, 'read' | 'write' | 'delete' | 'close'>> {
+export interface S3Client extends Required<Pick<StoreClient, 'read' | 'scan' | 'write' | 'delete' | 'close'>> {
   readonly api: S3;
   readonly bucket: string;
   /** Present once `setup` has seen the store honor `If-Match`. */
@@ -97,6 +98,29 @@ const connect = authenticate<S3>({
 /** The buckets whose store honors `If-Match`. */
 const conditional = new Set<string>();
 
+/**
+ * The values that were sent, by their MD5 digest. A listing has no values, but the ETag of an unencrypted object is
+ * this digest. Other ETags need not differ between versions, so they identify no value.
+ */
+const sentValues = new Map<string, Json>();
+
+function encode(value: Json): string {
+  const text = JSON.stringify(value);
+  sentValues.set(createHash('md5').update(text).digest('hex'), value);
+  return text;
+}
+
+async function scan(api: S3, Bucket: string, Prefix: string): Promise<readonly (readonly [string, Json])[]> {
+  const objects = [];
+  for await (const page of (await load()).paginateListObjectsV2({ client: api }, { Bucket, Prefix }))
+    objects.push(...(page.Contents ?? []));
+  return objects.map(({ Key = '', ETag = '' }) => {
+    const value = sentValues.get(ETag.replaceAll('"', ''));
+    if (value === undefined) throw new Refused('an ETag in the listing is not the MD5 digest of a written value');
+    return [Key, value];
+  });
+}
+
 async function client(address: StoreAddress): Promise<S3Client> {
   const api = await connect(address);
   const Bucket = `harness-${address.run}`;
@@ -106,7 +130,7 @@ async function client(address: StoreAddress): Promise<S3Client> {
       (error: unknown) => (nameOf(error) === 'NoSuchKey' ? null : classify(error)),
     );
   const put = (Key: string, value: Json, IfMatch?: string) =>
-    api.putObject({ Bucket, Key, Body: JSON.stringify(value), IfMatch }).catch(classify);
+    api.putObject({ Bucket, Key, Body: encode(value), IfMatch }).catch(classify);
   async function cas(key: string, from: Json, to: Json): Promise<boolean> {
     const found = await get(key).catch((error: unknown) => Promise.reject(new Refused(messageOf(error))));
     if (found?.text !== JSON.stringify(from)) return false;
@@ -122,6 +146,7 @@ async function client(address: StoreAddress): Promise<S3Client> {
       // An object that is not JSON is a value that was never written, which the checker must see.
       return found && (ignoreErrors(() => JSON.parse(found.text) as Json) ?? found.text);
     },
+    scan: (prefix: string) => scan(api, Bucket, prefix).catch(classify),
     write: (key: string, value: Json) => put(key, value),
     delete: (Key: string) => api.deleteObject({ Bucket, Key }).catch(classify),
     close: () => api.destroy(),
