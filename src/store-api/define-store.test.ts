@@ -265,9 +265,10 @@ describe('a store with different nodes', () => {
   });
 });
 
-test('a client may have helpers with the names of the functions for logs and watches', () => {
+test('a client may have helpers with the names of the functions for scans, logs and watches', () => {
   class Client implements StoreClient {
     readonly poll = 50;
+    scan = (cursor: number): Promise<string> => this.send(`SCAN ${cursor}`);
     read = (key: string): Promise<string> => this.send(`GET ${key}`);
     deleteKey = (key: string): Promise<string> => this.send(`DEL ${key}`);
     private send(command: string): Promise<string> {

@@ -145,8 +145,6 @@ export interface StoreAddress extends ServiceSettings {
 export interface StoreClient {
   /** Returns the value, or null if the key does not exist. */
   read?(key: string): Promise<Json>;
-  /** Lists all keys that start with the prefix, in any order. Called only with `--set scan=true`. */
-  scan?(prefix: string): Promise<readonly (readonly [key: string, value: Json])[]>;
   write?(key: string, value: Json): Promise<unknown>;
   /** Removes the key, and succeeds even if it does not exist. Called only with `--set delete=WEIGHT`. */
   delete?(key: string): Promise<unknown>;
@@ -188,6 +186,8 @@ export interface StoreClient {
  * these names for their own helpers. Add new functions here.
  */
 export interface ExtendedStoreClient extends StoreClient {
+  /** Lists all keys that start with the prefix, in any order. Called only with `--set scan=true`. */
+  scan?(prefix: string): Promise<readonly (readonly [key: string, value: Json])[]>;
   /** Appends a value to a log. Returns its offset, a nonnegative integer. Offsets may have gaps. */
   send?(key: string, value: Json): Promise<number>;
   /**

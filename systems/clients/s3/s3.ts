@@ -4,16 +4,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { S3, S3ClientConfig } from '@aws-sdk/client-s3';
 import { ignoreErrors, messageOf } from '../../../src/core/errors.ts';
 import type { Json } from '../../../src/core/json.ts';
-import type { ClientDefinition, StoreAddress, StoreClient } from '../../../src/store-api/definition.ts';
+import type { ClientDefinition, StoreAddress, ExtendedStoreClient } from '../../../src/store-api/definition.ts';
 import { Refused } from '../../../src/store-api/failures.ts';
 import { library } from '../library.ts';
 import { authenticate, connectTimeoutMs, fromVariables, loginOptions } from '../login.ts';
 
-export interface S3Client extends Required<Pick<StoreClient, 'read' | 'scan' | 'write' | 'delete' | 'close'>> {
+export interface S3Client extends Required<Pick<ExtendedStoreClient, 'read' | 'scan' | 'write' | 'delete' | 'close'>> {
   readonly api: S3;
   readonly bucket: string;
   /** Present once `setup` has seen the store honor `If-Match`. */
-  readonly cas?: NonNullable<StoreClient['cas']>;
+  readonly cas?: NonNullable<ExtendedStoreClient['cas']>;
 }
 
 const load = library('@aws-sdk/client-s3', () => {
