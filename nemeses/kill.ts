@@ -16,14 +16,14 @@ const planKill = (nodes: NemesisView['nodes'], view: NemesisView): PlannedFault 
   nodes,
 });
 
-const variant = (name: TargetName, summary: string): NemesisVariant => ({
+export const variant = (name: TargetName, summary: string, plan: typeof planKill = planKill): NemesisVariant => ({
   name,
   summary,
   minimumNodes: minClusterSize(name),
   targetsPrimary: name === 'primary',
   plan(view) {
     const nodes = choose(name, view, untouchedBy(['kill', 'pause'], view));
-    return nodes && planKill(nodes, view);
+    return nodes && plan(nodes, view);
   },
 });
 

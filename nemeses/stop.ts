@@ -1,13 +1,7 @@
 /** Graceful stops. They run a store's shutdown code, which a kill skips. */
 import type { Nemesis, NemesisVariant, NemesisView, PlannedFault } from '../src/nemesis/nemesis.ts';
-import {
-  type TargetName,
-  choose,
-  describeNodes,
-  minClusterSize,
-  targetVariant,
-  untouchedBy,
-} from '../src/nemesis/targets.ts';
+import { type TargetName, describeNodes, targetVariant } from '../src/nemesis/targets.ts';
+import { variant as killVariant } from './kill.ts';
 
 const planStop = (nodes: NemesisView['nodes'], view: NemesisView): PlannedFault => ({
   fault: { kind: 'kill', nodes, graceful: true },
@@ -16,15 +10,8 @@ const planStop = (nodes: NemesisView['nodes'], view: NemesisView): PlannedFault 
 });
 
 const variant = (name: TargetName, summary: string): NemesisVariant => ({
-  name,
-  summary,
-  minimumNodes: minClusterSize(name),
+  ...killVariant(name, summary, planStop),
   needs: 'kill:graceful',
-  targetsPrimary: name === 'primary',
-  plan(view) {
-    const nodes = choose(name, view, untouchedBy(['kill', 'pause'], view));
-    return nodes && planStop(nodes, view);
-  },
 });
 
 export const stop: Nemesis = {

@@ -7,6 +7,7 @@ import type { PullPolicy } from '../environments/docker/images/pull-policy.ts';
 import type { NodeLimits } from '../environments/docker/parts.ts';
 import type { Environment, EnvironmentName } from '../environments/environment.ts';
 import { simulation } from '../environments/simulation/simulation.ts';
+import { isProgramFolder } from '../protocol/service.ts';
 import type { System } from '../protocol/system.ts';
 import type { PlanRequest } from '../run/plan/expand.ts';
 import { type RunningCluster, type Test, isProgramSource } from '../run/plan/plan.ts';
@@ -42,7 +43,12 @@ export const simulated = (): ChosenEnvironment => ({ environment: simulation(), 
  */
 export async function chooseEnvironment(
   name: EnvironmentName | undefined,
-  { nodeLimits, cluster, source }: Pick<PlanRequest, 'nodeLimits' | 'cluster' | 'source'> = {},
+  {
+    nodeLimits,
+    cluster,
+    source,
+    upgradeFrom,
+  }: Pick<PlanRequest, 'nodeLimits' | 'cluster' | 'source' | 'upgradeFrom'> = {},
 ): Promise<EnvironmentChoice> {
   const { memory = null, cpus = null } = nodeLimits ?? {};
   const limits = { ...(memory !== null && { memory }), ...(cpus !== null && { cpus }) };
@@ -52,6 +58,8 @@ export async function chooseEnvironment(
   if (isProgramSource(source) && name === undefined) return await chooseLocal('no --env was given', limits);
   if (isProgramSource(source) && name === 'docker')
     throw new UsageError('Node programs run as local processes or in simulation. Use --env local or --env sim.');
+  if (name === undefined && isProgramFolder(upgradeFrom ?? true))
+    return await chooseLocal('no --env was given and --upgrade-from names a folder', limits);
   if (name === undefined) return await chooseDefault(limits);
   const reason = `--env ${name} was given`;
   if (name === 'sim') return toChoice(simulation(), reason, limits);

@@ -10,7 +10,10 @@ import { chooseEnvironment } from './environments.ts';
 import { type TestOptions, defaultResultsFolder } from './options.ts';
 import { buildRequest } from './request.ts';
 
-export type DiscoveryOptions = Pick<TestOptions, 'env' | 'pull' | 'store' | 'set' | 'workload' | 'claim' | 'nemesis'>;
+export type DiscoveryOptions = Pick<
+  TestOptions,
+  'env' | 'pull' | 'store' | 'set' | 'workload' | 'claim' | 'nemesis' | 'upgradeFrom'
+>;
 
 /** Whether `findNodes` has to start the system's project. */
 export function isUndecided({ catalogue }: Definitions, name: string): boolean {
@@ -25,7 +28,7 @@ export function isUndecided({ catalogue }: Definitions, name: string): boolean {
 export async function findNodes(
   definitions: Definitions,
   name: string,
-  { env, pull, store = defaultResultsFolder, set, workload, claim, nemesis }: DiscoveryOptions,
+  { env, pull, store = defaultResultsFolder, set, workload, claim, nemesis, upgradeFrom }: DiscoveryOptions,
   note: (text: string) => void,
   signal: AbortSignal,
 ): Promise<Definitions> {
@@ -34,7 +37,7 @@ export async function findNodes(
   // Local processes cannot run the project, which planning explains.
   if (system?.kind !== 'service' || system.project === undefined || env === 'local') return definitions;
   // Reject mistakes before the project starts. A variant may name a role that is still unknown.
-  const options = { set, workload, claim, nemesis: nemesis?.map(withoutVariant) };
+  const options = { set, workload, claim, nemesis: nemesis?.map(withoutVariant), upgradeFrom };
   const request = buildRequest(options, { ...definitions, system: name });
   const docker = await chooseEnvironment('docker');
   const planned = expand(request, env === 'sim' ? await chooseEnvironment(env) : docker, catalogue);

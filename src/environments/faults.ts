@@ -22,8 +22,8 @@ export type Fault =
    */
   | { readonly kind: 'partition'; readonly cut: readonly Link[]; readonly severs?: true }
   /**
-   * With `power`, the kill also discards unflushed writes, as a power failure does. With `graceful`, a store's nodes get
-   * SIGTERM, and are killed only after `gracePeriod`. With `upgrade`, they run the new version from then on.
+   * With `power`, the kill also discards unflushed writes, as a power failure does. With `graceful`, a store's nodes are
+   * stopped as their `StopPolicy` says. With `upgrade`, they run the new version from then on.
    */
   | {
       readonly kind: 'kill';
@@ -235,14 +235,17 @@ export const stoppedNodes = (fault: Fault): readonly NodeId[] =>
 export const upgradedNodes = (fault: Fault): readonly NodeId[] =>
   fault.kind === 'kill' && fault.upgrade === true ? fault.nodes : [];
 
-/** How long a node may take to exit after SIGTERM, as with `docker stop`. */
-export const gracePeriod: Duration = seconds(10);
+/** A graceful stop sends `signal`, and SIGKILL once `gracePeriod` has passed. */
+export type StopPolicy = { readonly signal: string; readonly gracePeriod: Duration };
+
+/** The defaults of `docker stop`. */
+export const defaultStop: StopPolicy = { signal: 'SIGTERM', gracePeriod: seconds(10) };
 
 /** Completes the sentence "n2 ..." for a graceful stop. `hasExited` is false if the grace period ran out. */
-export const describeStop = (hasExited: boolean): string =>
+export const describeStop = (hasExited: boolean, { signal, gracePeriod }: StopPolicy = defaultStop): string =>
   hasExited
-    ? 'exited after SIGTERM'
-    : `was killed with SIGKILL, because it still ran ${inSeconds(gracePeriod)} s after SIGTERM`;
+    ? `exited after ${signal}`
+    : `was killed with SIGKILL, because it still ran ${inSeconds(gracePeriod)} s after ${signal}`;
 
 /** Returns how a fault crashes its nodes, or null if it does not. */
 export function crashOf(fault: Fault): 'kill' | 'power' | null {

@@ -17,6 +17,7 @@ import {
   type Test,
   faultNemesisNames,
   isProgramSource,
+  byNameRemarks,
   survivalRemarks,
   primaryTargets,
   randomPrimaryRemarks,
@@ -108,9 +109,11 @@ function describeSelection(planned: Test, { nemeses }: Catalogue): string {
   );
   const skipped = ` Skipped: ${names.join(', ')} (unsupported, or beyond the claims' assumptions); name one with --nemesis to see why.`;
   const rest = names.length === 0 ? '' : skipped;
-  return [`Faults in the environment ${environment}: ${selected.join(', ')}.${rest}`, ...survivalRemarks(planned)].join(
-    ' ',
-  );
+  return [
+    `Faults in the environment ${environment}: ${selected.join(', ')}.${rest}`,
+    ...byNameRemarks(planned, nemeses),
+    ...survivalRemarks(planned),
+  ].join(' ');
 }
 
 /**

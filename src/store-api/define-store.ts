@@ -309,7 +309,10 @@ function launchVersion<C extends StoreClient>(store: StoreDefinition<C>, place: 
   const launch = buildLaunch(store, place);
   if (launch.command.length === 0)
     throw new UsageError(`The store ${store.name} has no command. Pass an image to --upgrade-from, not a folder.`);
-  return { ...launch, command: ['sh', '-c', 'PATH="$0:$PATH"; exec "$@"', upgradeFrom, ...launch.command] };
+  // The node looks for the folder itself, because it may run in a container.
+  const script = `[ -d "$0" ] || { echo "Error: --upgrade-from: this node has no folder $0" >&2; exit 1; }
+PATH="$0:$PATH"; exec "$@"`;
+  return { ...launch, command: ['sh', '-c', script, upgradeFrom, ...launch.command] };
 }
 
 /** The fields of `old` take precedence over those of the node's role and of the store. */

@@ -210,6 +210,12 @@ describe('discovery', () => {
     expect({ code, err }).toEqual({ code: 0, err: expect.stringMatching(/--services a:8080,b:8080,e:job$/m) });
   });
 
+  test('passes --upgrade-from to the check that precedes it', async () => {
+    using project = await discover({ a: kv('true') });
+    const { err } = await testCompose(project, '--nemesis upgrade --upgrade-from ./old');
+    expect(err).toMatch(/does not define version|only from an image/);
+  });
+
   test('asks which of two groups to test, and keeps the logs', async () => {
     using project = await discover({ a: kv('true'), b: kv('true') });
     edit(project, 'client.mjs', 'claim:', 'startWithin: 10, claim:');

@@ -36,6 +36,11 @@ describe('a store that saves its data at SIGTERM', needs(whyNoServers), () => {
     expect([outcome.exitCode, unmet]).toEqual([2, ['version changed']]);
   });
 
+  it('does not start if the folder of the old version is missing', async () => {
+    const printed = await simulate('--system save-at-exit --nemesis upgrade --upgrade-from /no/such/bin');
+    expect(JSON.stringify(printed)).toContain('this node has no folder /no/such/bin');
+  });
+
   it('keeps its data in an upgrade as a local process', async () => {
     const { models, nodeVersions } = await run('--env local --time-limit 3 --system save-at-exit --nemesis upgrade');
     expect(models.filter(({ judged }) => judged)).toMatchObject([{ valid: true }]);

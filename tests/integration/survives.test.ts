@@ -51,6 +51,6 @@ it.each([
 
 it('explore says which faults it leaves out', () => {
   expect(describeOmittedFaults({ request: requestFor('never'), chosen, catalogue })).toMatchInlineSnapshot(
-    `"--nemesis all leaves out power (beyond the claims' assumptions) and membership (not supported for this cluster in simulation). The data survives only kills, so no node loses power and no sync fails."`,
+    `"--nemesis all leaves out power (beyond the claims' assumptions) and membership (not supported for this cluster in simulation). Used only if named: stop, upgrade. The data survives only kills, so no node loses power and no sync fails."`,
   );
 });

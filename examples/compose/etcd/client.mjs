@@ -16,6 +16,7 @@ export default {
     },
     write: (key, value) => post(`${url}/v3/kv/put`, { key: encode(key), value: encode(value) }),
   }),
+  version: async (_client, { url }) => (await post(`${url}/v3/maintenance/status`)).version,
   async status(_client, { url }) {
     const { header, leader, raftTerm } = await post(`${url}/v3/maintenance/status`);
     return { leader: leader === header.member_id, term: Number(raftTerm) };

@@ -4,7 +4,7 @@ import { includesAll, namesNemesis, namesVariant } from '../../core/nemesis-list
 import { expandWidest } from './swarm.ts';
 import { type PlanRequest, nemesesFor } from '../../run/plan/expand.ts';
 import { optInFaults } from '../../run/plan/fault-support.ts';
-import { type Test, survivalRemarks } from '../../run/plan/plan.ts';
+import { type Test, byNameRemarks, survivalRemarks } from '../../run/plan/plan.ts';
 import { type Setup, planTest } from '../run-test.ts';
 
 /** Returns null if the user did not select `all`, or if no fault is left out. */
@@ -49,7 +49,7 @@ export function describeOmittedFaults(
     { names: unsupported, why: 'not supported for this cluster in simulation' },
   ].flatMap(({ names, why }) => (names.length === 0 ? [] : [`${names.join(', ')} (${why})`]));
   const sentences = groups.length === 0 ? [] : [`--nemesis all leaves out ${groups.join(' and ')}.`];
-  sentences.push(...survivalRemarks(widest));
+  sentences.push(...byNameRemarks(widest, catalogue.nemeses), ...survivalRemarks(widest));
   if (namesVariant(request.nemesis))
     sentences.push('With a named variant, there are no fault bursts or quorum churn, so also search without it.');
   return sentences.length === 0 ? null : sentences.join(' ');

@@ -6,7 +6,7 @@ import type Docker from 'dockerode';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { interruption, type Exit } from '../real/exit.ts';
 import type { Incarnation } from '../real/real-node.ts';
-import { ContainerLauncher, classifyExit } from './container-launcher.ts';
+import { ContainerLauncher, classifyExit, stopPolicyOf } from './container-launcher.ts';
 
 let folder: string;
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'launcher-'))));
@@ -233,4 +233,12 @@ describe.concurrent('the exit of a container', () => {
     const state = (): object => ({ OOMKilled: true });
     expect(await exit(137, { state })).toEqual({ code: 137, how, isEnvironmentFailure: true });
   });
+});
+
+it.for([
+  [{ StopTimeout: null }, 'SIGTERM', 10],
+  [{ StopSignal: '2', StopTimeout: 3 }, 'SIGINT', 3],
+  [{ StopSignal: 'SIGQUIT', StopTimeout: 60 }, 'SIGQUIT', 15],
+] as const)('stops a container with the settings %j', ([config, signal, grace]) => {
+  expect(stopPolicyOf(config)).toEqual({ signal, gracePeriod: grace * 1e9 });
 });

@@ -6,6 +6,8 @@ import { mkdirSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { messageOf } from '../../core/errors.ts';
+import { seconds } from '../../core/time.ts';
+import { type StopPolicy, defaultStop } from '../faults.ts';
 import { exitCodes } from '../real/node/exit-codes.ts';
 import { type Exit, exitBySignal, interruption } from '../real/exit.ts';
 import { appendToLog } from '../real/node-log.ts';
@@ -80,11 +82,13 @@ class ContainerIncarnation implements Incarnation {
     this.#signal('SIGKILL');
   }
 
-  terminate(): void {
-    this.#signal('SIGTERM');
+  async terminate(): Promise<StopPolicy> {
+    const policy = stopPolicyOf((await this.#container.inspect().catch(() => null))?.Config ?? {});
+    this.#signal(policy.signal);
+    return policy;
   }
 
-  #signal(signal: NodeJS.Signals): void {
+  #signal(signal: string): void {
     this.#wasKilled = true;
     void this.started.then(() =>
       this.#container
@@ -176,6 +180,19 @@ class ContainerIncarnation implements Incarnation {
       return { code: null, how: `could no longer be monitored: ${formatError(error)}`, isEnvironmentFailure: true };
     }
   }
+}
+
+/** A longer grace period would exceed the deadline for injecting a fault. */
+const maxGraceSeconds = 15;
+
+/** Reads the settings that come from an image's STOPSIGNAL, and from Compose's `stop_signal` and `stop_grace_period`. */
+export function stopPolicyOf(config: object): StopPolicy {
+  const { StopSignal, StopTimeout } = config as { readonly StopSignal?: string; readonly StopTimeout?: number | null };
+  return {
+    signal: StopSignal ? normalizeSignal(StopSignal) : defaultStop.signal,
+    gracePeriod:
+      typeof StopTimeout === 'number' ? seconds(Math.min(StopTimeout, maxGraceSeconds)) : defaultStop.gracePeriod,
+  };
 }
 
 const formatError = (error: unknown): string => messageOf(error).trim().replace(/\.$/, '');

@@ -118,7 +118,6 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchContext, system: 
     members: { roster, all: () => nodes.map((name) => ({ name, client: clientOf(name), peer: peerOf(name) })) },
     prepare: async (signal) => {
       const { engine, pull, progress } = parts;
-      const { packages = [] } = system;
       // Resolve each distinct image only once. A slow registry then delays the run only once, and all nodes get the
       // same fallback image.
       const launches = nodes.flatMap((node) => [launchNode(node), system.launch({ ...contextOf(node), life: 1 })]);
@@ -127,6 +126,8 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchContext, system: 
           throw new UsageError(
             `An upgrade replaces the containers of ${system.name}, and keeps only ${volume} and the folders in data. List the store's data folders in its field data.`,
           );
+        // Debian's version must not stand in for a missing image of an upgrade, which might then be a downgrade.
+        const packages = deployment.upgradeFrom !== undefined && image !== undefined ? [] : (system.packages ?? []);
         if (!images.has(build ?? image))
           images.set(
             build ?? image,

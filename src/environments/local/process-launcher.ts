@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { clauseOf, ignoreErrors } from '../../core/errors.ts';
 import { type ErrorLocation, deletedFolder, machineError } from '../../core/machine-error.ts';
+import { type StopPolicy, defaultStop } from '../faults.ts';
 import { exitCodes } from '../real/node/exit-codes.ts';
 import { exitBySignal, type Exit } from '../real/exit.ts';
 import {
@@ -165,11 +166,12 @@ class ProcessIncarnation implements Incarnation {
   }
 
   /** Signals each process once, as systemd does, because a wrapper script may not pass the signal on. */
-  terminate(): void {
-    if (this.#identity === null) return;
+  terminate(): StopPolicy {
+    if (this.#identity === null) return defaultStop;
     this.#isTerminating = true;
     this.#findOrphans();
-    for (const { pid } of [this.#identity, ...this.#orphans]) ignoreErrors(() => process.kill(pid, 'SIGTERM'));
+    for (const { pid } of [this.#identity, ...this.#orphans]) ignoreErrors(() => process.kill(pid, defaultStop.signal));
+    return defaultStop;
   }
 
   /** After `terminate`, waits until the descendants have exited too, or until `kill`. */

@@ -5,7 +5,7 @@ import { ledger } from '../../../tests/fixtures/ledger.ts';
 import { HarnessError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import type { ServiceSystem, System } from '../../protocol/system.ts';
-import type { Result, Fault } from '../faults.ts';
+import { type Result, type Fault, defaultStop } from '../faults.ts';
 import type { Exit } from './exit.ts';
 import { type NodePlatform, RealCluster, startCluster } from './real-cluster.ts';
 import type { Incarnation } from './real-node.ts';
@@ -16,7 +16,7 @@ const folder = join(tmpdir(), 'real-cluster-that-writes-nothing');
 const failedStart: Incarnation = {
   exited: Promise.resolve({ code: null, how: 'could not be started', isEnvironmentFailure: true }),
   kill: () => {},
-  terminate: () => {},
+  terminate: () => defaultStop,
   isGone: () => true,
   killed: 'is gone',
   stop: async () => null,
@@ -70,7 +70,7 @@ function runningIncarnation(): Incarnation {
   return {
     exited,
     kill: () => end(),
-    terminate: () => {},
+    terminate: () => defaultStop,
     isGone: () => true,
     killed: 'is gone',
     stop: async () => null,

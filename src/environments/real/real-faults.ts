@@ -163,7 +163,7 @@ export class RealFaults implements Faults {
   }
 
   version(node: NodeId, done: Done<string>): void {
-    reportWithTimeout(this.#parts.control.version(node).then(success), timeoutMs, done);
+    reportWithTimeout(this.#parts.control.version(node, { reconnects: true }).then(success), timeoutMs, done);
   }
 
   async #inject(id: FaultId, fault: Fault): Promise<Result<string>> {

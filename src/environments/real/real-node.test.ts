@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
-import { instant } from '../../core/time.ts';
+import { instant, seconds } from '../../core/time.ts';
 import type { Incarnation, NodeState } from './real-node.ts';
+import { type StopPolicy, defaultStop } from '../faults.ts';
 import type { Exit } from './exit.ts';
 import { RealNode } from './real-node.ts';
 
@@ -39,8 +40,9 @@ class ManualIncarnation implements Incarnation {
     this.kills++;
   }
 
-  terminate(): void {
+  terminate(): StopPolicy {
     this.exit({ code: 0, how: 'exited with code 0' });
+    return defaultStop;
   }
 
   isGone(): boolean {
@@ -110,6 +112,15 @@ it('does not retry after a usage error', async () => {
   state.error = new UsageError('The client has no functions.');
   await expect(become('running')).rejects.toBe(state.error);
   expect(state.checks).toBe(1);
+});
+
+it('kills a node that outlasts its grace period', async () => {
+  const { become, incarnations } = setUp(undefined, { stopsGracefully: () => true });
+  await become('running');
+  const [stubborn] = incarnations as [ManualIncarnation];
+  stubborn.terminate = () => ({ signal: 'SIGINT', gracePeriod: seconds(0.01) });
+  stubborn.kill = () => stubborn.exit({ code: null, how: 'was killed' });
+  expect(await become('down')).toBe('was killed with SIGKILL, because it still ran 0.01 s after SIGINT');
 });
 
 it('does not report the exit after SIGTERM', async () => {

@@ -8,7 +8,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import { downRoleText, formatExternalStart, formatRole, teardownText, upRoleText } from '../../core/log-lines.ts';
 import { type Instant, inMilliseconds } from '../../core/time.ts';
-import { describeStop, gracePeriod } from '../faults.ts';
+import { type StopPolicy, describeStop } from '../faults.ts';
 import { interruption, type Exit } from './exit.ts';
 import { logEvents, withLog } from './node-log.ts';
 import { withTimeout, poll } from '../os/timeouts.ts';
@@ -42,8 +42,8 @@ export interface Incarnation {
   readonly ended?: Promise<unknown>;
   /** Kills the node without waiting for its exit. */
   kill(): void;
-  /** Sends SIGTERM without waiting for the exit. */
-  terminate(): void;
+  /** Sends the stop signal without waiting for the exit. Never rejects. */
+  terminate(): StopPolicy | Promise<StopPolicy>;
   /** Reports whether the process or container is completely gone after the exit. */
   isGone(): boolean | Promise<boolean>;
   /** Describes the node after it was killed, by completing the sentence "n2 ...". */
@@ -69,7 +69,7 @@ export interface RealNodeOptions {
   now(): Instant;
   /** Returns the desired state under the active faults. */
   wanted(): NodeState;
-  /** Whether the node gets SIGTERM before it is killed. Default: false. */
+  /** Whether the node gets its stop signal before it is killed. Default: false. */
   readonly stopsGracefully?: () => boolean;
   /**
    * Checks whether the node responds. Resolves to true if it does, and rejects if it does not respond yet. Resolves to
@@ -264,11 +264,11 @@ export class RealNode {
     );
   }
 
-  /** Sends SIGTERM, waits for at most the grace period, and describes the outcome. */
+  /** Sends the stop signal, waits for at most the grace period, and describes the outcome. */
   async #terminate(incarnation: Incarnation): Promise<string> {
-    this.#log('got SIGTERM');
-    incarnation.terminate();
-    return describeStop((await withTimeout(inMilliseconds(gracePeriod), incarnation.exited)) !== null);
+    this.#log('is being stopped gracefully');
+    const policy = await incarnation.terminate();
+    return describeStop((await withTimeout(inMilliseconds(policy.gracePeriod), incarnation.exited)) !== null, policy);
   }
 
   /** Waits until a killed incarnation is gone, and returns a description. Returns null if none was killed. */

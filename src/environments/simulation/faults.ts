@@ -153,7 +153,7 @@ export class SimulatedFaults implements Faults {
   }
 
   version(node: NodeId, done: Done<string>): void {
-    this.#parts.servers?.ask((control) => control.version(node), done);
+    this.#parts.servers?.ask((control) => control.version(node, { reconnects: true }), done);
   }
 
   #inspectWithDisk(node: SimulatedNode): Inspection | null {

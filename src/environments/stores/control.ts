@@ -110,10 +110,9 @@ export class Control {
   }
 
   /** Returns the version of a service node's program. */
-  async version(node: NodeId): Promise<string> {
-    return (await this.#request(node, { type: 'harness/version' }, changeFactor * this.#timeoutMs('poll')))[
-      'version'
-    ] as string;
+  async version(node: NodeId, { reconnects = false }: { readonly reconnects?: boolean } = {}): Promise<string> {
+    const body = { type: 'harness/version', reconnects };
+    return (await this.#request(node, body, changeFactor * this.#timeoutMs('poll')))['version'] as string;
   }
 
   /** Returns the cluster's members as this service node sees them. */

@@ -21,6 +21,7 @@ function channelTo(...connections: readonly Partial<ServiceConnection>[]) {
       const number = opened.push(at) - 1;
       return { close: () => void closed.push(number), ...connections[number] };
     },
+    version: async () => '1',
   } as unknown as ServiceSystem;
   const channel = serviceChannels(
     system,
@@ -63,6 +64,12 @@ it('replaces a connection that failed between two requests', async () => {
   channel.request(1, { type: 'read' });
   await expect.poll(() => seen).toEqual([[1, 'read_ok']]);
   expect(opened).toHaveLength(2);
+});
+
+it('asks for the version after an upgrade on a separate connection', async () => {
+  const { channel, closed, seen } = channelTo(answers, answers);
+  channel.request(1, { type: 'harness/version', reconnects: true });
+  await expect.poll(() => [seen, closed]).toEqual([[[1, 'harness/version_ok']], [1]]);
 });
 
 it('does not starve timers while a client responds from memory', async () => {

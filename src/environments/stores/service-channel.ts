@@ -183,8 +183,15 @@ class ServiceChannel implements Channel {
       const inspection: Inspection = await this.#system.inspect(connection);
       return { type: `${body.type}_ok`, inspection: inspection as Json };
     }
-    if (body.type === 'harness/version' && this.#system.version !== undefined)
-      return { type: 'harness/version_ok', version: await this.#system.version(connection) };
+    if (body.type === 'harness/version' && this.#system.version !== undefined) {
+      // A client may remember the version that it connected to, which an upgrade has replaced.
+      const asked = body['reconnects'] === true ? await this.#connect() : connection;
+      try {
+        return { type: 'harness/version_ok', version: await this.#system.version(asked) };
+      } finally {
+        if (asked !== connection) this.#drop(Promise.resolve(asked));
+      }
+    }
     if (body.type === 'harness/peek' && this.#system.peek !== undefined)
       return await this.#system.peek(connection, body['key'] as string).then(
         (value) => ({ type: 'harness/peek_ok', value }),

@@ -11,7 +11,7 @@ import { listStartFaults } from '../plan/scheduled-faults.ts';
 import { strictestAssumptions } from './assumptions.ts';
 import type { FaultCoverageInput } from './fault-coverage.ts';
 import { firstLine } from './findings.ts';
-import { refusesNewerFormat } from './upgrades.ts';
+import { findUpgrade, refusesNewerFormat } from './upgrades.ts';
 
 export const exceedsSurvival = (test: Test, faults: readonly Fault[]): boolean =>
   explainExcess(strictestAssumptions([{ assumes: survivalAssumptions[survivalOf(test)] }]), faults, []) !== null;
@@ -27,6 +27,8 @@ export function whyMayStayDown(test: Test, faults: readonly Fault[], node: strin
   return exceedsSurvival(test, own) ? 'the data need not survive such a crash' : null;
 }
 
+const newerFormat = 'an old version may refuse a newer format';
+
 export function excuseRefusedStarts(
   test: Test,
   { faults, operations }: Pick<FaultCoverageInput, 'faults' | 'operations'>,
@@ -36,7 +38,7 @@ export function excuseRefusedStarts(
 } {
   const excuses = recorded.map(({ kind, node, at, text }) => {
     if ((kind === 'exit' || kind === 'no-restart') && refusesNewerFormat(faults, { node, at, text }))
-      return 'an old version may refuse a newer format';
+      return newerFormat;
     const healed = faults.filter(({ active }) => active.to <= at);
     const why = (one: string, after = healed): string | null =>
       whyMayStayDown(test, [...listStartFaults(test.plan), ...after.map(({ begin }) => begin.fault)], one);
@@ -50,9 +52,11 @@ export function excuseRefusedStarts(
     );
   });
   const excused = recorded.flatMap((one, index) => (excuses[index] === null ? [] : { ...one, why: excuses[index] }));
+  // A node that refused a newer format must work again after its own upgrade.
+  const down = excused.filter(({ node, why }) => why !== newerFormat || findUpgrade(faults, node) === undefined);
   return {
     findings: recorded.filter((_, index) => excuses[index] === null),
-    refusedToStart: test.plan.nodes.filter((node) => excused.some((one) => one.node === node)),
+    refusedToStart: test.plan.nodes.filter((node) => down.some((one) => one.node === node)),
     notes: [...new Set(excused.map(({ why, text }) => `Not a finding, because ${why}: ${firstLine(text)}`))],
   };
 }

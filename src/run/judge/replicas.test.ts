@@ -45,6 +45,14 @@ test('replicas that differ in the last round have not converged, and the message
   expect(found?.found.refutation?.sentence).toBe('Replicas diverged on key x: n1 ended with 2 and n2 with 1.');
 });
 
+test('an excuse covers divergence, but not a key that every replica has lost', () => {
+  const options = { isComplete: true, onlyCompare: false, keepsKeys: true, excuse: 'two versions' };
+  const histories = [2, null].map((value) => history(healed, peek(1, 'n1', value), peek(1, 'n2', null)));
+  const found = histories.map((events) => checkConvergence(pairOperations(events), marksOf(events), nodes, options));
+
+  expect(found.map((one) => one?.report.valid)).toEqual(['unknown', false]);
+});
+
 test('a node that abstains in the last round does not diverge, whatever it held before', () => {
   const abstains: Mark = { mark: 'peek', round: 2, node: 'n2', values: {} };
   const found = judged(healed, peek(1, 'n1', 2), peek(1, 'n2', 1), peek(2, 'n1', 2), abstains);

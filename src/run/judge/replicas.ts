@@ -46,7 +46,7 @@ interface Replicas {
  *
  * `isComplete` means that the run was not cut short, so the replicas had time to converge. `onlyCompare` means that the
  * nodes do not store the written values as they are, so they can only be compared with each other.
- * `keepsKeys` is that of the claim.
+ * `keepsKeys` is that of the claim. `excuse` is the reason why the replicas may differ.
  */
 export function checkConvergence(
   operations: readonly Operation[],
@@ -56,7 +56,8 @@ export function checkConvergence(
     isComplete,
     onlyCompare,
     keepsKeys = false,
-  }: { readonly isComplete: boolean; readonly onlyCompare: boolean; readonly keepsKeys?: boolean },
+    excuse = isComplete ? undefined : 'the run ended before the replicas had time to converge',
+  }: Readonly<{ isComplete: boolean; onlyCompare: boolean; keepsKeys?: boolean; excuse?: string | undefined }>,
 ): Replicas | null {
   const all = marks.flatMap(({ at, mark }): PeekMark[] => (mark.mark === 'peek' ? [{ at, mark }] : []));
   const last = Math.max(0, ...all.map(({ mark }) => mark.round));
@@ -83,7 +84,7 @@ export function checkConvergence(
   const isAbsent = (key: string): boolean => [...present.values()].every((values) => (values[key] ?? null) === null);
   const absent =
     keepsKeys && isComplete && judged.verdict.valid === true ? findKeptKeys(operations).filter(isAbsent) : [];
-  const verdict = refuteAbsence(absent, peeks) ?? (isComplete ? judged.verdict : excuseDivergence(judged.verdict));
+  const verdict = refuteAbsence(absent, peeks) ?? excuseDivergence(judged.verdict, excuse);
   const lostByGroup = new GroupHistory(marks).countByGroup(lost);
   const report: ConvergenceReport = {
     valid: verdict.valid,
@@ -156,16 +157,9 @@ const lastPeeks = (peeks: readonly Peek[], about: readonly Peek[]): readonly Pee
   ...new Map(peeks.filter(({ key }) => key === about[0]?.key).map((peek) => [peek.replica, peek])).values(),
 ];
 
-/**
- * Downgrades divergence to unknown, for a run that was cut short. A value that was never written remains a violation.
- */
-const excuseDivergence = (verdict: ConvergenceVerdict): ConvergenceVerdict =>
-  verdict.valid === false && verdict.peeks.length > 1
-    ? {
-        valid: 'unknown',
-        detail: 'the run ended before the replicas had time to converge',
-      }
-    : verdict;
+/** Downgrades divergence to unknown if `detail` excuses it. A value that was never written remains a violation. */
+const excuseDivergence = (verdict: ConvergenceVerdict, detail: string | undefined): ConvergenceVerdict =>
+  detail !== undefined && verdict.valid === false && verdict.peeks.length > 1 ? { valid: 'unknown', detail } : verdict;
 
 function describeConvergence({ keys, nodes, after, lost }: ConvergenceReport): string {
   const time = `${formatCount(Math.ceil(inMilliseconds(nanoseconds(after ?? 0))))} ms`;

@@ -32,7 +32,7 @@ import { readClocks, withClockOffsets } from './clock-error.ts';
 import { findBoundaryModels, hasTraceableReads, keyType, reportDataType } from './consistency.ts';
 import { judgeCorruption } from './corruption.ts';
 import { checkByzantineCoverage, checkCoverage, finalReadRemarks, idleGroupRemarks } from './coverage.ts';
-import { listLeftBehind, reportVersions, upgradeRemarks } from './upgrades.ts';
+import { describeRefusal, listLeftBehind, reportVersions, upgradeRemarks } from './upgrades.ts';
 import { excuseFailedRestarts } from './failed-restarts.ts';
 import { describeSuspicion, findFalseSuspicions } from './false-suspicions.ts';
 import { failoverRemark, type FaultCoverageInput, unreachedRemarks, unservedRemarks } from './fault-coverage.ts';
@@ -80,6 +80,9 @@ export interface Recording {
 /** `damaged` are the nodes that need not recover, because they were corrupted or rightly refused to start. */
 type InjectedRun = FaultCoverageInput & { readonly damaged: readonly string[] };
 
+/** `refusal` is set if an old node has refused a newer format. */
+type Ending = { readonly isComplete: boolean; readonly finalFrom: number; readonly refusal: string | null };
+
 /** The minimum checking time per operation, in milliseconds. This raises the time limit for long runs. */
 const timePerOperation = 0.02;
 
@@ -110,9 +113,9 @@ export async function analyze(
   const finalFrom = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity;
   const { findings: recorded, refusedToStart, ...excuses } = extractFindings(test, marks, conditions, operations);
   const damaged = [...corruptedIn(faults), ...refusedToStart];
-  const { replicas, ...eventual } = checkEventual(test, operations, marks, damaged, { isComplete, finalFrom });
-  const judgedFrom = isComplete ? finite(finalFrom) : null;
-  const own = { property: claimedProperty(test) };
+  const ending = { isComplete, finalFrom, refusal: await describeRefusal(faults, readLogs) };
+  const { replicas, ...eventual } = checkEventual(test, operations, marks, damaged, ending);
+  const [own, judgedFrom] = [{ property: claimedProperty(test) }, isComplete ? finite(finalFrom) : null];
   const { property, ...figures } = checkProperty(own, operations, judgedFrom, end?.fellBehind === true);
   // Drop the convergence result if the script stops after its last call, because the replicas had no time to converge.
   const checked = (await modelReports({ test, events, ...conditions, limits, property, ...eventual })).filter(
@@ -124,7 +127,7 @@ export async function analyze(
   const { models, findings, refusedCalls } = counted;
   const compared = checkReplicaCoverage(replicas, models, plan.nodes.length);
   const coverage = [...counted.coverage, ...findCoverage(recording, injected, end, finalFrom, counted), ...compared];
-  const remarks = endedAtStall(plan, findings) ? [] : collectNotes(recording, injected, finalFrom);
+  const remarks = endedAtStall(plan, findings) ? [] : collectNotes(recording, injected, ending);
   const shrunk = findShrinkage(plan, end?.trace?.hash);
   const found = { ...conditions, models, findings, operations, marks, shrunk, readLogs };
   const divergence = { peeks: replicas?.divergent ?? [], divergence: replicas?.found.refutation?.sentence };
@@ -232,23 +235,26 @@ function checkEventual(
   operations: readonly Operation[],
   marks: readonly MarkEvent[],
   damaged: readonly string[],
-  { finalFrom, ...run }: { readonly isComplete: boolean; readonly finalFrom: number },
+  { isComplete, finalFrom, refusal }: Ending,
 ): { readonly replicas: ReturnType<typeof checkConvergence> } & ReturnType<typeof checkSettlement> {
   const { workload, plan } = test;
-  const isComplete = run.isComplete && listLeftBehind(faultLog(marks), plan.nodes).length === 0;
+  const isHalfUpgraded = listLeftBehind(faultLog(marks), plan.nodes).length > 0;
   const onlyCompare = !hasTraceableReads(keyType(workload) ?? '');
   // Do not enforce `keepsKeys` if the cluster missed a deadline without violating a claim. A missing key may then still
   // be in transit.
   const options = { isComplete, onlyCompare, keepsKeys: keepsKeys(test) && missedDeadlines(marks).length === 0 };
   const intact = honestNodes(test).filter((node) => !damaged.includes(node));
-  const replicas = checkConvergence(operations, marks, intact, options);
+  const excuse = isHalfUpgraded
+    ? `the run ended with two versions, and ${refusal ?? 'their replicas differ'}`
+    : undefined;
+  const replicas = checkConvergence(operations, marks, intact, { ...options, excuse });
   // Agreement proves nothing if no node held a value, for example because all nodes abstained.
   const isVacuous =
     onlyCompare &&
     (replicas?.found.valid === true || (capabilitiesOf(test.system).mayHideShards && replicas?.report.keys === 0)) &&
     marks.every(({ mark }) => mark.mark !== 'peek' || Object.values(mark.values).every((value) => value === null));
   if (replicas !== null && !isVacuous) return { replicas, eventual: replicas.found };
-  return { replicas: null, ...checkSettlement(workload, operations, isComplete, finalFrom) };
+  return { replicas: null, ...checkSettlement(workload, operations, isComplete && !isHalfUpgraded, finalFrom) };
 }
 
 /** Whether a program or a store ended the run by not recovering. Advice on how to test more would then mislead. */
@@ -411,7 +417,7 @@ function measureConsistency(
 function collectNotes(
   { test, torn, imported }: Recording,
   injected: FaultCoverageInput,
-  finalFrom: number,
+  { finalFrom, refusal }: Ending,
 ): readonly string[] {
   const { operations, marks, faults } = injected;
   const { system, workload, plan } = test;
@@ -432,6 +438,7 @@ function collectNotes(
     ...adminRemarks(faults, adminVariants(test), namedTargets(test)),
     ...idleGroupRemarks(injected, servingNodes(test)),
     ...unreachedRemarks(injected, plan.nodes),
+    ...(refusal === null ? [] : [`${capitalize(refusal)}.`]),
     ...(plan.script === undefined ? upgradeRemarks(injected, plan.nodes) : []),
     ...(failover === null ? [] : [failover]),
     ...(plan.script === undefined ? unservedRemarks(injected) : []),

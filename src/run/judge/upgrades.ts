@@ -3,11 +3,12 @@ import type { CoverageItem, NodeVersion, RunReport } from '../../report/run-repo
 import { upgradedNodes } from '../../environments/faults.ts';
 import { joinNames } from '../explain/incidents/circumstances.ts';
 import type { MarkEvent } from '../results/marks.ts';
+import type { ReadLogs } from '../results/node-logs.ts';
 import type { LoggedFault } from './fault-log.ts';
 
 type Recorded = { readonly marks: readonly MarkEvent[]; readonly faults: readonly LoggedFault[] };
 
-const findUpgrade = (faults: readonly LoggedFault[], node: string): LoggedFault | undefined =>
+export const findUpgrade = (faults: readonly LoggedFault[], node: string): LoggedFault | undefined =>
   faults.find(({ begin }) => upgradedNodes(begin.fault).some((one) => one === node));
 
 /** Returns each node's versions, in order. A new version counts from the restart, even if it was reported later. */
@@ -55,23 +56,36 @@ export function listLeftBehind(faults: readonly LoggedFault[], nodes: readonly s
 export function upgradeRemarks({ faults }: Recorded, nodes: readonly string[]): readonly string[] {
   const old = listLeftBehind(faults, nodes);
   if (old.length === 0) return [];
-  return [
-    `The run ended before the upgrade of ${joinNames(old)}. Replicas of different versions need not converge. Run longer, or lower --nemesis-interval.`,
-  ];
+  return [`The run ended before the upgrade of ${joinNames(old)}. Run longer, or lower --nemesis-interval.`];
+}
+
+/** Returns a clause that quotes an old node's refusal of a newer format. The node may have kept running. */
+export async function describeRefusal(faults: readonly LoggedFault[], readLogs: ReadLogs): Promise<string | null> {
+  if (faults.every(({ begin }) => upgradedNodes(begin.fault).length === 0)) return null;
+  const lines = new Map<string, string>();
+  await readLogs((line) => {
+    if (!lines.has(line.node) && refusesNewerFormat(faults, line)) lines.set(line.node, line.text);
+  });
+  const [first] = lines.values();
+  if (first === undefined) return null;
+  return `the old version on ${joinNames([...lines.keys()])} refused a newer format (“${first.slice(0, 300).trim()}”)`;
 }
 
 /**
- * Whether a node exited because it refuses the data of a newer one: it still ran the old version, another node had
- * restarted with the new one, and its last output is about a version or format that it cannot read.
+ * Whether `text` is a node's refusal of the data of a newer one: the node still ran the old version, another node had
+ * restarted with the new one, and a line is about a version or format that the node cannot read.
  */
 export function refusesNewerFormat(
   faults: readonly LoggedFault[],
   { node, at, text }: { readonly node: string; readonly at: number; readonly text: string },
 ): boolean {
+  if (!refusals.some((pattern) => pattern.test(text))) return false;
   const isOld = (findUpgrade(faults, node)?.active.to ?? Infinity) > at;
-  const hasNewer = faults.some(({ begin, active }) => upgradedNodes(begin.fault).length > 0 && active.to <= at);
-  return isOld && hasNewer && text.split('\n').some((line) => formatWords.test(line) && refusalWords.test(line));
+  return isOld && faults.some(({ begin, active }) => upgradedNodes(begin.fault).length > 0 && active.to <= at);
 }
 
-const formatWords = /\b(?:format|version)\b/i;
-const refusalWords = /\b(?:can't|cannot|unsupported|not supported|unknown|incompatible|newer)\b/i;
+/** The words must be close together: etcd logs "cannot get the version of member" whenever a peer is down. */
+const refusals = [
+  /\b(?:unsupported|unknown|incompatible|newer|can(?:'t|not) (?:handle|read|load))(?: \w+){0,2} (?:format|version)\b/i,
+  /\b(?:format|version)(?: \S+){0,3} (?:not supported|unsupported|incompatible|too new|newer)\b/i,
+];

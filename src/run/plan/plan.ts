@@ -17,7 +17,8 @@ import { plainClaim, type Guarantee, type Bug, type Claim, type Survival, type S
 import type { Shrinkage } from '../../report/shrinkage.ts';
 import type { Script } from '../script/script.ts';
 import { type PlannedNetwork, maxRoundTrip } from './network.ts';
-import type { NemesisList } from '../../core/nemesis-list.ts';
+import { type NemesisList, namesNemesis } from '../../core/nemesis-list.ts';
+import type { Nemesis } from '../../nemesis/nemesis.ts';
 import type { Timing } from '../../protocol/store-timing.ts';
 
 /** The configuration files that harness looks for if `--config` is not given, in search order. */
@@ -249,6 +250,13 @@ export const assumesNoFalseSuspicion = (test: Pick<Test, 'system' | 'plan' | 'wo
 export function survivalOf({ system, plan }: Pick<Test, 'system' | 'plan'>): Survival {
   if (system.kind === 'service') return system.survives?.(systemOptionsOf(plan)) ?? 'power';
   return system.kind === 'program' ? 'kill' : 'power';
+}
+
+/** Returns a remark on the nemeses for stores that `--nemesis all` never selects. */
+export function byNameRemarks({ system, plan }: Test, known: { readonly [name: string]: Nemesis }): readonly string[] {
+  if (system.kind !== 'service' || plan.environment === 'attached') return [];
+  const omitted = Object.values(known).filter((one) => one.byNameOnly === true && !namesNemesis(plan.nemeses, one));
+  return omitted.length === 0 ? [] : [`Used only if named: ${omitted.map(({ name }) => name).join(', ')}.`];
 }
 
 /** Returns a remark on the disk faults that `--nemesis all` leaves out because the data survives only kills. */

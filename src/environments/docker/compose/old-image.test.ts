@@ -19,6 +19,12 @@ function find(secondImage: string, secondMounts: readonly object[]): string | un
   );
 }
 
+test('a mounted file does not count as a volume', () => {
+  const bind = (source: string) => [{ kind: 'bind', source, target: '/kv', isReadOnly: false }];
+  expect(find('kv:2', bind(import.meta.dirname))).toBe('kv:1');
+  expect(() => find('kv:2', bind(import.meta.filename))).toThrow('the container of b, which has no volume');
+});
+
 test('only the nodes must share an image and have volumes', () => {
   expect(find('kv:2', [volume])).toBe('kv:1');
   expect(() => find('proxy', [volume])).toThrow('An upgrade needs nodes with the same image.');

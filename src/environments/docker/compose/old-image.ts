@@ -1,8 +1,15 @@
 /** The image on which the nodes of a Compose project start in a run with an upgrade. */
+import { statSync } from 'node:fs';
 import { UsageError } from '../../../core/errors.ts';
-import type { ComposeProject } from '../../../protocol/compose-project.ts';
+import type { ComposeMount, ComposeProject } from '../../../protocol/compose-project.ts';
 import type { ServiceSystem } from '../../../protocol/system.ts';
 import type { Deployment } from '../../environment.ts';
+
+/** A mounted file is the store's configuration, even if it is writable. */
+function canHoldData(mount: ComposeMount): boolean {
+  if (mount.kind !== 'bind') return mount.kind === 'volume' && mount.isReadOnly !== true;
+  return !mount.isReadOnly && statSync(mount.source, { throwIfNoEntry: false })?.isFile() !== true;
+}
 
 /**
  * Returns undefined if the run has no upgrade. `images` has the new image of each service.
@@ -18,9 +25,7 @@ export function findOldImage(
   const nodes = services.filter(({ node }) => node !== null);
   if (new Set(nodes.map(({ name }) => images.get(name))).size > 1)
     throw new UsageError('An upgrade needs nodes with the same image. Choose such services with --services.');
-  const bare = nodes.find(
-    ({ mounts }) => !mounts.some((one) => (one.kind === 'volume' || one.kind === 'bind') && !one.isReadOnly),
-  );
+  const bare = nodes.find(({ mounts }) => !mounts.some(canHoldData));
   if (bare !== undefined)
     throw new UsageError(
       `An upgrade replaces the container of ${bare.name}, which has no volume. Put its data in a volume.`,

@@ -41,9 +41,9 @@ export class RestartingIncarnation implements Incarnation {
     this.#current.kill();
   }
 
-  terminate(): void {
+  terminate(): ReturnType<Incarnation['terminate']> {
     this.#isKilled = true;
-    this.#current.terminate();
+    return this.#current.terminate();
   }
 
   isGone(): boolean | Promise<boolean> {

@@ -26,7 +26,7 @@ import type { SimulatedNetwork } from '../runtime/network.ts';
 import type { NodeState, SimulatedNode } from '../runtime/node.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import type { Deployment, Executable, PendingRestart, StoreVersion, UnstartedNode, World } from '../../environment.ts';
-import { type Corruption, type Done, type Result, describeStop, failure, gracePeriod, success } from '../../faults.ts';
+import { type Corruption, type Done, type Result, defaultStop, describeStop, failure, success } from '../../faults.ts';
 import { corruptFolder } from '../../corruption.ts';
 import { Control } from '../../stores/control.ts';
 import { withOutput } from '../../program-error.ts';
@@ -244,7 +244,7 @@ export class Servers {
         done(describeStop(hasExited));
       });
     };
-    finishAfter(gracePeriod, false);
+    finishAfter(defaultStop.gracePeriod, false);
     machine.terminate(() => finishAfter(seconds(0), true));
   }
 
