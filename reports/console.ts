@@ -11,6 +11,7 @@ import { describeClockError, formatOffsets } from './clock-error.ts';
 import { describeAffectedCall, describeContext, describeFailure, findCause } from './failure-summary.ts';
 import { describeGroup, describeLosses, groupName, lostWriteLines } from './groups.ts';
 import { endedBefore, findDivergence, getIncidentFaults, getIncidents, incidentTime, isNeeded } from './incidents.ts';
+import { getMessageNotes } from './message-notes.ts';
 import { notableModels } from './notable-models.ts';
 import { shrinkageLines, shrinkageRow } from './shrinkage.ts';
 import { type Verdict, getReasons, getVerdict } from './verdict.ts';
@@ -62,20 +63,18 @@ export function summaryText(
     return ['', headline, ...reasons, '', ...format([...detailRows(run, paint), report, repeat, steps])].join('\n');
   }
   const { exitCode } = run.outcome;
-  const rows =
-    exitCode === 0
-      ? [...passRows(run, paint), report, repeat]
-      : [...(exitCode === 1 ? failureRows(run) : undecidedRows(run, paint)), report, repeat];
+  const rows = exitCode === 0 ? passRows(run, paint) : exitCode === 1 ? failureRows(run) : undecidedRows(run, paint);
   // In a pass, caveats take the place of the repeat command.
-  const isCrowded = exitCode === 0 && format(rows).length > 3;
-  return [headline, ...format(isCrowded ? rows.slice(0, -1) : rows)].join('\n');
+  const isCrowded = exitCode === 0 && format([...rows, report, repeat]).length > 3;
+  const messages: Row = ['messages', paragraph(getMessageNotes(run))];
+  return [headline, ...format([...rows, messages, report, ...(isCrowded ? [] : [repeat])])].join('\n');
 }
 
 const maxVerboseReasons = 12;
 
 const verbatimRows: ReadonlySet<string> = new Set(['output', 'errors', 'report', 'repeat']);
 
-/** With the verdict, the two links and the command's own lines, a failure takes at most ten lines. */
+/** With the verdict, the two links and the command's own lines, a failure takes at most ten lines and its stacks. */
 function failureRows(run: RunReport): readonly Row[] {
   if (run.shrunk === undefined) return explanationRows(run, 5);
   const [label, text] = shrinkageRow(run.shrunk);
@@ -106,15 +105,28 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
           ['also', others.length === 0 ? [] : [pluralize(others.length, 'more incident')]],
         ];
   let left = maxLines + call.length;
-  return [['fault', call] as const, ...rows].flatMap(([name, lines]): Row[] => {
+  const fitted = [['fault', call] as const, ...rows].flatMap(([name, lines]): Row[] => {
     const shown = lines.slice(0, left);
     left -= shown.length;
     return shown.length === 0 ? [] : [[name, shown]];
   });
+  const stacks = stackLines(run);
+  return stacks.length === 0 ? fitted : [...fitted, ['stacks', stacks]];
+}
+
+/** Describes the node with the clearest evidence. If no thread is blocked, only a stall is worth a line. */
+function stackLines({ stacks: [first] = [], findings }: RunReport): readonly string[] {
+  if (first === undefined) return [];
+  const { node, path, isBlocked, summary } = first;
+  const [head, ...rest] = summary;
+  if (isBlocked) return [`${node}: ${head} See ${path}.`, ...rest].map((line) => sanitize(line));
+  return findings.some(({ kind }) => kind === 'liveness') ? [sanitize(`${node}: ${head} ${rest[0]} See ${path}.`)] : [];
 }
 
 /** Returns the lines of output up to the stack frame that the finding names, or else the last lines. */
 function excerptOutput(run: RunReport, maxLines: number): readonly string[] {
+  // The output of Go's deadlock detector is already summarized under `stacks`.
+  if (run.stacks?.[0]?.path.endsWith('.log') === true) return [];
   const lines = outputLines(run);
   const location = /^.*\((\S+:\d+)\)/.exec(run.findings[0]?.text ?? '')?.[1];
   const frame = lines.findIndex((line) => location !== undefined && line.includes(location));
@@ -142,6 +154,7 @@ function passRows(run: RunReport, paint: Paint): readonly Row[] {
 
 const undecidedRows = (run: RunReport, paint: Paint): readonly Row[] => [
   ['why', reasonLines(run, 3)],
+  ['stacks', stackLines(run)],
   ['tested', [describeTested(run, paint)]],
   [
     'models',
@@ -183,7 +196,7 @@ function detailRows(run: RunReport, paint: Paint): readonly Row[] {
     ['operations', operationLines(run)],
     ['errors', errorLines(run)],
     ['available', availabilityLines(run)],
-    ['messages', messageLines(run)],
+    ['messages', [...messageLines(run), ...getMessageNotes(run)]],
     ['counters', (run.figures ?? []).map((figure) => sanitize(figure))],
     ['Byzantine', byzantineLines(run)],
     ['faults', faultLines(run, paint)],
@@ -195,6 +208,7 @@ function detailRows(run: RunReport, paint: Paint): readonly Row[] {
     ['lost', lostWriteLines(findLoss(run) ?? {}, 2)],
     ['clocks', clockLines(run)],
     ['output', outputLines(run)],
+    ['stacks', stackLines(run)],
     ['key step', cause?.label === 'key step' ? optionalLine(cause.text) : []],
     ['cause', optionalLine(first?.cause)],
     ['hint', hintLines(run)],

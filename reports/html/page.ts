@@ -8,9 +8,11 @@ import { renderDocument } from './document.ts';
 import { verdictSection, verdictTone, verdictLabel } from './verdict-section.ts';
 import { incidentsSection } from './incidents/section.ts';
 import { html } from './markup.ts';
+import { getMessageNotes } from '../message-notes.ts';
 import { messagesSection } from './messages/section.ts';
 import { ringSection } from './ring.ts';
 import { runSection } from './run-section.ts';
+import { stacksSection } from './stacks.ts';
 import { operationsSection } from './operations.ts';
 import { plotsSection } from './plots.ts';
 import { stylesheet } from './style/stylesheet.ts';
@@ -30,7 +32,8 @@ export function page(run: RunReport, history: readonly HistoryEvent[]): string {
     script: pageScript,
     skipLink: 'Skip to the verdict',
     breadcrumb: `${system} · ${plan.workload}`,
-    main: html`${verdictSection(run, history)} ${ringSection(run)} ${messagesSection(run, history)}
+    main: html`${verdictSection(run, history)} ${ringSection(run)} ${stacksSection(run)}
+    ${getMessageNotes(run).map((note) => html`<p class="sub">${note}</p>`)} ${messagesSection(run, history)}
     ${incidentsSection(run, history)} ${runSection(run, history)} ${plotsSection(run, all)}
     ${operationsSection(run, history, all)}`,
     footer: html`This page is self-contained and works offline.

@@ -1,6 +1,6 @@
 /** Finds the lines of a program's output that explain why it has ended. */
 import { stripVTControlCharacters } from 'node:util';
-import { findUserFrame, startsTraceback, takeFirstTrace } from './stack-trace.ts';
+import { findUserFrame, startsTraceback, takeFirstTrace } from '../core/stack-trace.ts';
 
 /** How much output is searched. Go follows the cause of a crash with the stacks of all goroutines. */
 export const maxCrashLength: number = 2 ** 20;

@@ -251,6 +251,11 @@ export interface Cluster extends AsyncDisposable {
   warnings?(): readonly string[];
   /** Describes a node that is running but does not respond, with what it waits for. Null if there is none. */
   describeSilentNode?(): string | null;
+  /**
+   * Makes a node that harness has started print its stacks, and returns them, or '' if it cannot. The node may exit, so
+   * the cluster can only be disposed of afterward.
+   */
+  takeStacks?(node: NodeId): Promise<string>;
   /** Returns the reasons why the run must not count as a pass, in whole sentences. A violation still counts. */
   coverageGaps?(): readonly string[];
   /** Whether the run has fallen far behind the real clock, because the machine is overloaded. */

@@ -41,6 +41,8 @@ export interface ProgramProcess {
   step(now: Now, input: string): ProgramOutput;
   /** Pauses or resumes the processes. Absent on virtual time, because there the processes run only during a step. */
   setPaused?(isPaused: boolean): void;
+  /** See `Cluster.takeStacks`. */
+  takeStacks?(): Promise<string>;
   /** Kills the program and its child processes. May be called more than once. */
   stop(): void;
 }

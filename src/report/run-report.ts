@@ -16,6 +16,7 @@ import type { NodeWarning } from '../core/node-warnings.ts';
 import type { Json } from '../core/json.ts';
 import type { ClockOffset, FalseSuspicion, Incident, RoleChange } from './incident.ts';
 import type { MessageTrace } from './message-trace.ts';
+import type { NodeStacks } from './node-stacks.ts';
 import type { Shrinkage } from './shrinkage.ts';
 
 /** A file that a run depends on. */
@@ -61,6 +62,8 @@ export interface RunReport {
   readonly incidents?: readonly Incident[];
   /** The messages that led to the first incident, or an example from a pass. Set only for saved simulations. */
   readonly messageTrace?: MessageTrace;
+  /** Where the nodes' threads waited, with the clearest evidence first. Set only for a saved run that stalled. */
+  readonly stacks?: readonly NodeStacks[];
   /** Set if this run is the result of shrinking another run. */
   readonly shrunk?: Shrinkage;
   /** Set if the system assumes no false suspicions, but at least one occurred. */

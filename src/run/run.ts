@@ -43,6 +43,7 @@ import { formatSchedule } from './results/schedule-file.ts';
 import { formatScriptFile, formatStoredPlan, scriptFile } from './results/stored-plan.ts';
 import type { ScriptRecorder } from './script/recorder.ts';
 import { ScriptedChoices } from './script/scripted-choices.ts';
+import { readStacks, saveStacks } from './explain/stacks/run-stacks.ts';
 import { captureMessages, observeOpening } from './explain/trace/capture.ts';
 import {
   type MessageSource,
@@ -302,6 +303,7 @@ export async function finish(
   return {
     report: {
       ...report,
+      ...(folder && (await readStacks(folder.path, analyzed, logs))),
       files: saved === null ? [] : [...files, ...traceFiles, ...listLogFiles(saved.path, nodes)],
     },
     history: events,
@@ -418,13 +420,10 @@ async function record(
     });
     warnings.push(...(cluster.warnings?.() ?? []));
     const executables = folder === null || journal.failure !== null ? undefined : cluster.executables?.();
-    if (executables !== undefined)
-      onVersion({
-        binaries: await hashBinaries([
-          ...executables,
-          ...(plan.source === null || plan.source.client !== undefined ? [] : [plan.source.path]),
-        ]),
-      });
+    const definition = plan.source === null || plan.source.client !== undefined ? [] : [plan.source.path];
+    if (executables !== undefined) onVersion({ binaries: await hashBinaries([...executables, ...definition]) });
+    const silentNode = [cluster.describeSilentNode?.() ?? []].flat();
+    if (folder !== null && !signal.aborted) warnings.push(...(await saveStacks(cluster, journal.events, folder)));
     return {
       test: asMeasured(test, marksOf(journal.events)),
       events: journal.events,
@@ -433,7 +432,7 @@ async function record(
       inputs: cluster.inputs?.() ?? null,
       warnings,
       saveError: journal.failure,
-      silentNode: [cluster.describeSilentNode?.() ?? []].flat(),
+      silentNode,
     };
   } finally {
     // A failed cleanup is only a warning, because the run has already been recorded.

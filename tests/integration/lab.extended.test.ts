@@ -104,6 +104,13 @@ test('the report of a stall says that the clerks do not return', async () => {
   expect(result).toMatchObject(printing(1, /stalled.*Last error: earlier Clerk calls have not returned/s));
 });
 
+test("a deadlock is located in the student's files", async () => {
+  using project = new LabProject();
+  project.edit('raft/raft.go', 'rf.mu.Unlock()\n\t\tapplyCh <- m', 'applyCh <- m\n\t\trf.mu.Unlock()');
+  const result = await run(project, `${short} --nemesis none --recovery-time 2 --operation-timeout 1`);
+  expect(result).toMatchObject(printing(1, /for a lock at raft\.go:84 .*\n.*channel send at raft\.go:215 \(Raft/));
+});
+
 test('a Raft without persistence and snapshots passes, and the output says what was left out', async () => {
   using project = new LabProject();
   project.edit('raft/raft.go', 'rf.persister.Save(', '// ');

@@ -2,6 +2,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { ignoreErrors } from '../../core/errors.ts';
 import type { Now } from '../../core/time.ts';
+import { stackVariables } from '../os/stack-dump.ts';
 import {
   type ProgramEnd,
   type ProgramLaunch,
@@ -30,7 +31,7 @@ export class PipedProcess implements ProgramProcess {
   /** `onOutput` is called when there is output for the next call of `step` to return. */
   constructor({ path, args, directory }: ProgramLaunch, onOutput: () => void) {
     this.#onOutput = onOutput;
-    const child = spawn(path, args, { cwd: directory, detached: true });
+    const child = spawn(path, args, { cwd: directory, detached: true, env: { ...stackVariables, ...process.env } });
     this.#child = child;
     // Ignore write errors. They occur when the program has exited, and the exit is reported separately.
     child.stdin.on('error', () => {});
@@ -59,6 +60,10 @@ export class PipedProcess implements ProgramProcess {
 
   step(_now: Now, input: string): ProgramOutput {
     if (input !== '') this.#write(input);
+    return this.takeOutput();
+  }
+
+  protected takeOutput(): ProgramOutput {
     const { stdout, stderr } = this.#output;
     this.#output = { stdout: '', stderr: '' };
     this.#hasNotified = false;

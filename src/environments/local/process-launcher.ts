@@ -17,6 +17,8 @@ import {
   stoppedThreads,
 } from '../real/process-table.ts';
 import type { Incarnation, NodeLauncher, NodeState } from '../real/real-node.ts';
+import { takeProcessStacks } from '../real/process-stacks.ts';
+import { stackVariables } from '../os/stack-dump.ts';
 import { poll } from '../os/timeouts.ts';
 
 /** Describes how to start one incarnation of a node. */
@@ -66,7 +68,7 @@ export class ProcessLauncher implements NodeLauncher {
     const log = createWriteStream('', { fd: file });
     const [program = '', ...args] = launch.command;
     const child = execa(program, args, {
-      env: { ...launch.environment },
+      env: { ...stackVariables, ...launch.environment },
       stdin: 'pipe',
       stdout: log,
       stderr: log,
@@ -172,6 +174,12 @@ class ProcessIncarnation implements Incarnation {
     this.#findOrphans();
     for (const { pid } of [this.#identity, ...this.#orphans]) ignoreErrors(() => process.kill(pid, defaultStop.signal));
     return defaultStop;
+  }
+
+  takeStacks(read: () => string): Promise<string> {
+    // The descendants cannot be found once the process has exited.
+    this.#findOrphans();
+    return takeProcessStacks(this.#identity, read);
   }
 
   /** After `terminate`, waits until the descendants have exited too, or until `kill`. */

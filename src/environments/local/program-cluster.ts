@@ -6,6 +6,7 @@ import { PipedProcess } from './piped-process.ts';
 import type { ProgramLaunch } from '../program-process.ts';
 import type { Cluster, Deployment } from '../environment.ts';
 import { requireOpenFiles } from '../real/open-files.ts';
+import { takeProcessStacks } from '../real/process-stacks.ts';
 import { findDescendants, identify, killProcess } from '../real/process-table.ts';
 import { Janitor } from '../janitor/janitor.ts';
 import { SimulatedCluster } from '../simulation/cluster.ts';
@@ -21,6 +22,13 @@ export function deployPrograms(deployment: Deployment, signal: AbortSignal): Pro
 /** A `PipedProcess` that, when stopped, also kills the descendants that have left the program's process group. */
 class ProcessTree extends PipedProcess {
   readonly identity = this.pid === undefined ? null : identify(this.pid);
+
+  takeStacks(): Promise<string> {
+    return takeProcessStacks(this.identity, () => {
+      const { stdout, stderr } = this.takeOutput();
+      return stdout + stderr;
+    });
+  }
 
   override stop(): void {
     const descendants = this.identity === null ? [] : findDescendants(this.identity);

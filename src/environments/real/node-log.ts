@@ -2,7 +2,7 @@
  * Reads and appends to a node's log. The node's process writes the file directly, and the harness reads it after an
  * exit.
  */
-import { appendFileSync, closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
+import { appendFileSync, closeSync, existsSync, fstatSync, openSync, readSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { ignoreErrors, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -43,6 +43,18 @@ function readEnd(folder: string, start: (size: number) => number): Buffer {
   } finally {
     closeSync(file);
   }
+}
+
+/** Returns functions that read the output from now on, and that remove it from the log. */
+export function divertLog(folder: string): { readonly read: () => string; readonly restore: () => void } {
+  const { size } = statSync(logPath(folder));
+  let offset = size;
+  const read = (): string => {
+    const added = readEnd(folder, () => offset);
+    offset += added.length;
+    return added.toString();
+  };
+  return { read, restore: () => truncateSync(logPath(folder), size) };
 }
 
 /** Reads a node's log as it grows. */

@@ -263,6 +263,10 @@ export class RealCluster implements Cluster {
     return [...(this.#platform.warnings?.() ?? []), ...this.#connections.warnings(this.#locations, servesClients)];
   }
 
+  async takeStacks(node: NodeId): Promise<string> {
+    return this.#service === null ? '' : ((await this.#nodes.get(node)?.takeStacks()) ?? '');
+  }
+
   pendingRestarts(): readonly PendingRestart[] {
     return this.#restartHook.pending();
   }

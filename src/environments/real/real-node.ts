@@ -10,7 +10,7 @@ import { downRoleText, formatExternalStart, formatRole, teardownText, upRoleText
 import { type Instant, inMilliseconds } from '../../core/time.ts';
 import { type StopPolicy, describeStop } from '../faults.ts';
 import { interruption, type Exit } from './exit.ts';
-import { logEvents, withLog } from './node-log.ts';
+import { divertLog, logEvents, withLog } from './node-log.ts';
 import { withTimeout, poll } from '../os/timeouts.ts';
 
 export type NodeState = 'running' | 'stopped' | 'down';
@@ -44,6 +44,8 @@ export interface Incarnation {
   kill(): void;
   /** Sends the stop signal without waiting for the exit. Never rejects. */
   terminate(): StopPolicy | Promise<StopPolicy>;
+  /** See `Cluster.takeStacks`. `read` returns the node's output since its last call. */
+  takeStacks?(read: () => string): Promise<string>;
   /** Reports whether the process or container is completely gone after the exit. */
   isGone(): boolean | Promise<boolean>;
   /** Describes the node after it was killed, by completing the sentence "n2 ...". */
@@ -153,6 +155,19 @@ export class RealNode {
     const change = this.#changes.then(() => this.#change());
     this.#changes = change.catch(() => null);
     return await change;
+  }
+
+  /** Takes the stacks, and then closes the node. Its log looks as if it had only been closed. */
+  async takeStacks(): Promise<string> {
+    const incarnation = this.#current;
+    if (incarnation?.takeStacks === undefined) return '';
+    [this.#closed, this.#current, this.#dying] = [true, null, incarnation];
+    const log = divertLog(this.#options.folder);
+    const stacks = await incarnation.takeStacks(log.read);
+    await this.close();
+    if (stacks !== '') log.restore();
+    this.#log(teardownText, downRoleText);
+    return stacks;
   }
 
   /** Kills the node permanently. Resolves when it is gone. Never rejects. */

@@ -213,6 +213,10 @@ export class SimulatedCluster implements Cluster {
     return this.#servers?.describeSilentNode() ?? null;
   }
 
+  async takeStacks(node: NodeId): Promise<string> {
+    return (await (this.#programs ?? this.#servers)?.takeStacks(node)) ?? '';
+  }
+
   restoresSavedState(): boolean {
     return this.#programs?.restoresSavedState() ?? false;
   }

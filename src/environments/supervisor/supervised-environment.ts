@@ -3,6 +3,7 @@
  * shell and folder.
  */
 import { isAbsolute } from 'node:path';
+import { stackVariables } from '../os/stack-dump.ts';
 import type { ProgramLaunch } from '../program-process.ts';
 
 /** The variables that any executable may need to find its files. */
@@ -50,6 +51,7 @@ export function supervisedEnvironment(
   const variables = Object.entries({
     ...Object.fromEntries(Object.entries(own).filter(([name]) => inherited.test(name))),
     ...fixed,
+    ...(runtimes.includes('python') && stackVariables),
     PATH: padSearchPath(own['PATH'] ?? '/usr/bin:/bin'),
     ...added,
   })

@@ -24,6 +24,7 @@ describe('the environment of a supervised program', () => {
       'LANG=C.UTF-8',
       `PATH=${'/bin:/nonexistent'.padEnd(2048, '/')}`,
       'PYTHONDONTWRITEBYTECODE=1',
+      'PYTHONFAULTHANDLER=1',
       'TZ=UTC',
     ]);
   });

@@ -3,7 +3,8 @@ import { constants } from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
 import { getSystemErrorName } from 'node:util';
 import { UnsupportedError } from '../../core/errors.ts';
-import { type Instant, type Now, instant } from '../../core/time.ts';
+import { type Instant, type Now, instant, milliseconds, plus } from '../../core/time.ts';
+import { dumpStacks, readIntervalMs } from '../os/stack-dump.ts';
 import {
   type ProgramEnd,
   type ProgramLaunch,
@@ -104,6 +105,7 @@ export class Supervisor {
   #startEvents: readonly RequestEvent[] | null;
   #end: ProgramEnd | null = null;
   #lastDiagnosis = decodeDiagnosis([]);
+  #now: Now = { monotonic: instant(0), wall: instant(0) };
 
   constructor(from: Launcher, launch: ProgramLaunch, numbers: Seeds & Limits, settings: readonly RequestEvent[] = []) {
     const { random, pid, cpuLimitMs, memoryLimitMib } = numbers;
@@ -126,7 +128,8 @@ export class Supervisor {
   }
 
   /** Sets the program's clocks, delivers the events, and blocks until all its threads are waiting. */
-  step({ monotonic, wall }: Now, input: readonly RequestEvent[], answer?: Answerer): SupervisorStep {
+  step(now: Now, input: readonly RequestEvent[], answer?: Answerer): SupervisorStep {
+    const { monotonic, wall } = (this.#now = now);
     if (this.#channel === null) return { events: [], next: null, end: this.#end };
     const sent = this.#startEvents === null ? input : [...this.#startEvents, ...input];
     this.#startEvents = null;
@@ -153,6 +156,22 @@ export class Supervisor {
   diagnose(): ProcessDiagnosis {
     const response = this.#channel?.exchange({ monotonic: -1, wall: 0, events: [] });
     return response == null ? this.#lastDiagnosis : decodeDiagnosis(response.events);
+  }
+
+  /** Runs the program by itself while it prints its stacks. The simulation sees none of these steps. */
+  takeStacks(): Promise<string> {
+    const request = { monotonic: -1, wall: 0, events: [] };
+    const events = (this.#startEvents === null ? this.#channel?.exchange(request)?.events : null) ?? [];
+    const signals: RequestEvent[] = [];
+    return dumpStacks({
+      pids: listDiagnosed(events, 4).map(Number),
+      send: (pid, signal) => signals.push({ kind: eventKinds.signal, number: signal, data: String(pid) }),
+      read: () =>
+        this.step({ monotonic: afterRead(this.#now.monotonic), wall: afterRead(this.#now.wall) }, signals.splice(0))
+          .events.filter(({ kind, number }) => kind === eventKinds.data && number <= standardStreams.stderr)
+          .map(({ bytes }) => bytes.toString())
+          .join(''),
+    });
   }
 
   /** Like `stop`, but returns the events that the end of the program causes. */
@@ -216,6 +235,10 @@ export class SupervisedProcess implements ProgramProcess {
     return { stdout, stderr, next, end };
   }
 
+  takeStacks(): Promise<string> {
+    return this.#supervisor.takeStacks();
+  }
+
   stop(): void {
     this.#disk?.model.detach(this.#supervisor);
     this.#supervisor.stop();
@@ -224,13 +247,17 @@ export class SupervisedProcess implements ProgramProcess {
 
 const event = (kind: number, data: string): RequestEvent => ({ kind, number: 0, data });
 
+const afterRead = (time: Instant): Instant => plus(time, milliseconds(readIntervalMs));
+
 const isRefusal = ({ kind }: ResponseEvent): boolean => kind === eventKinds.refused;
 
+const listDiagnosed = (events: readonly ResponseEvent[], list: number): readonly string[] =>
+  events.flatMap(({ kind, number, bytes }) =>
+    kind === eventKinds.diagnosis && number === list ? bytes.toString() : [],
+  );
+
 function decodeDiagnosis(events: readonly ResponseEvent[]): ProcessDiagnosis {
-  const list = (index: number): readonly string[] =>
-    events.flatMap(({ kind, number, bytes }) =>
-      kind === eventKinds.diagnosis && number === index ? bytes.toString() : [],
-    );
+  const list = (index: number): readonly string[] => listDiagnosed(events, index);
   const threads = list(3)
     .map((text) => text.split('\n'))
     .map(([wait = '', name = '']) => ({ name, wait }));

@@ -14,13 +14,17 @@ export type ReadLogs = (onLine: (line: LogLine) => void) => Promise<void>;
 /** Longer logs are truncated, because reading them would delay the verdict. */
 const maxLogBytes = 2 ** 27;
 
-const logPath = (node: string): string => `nodes/${node}/node.log`;
+export const logPath = (node: string): string => `nodes/${node}/node.log`;
+export const stacksPath = (node: string): string => `nodes/${node}/stacks.txt`;
 
-/** Lists the node logs that exist, as entries for the report's file list. */
+/** Lists the logs and stacks that exist, as entries for the report's file list. */
 export const listLogFiles = (folder: string, nodes: readonly string[]): RunReport['files'] =>
   nodes
-    .filter((node) => existsSync(join(folder, logPath(node))))
-    .map((node) => ({ path: logPath(node), summary: `the log of ${node}` }));
+    .flatMap((node) => [
+      { path: logPath(node), summary: `the log of ${node}` },
+      { path: stacksPath(node), summary: `the stacks of ${node} at the end of the run` },
+    ])
+    .filter(({ path }) => existsSync(join(folder, path)));
 
 /**
  * Returns a reader for the logs in a run's folder. `folder` is null if the run is not saved, and `startedAt` is in ISO

@@ -5,7 +5,7 @@
 import type { NodeWarning } from '../../../core/node-warnings.ts';
 import { findCrash, maxCrashLength } from '../../crash-excerpt.ts';
 import { quoteCause } from '../../program-error.ts';
-import { takeFirstTrace, threadDeath } from '../../stack-trace.ts';
+import { takeFirstTrace, threadDeath } from '../../../core/stack-trace.ts';
 
 export const maxLogLength: number = 16 * 2 ** 20;
 /** Each incarnation may log at least this much, even if earlier incarnations have used up the node's limit. */

@@ -147,6 +147,10 @@ export class Programs implements NodeDisks {
     return [...this.#rules.warnings, ...[...this.#logs].flatMap(([node, log]) => log.findDeadThread(node) ?? [])];
   }
 
+  takeStacks(node: NodeId): Promise<string> | undefined {
+    return this.#processes.get(node)?.takeStacks?.();
+  }
+
   disk(node: NodeId): ServerDisk {
     return this.#findDisk(node).model;
   }

@@ -110,6 +110,10 @@ export class ServerNode implements Machine<ProtocolTypes> {
     return describeDiagnosis(this.#options.supervisor.diagnose());
   }
 
+  takeStacks(): Promise<string> {
+    return this.#options.supervisor.takeStacks();
+  }
+
   /** Sends SIGTERM to the server's processes. Their exit is then no crash, and calls `onExit`, possibly more than once. */
   terminate(onExit: () => void): void {
     this.#onExit = onExit;

@@ -332,6 +332,10 @@ export class Servers {
     return null;
   }
 
+  takeStacks(node: NodeId): Promise<string> | undefined {
+    return this.#server(node).machine?.takeStacks();
+  }
+
   /** Must be called when a fault takes the node down. */
   expectRecovery(node: NodeId): void {
     const server = this.#server(node);

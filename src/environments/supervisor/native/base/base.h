@@ -39,6 +39,7 @@ typedef enum {
   EVENT_START,       // "SEED PID_OFFSET CPU_LIMIT_MS MEMORY_LIMIT_MIB MAX_OUTPUT_BYTES CLOCK_READ_NS"
   EVENT_EXIT,        // The number is the exit code. This kind and the next four end the program.
   EVENT_SIGNAL,      // The number is the fatal signal. Harness sends SIGTERM, or 0 to kill and get the last events.
+                     // With a real pid in the bytes, harness sends any signal to that process alone.
   EVENT_EXEC_ERROR,  // The number is an errno.
   EVENT_FLOOD,       // The number is the stream to which the program wrote too much, or of which it read too little.
   EVENT_UNSUPPORTED, // The bytes are the reason.
@@ -76,6 +77,7 @@ typedef enum {
 
   // From the supervisor, when a server ends or a request has a negative time: an item of the list with the event's
   // number. That is a RecentKind, or RECENT_KINDS for the threads, whose items are a wait and a name on two lines.
+  // The list after that has the real pids of the processes.
   EVENT_DIAGNOSIS,
   EVENT_QUESTION,
 } EventKind;

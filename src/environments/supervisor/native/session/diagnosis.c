@@ -32,5 +32,7 @@ void diagnosis_send(void) {
                describe_object(thread), !is_busy && thread->deadline.at == NEVER ? " without a timeout" : "",
                thread_name(thread));
     send_item(RECENT_KINDS, text);
+    snprintf(text, sizeof text, "%d", thread->tid);
+    if (thread->tid == thread->process->pid) send_item(RECENT_KINDS + 1, text);
   }
 }

@@ -93,11 +93,11 @@ static bool is_live_process(const Thread *thread) {
   return thread->tid == thread->process->pid && !thread->process->gone;
 }
 
-void launch_terminate(void) {
+void launch_signal(pid_t pid, int number) {
   is_terminating = true;
   for (size_t i = 0; i < thread_count; i++)
-    if (is_live_process(threads[i]))
-      signal_send(threads[i]->process, 0, &(siginfo_t){.si_signo = SIGTERM, .si_code = SI_USER});
+    if (is_live_process(threads[i]) && (pid == 0 || pid == threads[i]->tid))
+      signal_send(threads[i]->process, 0, &(siginfo_t){.si_signo = number, .si_code = SI_USER});
 }
 
 static bool has_live_thread(void) {

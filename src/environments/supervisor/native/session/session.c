@@ -71,10 +71,13 @@ static void handle(const Event *event) {
     free(settings);
     break;
   }
-  case EVENT_SIGNAL:
-    if (event->number != SIGTERM) session_end(EVENT_SIGNAL, SIGKILL, "");
-    launch_terminate();
+  case EVENT_SIGNAL: {
+    if (event->number == 0) session_end(EVENT_SIGNAL, SIGKILL, "");
+    char *pid = copy_text(event);
+    launch_signal((pid_t)strtol(pid, NULL, 10), (int)event->number);
+    free(pid);
     break;
+  }
   case EVENT_DISK:
     disk_receive(event);
     break;

@@ -45,8 +45,8 @@ const char *launch_find_limitation(void);
 // Checks that this machine lets the supervisor trace programs. Returns null if it does, and otherwise the reason.
 const char *launch_check(void);
 void launch_program(const Launch *launch);
-// Sends SIGTERM to every process. The program then ends with its last process.
-void launch_terminate(void);
+// Sends a signal to the process with this real pid, or to all if it is 0. The program then ends with its last process.
+void launch_signal(pid_t pid, int number);
 
 // session.c
 

@@ -9,10 +9,14 @@ const framePatterns = [
 ];
 
 const libraryFrame =
-  /\/(?:pkg\/mod|harness-adapter|labrpc|labgob)\/|\/lib\/python\d|"<|\bnode:|\/node_modules\/|\/rustc\/|\blibrary\/(?:core|std|alloc)\/|\/\.cargo\/|\bat (?:java|javax|jdk|sun|kotlin|scala|clojure)\./;
+  /\/(?:pkg\/mod|harness-adapter|labrpc|labgob)\/|@v\d+\.\d|\/lib\/python\d|"<|\bnode:|\/node_modules\/|\/rustc\/|\blibrary\/(?:core|std|alloc)\/|\/\.cargo\/|\bat (?:java|javax|jdk|sun|kotlin|scala|clojure)\./;
 /** Go's paths depend on the build, so its standard library is recognized by the function above the path. */
 const goLibraryCall =
-  /^(?:panic\(|(?:runtime|internal|sync|log|reflect|sort|slices|strings|bytes|time|math|encoding|container|fmt)[./])/;
+  /^(?:panic\(|(?:runtime|internal|sync|log|reflect|sort|slices|strings|bytes|time|math|encoding|container|fmt|bufio|io|os|net|syscall|context|crypto|database)[./])/;
+
+/** Whether a frame is in a runtime or a library. `call` starts with the function's name, which only Go needs. */
+export const isLibraryFrame = (frame: string, call: string): boolean =>
+  libraryFrame.test(frame) || goLibraryCall.test(call);
 
 /** Longer lines are data. */
 const maxLineLength = 1000;
@@ -20,7 +24,7 @@ const maxLineLength = 1000;
 /** Returns the innermost frame outside the runtime and libraries, such as `raft.go:120`, or null. */
 export function findUserFrame(trace: readonly string[]): string | null {
   const frames = trace.flatMap((line, index) => {
-    if (line.length > maxLineLength || libraryFrame.test(line) || goLibraryCall.test(trace[index - 1] ?? '')) return [];
+    if (line.length > maxLineLength || isLibraryFrame(line, trace[index - 1] ?? '')) return [];
     const [, file, number] = framePatterns.map((one) => one.exec(line)).find((match) => match !== null) ?? [];
     return file === undefined ? [] : `${file.slice(file.lastIndexOf('/') + 1)}:${number}`;
   });
