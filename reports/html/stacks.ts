@@ -9,17 +9,23 @@ export function stacksSection({ stacks = [] }: Pick<RunReport, 'stacks'>): Conte
   const [first] = stacks;
   if (first === undefined) return null;
   return html`<section id="stacks" data-nav="Stacks" aria-labelledby="stacks-title">
-    <h2 id="stacks-title">Stacks</h2>
-    ${first.summary.map((line, index) => html`<p>${index === 0 && `${first.node}: `}${printable(line)}</p>`)}
+    <div class="section-head">
+      <div>
+        <h2 id="stacks-title">Stacks</h2>
+        ${first.summary.map((line, index) => html`<p>${index === 0 && `${first.node}: `}${printable(line)}</p>`)}
+      </div>
+    </div>
     <div class="card">${stacks.map((one) => fold(one.node, printable(one.summary[0] ?? ''), listGroups(one)))}</div>
   </section>`;
 }
 
 const listGroups = ({ groups, path }: NodeStacks): Content =>
-  html`<ul>
+  html`<ul class="list">
       ${groups.map(
         ({ count, wait, frames }) =>
-          html`<li>${count} ${printable(wait)} at <code>${printable(frames.map(formatFrame).join(' ← '))}</code></li>`,
+          html`<li>
+            <span>${count} ${printable(wait)} at <code>${printable(frames.map(formatFrame).join(' ← '))}</code></span>
+          </li>`,
       )}
     </ul>
-    <p>The full stacks are in <code>${path}</code>.</p>`;
+    <p class="introduction">The full stacks are in <code>${path}</code>.</p>`;

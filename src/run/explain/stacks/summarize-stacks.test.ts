@@ -46,7 +46,12 @@ test.each([
 });
 
 test('a lock without an owner gets a hint', () => {
-  expect(summarize(pile)?.at(-1)).toBe('If no goroutine holds the lock, look for a return that does not unlock it.');
+  const reader = waiter('0xa', at('handle', 20), 'main.main /src/main.go:9');
+  const applier = goroutine('sync.Cond.Wait', 'sync.(*Cond).Wait /go/src/sync/cond.go:70', at('apply', 200));
+  expect(summarize(pile + reader + applier)).toEqual([
+    '86 goroutines wait for a lock: 85 at raft.go:84 (Raft.Start), 1 at raft.go:20 (Raft.handle).',
+    'If no goroutine holds the lock, look for a return that does not unlock it.',
+  ]);
 });
 
 test('a blocked node comes before an idle one, and a node without user code is left out', () => {

@@ -29,7 +29,10 @@ export function summarizeStacks(
     const ranked = groups.toSorted((one, other) => score(other) - score(one));
     const suspects = ranked.filter((group) => score(group) > 0).slice(0, limits.suspects);
     const isBlocked = waiters.length > 0 || threads.some(isSending);
-    const shown = suspects.length > 0 ? suspects : groups.filter((one) => !isLocking(one)).slice(0, limits.suspects);
+    // A thread releases the lock while it waits on a condition variable.
+    const isOtherwiseBlocked = (one: Thread): boolean =>
+      !isLocking(one) && (waiters.length === 0 || one.wait !== 'in sync.Cond.Wait');
+    const shown = suspects.length > 0 ? suspects : groups.filter(isOtherwiseBlocked).slice(0, limits.suspects);
     const stacks: NodeStacks = {
       node,
       path,
@@ -68,20 +71,23 @@ const waitsForOtherLock = ({ lock }: Thread, waiters: readonly Thread[]): boolea
 const isBefore = (one: StackFrame, other: StackFrame): boolean =>
   one.file === other.file && one.function === other.function && one.line < other.line;
 
+/** `main` does not count, because it usually only runs a loop that calls the handlers. */
+const countCalls = ({ frames }: Thread): number => Math.max(1, frames.filter((one) => one.function !== 'main').length);
+
 /** Returns 0 for threads that look idle, or that only wait behind the owner of a lock. */
 function scoreAsCause(group: Group, waiters: readonly Thread[]): number {
   if (holdsLock(group, waiters)) return 16;
   const others = waiters.filter(({ frames }) => JSON.stringify(frames) !== JSON.stringify(group.frames));
   // The thread has passed a line at which other threads still wait for a lock.
   const hasPassed = others.some(({ frames }) => frames.some((one) => group.frames.some((own) => isBefore(one, own))));
-  const isNested = others.length === 0 || others.some(({ frames }) => frames.length < group.frames.length);
-  const depth = group.frames.filter((frame) => frame.function !== 'main').length;
+  const depth = countCalls(group);
+  const isNested = others.length === 0 || others.some((one) => countCalls(one) < depth);
   const signs = [
     isSending(group) ? 8 : 0,
     waitsForOtherLock(group, waiters) ? 2 : 0,
     hasPassed ? 2 : 0,
     // A thread that locks twice does so in a nested call.
-    isLocking(group) && group.frames.length > 1 && isNested ? 1 : 0,
+    isLocking(group) && depth > 1 && isNested ? 1 : 0,
   ];
   const sum = signs.reduce((total, sign) => total + sign);
   // A mutex has one owner, so a single thread is more likely to be the cause than a crowd.
