@@ -20,7 +20,10 @@ function withStoryMessages(run: RunReport): RunReport {
   const ids = new Set(trace.story.flatMap((sentence) => sentence.messages));
   const messages = trace.messages.filter(({ id }) => ids.has(id));
   const leftOut = trace.leftOut + trace.messages.length - messages.length;
-  return { ...run, messageTrace: { ...trace, messages, leftOut, log: undefined, pictures: undefined } };
+  return {
+    ...run,
+    messageTrace: { ...trace, messages, leftOut, log: undefined, pictures: undefined, changes: undefined },
+  };
 }
 
 /** Serializes a report. `schema` is the first field, so readers can check it before parsing the rest. */

@@ -46,7 +46,16 @@ export { answerOf, requestOf } from './protocol/key-value.ts';
 export type { TransactionPart } from './protocol/transactions.ts';
 export type { WatchRequest, WatchResponse } from './protocol/watches.ts';
 export { type Outcome, codes } from './protocol/outcomes.ts';
-export type { Dialect, Effects, Input, Machine, NodeContext, Protocol, ProtocolTypes } from './protocol/protocol.ts';
+export type {
+  Dialect,
+  Effects,
+  Input,
+  Machine,
+  NodeContext,
+  Protocol,
+  ProtocolEvent,
+  ProtocolTypes,
+} from './protocol/protocol.ts';
 export type { Picture, Shape } from './core/picture.ts';
 export type { StateView } from './protocol/state-view.ts';
 export type { Claim, ProtocolSystem, System, Unsettled } from './protocol/system.ts';

@@ -1,5 +1,5 @@
 /**
- * Signs that a node broke a rule of its protocol or lost a thread. They come from guessed message fields, polled status
+ * Signs that a node broke a rule of its protocol or lost a thread. Most come from guessed message fields, polled status
  * and logs, so they explain a failure but never decide a verdict.
  */
 
@@ -13,7 +13,10 @@ export const warningKinds = [
   'lost-entry',
   'outdated-candidate',
   'minority-commit',
+  'outdated-leader',
+  'discarded-commit',
   'replaced-commit',
+  'conflicting-decision',
 ] as const;
 
 export interface NodeWarning {

@@ -126,6 +126,8 @@ export interface Deployment {
   readonly clockOffsets?: ReadonlyMap<NodeId, number> | undefined;
   /** Whether the environment must track false suspicions for `Cluster.falseSuspicions`. */
   readonly watchesSuspicions?: boolean;
+  /** Whether a simulation checks the events that a protocol reports. The result is in `Cluster.nodeWarnings`. */
+  readonly checksRules?: boolean;
   /** The folder for logs and data, with a subfolder per node. Null if nothing is saved. */
   readonly directory: string | null;
   /** Confirms faults with brief checks, which allows very short faults. Simulation only. */

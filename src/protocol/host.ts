@@ -21,7 +21,16 @@ import { Controls } from './controls.ts';
 import { setStepOwner } from './current-step.ts';
 import { type Encoded, type Encoder, encodeAsText } from './encoding.ts';
 import type { NodeRuntime, DiskWrite, NodeDisk, NodeNetwork } from './node-runtime.ts';
-import type { ProtocolTypes, Effects, Input, Machine, NodeContext, Protocol, RequestId } from './protocol.ts';
+import type {
+  ProtocolEvent,
+  ProtocolTypes,
+  Effects,
+  Input,
+  Machine,
+  NodeContext,
+  Protocol,
+  RequestId,
+} from './protocol.ts';
 import { Scopes } from './scopes.ts';
 import {
   type Body,
@@ -51,6 +60,8 @@ export interface HostOptions<D extends ProtocolTypes> {
   readonly log?: ((text: string) => void) | undefined;
   /** Called during the step in which the machine calls `presumeDead`. The suspicion is also logged. */
   readonly onSuspicion?: ((suspect: NodeId, life: number) => void) | undefined;
+  /** Called during the step in which the machine calls `report`. The result is called once that step is durable. */
+  readonly onEvent?: ((event: ProtocolEvent, scope: string | null) => () => void) | undefined;
   /**
    * Counts the messages that leave the node and the client requests that reach it, except probes and control requests.
    * Several hosts may share the counters. Default: new counters for this host.
@@ -289,7 +300,7 @@ export class Host<D extends ProtocolTypes> {
       invariant(this.#stepping, () => 'effects used outside the step that received them');
       return this.#timerChanges;
     };
-    const events = this.#events;
+    const [events, { onEvent }] = [this.#events, this.#options];
     return {
       send: (to, message) => {
         inStep();
@@ -328,6 +339,7 @@ export class Host<D extends ProtocolTypes> {
         return { effects: this.#createEffects(name), records };
       },
       ...(events === null ? {} : { log: (text: string) => events.event(scope, text) }),
+      ...(onEvent && { report: (event: ProtocolEvent) => this.#outbox.call(onEvent(event, scope)) }),
     };
   }
 }
@@ -398,7 +410,8 @@ class DurableLog {
 interface Output {
   readonly client: boolean;
   readonly to: string;
-  readonly frame: Encoded;
+  /** A frame to send, or a function to call. */
+  readonly frame: Encoded | (() => void);
   /** The sequence number of the write that must be durable before this output is sent. Set at the end of the step. */
   after: number;
 }
@@ -424,6 +437,10 @@ class Outbox {
     this.#outputs.push({ client: true, to, frame, after: 0 });
   }
 
+  call(callback: () => void): void {
+    this.#outputs.push({ client: false, to: '', frame: callback, after: 0 });
+  }
+
   /** Ends a step. Its outputs are held until write number `write` is durable. */
   hold(write: number): void {
     if (this.#outputs.length === 0) return;
@@ -442,6 +459,10 @@ class Outbox {
     for (const { after, client, to, frame } of held) {
       if (after > durable) break;
       count++;
+      if (typeof frame === 'function') {
+        frame();
+        continue;
+      }
       if (client) this.#messages.clientMessages++;
       else this.#messages.serverMessages++;
       if (client) this.#network.answer(to as ClientId, frame);

@@ -88,6 +88,34 @@ export interface Machine<D extends ProtocolTypes> {
   captureState?(): unknown;
 }
 
+/** `subject` names an entry, a slot or a transaction, as in `entry 5`. `index` is its position in the log. */
+export type ProtocolEvent =
+  /** A node may vote for one candidate per term. */
+  | { readonly kind: 'vote'; readonly term: number; readonly candidate: NodeId }
+  /** A restarted node must not be in a lower term than that of its last vote. */
+  | { readonly kind: 'recover'; readonly term: number }
+  /** All nodes must decide on the same value for a subject. `term` is the node's current term. */
+  | {
+      readonly kind: 'decide';
+      readonly subject: string;
+      readonly value?: string;
+      readonly index?: number;
+      readonly term?: number;
+    }
+  /** A node must not remove a decided value from its log. */
+  | { readonly kind: 'discard'; readonly subject: string; readonly value: string }
+  /**
+   * A new leader's log, which ends at `subject`, must reach every index that was decided in an earlier term. If it was
+   * taken from the term `logTerm`, no later term may have decided anything.
+   */
+  | {
+      readonly kind: 'lead';
+      readonly term: number;
+      readonly subject: string;
+      readonly index: number;
+      readonly logTerm?: number;
+    };
+
 /**
  * The actions that a step can request. The object is valid only during that step. Sends and replies are released in
  * order once every record persisted in this step and in earlier steps is durable. Timers take effect at the end of the
@@ -115,6 +143,11 @@ export interface Effects<D extends ProtocolTypes> {
    * `effects.log?.(...)` does not even build the text.
    */
   log?(text: string): void;
+  /**
+   * Reports an event that the simulation checks against the safety rules of replicated logs. It counts once the step's
+   * records are durable. A broken rule explains a failure, but never decides a verdict. May be absent, like `log`.
+   */
+  report?(event: ProtocolEvent): void;
   /**
    * Returns the effects and the persisted records of a child machine, such as raft inside craq. The child's messages,
    * timers and requests reach the parent as `scoped` inputs, which the parent must forward. Each scope has a separate

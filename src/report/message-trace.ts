@@ -26,6 +26,17 @@ export interface MessageTrace {
   readonly log?: readonly LogLine[] | undefined;
   /** The system's state at the steps of the story, if the system draws it. Omitted from results.json. */
   readonly pictures?: readonly StatePicture[] | undefined;
+  /** Sorted by time. Omitted from results.json. */
+  readonly changes?: readonly ValueChange[] | undefined;
+}
+
+/** A step after which a protocol's node had applied another value for a key of the failure. */
+export interface ValueChange {
+  readonly at: number;
+  readonly node: string;
+  readonly key: string;
+  /** The value as JSON, shortened. */
+  readonly value: string;
 }
 
 export interface StatePicture {
@@ -95,7 +106,7 @@ export interface StorySentence {
   readonly messages: readonly number[];
   readonly operations: readonly number[];
   readonly faults: readonly number[];
-  /** Set on the step that best explains the failure. A story has at most one, and it is never the last. */
+  /** Set on the key step, for which the run has evidence. A story has at most one, and it is never the last. */
   readonly isDecisive?: true;
 }
 

@@ -347,6 +347,8 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
     upgradeFrom: plan.upgradeFrom,
     clockOffsets: boundedClocks(planned)?.offsets,
     watchesSuspicions: assumesNoFalseSuspicion(planned),
+    // The seeds of a search need no explanation until they are saved or shrunk.
+    checksRules: directory !== null || choices !== undefined,
     directory,
     quickChecks: hasShortFaults(plan),
     networkProfile: plan.network,

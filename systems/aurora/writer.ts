@@ -120,6 +120,7 @@ export class Writer {
       effects.log?.(
         `committed LSN ${formatLsn(lsn)}: ${formatCommand(command, response)}; stored on ${this.#completeTo(lsn).toSorted().join(' ')}`,
       );
+      effects.report?.({ kind: 'decide', subject: `LSN ${formatLsn(lsn)}`, index: lsn, term: this.epoch });
       effects.reply(request, { ...response, index: lsn });
     }
   }
@@ -136,6 +137,7 @@ export class Writer {
     effects.log?.(
       `fenced ${quorum.toSorted().join(' ')}; epoch ${this.epoch} truncates the log above LSN ${formatLsn(cpl)}`,
     );
+    effects.report?.({ kind: 'lead', term: this.epoch, subject: `LSN ${formatLsn(cpl)}`, index: cpl });
     this.phase = 'truncating';
     this.#append([{ lsn: firstLsn(this.epoch), previous: cpl, change: null, isCpl: true }]);
   }

@@ -29,6 +29,7 @@ export function learn(node: PaxosNode, leader: NodeId, { ballot, chosen }: Accep
 export function apply(node: PaxosNode, value: Value): void {
   const { machine, log } = node;
   log.push(value);
+  node.effects.report?.({ kind: 'decide', subject: `slot ${node.applied}`, value: formatValue(value) });
   if (value !== null) {
     const { id, command } = value;
     const response = command.kind === 'read' ? machine.read(command.key) : machine.apply(node.applied, command);

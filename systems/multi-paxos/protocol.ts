@@ -40,6 +40,7 @@ export const paxosProtocol: Protocol<PaxosTypes> = {
       startEffects.log?.(
         `restarted with a promise for ballot ${promised} and ${pluralize(accepted.size, 'accepted proposal')} after slot ${node.applied}`,
       );
+    startEffects.report?.({ kind: 'recover', term: promised });
     node.restartElectionTimer();
     return {
       step(now, input, effects) {
@@ -167,6 +168,7 @@ function onPrepare(node: PaxosNode, from: NodeId, { ballot, slot }: Prepare): vo
   const accepted = [...storage.accepted.values()].filter((proposal) => proposal.slot >= slot);
   if (ballot > storage.promised) {
     node.persist({ kind: 'promise', ballot });
+    node.effects.report?.({ kind: 'vote', term: ballot, candidate: from });
     node.leader = null;
     if (from !== node.context.self) {
       node.effects.log?.(
@@ -275,10 +277,12 @@ function onAccept(node: PaxosNode, from: NodeId, accept: Accept): void {
 function store(node: PaxosNode, slot: number, ballot: Ballot, value: Value): void {
   const earlier = node.storage.accepted.get(slot);
   if (slot <= node.storage.snapshot.slot || earlier?.ballot === ballot) return;
-  if (earlier !== undefined && earlier.value?.id !== value?.id)
+  if (earlier !== undefined && earlier.value?.id !== value?.id) {
+    node.effects.report?.({ kind: 'discard', subject: `slot ${slot}`, value: formatValue(earlier.value) });
     node.effects.log?.(
       `accepted ${formatValue(value)} for slot ${slot} in ballot ${ballot}; replaced ${formatValue(earlier.value)} of ballot ${earlier.ballot}`,
     );
+  }
   assertion(
     (earlier?.ballot ?? 0) < ballot,
     () => `ballot ${ballot} would overwrite the proposal of ballot ${earlier?.ballot} in slot ${slot}`,

@@ -152,6 +152,7 @@ export function execute(replica: Replica): void {
     replica.effects.log?.(
       `executed batch ${sequence} of view ${view}: ${pluralize(batch.length, 'request')}, digest ${digest}`,
     );
+    replica.effects.report?.({ kind: 'decide', subject: `batch ${sequence}`, value: `digest ${digest}` });
     for (const request of batch) {
       replica.service.executeOnce(request);
       answerIfExecuted(replica, request.client);

@@ -108,6 +108,12 @@ export function advance(node: ReplicaNode, leadership: Leadership): void {
     ack.installed === view.number ? ack.length : 0,
   );
   replica.commitTo(stored, (index, applied) => {
+    node.effects.report?.({
+      kind: 'decide',
+      subject: `entry ${index} of view ${view.number}`,
+      index,
+      term: view.number,
+    });
     const write = writes.get(index);
     const response = write?.response ?? applied;
     writes.delete(index);

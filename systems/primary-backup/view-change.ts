@@ -81,6 +81,13 @@ function chooseLog(node: ReplicaNode, leadership: Leadership): void {
   node.effects.log?.(
     `fenced ${fenced.map(({ id }) => id).join(' ') || 'no node'}; view ${leadership.view.number} starts from the log of ${best.id}, which ends at entry ${best.length} of view ${best.installed}`,
   );
+  node.effects.report?.({
+    kind: 'lead',
+    term: leadership.view.number,
+    subject: `entry ${best.length} of view ${best.installed}`,
+    index: best.length,
+    logTerm: best.installed,
+  });
   leadership.source = best.id;
   if (best.id === self) return adoptLog(node, leadership, replica.snapshot());
   leadership.phase = 'fetching';

@@ -24,7 +24,7 @@ describe('the node logs show', () => {
         "n2 voted for n1 in term 1 (candidate's log is empty)",
         "n3 voted for n1 in term 1 (candidate's log is empty)",
         "n1 counted the vote that n2 granted in term 1",
-        "n1 became leader in term 1 with votes from n1 n2; members are n1 n2 n3",
+        "n1 became leader in term 1 with votes from n1 n2",
         "n2 following n1 in term 1",
         "n3 following n1 in term 1",
         "n1 committed entry 1 of term 1: no-op; counted copies on n1 n2",
@@ -50,9 +50,9 @@ describe('the node logs show', () => {
         "n2 became candidate in term 2",
         "n3 voted for n2 in term 2 (candidate's log ends with entry 3 of term 1)",
         "n2 counted the vote that n3 granted in term 2",
-        "n2 became leader in term 2 with votes from n2 n3; members are n1 n2 n3",
+        "n2 became leader in term 2 with votes from n2 n3",
         "n3 following n2 in term 2",
-        "n2 committed entry 3 of term 1: write 1 to a, session 2, sequence 1; counted copies on n2 n3",
+        "n2 committed entry 3 of term 1: write 1 to a, session 2, sequence 1; counted copies on n2 n3; as leader in term 2",
         "n2 committed entry 4 of term 2: no-op; counted copies on n2 n3",
         "n3 applied entry 3 of term 1: write 1 to a, session 2, sequence 1",
         "n1 no leader for 847 ms, starting pre-vote for term 2",
@@ -87,7 +87,7 @@ describe('the node logs show', () => {
     cluster.start('n2');
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
-        "n2 restarted in term 1, voted for n1; log ends with entry 3 of term 1; members are n1 n2 n3",
+        "n2 restarted in term 1, voted for n1; log ends with entry 3 of term 1",
       ]
     `);
   });

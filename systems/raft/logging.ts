@@ -14,7 +14,7 @@ interface NodeView {
   readonly votedFor: NodeId | null;
   readonly leader: NodeId | null;
   readonly log: Log;
-  readonly membership: { readonly members: readonly NodeId[] };
+  readonly membership: { readonly members: readonly NodeId[]; readonly index: number };
   readonly stateMachine: StateMachine;
   readonly lastApplied: number;
   readonly snapshotIndex: number;
@@ -24,11 +24,16 @@ interface NodeView {
 }
 
 /** Describes the state that a node recovered from disk. */
-export function formatRecovery({ term, votedFor, log, snapshotIndex, membership }: NodeView): string {
+export function formatRecovery(node: NodeView): string {
+  const { term, votedFor, log, snapshotIndex } = node;
   const voted = votedFor === null ? '' : `, voted for ${votedFor}`;
   const snapshot = snapshotIndex === 0 ? '' : `, snapshot up to entry ${snapshotIndex}`;
-  return `restarted in term ${term}${voted}; log ${formatLogEnd(log.lastIndex, log.lastTerm)}${snapshot}; members are ${membership.members.join(' ')}`;
+  return `restarted in term ${term}${voted}; log ${formatLogEnd(log.lastIndex, log.lastTerm)}${snapshot}${formatMembers(node)}`;
 }
+
+/** Returns a clause with the members, unless they are still the initial ones. */
+export const formatMembers = ({ membership: { members, index } }: NodeView): string =>
+  index === 0 ? '' : `; members are ${members.join(' ')}`;
 
 export const formatVote = (candidate: NodeId, { term, lastIndex, lastTerm }: Vote): string =>
   `voted for ${candidate} in term ${term} (candidate's log ${formatLogEnd(lastIndex, lastTerm)})`;
@@ -62,6 +67,12 @@ export function formatApplied(
   const outcome = isDuplicate ? ' (duplicate)' : response?.type === 'error' ? ' (failed)' : '';
   return `${entry}: ${formatOperation(operation)}, session ${session}, sequence ${sequence}${outcome}`;
 }
+
+/** Identifies an entry for `Effects.report`. Two entries with the same index and term are equal. */
+export const identifyEntry = (index: number, term: number): { readonly subject: string; readonly value: string } => ({
+  subject: `entry ${index}`,
+  value: `the command of term ${term}`,
+});
 
 export const formatTruncation = (from: number, to: number): string =>
   `truncated ${from === to ? `entry ${from}` : `entries ${from} to ${to}`}`;

@@ -17,7 +17,7 @@ import type { Effects, NodeContext, RequestId } from '../../src/protocol/protoco
 import { errorBody, type ErrorBody, type ResponseBody } from '../../src/protocol/wire.ts';
 import { SnapshotReceiver } from '../shared/state-transfer.ts';
 import type { Entry, RaftDialect, RaftRecord, Snapshot, SnapshotItem } from './messages.ts';
-import { formatRead, formatApplied, formatTruncation } from './logging.ts';
+import { formatRead, formatApplied, formatTruncation, identifyEntry } from './logging.ts';
 import { Log } from './log.ts';
 import { Membership } from './membership.ts';
 import { parseSettings, type Settings } from './settings.ts';
@@ -151,7 +151,10 @@ export class RaftNode {
 
   replaceFrom(from: number, entries: readonly Entry[]): void {
     const { lastIndex } = this.log;
-    if (from <= lastIndex) this.effects.log?.(formatTruncation(from, lastIndex));
+    if (from <= lastIndex) {
+      this.effects.log?.(formatTruncation(from, lastIndex));
+      this.effects.report?.({ kind: 'discard', ...identifyEntry(from, this.log.termAt(from) ?? 0) });
+    }
     assertion(from > this.commitIndex, () => `cannot overwrite entry ${from}: the commit index is ${this.commitIndex}`);
     this.log.replaceFrom(from, entries);
     this.#updateMembership(from, entries);
@@ -231,6 +234,7 @@ export class RaftNode {
       const isFromClient = command.kind === 'operation' || command.kind === 'open-session';
       const response = isFromClient ? this.stateMachine.apply(this.lastApplied + 1, command) : null;
       this.lastApplied++;
+      if (this.effects.report !== undefined) this.#reportApplied(entry, response);
       if (this.logsOperations && this.effects.log !== undefined) this.#logApplied(entry, response);
       if (this.role.kind !== 'leader' || response === null) continue;
       const request = this.role.leadership.commands.get(this.lastApplied);
@@ -258,6 +262,15 @@ export class RaftNode {
     this.effects.reply(request, notLeaderError(this.leader));
   }
 
+  /** Reports the entry at its index and, if it executed an operation, the index at which that operation took effect. */
+  #reportApplied({ term, command }: Entry, response: ResponseBody | null): void {
+    const index = this.lastApplied;
+    this.effects.report?.({ kind: 'decide', ...identifyEntry(index, term), index, term: this.#term });
+    if (command.kind !== 'operation' || this.stateMachine.wasDuplicate || response?.['code'] === codes.abort) return;
+    const subject = `operation ${command.sequence} of session ${command.session}`;
+    this.effects.report?.({ kind: 'decide', subject, value: `entry ${index}` });
+  }
+
   /**
    * Writes a diagnostic log line for an applied entry. A leader does so for every entry. Other nodes do so only for
    * operations of earlier terms, which keeps their output short.
@@ -268,7 +281,8 @@ export class RaftNode {
     const text = formatApplied(index, entry, response, this.stateMachine.wasDuplicate);
     if (role.kind !== 'leader') return this.effects.log?.(`applied ${text}`);
     const matched = role.leadership.followers.filter(({ matchIndex }) => matchIndex >= index).map(({ id }) => id);
-    this.effects.log?.(`committed ${text}; counted copies on ${[this.self, ...matched].join(' ')}`);
+    const term = entry.term === this.#term ? '' : `; as leader in term ${this.#term}`;
+    this.effects.log?.(`committed ${text}; counted copies on ${[this.self, ...matched].join(' ')}${term}`);
   }
 
   /** Updates the configuration after the log has changed from index `from` onward. */

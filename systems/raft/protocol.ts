@@ -31,7 +31,7 @@ import type {
   Vote,
   VoteReply,
 } from './messages.ts';
-import { formatRecovery, formatMilliseconds, formatRejection, formatVote } from './logging.ts';
+import { formatMembers, formatRecovery, formatMilliseconds, formatRejection, formatVote } from './logging.ts';
 import {
   onReadsTimer,
   onLocalRead,
@@ -61,6 +61,7 @@ export class RaftMachine implements Machine<RaftDialect> {
     this.node = new RaftNode(now, context, records, effects);
     this.node.restartElectionTimer();
     if (context.life > 1) effects.log?.(formatRecovery(this.node));
+    effects.report?.({ kind: 'recover', term: this.node.term });
   }
 
   step(now: Now, input: Input<RaftDialect>, effects: Effects<RaftDialect>): void {
@@ -186,6 +187,7 @@ function onVote(node: RaftNode, from: NodeId, request: Vote): void {
   node.effects.log?.(granted ? formatVote(from, request) : formatRejection(node, from, request));
   if (granted) {
     if (node.votedFor === null) node.saveTermAndVote(term, from);
+    node.effects.report?.({ kind: 'vote', term, candidate: from });
     node.becomeFollower(term, null);
     node.electionTimerStart = node.now;
   }
@@ -216,6 +218,7 @@ function startPreVote(node: RaftNode): void {
 function campaign(node: RaftNode, isTransfer: boolean): void {
   const votes = new Set<NodeId>(ownVote(node));
   node.saveTermAndVote(node.term + 1, node.self);
+  node.effects.report?.({ kind: 'vote', term: node.term, candidate: node.self });
   node.effects.log?.(`became candidate in term ${node.term}${isTransfer ? ' (leadership transfer)' : ''}`);
   node.leader = null;
   node.role = { kind: 'candidate', votes };
@@ -260,8 +263,10 @@ function becomeLeader(node: RaftNode): void {
   };
   if (node.role.kind === 'candidate')
     node.effects.log?.(
-      `became leader in term ${node.term} with votes from ${[...node.role.votes].join(' ')}; members are ${node.membership.members.join(' ')}`,
+      `became leader in term ${node.term} with votes from ${[...node.role.votes].join(' ')}${formatMembers(node)}`,
     );
+  const index = node.log.lastIndex;
+  node.effects.report?.({ kind: 'lead', term: node.term, subject: `entry ${index}`, index });
   node.role = { kind: 'leader', leadership };
   node.leader = node.self;
   node.incoming.reset();

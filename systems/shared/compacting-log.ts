@@ -2,12 +2,14 @@
  * A write-ahead log that compacts itself. Every change of a node's durable state is a record, and recovery replays the
  * records through the same code. The host holds back a step's messages until its records are durable.
  */
+import type { ProtocolEvent } from '../../src/protocol/protocol.ts';
 
 /** The part of a node's effects that writes its log. */
 export interface Disk<R> {
   persist(record: R): void;
   compact(records: readonly R[]): void;
   log?(text: string): void;
+  report?(event: ProtocolEvent): void;
 }
 
 /** The in-memory state that is built by applying a log's records. */

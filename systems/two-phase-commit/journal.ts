@@ -134,6 +134,7 @@ export class Journal {
 
   /** Logs a decision that this participant has received, or its own vote to abort. */
   decide(id: TransactionId, decision: Decision, disk: Disk<TwoPhaseRecord>): void {
+    disk.report?.({ kind: 'decide', subject: `transaction ${formatId(id)}`, value: decision });
     const transaction = this.#ready.get(formatId(id));
     if (transaction !== undefined && this.#settings.bugs.has('vote-not-logged')) this.prepare(transaction, disk);
     this.#write({ kind: decision, id }, disk);
@@ -144,6 +145,7 @@ export class Journal {
    * acknowledged.
    */
   decideOwn(id: TransactionId, decision: Decision, disk: Disk<TwoPhaseRecord>): void {
+    disk.report?.({ kind: 'decide', subject: `transaction ${formatId(id)}`, value: decision });
     if (this.#settings.bugs.has('decision-not-logged')) this.#apply({ kind: decision, id });
     else this.#write({ kind: decision, id }, disk);
   }

@@ -37,6 +37,7 @@ it('starts at the counterexample, with the last earlier write and the faults tha
     calls: ['effect', 'evidence', 'evidence'],
     unconfirmed: [],
     anomaly: undefined,
+    rule: undefined,
     roles: [
       { node: nodeId('n1'), role: 'leader', at: instant(900 * ms) },
       { node: nodeId('n2'), role: 'leader', at: instant(9000 * ms) },

@@ -21,6 +21,7 @@ const failedWith = (fields: Partial<FailedTrial> = {}): FailedTrial => ({
   unconfirmed: [],
   roles: [],
   anomaly: undefined,
+  rule: undefined,
   ...fields,
 });
 

@@ -4,7 +4,7 @@ import type { RunPlan, Test } from '../../run/plan/plan.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, heal, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
 import { shrinkSimulation } from './shrink-simulation.ts';
-import type { RunTrial } from './trial.ts';
+import type { FailedTrial, RunTrial } from './trial.ts';
 
 const ms = 1e6;
 
@@ -14,7 +14,11 @@ const recorded = scriptOf({
 });
 
 /** Shrinks a run that fails whenever it has a call, with an anomaly that depends on the number of calls. */
-async function shrink(kind: 'protocol' | 'service', anomalies: readonly string[] = []) {
+async function shrink(
+  kind: 'protocol' | 'service',
+  anomalies: readonly string[] = [],
+  rules: readonly FailedTrial['rule'][] = [],
+) {
   const test = fakeTest();
   const plans: RunPlan[] = [];
   const runner: RunTrial = async ({ plan }) => {
@@ -30,6 +34,7 @@ async function shrink(kind: 'protocol' | 'service', anomalies: readonly string[]
       unconfirmed: [],
       roles: [],
       anomaly: anomalies[calls.length - 1],
+      rule: rules[calls.length - 1],
     };
     return { steps: 1, work: 1, failed: calls.length === 0 ? null : failed };
   };
@@ -62,4 +67,14 @@ it('does not shrink a lost update to a read of a value never written', async () 
 it('records both names if the anomaly changes', async () => {
   const { shrunk } = await shrink('protocol', ['stale read', 'lost update']);
   expect([shrunk?.after.operations, shrunk?.anomaly]).toEqual([1, { before: 'lost update', after: 'stale read' }]);
+});
+
+it.each([
+  [undefined, 2],
+  ['replaced-commit', 2],
+  ['minority-commit', 1],
+  ['double-vote', 1],
+] as const)('keeps a broken rule if the smaller run has the rule %s', async (rule, operations) => {
+  const { shrunk } = await shrink('protocol', [], [rule, 'minority-commit']);
+  expect(shrunk?.after.operations).toBe(operations);
 });

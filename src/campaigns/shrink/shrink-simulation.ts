@@ -3,6 +3,7 @@
  * a long run usually changes all later roles, so a long run may not shrink far. In that case, the search looks for the
  * same failure in short runs with the same options, and shrinks those too.
  */
+import { type NodeWarning, warningKinds } from '../../core/node-warnings.ts';
 import { UsageError } from '../../core/errors.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
@@ -81,6 +82,11 @@ export async function shrinkSimulation(options: SimulationOptions): Promise<RunP
   const allows = shrinking.keepsCluster ? keepsCluster(plan, readyAt) : claimsChecker(test);
   const problem: Problem = { plan, failure, anomaly, pace, isSlow, readyAt, allows, trials, onChange };
   const replayed = await startSearch(problem, original.failed);
+  // A script omits inspections, so its replay may lack a rule that polling found. It then cannot be required.
+  const { rule } = original.failed;
+  const { isSameFailure } = trials;
+  if (rule !== undefined && replayed?.result.rule === rule)
+    trials.isSameFailure = (one) => isSameFailure(one) && isAsFundamental(one.rule, rule);
   const others = new OtherRuns(problem);
   // When a stall is replayed, too few calls may fail for it to count as a stall. In that case, look for the stall in
   // another run.
@@ -107,6 +113,9 @@ export async function shrinkSimulation(options: SimulationOptions): Promise<RunP
   const isComplete = areNeeded && reducedCost !== null && cost(best.best) <= reducedCost;
   return await toPlan(best, { from: options.from, before, isComplete }, areNeeded);
 }
+
+const isAsFundamental = (kind: NodeWarning['kind'] | undefined, than: NodeWarning['kind']): boolean =>
+  kind !== undefined && warningKinds.indexOf(kind) <= warningKinds.indexOf(than);
 
 /**
  * Restores the final reads if the run needs them to show its original anomaly. For example, without the final reads a

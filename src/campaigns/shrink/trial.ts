@@ -1,6 +1,7 @@
 /** A trial runs one candidate in simulation, and reports whether it still has the failure. */
 import { type Operation, operationsIn, effectsOf } from 'knossos-ts';
 import type { RoleChange } from '../../core/inspection.ts';
+import type { NodeWarning } from '../../core/node-warnings.ts';
 import type { Environment } from '../../environments/environment.ts';
 import type { Workload } from '../../generators/workload.ts';
 import { type CheckLimits, defaultCheckLimits } from '../../run/judge/model-reports.ts';
@@ -54,6 +55,8 @@ export interface FailedTrial {
   readonly roles: readonly RoleChange[];
   /** The name of the violation, such as `lost write`. */
   readonly anomaly: string | undefined;
+  /** The kind of rule that a node broke before the failure. */
+  readonly rule: NodeWarning['kind'] | undefined;
 }
 
 /** `evidence`: part of the counterexample. `effect`: may have changed the state. `inert`: a read, or a refused write. */
@@ -100,6 +103,7 @@ export async function runTrial(
     unconfirmed: report.faults.flatMap(({ proof }, index) => (proof.held ? [] : [index])),
     roles: recorder.roles,
     anomaly: findAnomaly(report.incidents ?? []),
+    rule: report.incidents?.[0]?.warning?.kind,
   };
   return { steps, work, failed };
 }

@@ -14,6 +14,7 @@ import { merge } from '../../core/merge.ts';
 import { type Random, seeded } from '../../core/random.ts';
 import { type Duration, type Instant, milliseconds } from '../../core/time.ts';
 import { type Encoded, type Encoder, encodeAsCopy, encodeAsText } from '../../protocol/encoding.ts';
+import { ProtocolRules } from '../../protocol/protocol-rules.ts';
 import type { Crash } from '../../protocol/host.ts';
 import { isClient } from '../../protocol/maelstrom/envelope.ts';
 import { asProtocol } from '../../protocol/system.ts';
@@ -100,6 +101,8 @@ export class SimulatedCluster implements Cluster {
   readonly #failures: string[] = [];
   readonly #refusals: Refusal[] = [];
   readonly #falseSuspicions: Suspicion[] = [];
+  /** Undefined unless the deployment sets `checksRules`. */
+  readonly #rules: ProtocolRules | undefined;
   readonly #triggers: TriggerDetector;
   readonly #interruptions: Interruptions | undefined;
   readonly #nodes: ReadonlyMap<NodeId, SimulatedNode>;
@@ -131,6 +134,7 @@ export class SimulatedCluster implements Cluster {
     const timeline =
       options.kind === 'virtual' ? new Timeline(options.observe, options.isHashed) : new Timeline(null, false);
     this.#timeline = timeline;
+    this.#rules = deployment.checksRules === true ? new ProtocolRules(deployment.system.vocabulary?.term) : undefined;
     this.#encode = options.kind === 'virtual' && !options.isHashed ? encodeAsCopy : encodeAsText;
     this.#loop =
       options.kind === 'real'
@@ -240,7 +244,7 @@ export class SimulatedCluster implements Cluster {
 
   nodeWarnings(): readonly NodeWarning[] {
     // If the whole node has died, its finding already quotes the error.
-    return ((this.#programs ?? this.#servers)?.nodeWarnings() ?? []).filter(
+    return ((this.#programs ?? this.#servers)?.nodeWarnings() ?? this.#rules?.warnings ?? []).filter(
       ({ kind, nodes }) => kind !== 'dead-thread' || !this.#findings.some(({ node }) => nodes.includes(node)),
     );
   }
@@ -421,6 +425,7 @@ export class SimulatedCluster implements Cluster {
 
   #createNode(self: NodeId, deployment: Deployment, random: Random, watchers: readonly StepWatcher[]): SimulatedNode {
     const [logs, program] = [this.#logs, this.#programs ?? this.#servers];
+    const rules = deployment.options.byzantine?.includes(self) === true ? undefined : this.#rules;
     return new SimulatedNode({
       self,
       nodes: deployment.nodes,
@@ -446,6 +451,12 @@ export class SimulatedCluster implements Cluster {
         this.#interruptions?.suspected(self, suspect);
         if (deployment.watchesSuspicions === true) this.#checkSuspicion(self, suspect, life);
       },
+      onEvent:
+        rules &&
+        ((event, scope) => {
+          const reported = { at: this.#timeline.now(), node: self, group: scope ?? undefined, event };
+          return () => rules.add(reported);
+        }),
       program,
     });
   }

@@ -10,7 +10,7 @@ import { downRoleText, formatStart, formatRecovery, teardownText } from '../../.
 import type { Random } from '../../../core/random.ts';
 import { type Duration, instant, milliseconds } from '../../../core/time.ts';
 import type { Encoded, Encoder } from '../../../protocol/encoding.ts';
-import { type Crash, Host } from '../../../protocol/host.ts';
+import { type Crash, Host, type HostOptions } from '../../../protocol/host.ts';
 import type { NodeNetwork, NodeRuntime } from '../../../protocol/node-runtime.ts';
 import type { ProtocolTypes, Protocol, SystemOptions } from '../../../protocol/protocol.ts';
 import type { MessageCounters } from '../../../protocol/wire.ts';
@@ -42,6 +42,7 @@ export interface SimulatedNodeOptions {
   /** Called when an incarnation ends, for any reason. */
   readonly onDown?: (() => void) | undefined;
   readonly onSuspicion?: ((suspect: NodeId, life: number) => void) | undefined;
+  readonly onEvent?: HostOptions<ProtocolTypes>['onEvent'];
   /**
    * Set if the node is a program or a server. Such a node has no simulated disk, and its clock starts without an
    * offset.
@@ -122,8 +123,9 @@ export class SimulatedNode {
     const context = { self, nodes, members: nodes, life: this.#incarnation, random: fresh, options };
     const runtime = this.#runtime();
     const onCrash = (crash: Crash): void => this.#crashed(crash);
-    const { encode } = this.#options;
-    this.#host = new Host({ protocol, context, runtime, records, encode, sync, log, messages, onCrash, onSuspicion });
+    const { encode, onEvent } = this.#options;
+    const listeners = { log, onCrash, onSuspicion, onEvent };
+    this.#host = new Host({ protocol, context, runtime, records, encode, sync, messages, ...listeners });
     if (this.#host.alive) log?.('ready');
     else this.#host = null;
     if (this.#paused) program?.follow(self, 'paused');

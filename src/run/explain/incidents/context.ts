@@ -109,6 +109,9 @@ export const warningAdvice: { readonly [kind in NodeWarning['kind']]: string } =
   'minority-commit': 'Check how the leader counts acknowledgments, especially late ones.',
   'replaced-commit':
     'Check the commit rule, the comparison of logs in elections, and that acknowledged entries are kept.',
+  'outdated-leader': 'Check how a new leader or its log is chosen, and that acknowledged entries are kept.',
+  'discarded-commit': 'Check the commit rule, and why the node that sent the replacement lacked the entry.',
+  'conflicting-decision': 'Check what the later node knew when it decided, and that the earlier decision was durable.',
   'dead-thread': 'The node kept running without the thread.',
 };
 

@@ -59,21 +59,22 @@ export async function captureMessages(
   }
   const done = new AbortController();
   let cluster: Cluster | undefined;
-  const states = new StepRecorder(focus.window, () => cluster?.world.now() ?? 0, isPass);
+  const states = new StepRecorder(focus.window, isPass ? [] : focus.keys, () => cluster?.world.now() ?? 0, isPass);
   const onMessage = (message: ObservedMessage): void =>
     message.sentAt > focus.window.to ? done.abort() : sample.add(message);
   const observed: Environment = {
     ...environment,
     deploy: async ({ system, ...deployment }, own) => {
       const watched = system.kind === 'protocol' ? { ...system, protocol: states.watch(system.protocol) } : system;
-      cluster = await environment.deploy({ ...deployment, system: watched, onMessage }, own);
+      cluster = await environment.deploy({ ...deployment, system: watched, onMessage, checksRules: true }, own);
       return cluster;
     },
   };
   const repeated = await repeat(observed, AbortSignal.any([signal, done.signal]));
   if (isSameUntil(events, repeated, focus.window.to)) {
     const result = sample.result();
-    return { ...result, messages: result.messages.map((message) => states.withStep(message)), states };
+    const messages = result.messages.map((message) => states.withStep(message));
+    return { ...result, messages, changes: states.changes, states };
   }
   if (signal.aborted) return null;
   throw new HarnessError(

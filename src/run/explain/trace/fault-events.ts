@@ -8,8 +8,9 @@ import type { MessageTrace } from '../../../report/message-trace.ts';
 import { type LoggedFault, findAffectedCall } from '../../judge/fault-log.ts';
 import { joinNames } from '../incidents/circumstances.ts';
 import { findOffending } from '../incidents/summary.ts';
-import { findDataLoss, listLosses } from './focus.ts';
+import { findDataLoss, hasOneCause, listLosers, listLosses } from './focus.ts';
 import {
+  type EvidenceKind,
   type StoryEvent,
   type StorySources,
   afterLines,
@@ -19,6 +20,7 @@ import {
   shorten,
 } from './story-event.ts';
 import { type StoryStyle, styleOf } from './story-style.ts';
+import { type Reversion, findReversions } from './value-changes.ts';
 import { describeCallProblem } from '../../../core/disk-calls.ts';
 import { formatCount } from '../../../core/format.ts';
 
@@ -33,9 +35,6 @@ interface Wording {
  */
 const decay = 9;
 
-/** A crash within this many nanoseconds of a restart is attributed to the recovery. */
-const maxRecoveryTime = 1e8;
-
 export function faultEvents(sources: StorySources): readonly StoryEvent[] {
   const { disturbances, incident, isShrunk } = sources.focus;
   // Of equal faults that start together, only the longest has a visible end.
@@ -47,6 +46,7 @@ export function faultEvents(sources: StorySources): readonly StoryEvent[] {
     .map(({ node, by }) => ({
       at: 0,
       score: scores.neededFault,
+      evidence: 'needed-node-fault' as const,
       subject: `The clock of ${node}`,
       action: `was ${formatElapsed(Math.abs(by))} ${by < 0 ? 'behind' : 'ahead'}`,
       actors: [node],
@@ -73,19 +73,30 @@ export function faultEvents(sources: StorySources): readonly StoryEvent[] {
 const suspicionEvent = (suspicion: FalseSuspicion): StoryEvent => ({
   at: suspicion.at - logPrecision / 2 - 1,
   score: scores.falseSuspicion,
-  clue: 'false-suspicion',
+  evidence: 'warning',
   subject: suspicion.node,
   action: describePresumption(suspicion),
   actors: [suspicion.node, suspicion.suspect],
 });
 
 /** Quotes the evidence of a fault at a disk call, which names the call. Returns null for other faults. */
-function affectedCall(fault: LoggedFault, { focus }: StorySources): readonly StoryEvent[] | null {
+function affectedCall(fault: LoggedFault, sources: StorySources): readonly StoryEvent[] | null {
   const [subject, ...rest] = findAffectedCall(fault)?.split(' ') ?? [];
   if (subject === undefined) return null;
   const { begin, active } = fault;
-  const at = Math.min(afterLines(active.from), focus.window.to);
-  return [{ at, score: scores.neededFault, subject, action: rest.join(' '), actors: begin.nodes, faults: [begin.id] }];
+  const at = Math.min(afterLines(active.from), sources.focus.window.to);
+  const evidence = findEvidence(fault, sources);
+  return [
+    {
+      at,
+      score: scores.neededFault,
+      evidence,
+      subject,
+      action: rest.join(' '),
+      actors: begin.nodes,
+      faults: [begin.id],
+    },
+  ];
 }
 
 function startAndEnd(fault: LoggedFault, score: number, sources: StorySources): readonly StoryEvent[] {
@@ -102,7 +113,8 @@ function startAndEnd(fault: LoggedFault, score: number, sources: StorySources): 
   const role = subject === leader?.node ? ` as ${nameRole(leader)}` : '';
   const isPlural = (kind === 'kill' || kind === 'pause') && begin.nodes.length > 1;
   const common = { subject, isPlural, actors: begin.nodes, faults: [begin.id] };
-  const detail = kind === 'corrupt' ? ` (${shorten(proof.text, 140)})` : describeLoss(fault);
+  const detail =
+    kind === 'corrupt' ? ` (${shorten(proof.text, 140)})` : describeLoss(fault, listLosers(focus.incident));
   const owner = findUnreachableOwner(fault, sources);
   // Shift the fault slightly later, so that it sorts after the step that may have triggered it. Log times are rounded
   // to microseconds.
@@ -111,23 +123,36 @@ function startAndEnd(fault: LoggedFault, score: number, sources: StorySources): 
     at: Math.min(afterLines(begunAt) + 1, focus.window.to),
     from: begunAt,
     score,
-    clue: fault === findDataLoss(focus.incident, focus.faults) ? 'lost-data' : owner && 'unreachable-owner',
+    evidence: findEvidence(fault, sources, owner !== undefined),
     action: `${kind === 'partition' ? start.replaceAll(/\bn\d+\b/g, withRole) : start}${role}${lasts ? ` for ${length}` : ''}${detail}${owner === undefined ? '' : `, while process ${owner.process} held the lock that it had acquired through ${owner.node}`}`,
   };
   if (kind !== 'kill' || length === null) return [started];
   const at = Math.max(endedAt, started.at);
-  const isCrashedNode = focus.incident.evidence.kind === 'crash' && begin.nodes.includes(focus.incident.nodes[0] ?? '');
   return [
     started,
     {
       ...common,
       at,
       score: Math.min(score - 1, scores.restart),
-      clue: isCrashedNode && focus.window.to - at < maxRecoveryTime ? 'restart' : undefined,
       action: 'restarted',
       sequel: `restarted ${length} later`,
     },
   ];
+}
+
+const networkFaults: ReadonlySet<Fault['kind']> = new Set(['partition', 'packets', 'pause']);
+
+/** `endsLease` is set if the fault kept the owner of a lock from renewing its lease. */
+function findEvidence(fault: LoggedFault, sources: StorySources, endsLease = false): EvidenceKind | undefined {
+  const { focus } = sources;
+  const { id, nodes, fault: injected } = fault.begin;
+  if (fault === findDataLoss(focus.incident, focus.faults)) return 'lost-data';
+  if (!focus.neededFaults.includes(id)) return undefined;
+  const isLostAtRestart = ({ node, at }: Reversion): boolean =>
+    nodes.includes(node) && at >= fault.begunAt && at <= (fault.endedAt ?? Infinity);
+  if (injected.kind === 'kill' && findReversions(sources).some(isLostAtRestart)) return 'lost-data';
+  if (endsLease || !networkFaults.has(injected.kind)) return 'needed-node-fault';
+  return hasOneCause(focus) ? 'only-fault' : undefined;
 }
 
 /**
@@ -161,9 +186,10 @@ function findUnreachableOwner(fault: LoggedFault, { focus, operations }: StorySo
   return fault === longest && overlap(fault) > 0 ? first : undefined;
 }
 
-/** Describes the unsynced data that the first server lost, with the name of only its first file. */
-function describeLoss(fault: LoggedFault): string {
-  const [first, ...others] = listLosses(fault);
+/** Describes the unsynced data that one server lost, preferably one of `losers`, with the name of only its first file. */
+function describeLoss(fault: LoggedFault, losers: readonly string[]): string {
+  const all = listLosses(fault);
+  const [first, ...others] = [...losers.flatMap((node) => all.filter((one) => one.startsWith(`${node} `))), ...all];
   if (first === undefined) return '';
   const loss = first
     .replace(/( in [^\s,]+)(?:,| and) .*/, '$1 and other files')

@@ -25,8 +25,14 @@ export interface Focus {
   readonly evidence: readonly Operation[];
   /** For a shrunk run, the faults that the failure needs. Otherwise, those that may have led to it. */
   readonly faults: readonly LoggedFault[];
+  /** The ids of the faults without which a shrunk run does not fail. */
+  readonly neededFaults: readonly number[];
   readonly disturbances: readonly Disturbance[];
 }
+
+/** Whether shrinking left a single fault or disturbance, and showed that the failure needs it. */
+export const hasOneCause = ({ faults, neededFaults, disturbances, hasUntestedCauses }: Focus): boolean =>
+  hasUntestedCauses !== true && faults.length === neededFaults.length && faults.length + disturbances.length === 1;
 
 /** How long before the first relevant event the window starts, in nanoseconds. */
 const leadTime = 2e8;
@@ -63,6 +69,7 @@ export function findFocus(
     firstInvocation: ((shrunk === undefined ? evidence[0] : undefined) ?? operations[0])?.invokedAt ?? 0,
     evidence,
     faults,
+    neededFaults: shrunk?.neededFaults ?? [],
     disturbances,
   };
 }
@@ -102,18 +109,23 @@ function findPossibleCauses(
 export const listLosses = ({ proof }: LoggedFault): readonly string[] =>
   proof.text.split('; ').filter((clause) => /^\S+ lost [\d,]+ (?:unsynced|metadata) /.test(clause));
 
-/** Returns the first fault that destroyed data after the missed write. Without such a write, returns the last one. */
-export function findDataLoss(
-  { evidence, window, nodes }: Incident,
-  faults: readonly LoggedFault[],
-): LoggedFault | undefined {
-  const missed = findMissed(evidence);
-  const losses = faults.filter(
-    (one) => one.begunAt <= window.to && (one.begin.fault.kind === 'corrupt' || listLosses(one).length > 0),
-  );
-  return missed === undefined
-    ? losses.findLast(({ begin }) => nodes.some((node) => begin.nodes.includes(node)))
-    : losses.find(({ begunAt }) => begunAt >= missed.invokedAt);
+/** Returns the nodes whose data the failure misses: the nodes that failed, then the node that acknowledged the write. */
+export const listLosers = ({ evidence, nodes }: Incident): readonly string[] =>
+  [...nodes, findMissed(evidence)?.node].filter((node) => node !== undefined);
+
+/**
+ * Returns the first fault that destroyed data of one of `listLosers` after the missed write. Without such a write,
+ * returns the last one.
+ */
+export function findDataLoss(incident: Incident, faults: readonly LoggedFault[]): LoggedFault | undefined {
+  const missed = findMissed(incident.evidence);
+  const earlier = faults.filter(({ begunAt }) => begunAt <= incident.window.to && begunAt >= (missed?.invokedAt ?? 0));
+  const harms = (one: LoggedFault, node: string): boolean =>
+    one.begin.fault.kind === 'corrupt'
+      ? one.begin.nodes.includes(node)
+      : listLosses(one).some((clause) => clause.startsWith(`${node} `));
+  const ordered = missed === undefined ? earlier.toReversed() : earlier;
+  return listLosers(incident).flatMap((node) => ordered.find((one) => harms(one, node)) ?? [])[0];
 }
 
 /**

@@ -11,9 +11,6 @@ const pastTense =
   /^(?:(?!un|expected )[a-z]+[a-df-z]ed|became|began|caught|chose|forgot|found|kept|lost|read|sent|took|won|wrote) /;
 const progressive = /^(?![a-z]*thing |during |incoming |missing |outgoing |pending |string |warning )[a-z]{3,}ing /;
 
-/** Whether the line announces an action, as in `preparing t1`. */
-export const isProgressive = (line: string): boolean => progressive.test(line);
-
 /**
  * Turns a log line into a verb phrase: `stored k1 = 7; copies on n1 n2` becomes `stored k1 = 7 (copies on n1 and n2)`.
  * A line that does not start with a verb is quoted.
@@ -24,7 +21,7 @@ export function toPredicate(line: string, isPlural: boolean): string {
   if (kept !== undefined)
     return `recovered ${kept === '0' ? 'none' : `only ${kept}`} of the ${all} that it had written`;
   const [clause = '', ...details] = joinNodeLists(text.replace(componentPrefix, '').replace(/\.$/, '')).split('; ');
-  if (!pastTense.test(clause) && !isProgressive(clause)) return quoteLines([line]);
+  if (!pastTense.test(clause) && !progressive.test(clause)) return quoteLines([line]);
   const auxiliary = pastTense.test(clause) ? '' : isPlural ? 'were ' : 'was ';
   const notes = [...(componentPrefix.exec(text)?.slice(1) ?? []), ...details];
   if (notes.length === 0) return `${auxiliary}${clause}`;

@@ -1,12 +1,13 @@
 /** Describes messages as story events: needed disturbances, and messages about the key. */
 import { formatElapsed } from '../../../core/time-format.ts';
 import { groupBy } from '../../../core/group-by.ts';
+import type { RoleChange } from '../../../report/incident.ts';
 import { type TracedMessage, isDisturbed, nameActor } from '../../../report/message-trace.ts';
 import { joinNames } from '../incidents/circumstances.ts';
-import { type Focus, findKeyIn } from './focus.ts';
+import { type Focus, findKeyIn, hasOneCause } from './focus.ts';
 import { segmentEvents } from './segment-events.ts';
 import { describeData } from './segments.ts';
-import { type StoryEvent, afterLines, scores, shorten } from './story-event.ts';
+import { type StoryEvent, afterLines, logPrecision, roleAt, scores, shorten } from './story-event.ts';
 
 type Group = readonly [TracedMessage, ...TracedMessage[]];
 
@@ -30,6 +31,7 @@ export function messageEvents(
       ...linksTo(group),
       at: afterLines(group[0].sentAt),
       score: disturbanceScore(focus),
+      evidence: hasOneCause(focus) ? ('only-fault' as const) : undefined,
       subject: 'The network',
       action: `lost ${describeMessage(group[0])} to ${joinNames([...new Set(group.map(({ to }) => nameActor(to)))])}`,
     })),
@@ -111,7 +113,14 @@ export function findLastMessage({ incident }: Focus, messages: readonly TracedMe
     .at(-1);
 }
 
-export function findRequest(reply: TracedMessage, messages: readonly TracedMessage[]): TracedMessage | undefined {
+/** Returns the role of the recipient if it was in a later term than the message. */
+export function findLaterRole(message: TracedMessage, roles: readonly RoleChange[]): RoleChange | undefined {
+  const role = roleAt(roles, message.to, (message.receivedAt ?? 0) - logPrecision);
+  const term = /\b(?:term|view|epoch|ballot): (\d+)/i.exec(formatFields(message.body))?.[1];
+  return Number(term) < (role?.term ?? 0) ? role : undefined;
+}
+
+function findRequest(reply: TracedMessage, messages: readonly TracedMessage[]): TracedMessage | undefined {
   const id = /"in_reply_to":(\d+)/.exec(reply.body)?.[1];
   if (id === undefined) return undefined;
   const hasId = new RegExp(`"msg_id":${id}\\b`);

@@ -10,7 +10,7 @@ import { shorten } from './story-event.ts';
 import { styleOf } from './story-style.ts';
 
 /** A trace without its story. */
-export type CapturedMessages = Pick<MessageTrace, 'window' | 'messages' | 'leftOut' | 'pictures'>;
+export type CapturedMessages = Pick<MessageTrace, 'window' | 'messages' | 'leftOut' | 'pictures' | 'changes'>;
 
 /** The part of a run to capture. A pass has no incident. */
 export type Scope = Pick<Focus, 'window' | 'keys' | 'kind' | 'evidence' | 'faults' | 'disturbances'> &

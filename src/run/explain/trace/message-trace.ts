@@ -128,6 +128,8 @@ async function traceFailure(
     nodes: plan.nodes,
     operations,
     messages,
+    isComplete: captured.leftOut === 0,
+    changes: captured.changes ?? [],
     log,
     classify: classifierFor(keys),
     faults,
@@ -142,14 +144,15 @@ async function traceFailure(
 }
 
 /** Formats the content of `messagesFile`, with one message per line. */
-export const formatMessages = ({ window, leftOut, messages, pictures = [] }: CapturedMessages): string =>
-  `{"window":${JSON.stringify(window)},"leftOut":${leftOut},"messages":[\n${messages.map((one) => JSON.stringify(one)).join(',\n')}\n],"pictures":${JSON.stringify(pictures)}}\n`;
+export const formatMessages = ({ window, leftOut, messages, pictures = [], changes = [] }: CapturedMessages): string =>
+  `{"window":${JSON.stringify(window)},"leftOut":${leftOut},"messages":[\n${messages.map((one) => JSON.stringify(one)).join(',\n')}\n],"changes":${JSON.stringify(changes)},"pictures":${JSON.stringify(pictures)}}\n`;
 
 const [text, number] = [v.string(), v.pipe(v.number(), v.finite())];
 const fileSchema = v.object({
   window: v.object({ from: number, to: number }),
   leftOut: number,
   pictures: v.exactOptional(v.array(v.object({ at: number, picture: pictureSchema }))),
+  changes: v.exactOptional(v.array(v.object({ at: number, node: text, key: text, value: text }))),
   messages: v.array(
     v.object({
       id: number,

@@ -62,6 +62,8 @@ test("the story of a store quotes its log, omits heartbeats, and does not date a
       { at: 0, node: 'n1', role: 'leader', term: 1, leads: true },
       { at: 500 * ms, node: 'n2', role: 'leader', term: 2, leads: true },
     ],
+    isComplete: true,
+    changes: [],
     classify: () => 'general',
   });
   expect(story.slice(0, -1).map(({ text }) => text)).toEqual([
@@ -81,6 +83,8 @@ test("the story quotes few of a server's lines, and prefers damage to replicatio
     messages: [],
     log,
     roles: [],
+    isComplete: true,
+    changes: [],
     classify: () => 'general',
   });
   expect(story.slice(0, -1).map(({ text }) => text)).toEqual(['n1 logged “truncated the log”.']);

@@ -54,8 +54,8 @@ function silenceEvent(
       ...linksTo([first]),
       at,
       from: first.sentAt,
-      score: scores.staleMessage,
-      clue: 'last-message',
+      score: scores.silence,
+      evidence: 'no-progress',
       subject: role === undefined ? node : `${node} (${describeRole(role)})`,
       action: describeArrival(first, messages),
       result: `sent nothing for the remaining ${formatElapsed(focus.window.to - at)}`,
@@ -75,7 +75,7 @@ function idleCandidateEvent(
   const at = Math.max(role.at, focus.window.from, sent.findLast(({ to }) => nodes.includes(to))?.sentAt ?? 0);
   if (at >= middle || !sent.some(({ sentAt }) => sentAt >= middle)) return [];
   const action = `stayed ${describeRole(role)} and sent nothing to other nodes for the remaining ${formatElapsed(focus.window.to - at)}`;
-  return [{ at, score: scores.stuckTraffic, clue: 'stuck', subject: node, action, actors: [node] }];
+  return [{ at, score: scores.stuckTraffic, evidence: 'no-progress', subject: node, action, actors: [node] }];
 }
 
 /** Whether an error is an ordinary result: a missing or existing key, or a cas that did not swap. */
@@ -136,7 +136,7 @@ function ongoingEvents(late: readonly TracedMessage[]): readonly StoryEvent[] {
           : isUnchanged
             ? scores.ongoingTraffic
             : scores.changingTraffic,
-      clue: isStuck ? 'stuck' : undefined,
+      evidence: isStuck ? 'no-progress' : undefined,
       subject: from,
       action: `kept sending ${type}${isUnchanged ? fields : ''} to ${to}${isUnchanged ? '' : `, last with${fields}`}${isUnanswered ? ', without a reply' : ''}`,
     };

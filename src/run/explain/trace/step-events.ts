@@ -1,11 +1,12 @@
 /**
  * Describes the steps of nodes as story events. A step consists of the lines that a node logged at one instant, the
- * message that it was handling, and any change of its role. Lines are chosen by their form and by a few common verbs, so the
- * story works for any protocol.
+ * message that it was handling, and any change of its role or of the failure's value. Lines are chosen by the step that
+ * logged them, by their keys and by their frequency, so the story works for any protocol.
  */
-import { type Operation, effectsOf, phrase } from 'knossos-ts';
+import { type Operation, phrase } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { formatSuspicion, isLifecycleLine } from '../../../core/log-lines.ts';
+import type { NodeWarning } from '../../../core/node-warnings.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { clientId } from '../../../protocol/wire.ts';
 import { type LogLine, type RoleChange, describeRole, nameRole } from '../../../report/incident.ts';
@@ -13,21 +14,23 @@ import type { TracedMessage } from '../../../report/message-trace.ts';
 import { joinNames } from '../incidents/circumstances.ts';
 import { templateOf, wordsOf } from '../incidents/line-topics.ts';
 import { findMissed, findOffending } from '../incidents/summary.ts';
-import { valueId } from '../../judge/value-id.ts';
-import type { Focus } from './focus.ts';
-import { clueFinder, comparesLogs, harmfulClues, namesValue } from './line-clues.ts';
-import { describeArrival, findLastMessage, isIrregular, isNeeded, scoreArrivals } from './message-events.ts';
-import { messagesOf } from './operation-events.ts';
-import { findRoutineLines, repeatsMessage, repeatsRole } from './routine-lines.ts';
-import { findAcknowledgedBeyond, findLaterRole } from './stale-messages.ts';
+import { type Focus, hasOneCause } from './focus.ts';
 import {
-  type Clue,
+  describeArrival,
+  findLastMessage,
+  findLaterRole,
+  isIrregular,
+  isNeeded,
+  scoreArrivals,
+} from './message-events.ts';
+import { messagesOf } from './operation-events.ts';
+import { type Reversion, findReversions } from './value-changes.ts';
+import {
+  type EvidenceKind,
   type StoryEvent,
   type StorySources,
-  clues,
   lineScores,
   logPrecision,
-  roleAt,
   scores,
 } from './story-event.ts';
 import { findUnreachable } from './write-events.ts';
@@ -42,13 +45,15 @@ interface Step {
   role?: RoleChange;
   /** The score of the message's arrival. Set only if the arrival is worth mentioning even without a log line. */
   arrivalScore?: number;
+  reversion?: Reversion;
+  /** The rule that the step broke, as a verb phrase. */
+  warning?: string;
   isRestart: boolean;
 }
 
 interface ScoredLine {
   readonly step: Step;
   readonly text: string;
-  readonly clue: Clue | undefined;
   score: number;
 }
 
@@ -61,90 +66,59 @@ const maxScoreGap = 22;
 /** Nodes that log the same lines within this many nanoseconds share an event. */
 const mergeWindow = 5e7;
 
+const stepWarnings: ReadonlySet<NodeWarning['kind']> = new Set([
+  'double-vote',
+  'minority-election',
+  'outdated-candidate',
+  'minority-commit',
+  'discarded-commit',
+  'outdated-leader',
+  'conflicting-decision',
+]);
+
 /** Identifies a step by its node and time. The time is rounded to microseconds, the resolution of the logs. */
 const stepId = (node: string, at: number): string => `${node} ${(at / 1e9).toFixed(6)}`;
 
 export function stepEvents(sources: StorySources): readonly StoryEvent[] {
-  const { focus, messages, log, roles } = sources;
-  const startUpEnd = findStartUpEnd(sources);
+  const { focus, messages, roles } = sources;
   const elections = findTakeovers(roles).filter(({ at }) => at >= focus.window.from && at <= focus.window.to);
-  const steps = collectSteps(focus, log, elections, messages);
+  const steps = collectSteps(sources, elections);
   const missed = findMissed(focus.incident.evidence);
   const takeover = findTakeoverAfter(missed, elections, focus);
-  const lines = groupBy(scoreLines(steps, sources, startUpEnd, takeover), ({ step }) => step);
+  const lines = groupBy(scoreLines(steps, sources), ({ step }) => step);
   const lastMessage = findLastMessage(focus, messages);
   const events = steps.flatMap((step) => {
-    const { role, message } = step;
+    const { role } = step;
     const later = role === undefined || role === takeover ? 0 : elections.length - 1 - elections.indexOf(role);
     const roleScore = role === undefined ? 0 : scores.leader - scores.laterElection * later;
-    const event = staleSnapshotEvent(step, sources) ?? toEvent(step, lines.get(step) ?? [], sources, roleScore);
+    const evidence = findEvidence(step, lastMessage, sources);
+    const event = toEvent(step, lines.get(step) ?? [], sources, roleScore, evidence !== undefined);
     if (event === null) return [];
     const suspicion =
       role !== undefined && role === takeover && event.result !== undefined
         ? explainTakeover(role, missed, sources)
         : undefined;
-    const found = [
-      event.clue,
-      message?.fate === 'duplicate' && isNeeded(message, focus) && 'duplicate',
-      suspicion !== undefined && 'takeover',
-      message !== undefined && isDecisiveDelay(message, lastMessage, sources) && 'late-message',
-      message !== undefined && message === lastMessage && 'last-message',
-    ];
-    const clue = clues.find((one) => found.includes(one));
-    return { ...event, clue, ...(suspicion === undefined ? {} : { result: `${event.result}, ${suspicion}` }) };
+    return { ...event, evidence, ...(suspicion === undefined ? {} : { result: `${event.result}, ${suspicion}` }) };
   });
-  return styleOf(focus).limitSteps([...mergeAcrossNodes(events), ...forgottenTermEvents(sources)]);
+  return styleOf(focus).limitSteps(mergeAcrossNodes(events));
 }
 
-/** Whether the failure needs the message to be late, and its recipient was in a later term or went on to crash. */
-const isDecisiveDelay = (
-  message: TracedMessage,
+/** `lastMessage` is the message that a node received just before it crashed. */
+function findEvidence(
+  { message, reversion, warning, isRestart }: Step,
   lastMessage: TracedMessage | undefined,
   { focus, roles }: StorySources,
-): boolean =>
-  isNeeded(message, focus) &&
-  isIrregular(message, focus) &&
-  (message.to === lastMessage?.to || findLaterRole(message, roles) !== undefined);
-
-/** Describes a step in which a node of the incident installed a snapshot that was behind its own log. */
-function staleSnapshotEvent({ node, at, message, lines }: Step, { focus, messages }: StorySources): StoryEvent | null {
-  const isInstalled = lines.some((text) => /^(?:installed|restored) .*\bsnapshot\b/i.test(text));
-  if (message === undefined || !isInstalled || !focus.incident.nodes.includes(node)) return null;
-  const index = findAcknowledgedBeyond(message, messages);
-  if (index === undefined) return null;
-  return {
-    at,
-    from: message.sentAt,
-    score: scores.staleMessage,
-    clue: 'stale-snapshot',
-    subject: node,
-    action: describeArrival(message, messages),
-    result: `installed it, although ${node} had already acknowledged entry ${index}`,
-    actors: [node],
-    messages: [message.id],
-  };
-}
-
-/**
- * Describes the last restart in a lower term before a leader reused an old term. Without such a leader, the lower term
- * means nothing, because a node need not store a term before it acts in it.
- */
-function forgottenTermEvents({ roles, focus }: StorySources): readonly StoryEvent[] {
-  if (styleOf(focus).pollsRoles || focus.incident.warning !== undefined) return [];
-  const known = roles.filter(({ at, term, role }) => at <= focus.window.to && (term !== null || role === ''));
-  const leaders = known.filter(({ leads }) => leads);
-  const reuse = leaders.findLast(({ node, term }, index) =>
-    leaders.slice(0, index).some((one) => one.term === term && one.node !== node),
-  );
-  const restarts = [...groupBy(known, ({ node }) => node).values()].flatMap((own) =>
-    own.flatMap(({ at, node, term, termName = 'term' }, index): StoryEvent[] => {
-      const before = own[index - 1]?.role === '' ? (own[index - 2]?.term ?? 0) : 0;
-      if (term === null || term >= before || at < focus.window.from || at > (reuse?.at ?? -1)) return [];
-      const action = `went back from ${termName} ${before} to ${termName} ${term}`;
-      return [{ at: at + 1, score: scores.leader, clue: 'broken-rule', subject: node, action, actors: [node] }];
-    }),
-  );
-  return restarts.toSorted((one, other) => one.at - other.at).slice(-1);
+): EvidenceKind | undefined {
+  if (warning !== undefined) return 'warning';
+  // A node that replays its log also starts with older values, so a restart counts only as a needed fault.
+  if (reversion !== undefined && !isRestart) return 'reverted-value';
+  if (message === undefined) return undefined;
+  const isCause = isNeeded(message, focus);
+  if (isCause && message.fate === 'duplicate') return 'duplicate';
+  const isStale = message.to === lastMessage?.to || findLaterRole(message, roles) !== undefined;
+  if (isCause && isStale && isIrregular(message, focus)) return 'late-message';
+  if (message === lastMessage) return 'crash';
+  return isCause && hasOneCause(focus) ? 'only-fault' : undefined;
 }
 
 /** Returns the election that may have lost the missed write: the next one, or the last one before a crash. */
@@ -199,28 +173,28 @@ function findTakeovers(roles: readonly RoleChange[]): readonly RoleChange[] {
   });
 }
 
-function collectSteps(
-  focus: Focus,
-  log: readonly LogLine[],
-  elections: readonly RoleChange[],
-  messages: readonly TracedMessage[],
-): readonly Step[] {
+function collectSteps(sources: StorySources, elections: readonly RoleChange[]): readonly Step[] {
+  const { focus, log, messages } = sources;
   const steps = new Map<string, Step>();
   const getStep = (node: string, at: number): Step => {
     const step = steps.get(stepId(node, at)) ?? { node, at, lines: [], isRestart: false };
     steps.set(stepId(node, at), step);
     return step;
   };
-  const { parsesLogs } = styleOf(focus);
-  const hasMemberChanges = focus.faults.some(({ begin }) => begin.fault.kind === 'membership');
+  const { parsesLogs, isEcho } = styleOf(focus);
   for (const { node, at, text } of log) {
-    if (parsesLogs && (repeatsMessage(text) || repeatsRole(text) || isCrashOutput({ node, at, text }, focus))) continue;
+    if (isEcho(text) || (parsesLogs && isCrashOutput({ node, at, text }, focus))) continue;
     if (isIncidentSuspicion({ node, at, text }, focus)) continue;
-    if (!isLifecycleLine(text))
-      getStep(node, at).lines.push(hasMemberChanges ? text : text.replace(/; members are [^;]*$/, ''));
+    if (!isLifecycleLine(text)) getStep(node, at).lines.push(text);
     else if (text === 'ready' && at > 0) getStep(node, at).isRestart = true;
   }
   for (const change of elections) getStep(change.node, change.at).role = change;
+  for (const change of findReversions(sources)) getStep(change.node, change.at).reversion = change;
+  const { warning } = focus.incident;
+  const offender = warning?.nodes.find((node) => warning.text.startsWith(`${node} `));
+  // Other warnings are dated by a poll, or by a later step than the one that broke the rule.
+  if (warning !== undefined && offender !== undefined && parsesLogs && stepWarnings.has(warning.kind))
+    getStep(offender, warning.at).warning = warning.text.slice(offender.length + 1, -1);
   const notable = scoreArrivals(focus, messages);
   // A resumed node handles many messages at one instant, so its log lines cannot always be attributed to a single
   // message.
@@ -257,30 +231,18 @@ const isUnderFault = (node: string, at: number, { faults }: Focus): boolean =>
       begin.nodes.includes(node) && at >= begunAt && at <= (endedAt ?? Infinity) + logPrecision,
   );
 
-function scoreLines(
-  steps: readonly Step[],
-  sources: StorySources,
-  startUpEnd: number,
-  takeover: RoleChange | undefined,
-): readonly ScoredLine[] {
-  const { focus, messages, roles, classify } = sources;
-  const { incident, evidence, keys } = focus;
-  const values = new Set(
-    evidence
-      .flatMap((one) => [...effectsOf(one).attempts, ...effectsOf(one).elementsRead.slice(-1)])
-      .map(({ value }) => valueId(value)),
-  );
+function scoreLines(steps: readonly Step[], sources: StorySources): readonly ScoredLine[] {
+  const { focus, messages, changes, classify } = sources;
+  const { incident } = focus;
   const deciding = findDecidingSteps(focus, steps, messages);
   const missed = focus.isShrunk ? undefined : findMissed(incident.evidence);
   const firstAction = Math.min(
     missed?.invokedAt ?? focus.firstInvocation,
     ...focus.faults.map(({ begunAt }) => begunAt),
   );
-  const all = steps.flatMap((step) => {
-    const term = roles.findLast(({ node, at }) => node === step.node && at <= step.at + logPrecision)?.term ?? null;
-    return step.lines.map((text) => ({ step, at: step.at, text, term, topic: classify(text) }));
-  });
-  const routine = findRoutineLines(all, startUpEnd);
+  // Lines like those of the startup, such as the lines of an ordinary election, are routine.
+  const startUpEnd = findStartUpEnd(sources);
+  const routine = new Set(steps.flatMap(({ at, lines }) => (at < startUpEnd ? lines.map(templateOf) : [])));
   const isUnusual = ({ at, isRestart, message }: Step): boolean =>
     isRestart ||
     (message !== undefined && isNeeded(message, focus)) ||
@@ -292,29 +254,27 @@ function scoreLines(
       : [];
   const namesObject = (text: string): boolean =>
     objects.some((object) => ` ${wordsOf(text).join(' ')} `.includes(` ${object} `));
-  const { parsesLogs, scoreLine } = styleOf(focus);
-  const findClue = parsesLogs ? clueFinder(focus, sources.log, takeover) : undefined;
-  const lines = all.flatMap((line): ScoredLine[] => {
-    const { step, text, topic } = line;
-    const clue = findClue?.({ ...step, text, topic, isDeciding: deciding.has(step) });
-    const isElection = topic !== 'unrelated' && parsesLogs && comparesLogs({ ...step, text }, takeover);
-    if (routine.has(line) && !isUnusual(step) && !isElection && clue !== 'repeated-write') return [];
-    const isRelated = topic === 'related';
-    const score =
-      (clue !== undefined && harmfulClues.has(clue) ? lineScores.undoing : 0) +
-      (isElection ? lineScores.takeover : 0) +
-      lineScores.base +
-      (namesObject(text) ? lineScores.key + lineScores.value : 0) +
-      (isRelated ? lineScores.key : 0) -
-      (topic === 'unrelated' && !deciding.has(step) ? lineScores.otherKey : 0) +
-      (isRelated && namesValue(text, keys, values) ? lineScores.value : 0) +
-      (incident.nodes.includes(step.node) ? lineScores.node : 0) +
-      scoreLine(text, { isRelated, isRestart: step.isRestart }) -
-      (step.at < firstAction ? lineScores.early : 0) +
-      (deciding.has(step) ? lineScores.response : 0) +
-      (isIrregular(step.message, focus) ? lineScores.irregular : 0);
-    return [{ step, text, clue, score }];
-  });
+  const effects = new Set(changes.map(({ node, at }) => stepId(node, at)));
+  const lines = steps.flatMap((step) =>
+    step.lines.flatMap((text): ScoredLine[] => {
+      const topic = classify(text);
+      if (topic === 'general' && routine.has(templateOf(text)) && !isUnusual(step) && step.warning === undefined)
+        return [];
+      const isRelated = topic === 'related';
+      const score =
+        lineScores.base +
+        (effects.has(stepId(step.node, step.at)) ? lineScores.effect : 0) +
+        (namesObject(text) ? 2 * lineScores.key : 0) +
+        (isRelated ? lineScores.key : 0) -
+        (topic === 'unrelated' && !deciding.has(step) ? lineScores.otherKey : 0) +
+        (incident.nodes.includes(step.node) ? lineScores.node : 0) +
+        styleOf(focus).scoreLine(text, { isRelated, isRestart: step.isRestart }) -
+        (step.at < firstAction ? lineScores.early : 0) +
+        (deciding.has(step) ? lineScores.response : 0) +
+        (isIrregular(step.message, focus) ? lineScores.irregular : 0);
+      return [{ step, text, score }];
+    }),
+  );
   // Prefer the earliest lines for a stall, and the latest lines for any other failure.
   const ordered = incident.evidence.kind === 'progress' ? lines : lines.toReversed();
   const { from, to } = incident.window;
@@ -372,17 +332,19 @@ function toEvent(
   scored: readonly ScoredLine[],
   { focus, messages, roles }: StorySources,
   roleScore: number,
+  hasEvidence: boolean,
 ): StoryEvent | null {
-  const { node, at, message, role, arrivalScore = 0 } = step;
+  const { node, at, message, role, reversion, warning, arrivalScore = 0 } = step;
   const { parsesLogs, pollsRoles, hasSegments, maxLinesPerStep } = styleOf(focus);
   const change = role && `${pollsRoles ? 'reported that it was' : 'became'} ${describeRole(role)}`;
   // Prefer the node's own log line about its new role, which may have more detail, such as who voted for it.
   const account =
     role && parsesLogs ? step.lines.find((text) => text.startsWith(`became ${nameRole(role)} `)) : undefined;
   const showsArrival =
-    message !== undefined && (arrivalScore > 0 || (focus.isShrunk && !hasSegments && isIrregular(message, focus)));
+    message !== undefined &&
+    (arrivalScore > 0 || hasEvidence || (focus.isShrunk && !hasSegments && isIrregular(message, focus)));
   const best = scored
-    .filter(({ text, score }) => text !== account && score > lineScores.threshold)
+    .filter(({ text, score }) => text !== account && (hasEvidence || score > lineScores.threshold))
     .toSorted((one, other) => other.score - one.score)
     .slice(0, showsArrival || role !== undefined ? 1 : maxLinesPerStep);
   const top = best[0]?.score ?? 0;
@@ -393,27 +355,22 @@ function toEvent(
   const lines = [...new Set(step.lines)].filter(
     (text) => text === account || included.some((one) => one.text === text),
   );
-  if (lines.length === 0 && change === undefined && arrivalScore === 0) return null;
+  const reverted = reversion && `went back from ${reversion.key} = ${reversion.lost} to ${reversion.value}`;
+  const result = warning ?? reverted ?? (account === undefined ? change : undefined);
+  if (lines.length === 0 && result === undefined && arrivalScore === 0) return null;
   const laterRole = showsArrival ? findLaterRole(message, roles) : undefined;
   const state = laterRole === undefined ? '' : `, when ${node} was already ${describeRole(laterRole)}`;
   return {
     at,
     ...(message === undefined ? {} : { from: message.sentAt, messages: [message.id] }),
-    score: Math.max(top, roleScore, arrivalScore),
-    clue: clues.find((clue) => included.some((line) => line.clue === clue)),
+    score: Math.max(top, roleScore, arrivalScore, reversion === undefined ? 0 : scores.evidence),
     subject: node,
     ...(showsArrival ? { action: describeArrival(message, messages) + state } : {}),
-    lines: parsesLogs ? lines.map((text) => withOwnTerm(text, roleAt(roles, node, at))) : lines,
+    lines,
     isQuoted: !parsesLogs,
-    ...(change === undefined || account !== undefined ? {} : { result: change }),
+    ...(result === undefined ? {} : { result }),
     actors: [node],
   };
-}
-
-/** Adds a leader's term to its commit of an entry from another term, which would otherwise look current. */
-function withOwnTerm(text: string, role: RoleChange | undefined): string {
-  const term = /^committed entry \d+ of term (\d+)/.exec(text)?.[1];
-  return role?.leads === true && Number(term) < (role.term ?? 0) ? `${text}; as ${describeRole(role)}` : text;
 }
 
 /** Merges the events of nodes that log the same lines at about the same time. */
@@ -442,7 +399,6 @@ function mergeAcrossNodes(events: readonly StoryEvent[]): readonly StoryEvent[] 
       actors,
       messages,
       score,
-      clue: first.clue ?? event.clue,
     };
   }
   return merged;

@@ -1,9 +1,16 @@
-/** Records the steps of a protocol while its run is repeated: the state after each step, and the step of each message. */
+/**
+ * Records the steps of a protocol while its run is repeated: the state after each step, the changes of the
+ * failure's keys, and the step of each message.
+ */
+import { ignoreErrors } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
+import type { Json } from '../../../core/json.ts';
 import type { Now } from '../../../core/time.ts';
 import type { Effects, Machine, Protocol, ProtocolTypes } from '../../../protocol/protocol.ts';
 import type { Interval } from '../../../report/incident.ts';
-import type { TracedMessage } from '../../../report/message-trace.ts';
+import type { TracedMessage, ValueChange } from '../../../report/message-trace.ts';
+import { valueId } from '../../judge/value-id.ts';
+import { shorten } from './story-event.ts';
 
 export interface RecordedState {
   readonly at: number;
@@ -21,17 +28,24 @@ export interface RecordedStates {
 /** The characters of state that are kept for one node. Beyond that, its older states are dropped. */
 const maxCharacters = 2 ** 22;
 
+const [maxChanges, maxValueLength] = [3_000, 80];
+
 export class StepRecorder implements RecordedStates {
+  readonly changes: ValueChange[] = [];
   readonly byNode: Map<NodeId, RecordedState[]> = new Map();
   failure: RecordedStates['failure'];
   readonly #window: Interval;
   readonly #now: () => number;
+  readonly #keys: readonly string[];
+  /** The last value of each node and key, as JSON. */
+  readonly #values = new Map<string, string>();
   /** The last step of each node before the window. Its state is read only when the window starts. */
   readonly #deferred = new Map<NodeId, () => void>();
   /** The times of the steps that sent a message, by sender, type and recipient. Null unless sends are recorded. */
   readonly #sends: Map<string, number[]> | null;
 
-  constructor(window: Interval, now: () => number, recordsSends: boolean) {
+  constructor(window: Interval, keys: readonly string[], now: () => number, recordsSends: boolean) {
+    this.#keys = keys;
     this.#window = window;
     this.#now = now;
     this.#sends = recordsSends ? new Map() : null;
@@ -91,11 +105,21 @@ export class StepRecorder implements RecordedStates {
 
   #afterStep(node: NodeId, machine: Machine<ProtocolTypes>, { wall }: Now): void {
     const at = this.#now();
+    if (at >= this.#window.from && at <= this.#window.to)
+      for (const key of this.#keys)
+        this.#addValue({ at, node, key }, ignoreErrors(() => ({ value: machine.peek(key) }))?.value);
     if (machine.captureState === undefined || at > this.#window.to || this.failure !== undefined) return;
     this.#deferred.set(node, () =>
       this.#add(node, { at, clockOffset: wall - at, json: JSON.stringify(machine.captureState?.() ?? null) }),
     );
     this.#flush();
+  }
+
+  #addValue(step: Omit<ValueChange, 'value'>, current: Json | undefined): void {
+    if (current === undefined || this.changes.length >= maxChanges) return;
+    const [id, value] = [`${step.node} ${step.key}`, shorten(valueId(current), maxValueLength)];
+    if (this.#values.get(id) !== value) this.changes.push({ ...step, value });
+    this.#values.set(id, value);
   }
 
   #flush(): void {

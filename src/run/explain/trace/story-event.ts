@@ -1,7 +1,7 @@
 /** The events from which the sentences of a story are chosen. */
 import type { Operation } from 'knossos-ts';
 import type { LogLine, RoleChange } from '../../../report/incident.ts';
-import type { StorySentence, TracedMessage } from '../../../report/message-trace.ts';
+import type { StorySentence, TracedMessage, ValueChange } from '../../../report/message-trace.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 import type { Classify } from '../incidents/line-topics.ts';
 import type { Focus } from './focus.ts';
@@ -13,6 +13,9 @@ export interface StorySources {
   /** All faults of the run. */
   readonly faults: readonly LoggedFault[];
   readonly messages: readonly TracedMessage[];
+  /** Whether `messages` has all messages of the window. */
+  readonly isComplete: boolean;
+  readonly changes: readonly ValueChange[];
   /** The log lines in the window, sorted by time. */
   readonly log: readonly LogLine[];
   readonly classify: Classify;
@@ -32,33 +35,33 @@ export function roleAt(roles: readonly RoleChange[], node: string, at: number): 
   return last === undefined || ['', 'up', 'node'].includes(last.role) ? undefined : last;
 }
 
-/** The reasons for which an event may be the decisive step, from the strongest to the weakest. */
-export const clues = [
-  'broken-rule',
-  'false-suspicion',
-  'lie',
+/** The evidence that can make an event the key step, from the strongest to the weakest. */
+export const evidenceKinds = [
+  // A node broke a rule of its protocol, or a failure detector was wrong.
+  'warning',
+  // A write that a client saw fail had been replicated.
   'rejected-write',
+  // A running node replaced the missed write with an older value.
+  'reverted-value',
+  // A fault destroyed data of a node.
   'lost-data',
-  'stale-snapshot',
+  // The failure needs a duplicated message, or a node forwarded a write twice.
   'duplicate',
-  'unsafe-acknowledgment',
-  'deposed-leader',
-  'repeated-write',
-  'undone-write',
-  'lagging-replica',
-  'old-value-stored',
-  'chosen-log',
-  'takeover',
+  // A node responded without the replicas or the leadership that its response needs.
+  'unsafe-response',
+  // A running node stopped responding, or repeats a request without success.
+  'no-progress',
+  // The failure needs a crash of a node, or a fault of its clock, its disk or its membership.
+  'needed-node-fault',
+  // The failure needs a message to arrive in a later term, or late at a node that then crashed.
   'late-message',
-  'last-message',
-  'stuck',
-  'restart',
-  'unreachable-owner',
-  'answer',
-  'acknowledgment',
+  // The step in which a node crashed or an assertion failed.
+  'crash',
+  // The failure needs a single partition, pause or disturbance.
+  'only-fault',
 ] as const;
 
-export type Clue = (typeof clues)[number];
+export type EvidenceKind = (typeof evidenceKinds)[number];
 
 /**
  * One event of a story. Its text consists of `subject`, `action`, `lines` and `result`, in that order and in the past
@@ -71,7 +74,7 @@ export interface StoryEvent extends Partial<Omit<StorySentence, 'text' | 'at' | 
   readonly from?: number;
   /** Events with a higher score are chosen first. */
   readonly score: number;
-  readonly clue?: Clue | undefined;
+  readonly evidence?: EvidenceKind | undefined;
   readonly subject: string;
   readonly action?: string;
   /** Replaces `action` if the sentence has just described the start of the same fault. */
@@ -112,12 +115,12 @@ export const scores = {
   restart: 50,
   droppedWithKey: 42,
   undeliveredData: 74,
+  silence: 86,
+  warning: 60,
   stuckTraffic: 82,
   ongoingTraffic: 72,
   furtherEvidence: 38,
   operation: 40,
-  /** An answer by the current leader is routine, so it appears only as the decisive step. */
-  leaderAnswer: 0,
   sentWithKey: 32,
 } as const;
 
@@ -129,17 +132,13 @@ export const lineScores = {
   key: 18,
   /** Subtracted if the line concerns only other keys. */
   otherKey: 16,
-  /** The line names a key together with a value that the evidence wrote or read. */
-  value: 17,
   /** The run has few similar lines. */
   rare: 18,
   /** The line's node returned the wrong result, diverged, crashed or stalled. */
   node: 9,
   restart: 22,
-  /** The line says that data was removed or a write was undone. */
-  undoing: 20,
-  /** The line belongs to the election that followed the missed write. */
-  takeover: 22,
+  /** The step changed the value of a key of the failure. */
+  effect: 22,
   /** A server's line contains a word that suggests data loss or a failure. */
   damage: 24,
   /** Added if a server's line contains a word about replication or recovery. Subtracted if it contains no such word. */

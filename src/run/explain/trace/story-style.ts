@@ -6,8 +6,10 @@ import { componentPrefix } from './line-prose.ts';
 import { type StoryEvent, lineScores } from './story-event.ts';
 
 const protocol = {
-  /** Whether log lines are searched for clues and rephrased. A server's lines are too varied, so they are quoted. */
+  /** Whether log lines are rephrased. A server's lines are too varied, so they are quoted. */
   parsesLogs: true,
+  /** Whether the line only repeats what the diagram shows. */
+  isEcho: (_text: string): boolean => false,
   quotesLogsOfPass: true,
   maxLinesPerStep: 2,
   /** Returns the part of a log line's score that depends on its form. */
@@ -27,9 +29,10 @@ export type StoryStyle = Readonly<typeof protocol>;
 
 const styles: ByKind<StoryStyle> = {
   protocol,
-  program: { ...protocol, quotesLogsOfPass: false },
+  program: { ...protocol, quotesLogsOfPass: false, isEcho: repeatsMessageOrRole },
   service: {
     parsesLogs: false,
+    isEcho: () => false,
     quotesLogsOfPass: false,
     maxLinesPerStep: 1,
     scoreLine: scoreServerLine,
@@ -41,6 +44,15 @@ const styles: ByKind<StoryStyle> = {
 };
 
 export const styleOf = ({ kind }: Pick<System, 'kind'>): StoryStyle => styles[kind];
+
+/** Maelstrom's libraries log every message, and many programs log their roles, as in `candidate -> leader (term 3)`. */
+function repeatsMessageOrRole(text: string): boolean {
+  return (
+    (/\bsrc\b/.test(text) && /\bdest\b/.test(text)) ||
+    /^(?:Received|Sent|Sending)\b[^{]*\{.*"type"/.test(text) ||
+    /^\w+ (?:->|=>|→) (?:follower|candidate|leader)\b[^;]{0,16}$/i.test(text)
+  );
+}
 
 const damage =
   /truncat|corrupt|repair|discard(?!ing previously cached)|flushing|roll(?:ed|ing)? ?back|revok|(?:lease|session) expired|expiring session|restored 0 |\btorn|fatal|panic|no space|i\/o error|input\/output error/i;

@@ -23,6 +23,8 @@ const tell = (more: Partial<StorySources>): readonly StorySentence[] =>
     messages: [],
     log: [],
     roles: [],
+    isComplete: true,
+    changes: [],
     classify: (text) => (text.includes('k1') ? 'related' : 'general'),
     ...more,
   });
@@ -105,34 +107,17 @@ test('a story says what a server lost with its power', () => {
   expect(first?.text).toBe('n1 lost power and, with it, 600 unsynced bytes in wal.');
 });
 
-test('a story omits an ordinary election and the copies of a write, and keeps an old vote', () => {
-  const story = tell({
-    log: [
-      line(100, n1, 'no leader for 700 ms, starting pre-vote for term 2'),
-      line(101, n2, 'voted for n1 in term 2 (log ends with entry 9)'),
-      line(102, n1, 'counted the vote that n3 granted in term 1'),
-      line(102, n1, 'became leader in term 2 with votes from n1 n3'),
-      line(103, n1, 'committed entry 1: no-op'),
-      line(104, n2, 'truncated entry 2'),
-      line(105, n1, 'committed entry 2: write 7 to k1; copies on n1 n2'),
-      line(106, n2, 'applied entry 2: write 7 to k1'),
-      line(107, n3, 'disk is full'),
-    ],
-    roles: [
-      { at: 0, node: n1, role: 'follower', term: 1, leads: false },
-      { at: 0, node: n2, role: 'follower', term: 1, leads: false },
-      { at: 102 * ms, node: n1, role: 'leader', term: 2, leads: true },
-    ],
-  });
-  expect(story.map(({ text }) => text)).toMatchInlineSnapshot(`
-    [
-      "n1 counted the vote that n3 granted in term 1 and became leader in term 2 with votes from n1 and n3.",
-      "n2 truncated entry 2.",
-      "n1 committed entry 2: write 7 to k1 (copies on n1 and n2).",
-      "n3 logged “disk is full”.",
-      "n1 crashed: two leaders in term 2",
-    ]
-  `);
+test('a story omits lines like those of the startup, and keeps other lines', () => {
+  const log = [
+    line(1, n2, 'voted for n3 in term 1'),
+    line(101, n2, 'voted for n1 in term 2'),
+    line(104, n2, 'truncated entry 2'),
+    line(107, n3, 'disk is full'),
+  ];
+  expect(marked({ log, focus: crashFocus({ firstInvocation: 50 * ms }) })).toEqual([
+    'n2 truncated entry 2.',
+    'n3 logged “disk is full”.',
+  ]);
 });
 
 test('a long story has 8 sentences in time order, and keeps an early rare line', () => {
@@ -181,7 +166,7 @@ test('a story omits log lines that only repeat a message', () => {
     line(200, n1, 'Received {n2 n1 {"type":"write","key":"k1"}}'),
     line(300, n1, 'dropped k1'),
   ];
-  const text = tell({ log }).map((sentence) => sentence.text);
+  const text = tell({ log, focus: crashFocus({ kind: 'program' }) }).map((sentence) => sentence.text);
   expect(text.slice(0, -1)).toEqual(['n1 dropped k1.']);
 });
 
@@ -233,7 +218,8 @@ function withEvidence(operations: readonly Operation[], more: Partial<Focus> = {
 test('a story keeps only the last elections, and marks a broken rule', () => {
   const roles = Array.from({ length: 20 }, (_, index) => leader(10 * index, `n${1 + (index % 3)}`, index + 1));
   const warning = { kind: 'double-vote', at: 185 * ms, nodes: [n3], term: 20, text: 'n3 voted twice.' } as const;
-  expect(marked({ roles, focus: crashFocus({ incident: { ...crashFocus().incident, warning } }) }))
+  const messages = [sent(186, n3, n1, { type: 'vote' })];
+  expect(marked({ roles, messages, focus: crashFocus({ incident: { ...crashFocus().incident, warning } }) }))
     .toMatchInlineSnapshot(`
     [
       "n3 became leader in term 18.",
@@ -267,19 +253,19 @@ test('a story marks an acknowledgment without a majority, but only if the partit
       ],
       [
         "n2 acknowledged process 1's write of 1 as leader in term 1.",
-        "* n1 reported that it was leader in term 2, 190 ms after n2 had completed the write of 1.",
+        "n1 reported that it was leader in term 2, 190 ms after n2 had completed the write of 1.",
       ],
     ]
   `);
 });
 
-test('a story marks the line that undid the write, and drops its digest', () => {
+test('the wording of a line does not make it the key step, and its digest is dropped', () => {
   const log = [line(100, n3, 'aborted k1 = 0'), line(400, n1, 'aborted k1 = 1 in batch 9f86d081884c7d65')];
   expect(marked({ focus: staleRead(), log })).toMatchInlineSnapshot(`
     [
       "n3 aborted k1 = 0.",
       "n2 acknowledged process 1's write of 1.",
-      "* n1 aborted k1 = 1 in batch ….",
+      "n1 aborted k1 = 1 in batch ….",
     ]
   `);
 });
@@ -293,7 +279,8 @@ test('a story marks a write that was rejected after it had been replicated', () 
     sent(499, n2, 'c3', { type: 'error', code: 11 }),
   ];
   const operations = [{ ...write(3, 400, 500), type: 'fail', node: n2 } as const];
-  expect(marked({ focus: staleRead(), operations, messages, roles: [leader(0, n2, 1)] })).toMatchInlineSnapshot(`
+  const focus = { ...staleRead(), evidence: [...staleRead().evidence, ...operations] };
+  expect(marked({ focus, operations, messages, roles: [leader(0, n2, 1)] })).toMatchInlineSnapshot(`
     [
       "n2 acknowledged process 1's write of 1 as leader in term 1.",
       "* n2 rejected process 3's write of 3 with error 11, a definite failure, after n2 had sent it to n3 in append.",
@@ -313,24 +300,62 @@ test('a story marks the message before a crash, with only its plain fields', () 
 const keyStep = (more: Partial<StorySources>): string | undefined =>
   tell(more).find(({ isDecisive }) => isDecisive)?.text;
 
-test('a story marks a vote only if the candidate lacked a committed entry', () => {
-  const roles = [leader(0, n2, 1), leader(500, n1, 2)];
-  const endingAt = (index: number) =>
+test('a broken rule is the key step only if it lies in the causal past of the failure', () => {
+  const warning = { kind: 'double-vote', at: 200 * ms, nodes: [n3], term: 2, text: 'n3 voted twice.' } as const;
+  const focus = crashFocus({ incident: { ...crashFocus().incident, warning } });
+  const relayedAt = (at: number, isComplete = true) =>
+    keyStep({ focus, isComplete, messages: [sent(at, n2, n1, { type: 'b' }), sent(300, n3, n2, { type: 'a' })] });
+
+  expect([relayedAt(400), relayedAt(250), relayedAt(250, false)]).toEqual([warning.text, undefined, warning.text]);
+});
+
+test('the step that broke a rule is told with its message and its log line', () => {
+  const text = 'n1 committed entry 2 with 1 of 3 copies.';
+  const warning = { kind: 'minority-commit', at: 201 * ms, nodes: [n1], term: 2, text } as const;
+  const focus = crashFocus({ incident: { ...crashFocus().incident, warning } });
+
+  expect(keyStep({ focus, messages: [sent(200, n2, n1, { type: 'ack' })], log: [line(201, n1, 'counted n2')] })).toBe(
+    "n1 received n2's ack, counted n2 and committed entry 2 with 1 of 3 copies.",
+  );
+});
+
+test('a story marks the step in which a node went back from the missed write, unless it regained it', () => {
+  const holding = (...values: string[]) =>
     keyStep({
       focus: staleRead(),
-      roles,
-      log: [
-        line(305, n2, 'committed entry 3 of term 1: write 1 to k1'),
-        line(499, n3, `voted for n1 in term 2 (candidate's log ends with entry ${index} of term 1)`),
-        line(905, n1, 'read k1 = null'),
-      ],
+      changes: values.map((value, index) => ({ at: (100 + 200 * index) * ms, node: n1, key: 'k1', value })),
     });
-  expect([endingAt(2), endingAt(3)]).toMatchInlineSnapshot(`
-    [
-      "n3 voted for n1 in term 2 (candidate's log ends with entry 2 of term 1).",
-      "n1 read k1 = null.",
-    ]
-  `);
+
+  expect([holding('null', '1', 'null'), holding('null', '1', 'null', '1'), holding('null')]).toEqual([
+    'n1 went back from k1 = 1 to null.',
+    undefined,
+    undefined,
+  ]);
+});
+
+test('a fault is the key step only if the failure needs it, and no similar fault is as close to the failure', () => {
+  const killing = (nodes: readonly string[], neededFaults: readonly number[]) => {
+    const faults = nodes.map((node, id) => logged(id, { kind: 'kill', nodes: [nodeId(node)] }, [node], 100 + id, 2000));
+    return keyStep({ focus: crashFocus({ faults, neededFaults }) });
+  };
+
+  expect([killing([n2], []), killing([n2], [0]), killing([n2, n3], [0, 1]), killing([n2, n1], [0, 1])]).toEqual([
+    undefined,
+    'n2 was killed.',
+    undefined,
+    'n1 was killed.',
+  ]);
+});
+
+test('of several power losses, a story marks that of the node that lacks the write, and names its file', () => {
+  const losing = (id: number, nodes: readonly (typeof n1)[]): LoggedFault => ({
+    ...logged(id, { kind: 'kill', nodes, power: true }, nodes, 400 + 100 * id, 2000),
+    proof: { held: true, text: nodes.map((node) => `${node} lost 9 unsynced bytes in ${node}.wal`).join('; ') },
+  });
+
+  expect(keyStep({ focus: staleRead({ kind: 'service', faults: [losing(0, [n3]), losing(1, [n3, n1])] }) })).toBe(
+    'n3 and n1 lost power (n1 lost 9 unsynced bytes in n1.wal; n3 also lost data).',
+  );
 });
 
 test("a story marks a store's acknowledgment only if it preceded the replication", () => {
@@ -345,7 +370,7 @@ test("a story marks a store's acknowledgment only if it preceded the replication
   `);
 });
 
-test('a story marks the second commit or forwarding of the write whose value was read', () => {
+test('a story marks the second forwarding of the write whose value was read', () => {
   const operations = [
     { ...write(3, 100, 600), node: n3 },
     { ...write(2, 900, 910), f: 'read', input: null, output: 3, node: n1 },
@@ -357,13 +382,9 @@ test('a story marks the second commit or forwarding of the write whose value was
     sent(102, n3, n2, { type: 'proxy', op }),
     sent(500, n3, n1, { type: 'proxy', op }),
   ];
-  const log = [4, 5].map((index) => line(100 * index, n1, `committed entry ${index}: write 3 to k1`));
-  expect([keyStep({ focus, messages }), keyStep({ focus, log })]).toMatchInlineSnapshot(`
-    [
-      "n3 sent process 3's write of 3 more than once: n1 and n2 received it in 2 proxy messages.",
-      "n1 committed entry 5: write 3 to k1.",
-    ]
-  `);
+  expect(keyStep({ focus, messages })).toBe(
+    "n3 sent process 3's write of 3 more than once: n1 and n2 received it in 2 proxy messages.",
+  );
 });
 
 test("a story marks the longest outage of the node of a lock's owner", () => {
@@ -374,7 +395,7 @@ test("a story marks the longest outage of the node of a lock's owner", () => {
   const faults = [n2, n2, n3].map((node, id) =>
     logged(id, { kind: 'pause', nodes: [node] }, [node], 100 + 200 * id, 150 + 300 * id),
   );
-  const focus = withEvidence(acquires, { faults });
+  const focus = withEvidence(acquires, { faults, neededFaults: [0, 1, 2] });
   expect(tell({ focus }).find(({ isDecisive }) => isDecisive)).toMatchObject({
     text: 'n2 was paused, while process 1 held the lock that it had acquired through n2.',
     faults: [1],
@@ -416,11 +437,8 @@ test('a story marks the request that is never answered during a stall', () => {
   `);
 });
 
-test('a story says in which term an old entry was committed, and quotes a crash only once', () => {
-  const log = [line(100, n2, 'committed entry 2 of term 1: write 7 to k1'), line(1000, n1, 'a step threw: k1')];
-  expect(marked({ log, roles: [leader(0, n2, 3)] })).toEqual([
-    'n2 committed entry 2 of term 1: write 7 to k1 (as leader in term 3).',
-  ]);
+test('a story quotes a crash only once', () => {
+  expect(marked({ log: [line(1000, n1, 'a step threw: k1')] })).toEqual([]);
 });
 
 test('a story marks a needed reply from an earlier term, even if the run drifted from its script', () => {
@@ -437,33 +455,7 @@ test('a story marks a needed reply from an earlier term, even if the run drifted
   ]);
 });
 
-test('a story marks a snapshot only if it was installed behind acknowledged entries', () => {
-  const step = (index: number, success: boolean, text: string) =>
-    keyStep({
-      log: [line(400, n1, text)],
-      messages: [
-        {
-          ...sent(100, n2, n1, { type: 'snapshot', last_included_index: index, term: 2 }),
-          receivedAt: 400 * ms,
-          fate: 'late',
-        },
-        sent(200, n2, n1, { type: 'append', prev_log_index: 5, entries: [{}, {}], term: 2, msg_id: 1 }),
-        sent(201, n1, n2, { type: 'reply', success, term: 2, in_reply_to: 1 }),
-      ],
-    });
-  expect(step(5, true, 'installed snapshot')).toMatch(/installed it, although n1 had already acknowledged entry 7/);
-  expect(step(7, true, 'installed snapshot')).toBeUndefined();
-  expect(step(5, false, 'installed snapshot')).toBeUndefined();
-  expect(step(5, true, 'skipped snapshot')).toBeUndefined();
-});
-
 const stall = crashFocus({ incident: { ...crashFocus().incident, evidence: { kind: 'progress', text: '' } } });
-
-test('a story does not mark the loss of unsynced records in a stall', () => {
-  const log = [line(100, n1, '8 of 9 records survived')];
-  expect(keyStep({ log })).toMatch(/recovered only 8/);
-  expect(keyStep({ log, focus: stall })).toBeUndefined();
-});
 
 test('a story marks a running candidate that stopped asking for votes', () => {
   const roles = [n1, n2, n3].map((node) => ({ ...leader(100, node, 2), role: 'candidate', leads: false }));

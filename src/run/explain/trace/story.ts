@@ -1,5 +1,5 @@
 /**
- * Tells the story of a failure: the decisive event and those with the highest scores, in time order, followed by the
+ * Tells the story of a failure: the key step and the events with the highest scores, in time order, followed by the
  * failure itself. Consecutive events with the same subject share a sentence.
  */
 import { clientId } from '../../../protocol/wire.ts';
@@ -7,12 +7,13 @@ import type { StorySentence, TracedMessage } from '../../../report/message-trace
 import { joinNames } from '../incidents/circumstances.ts';
 import { faultEvents } from './fault-events.ts';
 import type { Focus } from './focus.ts';
+import { findKeyStep } from './key-step.ts';
 import { quoteLines, toPredicate } from './line-prose.ts';
 import { messageEvents } from './message-events.ts';
 import { messagesOf, operationEvents } from './operation-events.ts';
 import { stallEvents } from './stall-events.ts';
 import { stepEvents } from './step-events.ts';
-import { type StoryEvent, type StorySources, afterLines, clues } from './story-event.ts';
+import { type StoryEvent, type StorySources, afterLines, scores } from './story-event.ts';
 import { writeEvents } from './write-events.ts';
 import { styleOf } from './story-style.ts';
 
@@ -33,7 +34,7 @@ const maxOperations = 2;
 /** Events share a sentence only if they are at most this many nanoseconds apart, or belong to one fault. */
 const maxSharedGap = 1e9;
 
-/** The decisive step is also shown alone, so it shares its sentence only with much closer events. */
+/** The key step is also shown alone, so it shares its sentence only with much closer events. */
 const maxDecisiveGap = 1e7;
 
 /**
@@ -47,10 +48,7 @@ type Sentence = readonly [StoryEvent, ...StoryEvent[]];
 export function tellStory(sources: StorySources): readonly StorySentence[] {
   const events = collectEvents(sources);
   const ranked = events.toReversed().toSorted((one, other) => other.score - one.score);
-  // Once a write has been undone, further lines about it are consequences.
-  const [decisive] = clues.flatMap(
-    (kind) => (kind === 'undone-write' ? events : ranked).find(({ clue }) => clue === kind) ?? [],
-  );
+  const decisive = findKeyStep(events, sources);
   const chosen = new Set(decisive === undefined ? [] : [decisive]);
   const compose = (): readonly Sentence[] =>
     toSentences(
@@ -78,12 +76,13 @@ export function tellStory(sources: StorySources): readonly StorySentence[] {
 function collectEvents(sources: StorySources): readonly StoryEvent[] {
   const { focus, nodes, messages, log, classify } = sources;
   const isKeyLogged = styleOf(focus).parsesLogs && log.some(({ text }) => classify(text) === 'related');
+  const steps = stepEvents(sources);
   const writes = writeEvents(sources, isKeyLogged);
   const described = new Set(writes.flatMap(({ operations = [] }) => operations));
   return [
     ...faultEvents(sources),
-    ...stepEvents(sources),
-    ...warningEvents(sources),
+    ...steps,
+    ...(steps.some(({ evidence }) => evidence === 'warning') ? [] : warningEvents(sources)),
     ...messageEvents(focus, messages, nodes, isKeyLogged),
     ...stallEvents(sources),
     ...writes,
@@ -91,7 +90,7 @@ function collectEvents(sources: StorySources): readonly StoryEvent[] {
   ].toSorted((one, other) => one.at - other.at);
 }
 
-/** A warning is a whole sentence, so it has no predicate and is never joined with another event. */
+/** Describes a warning that belongs to no step. It is a whole sentence, so it is never joined with another event. */
 function warningEvents({ focus: { incident, window }, messages }: StorySources): readonly StoryEvent[] {
   if (incident.warning === undefined) return [];
   const { at, text, nodes } = incident.warning;
@@ -101,8 +100,8 @@ function warningEvents({ focus: { incident, window }, messages }: StorySources):
     {
       at: Math.min(afterLines(at), window.to),
       from: Math.min(at, window.to),
-      score: 0,
-      clue: 'broken-rule',
+      score: scores.warning,
+      evidence: 'warning',
       subject,
       actors: nodes,
       messages: sent.map(({ id }) => id),

@@ -17,7 +17,7 @@ import { styleOf } from './story-style.ts';
 export function writeEvents(sources: StorySources, isKeyLogged: boolean): readonly StoryEvent[] {
   const { evidence } = sources.focus.incident;
   const [offending, missed] = [findOffending(evidence), findMissed(evidence)];
-  if (offending === undefined) return divergenceEvent(sources, isKeyLogged);
+  if (offending === undefined) return divergenceEvent(sources);
   return [
     ...(missed === undefined ? [] : acknowledgmentEvent(missed, sources, isKeyLogged)),
     ...answerEvent(offending, missed, sources, isKeyLogged),
@@ -106,7 +106,7 @@ function acknowledgmentEvent(write: Operation, sources: StorySources, isKeyLogge
       ...linksToOperation(write, sources.messages),
       at: afterLines(at),
       score: scores.missedWrite,
-      clue: isSuspect ? 'unsafe-acknowledgment' : undefined,
+      evidence: isSuspect ? 'unsafe-response' : undefined,
       subject: write.node,
       role: role && describeRole(role),
       action: `acknowledged ${nameOperation(write)}${isKeyLogged && !isSuspect ? '' : context}`,
@@ -115,13 +115,12 @@ function acknowledgmentEvent(write: Operation, sources: StorySources, isKeyLogge
 }
 
 /** Describes the first write of the evidence that could not reach a replica which ended with another value. */
-function divergenceEvent(sources: StorySources, isKeyLogged: boolean): readonly StoryEvent[] {
+function divergenceEvent(sources: StorySources): readonly StoryEvent[] {
   const { evidence, incident } = sources.focus;
   const write = evidence.find(
     (one) => one.type === 'ok' && findUnreachable(one, sources).some((node) => incident.nodes.includes(node)),
   );
-  const events = write === undefined ? [] : acknowledgmentEvent(write, sources, false);
-  return isKeyLogged ? events : events.map((event) => ({ ...event, clue: 'lagging-replica' }));
+  return write === undefined ? [] : acknowledgmentEvent(write, sources, false);
 }
 
 function answerEvent(
@@ -141,15 +140,13 @@ function answerEvent(
     role: role && describeRole(role),
   };
   const answered = `answered process ${offending.process}'s ${effectsOf(offending).target === 'transaction' ? `transaction #${offending.id}` : offending.f}${asRole(role)}${isLocal(offending, sources) ? ' without waiting for another node' : ''}`;
-  if (although !== '') return [{ ...event, clue: 'deposed-leader', action: `${answered}${although}` }];
+  if (although !== '') return [{ ...event, evidence: 'unsafe-response', action: `${answered}${although}` }];
   if (isKeyLogged || missed === undefined) return [];
   if (role?.leads !== true && findUnreachable(missed, sources).includes(node)) {
     const action = `${answered}, after being unreachable when ${missed.node} completed the ${phrase(missed, 'noun')}`;
-    return [{ ...event, clue: 'lagging-replica', action }];
+    return [{ ...event, evidence: isLocal(offending, sources) ? 'unsafe-response' : undefined, action }];
   }
-  return role === undefined
-    ? []
-    : [{ ...event, score: role.leads ? scores.leaderAnswer : scores.answer, clue: 'answer', action: answered }];
+  return role?.leads === false ? [{ ...event, action: answered }] : [];
 }
 
 /** Returns the messages between nodes that contain an object with all the arguments of an operation's request. */
@@ -187,7 +184,7 @@ function copyEvents(offending: Operation, missed: Operation | undefined, sources
       ({ from, sentAt, body }) =>
         from === write.node && !body.includes('[') && roleAt(sources.roles, from, sentAt)?.leads !== true,
     );
-    const isRelevant = focus.isShrunk || focus.evidence.some(({ id }) => id === write.id);
+    const isRelevant = focus.evidence.some(({ id }) => id === write.id);
     const isSource = effectsOf(write).attempts.some(({ value }) =>
       effectsOf(offending).reads.some((read) => read.value === value),
     );
@@ -195,7 +192,9 @@ function copyEvents(offending: Operation, missed: Operation | undefined, sources
     const mayExplain = effectsOf(offending).refused && write.called > (missed?.returned ?? Infinity);
     return [
       ...(write.id === missed?.id ? replicationEvent(write, replicated) : []),
-      ...(write.type === 'fail' ? rejectionEvent(write, replicated, sources, isRelevant || mayExplain) : []),
+      ...(write.type === 'fail'
+        ? rejectionEvent(write, replicated, sources, isRelevant || isSource || mayExplain)
+        : []),
       ...(write.id === offending.id || isSource || mayExplain ? repetitionEvent(write, forwarded) : []),
     ];
   });
@@ -236,7 +235,7 @@ function rejectionEvent(
       ...linksToOperation(write, messages),
       at: afterLines(response.sentAt),
       score: isRelevant ? scores.evidence : scores.furtherEvidence,
-      clue: isRelevant ? 'rejected-write' : undefined,
+      evidence: isRelevant ? 'rejected-write' : undefined,
       subject: response.from,
       action: `rejected ${nameOperation(write)} with ${errorText(response)}, a definite failure, after ${first.from} had sent it to ${joinNames(recipientsOf(copies))} in ${first.type}`,
     },
@@ -257,7 +256,7 @@ function repetitionEvent(write: Operation, copies: readonly TracedMessage[]): re
       at: Math.max(...repeated.map((one) => one.sentAt)),
       from: sentAt,
       score: scores.copies,
-      clue: 'repeated-write',
+      evidence: 'duplicate',
       subject: from,
       action: `sent ${nameOperation(write)} more than once: ${joinNames(recipientsOf(repeated))} received it in ${repeated.length} ${type} messages`,
       actors: [from, ...recipientsOf(repeated)],

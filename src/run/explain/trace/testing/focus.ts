@@ -28,6 +28,7 @@ export const crashFocus = (more: Partial<Focus> = {}): Focus => ({
   firstInvocation: 0,
   evidence: [],
   faults: [],
+  neededFaults: [],
   disturbances: [],
   ...more,
 });
