@@ -26,12 +26,17 @@ test('a node votes for one candidate per term and group, and remembers the term'
 });
 
 test('only the first node that contradicts or discards a decision gets a warning', () => {
-  const discard = (value: string) => warn(['n1', decide('a')], ['n2', { kind: 'discard', subject: 'entry 5', value }]);
+  const discard = (value: string, term = 3) =>
+    warn(['n1', decide('a')], ['n2', { kind: 'discard', subject: 'entry 5', value, term }]);
 
   expect(warn(['n1', decide('a')], ['n2', decide('a')], ['n3', decide('b')], ['n4', decide('b')])).toEqual([
     'n3 decided on b for entry 5, although n1 had decided on a.',
   ]);
-  expect([discard('b'), discard('a')]).toEqual([[], ['n2 discarded entry 5, although n1 had committed it.']]);
+  expect([discard('b'), discard('a', 1), discard('a')]).toEqual([
+    [],
+    [],
+    ['n2 discarded entry 5, although n1 had committed it.'],
+  ]);
 });
 
 test("a leader's log must have the decisions of earlier terms", () => {

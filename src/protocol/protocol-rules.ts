@@ -43,7 +43,7 @@ export class ProtocolRules {
   add({ at, node, group: name, event }: ReportedEvent): void {
     const group = this.#groups.get(name) ?? { votes: new Map(), decisions: new Map(), highest: new Map() };
     this.#groups.set(name, group);
-    const seen = { at, node, group: name, term: ('term' in event ? event.term : 0) ?? 0 };
+    const seen = { at, node, group: name, term: event.term ?? 0 };
     const vote = group.votes.get(node);
     const broken = this.#check(node, event, group);
     const id = `${broken?.[0]} ${name} ${'subject' in event ? event.subject : node}`;
@@ -73,7 +73,7 @@ export class ProtocolRules {
         return ['outdated-leader', `${start}, although ${missing.node} had committed ${missing.subject}`];
     } else if (event.kind === 'discard') {
       const first = group.decisions.get(event.subject);
-      if (first !== undefined && first.value === event.value)
+      if (first?.value === event.value && event.term >= (first.term ?? Infinity))
         return ['discarded-commit', `discarded ${event.subject}, although ${first.node} had committed it`];
     } else if (event.kind === 'decide') {
       const first = group.decisions.get(event.subject);

@@ -102,8 +102,8 @@ export type ProtocolEvent =
       readonly index?: number;
       readonly term?: number;
     }
-  /** A node must not remove a decided value from its log. */
-  | { readonly kind: 'discard'; readonly subject: string; readonly value: string }
+  /** A node must not remove a decided value from its log, unless it is still in an earlier term than the decision. */
+  | { readonly kind: 'discard'; readonly subject: string; readonly value: string; readonly term: number }
   /**
    * A new leader's log, which ends at `subject`, must reach every index that was decided in an earlier term. If it was
    * taken from the term `logTerm`, no later term may have decided anything.

@@ -29,7 +29,8 @@ export function learn(node: PaxosNode, leader: NodeId, { ballot, chosen }: Accep
 export function apply(node: PaxosNode, value: Value): void {
   const { machine, log } = node;
   log.push(value);
-  node.effects.report?.({ kind: 'decide', subject: `slot ${node.applied}`, value: formatValue(value) });
+  const term = node.storage.promised;
+  node.effects.report?.({ kind: 'decide', subject: `slot ${node.applied}`, value: formatValue(value), term });
   if (value !== null) {
     const { id, command } = value;
     const response = command.kind === 'read' ? machine.read(command.key) : machine.apply(node.applied, command);

@@ -278,7 +278,12 @@ function store(node: PaxosNode, slot: number, ballot: Ballot, value: Value): voi
   const earlier = node.storage.accepted.get(slot);
   if (slot <= node.storage.snapshot.slot || earlier?.ballot === ballot) return;
   if (earlier !== undefined && earlier.value?.id !== value?.id) {
-    node.effects.report?.({ kind: 'discard', subject: `slot ${slot}`, value: formatValue(earlier.value) });
+    node.effects.report?.({
+      kind: 'discard',
+      subject: `slot ${slot}`,
+      value: formatValue(earlier.value),
+      term: ballot,
+    });
     node.effects.log?.(
       `accepted ${formatValue(value)} for slot ${slot} in ballot ${ballot}; replaced ${formatValue(earlier.value)} of ballot ${earlier.ballot}`,
     );

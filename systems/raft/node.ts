@@ -153,7 +153,7 @@ export class RaftNode {
     const { lastIndex } = this.log;
     if (from <= lastIndex) {
       this.effects.log?.(formatTruncation(from, lastIndex));
-      this.effects.report?.({ kind: 'discard', ...identifyEntry(from, this.log.termAt(from) ?? 0) });
+      this.effects.report?.({ kind: 'discard', ...identifyEntry(from, this.log.termAt(from) ?? 0), term: this.#term });
     }
     assertion(from > this.commitIndex, () => `cannot overwrite entry ${from}: the commit index is ${this.commitIndex}`);
     this.log.replaceFrom(from, entries);
