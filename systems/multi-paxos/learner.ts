@@ -30,7 +30,7 @@ export function apply(node: PaxosNode, value: Value): void {
   const { machine, log } = node;
   log.push(value);
   const term = node.storage.promised;
-  node.effects.report?.({ kind: 'decide', subject: `slot ${node.applied}`, value: formatValue(value), term });
+  node.effects.report?.({ kind: 'decide', subject: `slot ${node.applied}`, value: identifyValue(value), term });
   if (value !== null) {
     const { id, command } = value;
     const response = command.kind === 'read' ? machine.read(command.key) : machine.apply(node.applied, command);
@@ -142,3 +142,7 @@ export function onSnapshot(node: PaxosNode, from: NodeId, chunk: SnapshotChunk):
   abandonRequests(node, `${node.context.self} installed a snapshot`);
   fetch(node, from);
 }
+
+/** Like `formatValue`, but differs between two requests with the same command. */
+export const identifyValue = (value: Value): string =>
+  formatValue(value) + (value === null ? '' : ` (request ${value.id})`);

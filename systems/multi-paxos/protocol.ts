@@ -15,7 +15,7 @@ import { codes } from '../../src/protocol/outcomes.ts';
 import type { Input, Protocol, RequestId } from '../../src/protocol/protocol.ts';
 import { type RequestBody, errorBody } from '../../src/protocol/wire.ts';
 import { checkSupported, isError, parseSessionRequest } from '../shared/requests.ts';
-import { abandonRequests, apply, formatValue, learn, onChosen, onFetch, onSnapshot } from './learner.ts';
+import { abandonRequests, apply, formatValue, identifyValue, learn, onChosen, onFetch, onSnapshot } from './learner.ts';
 import type {
   Accept,
   Accepted,
@@ -281,7 +281,7 @@ function store(node: PaxosNode, slot: number, ballot: Ballot, value: Value): voi
     node.effects.report?.({
       kind: 'discard',
       subject: `slot ${slot}`,
-      value: formatValue(earlier.value),
+      value: identifyValue(earlier.value),
       term: ballot,
     });
     node.effects.log?.(
