@@ -8,7 +8,7 @@ import type { MessageTrace } from '../../../report/message-trace.ts';
 import { type LoggedFault, findAffectedCall } from '../../judge/fault-log.ts';
 import { joinNames } from '../incidents/circumstances.ts';
 import { findOffending } from '../incidents/summary.ts';
-import { findDataLoss, hasOneCause, listLosers, listLosses } from './focus.ts';
+import { findDataLoss, hasOneCause, listHarmedNodes, listLosses } from './focus.ts';
 import {
   type EvidenceKind,
   type StoryEvent,
@@ -114,7 +114,7 @@ function startAndEnd(fault: LoggedFault, score: number, sources: StorySources): 
   const isPlural = (kind === 'kill' || kind === 'pause') && begin.nodes.length > 1;
   const common = { subject, isPlural, actors: begin.nodes, faults: [begin.id] };
   const detail =
-    kind === 'corrupt' ? ` (${shorten(proof.text, 140)})` : describeLoss(fault, listLosers(focus.incident));
+    kind === 'corrupt' ? ` (${shorten(proof.text, 140)})` : describeLoss(fault, listHarmedNodes(focus.incident));
   const owner = findUnreachableOwner(fault, sources);
   // Shift the fault slightly later, so that it sorts after the step that may have triggered it. Log times are rounded
   // to microseconds.
@@ -186,10 +186,10 @@ function findUnreachableOwner(fault: LoggedFault, { focus, operations }: StorySo
   return fault === longest && overlap(fault) > 0 ? first : undefined;
 }
 
-/** Describes the unsynced data that one server lost, preferably one of `losers`, with the name of only its first file. */
-function describeLoss(fault: LoggedFault, losers: readonly string[]): string {
+/** Describes the unsynced data that one server lost, preferably one of `harmed`, with the name of only its first file. */
+function describeLoss(fault: LoggedFault, harmed: readonly string[]): string {
   const all = listLosses(fault);
-  const [first, ...others] = [...losers.flatMap((node) => all.filter((one) => one.startsWith(`${node} `))), ...all];
+  const [first, ...others] = [...harmed.flatMap((node) => all.filter((one) => one.startsWith(`${node} `))), ...all];
   if (first === undefined) return '';
   const loss = first
     .replace(/( in [^\s,]+)(?:,| and) .*/, '$1 and other files')

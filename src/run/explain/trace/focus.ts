@@ -109,23 +109,24 @@ function findPossibleCauses(
 export const listLosses = ({ proof }: LoggedFault): readonly string[] =>
   proof.text.split('; ').filter((clause) => /^\S+ lost [\d,]+ (?:unsynced|metadata) /.test(clause));
 
+const harms = (one: LoggedFault, node: string): boolean =>
+  one.begin.fault.kind === 'corrupt'
+    ? one.begin.nodes.includes(node)
+    : listLosses(one).some((clause) => clause.startsWith(`${node} `));
+
 /** Returns the nodes whose data the failure misses: the nodes that failed, then the node that acknowledged the write. */
-export const listLosers = ({ evidence, nodes }: Incident): readonly string[] =>
+export const listHarmedNodes = ({ evidence, nodes }: Incident): readonly string[] =>
   [...nodes, findMissed(evidence)?.node].filter((node) => node !== undefined);
 
 /**
- * Returns the first fault that destroyed data of one of `listLosers` after the missed write. Without such a write,
+ * Returns the first fault that destroyed data of one of `listHarmedNodes` after the missed write. Without such a write,
  * returns the last one.
  */
 export function findDataLoss(incident: Incident, faults: readonly LoggedFault[]): LoggedFault | undefined {
   const missed = findMissed(incident.evidence);
   const earlier = faults.filter(({ begunAt }) => begunAt <= incident.window.to && begunAt >= (missed?.invokedAt ?? 0));
-  const harms = (one: LoggedFault, node: string): boolean =>
-    one.begin.fault.kind === 'corrupt'
-      ? one.begin.nodes.includes(node)
-      : listLosses(one).some((clause) => clause.startsWith(`${node} `));
   const ordered = missed === undefined ? earlier.toReversed() : earlier;
-  return listLosers(incident).flatMap((node) => ordered.find((one) => harms(one, node)) ?? [])[0];
+  return listHarmedNodes(incident).flatMap((node) => ordered.find((one) => harms(one, node)) ?? [])[0];
 }
 
 /**
