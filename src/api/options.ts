@@ -28,6 +28,7 @@ type Input<Value> =
   : Value extends FaultPattern ? string
   : string extends keyof Value ? string | Partial<Settings>
   : 'failover' extends keyof Value ? string
+  : 'line' extends keyof Value ? string
   : 'unit' extends keyof Value ? number | string
   : 'isPath' extends keyof Value ? Path
   : 'isJson' extends keyof Value ? Json

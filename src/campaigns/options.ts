@@ -163,7 +163,18 @@ export type MatrixOptions = Omit<RunOptions, 'workload' | 'set' | 'bug' | 'nemes
     failOnSkip: boolean;
   }>;
 
+/** Where a replay stops a node to write its core file. */
+export type DebugOptions = Optional<{
+  /** A step of the story, counted from 1. */
+  step: number | 'key';
+  at: Seconds;
+  node: string;
+  /** The line to which the node continues. */
+  break: { readonly file: string; readonly line: number };
+}>;
+
 export type ReplayOptions = PullOption &
+  DebugOptions &
   Optional<{
     /** The number of runs on real nodes. */
     repeat: number;

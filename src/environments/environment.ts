@@ -14,6 +14,7 @@ import type { SystemOptions } from '../protocol/protocol.ts';
 import type { Bug, System } from '../protocol/system.ts';
 import type { ClientId, MessageCounters, RequestBody, ResponseBody } from '../protocol/wire.ts';
 import type { Fault, FaultKind, Faults, FaultVariant } from './faults.ts';
+import type { ProgramDebugger } from './program-process.ts';
 import type { StoreTiming } from '../protocol/store-timing.ts';
 
 export type EnvironmentName = 'sim' | 'local' | 'docker' | 'attached';
@@ -151,6 +152,15 @@ export interface Deployment {
   readonly startFaults?: readonly Fault[] | undefined;
   /** Records or overrides the random choices of the run. Simulation only. */
   readonly choices?: Choices | undefined;
+  /** Only for simulated programs and stores. */
+  readonly debugger?: ClusterDebugger | undefined;
+}
+
+export interface ClusterDebugger {
+  /** Called before any node starts. */
+  start(timeline: Sequencer & { now(): Instant }): void;
+  /** Called for each incarnation. Returns undefined if the node is not debugged. */
+  forNode(node: NodeId): ProgramDebugger | undefined;
 }
 
 export interface ProgramLine {

@@ -27,6 +27,21 @@ export interface ProgramLaunch {
    * ...".
    */
   readonly onRefusal?: (call: string) => void;
+  /** Only for a supervised program. */
+  readonly debugger?: ProgramDebugger | undefined;
+}
+
+/** Sets the breakpoints of a program, or stops it at once. Does nothing if the program has ended. */
+export type DebugControl = (request: 'break' | 'stop') => void;
+
+/** Inspects the processes of one incarnation. A `pid` is a real one. */
+export interface ProgramDebugger {
+  /** Called before the program starts. */
+  attach(control: DebugControl): void;
+  /** Returns the address of a process's breakpoint with this index, or 0 after the last one. */
+  findBreakpoint(pid: number, index: number): number;
+  /** Called while the process is stopped and not traced. The program is then killed. `thread` counts from 1. */
+  onStopped(pid: number, thread: number): void;
 }
 
 /**

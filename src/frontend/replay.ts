@@ -1,4 +1,6 @@
 /** Runs `replay`, and prints its events and its result. */
+import { basename } from 'node:path';
+import { printable } from 'knossos-ts';
 import type { Observer } from '../campaigns/events.ts';
 import { harnessVersion } from '../campaigns/installation.ts';
 import { kindOf } from '../campaigns/kinds/kind-of.ts';
@@ -11,6 +13,7 @@ import { formatRunCommand } from '../campaigns/run-test.ts';
 import { type Failure, describeFailure } from '../campaigns/shrink/failure.ts';
 import type { NearbyResult, NearbySchedule } from '../campaigns/shrink/nearby-schedules.ts';
 import { formatCount, pluralize } from '../core/format.ts';
+import { formatTime } from '../core/time-format.ts';
 import type { RunReport } from '../report/run-report.ts';
 import type { Test } from '../run/plan/plan.ts';
 import { scriptFile } from '../run/results/stored-plan.ts';
@@ -34,6 +37,7 @@ export async function showReplay(options: ReplayArguments, terminal: Terminal, {
     if (event.type === 'planned') for (const line of describePlan(saved, event)) print(line);
     else if (event.type === 'simulated') for (const line of describeReplay(saved, event, terminal)) print(line);
     else if (event.type === 'recorded') print(`  script      ${event.file}`);
+    else if (event.type === 'stopped') for (const line of describeStop(event)) print(line);
     else if (event.type !== 'replayed') show(event);
     else if (repeat > 1) print(`Run ${event.number} of ${repeat}: ${describeRun(event.run, event.failure)}`);
   };
@@ -65,6 +69,16 @@ function describeReplay(
     ...formatBinariesRow(changed?.length === 0 && verbose === true ? ['the same as before'] : (changed ?? [])),
     `  steps       ${compareSteps(saved, report, test, changed)}`,
     ...(nearby === null ? [] : [`  nearby      ${describeSearch(nearby, shown, report)}`]),
+  ];
+}
+
+function describeStop({ node, at, line, step, command, notes }: ReplayEvent & { type: 'stopped' }): readonly string[] {
+  const place = line === undefined ? '' : `, before ${basename(line.file)}:${line.line}`;
+  return [
+    ...(step === undefined ? [] : [`  step ${String(step.number).padEnd(6)} ${printable(step.text)}`]),
+    `  stopped     ${node} at ${formatTime(at)}${place}`,
+    ...notes.map((text) => `              ${text}`),
+    `  debug       ${command}`,
   ];
 }
 

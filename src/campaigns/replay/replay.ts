@@ -12,6 +12,7 @@ import type { ReplayOptions } from '../options.ts';
 import { savingSettings } from '../run-test.ts';
 import { type NearbyResult, type NearbySchedule, searchNearby } from '../shrink/nearby-schedules.ts';
 import { requireFile } from '../writable.ts';
+import type { SavedCore } from './debug.ts';
 import { writeScript } from './record-script.ts';
 import type { RealReplay, RealReplayEvent } from './replay-real.ts';
 import { type SavedRun, findOriginal, resolveSimulated } from './saved-run.ts';
@@ -26,7 +27,8 @@ export type ReplayEvent =
       readonly nearby: NearbyResult | null;
       readonly shown: NearbySchedule | null;
     }
-  | { readonly type: 'recorded'; readonly file: string };
+  | { readonly type: 'recorded'; readonly file: string }
+  | ({ readonly type: 'stopped' } & SavedCore);
 
 export type ReplayResult = { readonly kind: 'simulated'; readonly run: FinishedRun } | RealReplay;
 
@@ -38,6 +40,9 @@ export async function replay(
 ): Promise<ReplayResult> {
   const { repeat = 1, record, bug } = options;
   const saved = { ...original, plan: planReplay(original, bug) };
+  const isDebugged = (options.step ?? options.at ?? options.break ?? options.node) !== undefined;
+  const debug = isDebugged ? await import('./debug.ts') : undefined;
+  debug?.checkDebugOptions(saved, options);
   if (saved.plan.environment !== 'sim') {
     if (record !== undefined)
       throw new UsageError(`Only a simulated run has a script, and ${saved.path} ran on real nodes. Remove --record.`);
@@ -45,11 +50,13 @@ export async function replay(
   }
   if (repeat > 1) note(observer, `A simulated run repeats exactly, so it is replayed once instead of ${repeat} times.`);
   if (record !== undefined) requireFile(record, '--record');
-  const finished = await replaySimulation(
+  const { test, finished } = await replaySimulation(
     { saved, hasFailed: hasFailedBefore(original.plan), record },
     observer,
     signal,
   );
+  if (debug !== undefined && !signal.aborted)
+    observer.emit({ type: 'stopped', ...(await debug.saveCore(test, finished, options, signal)) });
   return { kind: 'simulated', run: finished };
 }
 
@@ -77,7 +84,7 @@ async function replaySimulation(
   { saved, hasFailed, record }: Simulated,
   observer: Observer<ReplayEvent>,
   signal: AbortSignal,
-): Promise<FinishedRun> {
+): Promise<{ readonly test: Test; readonly finished: FinishedRun }> {
   const test = resolveSimulated(saved);
   using grace = new GracePeriod(signal, test.system);
   const runPlan = async (plan: RunPlan) => {
@@ -99,11 +106,12 @@ async function replaySimulation(
   const other = isCutShort ? test.plan : signal.aborted ? undefined : shown?.plan;
   const { plan, recorder, finished } = other === undefined ? exact : await runPlan(other);
   await observer.writeReports(finished, 'result');
-  if (signal.aborted) return finished;
+  const result = { test: { ...test, plan }, finished };
+  if (signal.aborted) return result;
   observer.emit({ type: 'simulated', test, report: finished.report, nearby, shown });
   if (record !== undefined && recorder !== undefined) {
     writeScript(record, plan, recorder, finished.report);
     observer.emit({ type: 'recorded', file: record });
   }
-  return finished;
+  return result;
 }

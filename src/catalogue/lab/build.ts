@@ -28,7 +28,7 @@ const maxCacheAgeMs = 7 * 24 * 3600 * 1000;
  * Returns the path of the executable. It is named after its content, so that a build after an edit does not affect a
  * search that is still running.
  */
-export async function buildSolution(solution: Solution, isService: boolean): Promise<string> {
+export async function buildSolution(solution: Solution, isService: boolean, extraFlags: readonly string[] = []): Promise<string> {
   const moduleFlags = await checkToolchain(solution);
   const cache = openCache();
   const scratch = mkdtempSync(join(cache, 'build-'));
@@ -39,7 +39,7 @@ export async function buildSolution(solution: Solution, isService: boolean): Pro
     });
     const [overlay, output] = [join(scratch, 'overlay.json'), join(scratch, 'node')];
     writeFileSync(overlay, JSON.stringify({ Replace: Object.fromEntries(replacements) }));
-    const flags = [...moduleFlags, '-buildvcs=false', '-ldflags=-s -w', '-overlay', overlay, '-o', output];
+    const flags = [...moduleFlags, ...extraFlags, '-buildvcs=false', '-overlay', overlay, '-o', output];
     const sources = replacements.flatMap(([path]) => (dirname(path).endsWith(adapterPackage) ? path : []));
     const originals = new Map(replacements.map(([path, copy]) => [copy, path]));
     await runGo(solution, ['build', ...flags, ...sources], originals);

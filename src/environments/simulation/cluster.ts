@@ -145,6 +145,7 @@ export class SimulatedCluster implements Cluster {
     const random = seeded(deployment.seed);
     const { system, nodes, directory, choices, homeOf, onMessage } = deployment;
     choices?.useClock(() => timeline.now());
+    deployment.debugger?.start(timeline);
     this.#roles = new RoleLog(timeline, choices);
     this.#logs = directory === null ? null : new NodeLogs(directory, () => timeline.now());
     this.nodes = nodes;
@@ -338,6 +339,7 @@ export class SimulatedCluster implements Cluster {
       directory,
       system,
       launcher,
+      debugger: deployment.debugger,
       now: () => timeline.now(),
       maxInitDelay: profile.maxInitDelay,
       random: chosenStream(choices, 'services', random.fork('services')),

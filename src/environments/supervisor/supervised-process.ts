@@ -6,6 +6,7 @@ import { UnsupportedError } from '../../core/errors.ts';
 import { type Instant, type Now, instant, milliseconds, plus } from '../../core/time.ts';
 import { dumpStacks, readIntervalMs } from '../os/stack-dump.ts';
 import {
+  type ProgramDebugger,
   type ProgramEnd,
   type ProgramLaunch,
   type ProgramOutput,
@@ -100,6 +101,7 @@ export interface ProcessDiagnosis {
 /** One supervisor with its program. */
 export class Supervisor {
   readonly #onRefusal: ProgramLaunch['onRefusal'];
+  readonly #debug: Answerer | undefined;
   #channel: Channel | null;
   /** The events that start the program. Null once the first step has sent them. */
   #startEvents: readonly RequestEvent[] | null;
@@ -125,6 +127,15 @@ export class Supervisor {
     ];
     this.#channel = from.launch();
     if (this.#channel === null) this.#end = { kind: 'unsupported', reason: 'its supervisor could not be started' };
+    if (launch.debugger === undefined) return;
+    this.#debug = answerFor(launch.debugger);
+    this.#sendDebug('prepare');
+    launch.debugger.attach((request) => this.#sendDebug(request));
+  }
+
+  #sendDebug(request: keyof typeof debugRequests): void {
+    const events = [{ kind: eventKinds.debug, number: debugRequests[request], data: '' }];
+    this.#channel?.exchange({ monotonic: -1, wall: 0, events, debug: this.#debug });
   }
 
   /** Sets the program's clocks, delivers the events, and blocks until all its threads are waiting. */
@@ -133,7 +144,7 @@ export class Supervisor {
     if (this.#channel === null) return { events: [], next: null, end: this.#end };
     const sent = this.#startEvents === null ? input : [...this.#startEvents, ...input];
     this.#startEvents = null;
-    const response = this.#channel.exchange({ monotonic, wall, events: sent, answer });
+    const response = this.#channel.exchange({ monotonic, wall, events: sent, answer, debug: this.#debug });
     if (response === null) this.#end = { kind: 'unsupported', reason: 'its supervisor ended unexpectedly' };
     let events = response?.events ?? [];
     if (events.some(isRefusal)) {
@@ -248,6 +259,18 @@ export class SupervisedProcess implements ProgramProcess {
 const event = (kind: number, data: string): RequestEvent => ({ kind, number: 0, data });
 
 const afterRead = (time: Instant): Instant => plus(time, milliseconds(readIntervalMs));
+
+/** Numbered as in `native/session/debug.c`. */
+const debugRequests = { prepare: 0, break: 1, stop: 2 } as const;
+
+const answerFor =
+  (target: ProgramDebugger): Answerer =>
+  (question) => {
+    const [kind, pid, number] = question.toString().split(' ');
+    if (kind === 'breakpoint') return { result: target.findBreakpoint(Number(pid), Number(number)), halts: false };
+    target.onStopped(Number(pid), Number(number));
+    return { result: 0, halts: false };
+  };
 
 const isRefusal = ({ kind }: ResponseEvent): boolean => kind === eventKinds.refused;
 

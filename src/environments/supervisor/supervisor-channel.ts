@@ -35,6 +35,7 @@ export const eventKinds = {
   datagram: 27,
   unreachable: 28,
   diagnosis: 29,
+  debug: 31,
 } as const;
 
 /** The kinds of mounts in an image, numbered as `MountKind` in `native/isolation/isolation.h`. */
@@ -62,8 +63,10 @@ interface Request {
   readonly monotonic: number;
   readonly wall: number;
   readonly events: readonly RequestEvent[];
-  /** Without it, the supervisor asks no questions before its response. */
+  /** Without it, the supervisor asks no questions about the disk before its response. */
   readonly answer?: Answerer | undefined;
+  /** Answers the questions that follow a `debug` event. */
+  readonly debug?: Answerer | undefined;
 }
 
 /** Answers a question of the supervisor in the middle of a step. It must not use any channel. */
@@ -80,6 +83,8 @@ const responseHeaderBytes = 16;
 const eventHeaderBytes = 12;
 /** The value of `next` in a response that ends with a question. */
 const asking = -2;
+/** See `QuestionKind` in `native/base/base.h`. */
+const diskQuestion = 0;
 
 /** A shared buffer for every message that fits in it, which avoids an allocation per step. */
 const scratch = Buffer.allocUnsafeSlow(2 ** 16);
@@ -105,9 +110,12 @@ export class Channel {
     let response = this.#exchange(request);
     if (response?.next !== asking) return response;
     const earlier: ResponseEvent[] = [];
-    while (response?.next === asking && request.answer !== undefined) {
+    while (response?.next === asking) {
+      const question = response.events.at(-1) as ResponseEvent;
+      const answer = question.number === diskQuestion ? request.answer : request.debug;
+      if (answer === undefined) break;
       for (const event of response.events.slice(0, -1)) earlier.push({ ...event, bytes: Buffer.from(event.bytes) });
-      const { result, halts } = request.answer((response.events.at(-1) as ResponseEvent).bytes);
+      const { result, halts } = answer(question.bytes);
       response = this.#exchange({ monotonic: result, wall: Number(halts), events: [] });
     }
     return response && { next: response.next, events: [...earlier, ...response.events] };

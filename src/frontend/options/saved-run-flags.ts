@@ -1,8 +1,9 @@
 /** The flags of the commands that run a saved run again. */
+import { normalize } from 'node:path';
 import type { ReplayOptions, ShrinkOptions, StoreOption } from '../../campaigns/options.ts';
 import type { FileOptions } from '../../catalogue/selection.ts';
 import { UsageError } from '../../core/errors.ts';
-import { type FlagsFor, withPath, withReader } from './flag.ts';
+import { type FlagsFor, withPath, withReader, withValue } from './flag.ts';
 import type { JsonOptions } from './output-options.ts';
 import { json, program, pull, store } from './shared-flags.ts';
 import { asCount, asName, asSeconds, asText } from './values.ts';
@@ -19,6 +20,26 @@ function asShrinkTime(given: unknown, flag: string): number {
   throw new UsageError(
     `--${flag} must be above 0 and at most ${maxShrinkTime} seconds, for example 5m; got "${asText(given, flag)}".`,
   );
+}
+
+function asStep(given: unknown, flag: string): number | 'key' {
+  const text = asText(given, flag);
+  if (text === 'key') return text;
+  if (/^[1-9]\d*$/.test(text)) return Number(text);
+  throw new UsageError(`--${flag} must be the number of a step in the story, or key; got "${text}".`);
+}
+
+function asTimeInRun(given: unknown, flag: string): number {
+  const seconds = asSeconds(given, flag);
+  if (seconds >= 0) return seconds;
+  throw new UsageError(`--${flag} counts from the start of the run, so it cannot be negative.`);
+}
+
+function asSourceLine(given: unknown, flag: string): ReplayOptions['break'] {
+  const text = asText(given, flag);
+  const [, file, line] = /^(.+):([1-9]\d{0,8})$/.exec(text) ?? [];
+  if (file !== undefined) return { file: normalize(file), line: Number(line) };
+  throw new UsageError(`--${flag} must be a file and a line, such as raft.go:215; got "${text}".`);
 }
 
 export const savedRunFlags: FlagsFor<SavedRunArguments> = {
@@ -40,6 +61,10 @@ export const replayFlags: FlagsFor<ReplayArguments> = {
   },
   bug: withReader(asName<'none'>, 'none', "turn the run's planted bug off, but keep the options that it set"),
   record: withPath('FILE', 'in simulation: write the whole run to this file as a script'),
+  step: withReader(asStep, 'N|key', 'stop a node just before this step of the story, and write its core file'),
+  at: withReader(asTimeInRun, 'TIME', 'stop at this time of the run instead, such as 2.5s'),
+  break: withReader(asSourceLine, 'FILE:LINE', 'continue from the step or time to this line, and stop there'),
+  node: withValue('NAME', "the node to stop (default: the step's first node; with --break, the first to reach the line)"),
   pull,
   ...otherProgram,
   ...savedRunFlags,

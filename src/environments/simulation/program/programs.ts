@@ -16,7 +16,7 @@ import { ProgramNode, setupClient } from './program-node.ts';
 import { restoresSavedState } from './saved-state.ts';
 import type { ProgramLaunch, ProgramProcess } from '../../program-process.ts';
 import type { NodeState } from '../runtime/node.ts';
-import type { ProgramLine } from '../../environment.ts';
+import type { ClusterDebugger, ProgramLine } from '../../environment.ts';
 import type { ProcessDisk } from '../../supervisor/supervised-process.ts';
 import type { NodeDisks } from '../parts.ts';
 import { ServerDisk, type ServerDiskOptions } from '../server/server-disk.ts';
@@ -41,6 +41,7 @@ export interface ProgramLauncher {
 export interface ProgramsOptions {
   readonly system: ProgramSystem;
   readonly launcher: ProgramLauncher;
+  readonly debugger?: ClusterDebugger | undefined;
   readonly maxInitDelay: Duration | undefined;
   /** The folder to which the nodes' files are copied at the end of the run. Null if nothing is saved. */
   readonly directory: string | null;
@@ -89,7 +90,7 @@ export class Programs implements NodeDisks {
         const disk = options.diskOptions && this.#findDisk(self);
         disk?.inbox.splice(0);
         const process = launcher.start(
-          { ...system.command, args, directory, onRefusal },
+          { ...system.command, args, directory, onRefusal, debugger: options.debugger?.forNode(self) },
           seeds,
           () => wake(self),
           disk,

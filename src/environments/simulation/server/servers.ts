@@ -526,8 +526,9 @@ export class Servers {
     };
     const onRefusal = (call: string): void => this.#options.onRefusal(self, call);
     server.log = new ProgramLog(server.log, () => this.#options.timeline.now());
+    const hooks = { onRefusal, debugger: this.#options.deployment.debugger?.forNode(self) };
     server.machine = new ServerNode(context, {
-      supervisor: supervise({ ...launch, onRefusal }, seeds, [network, ...events, ...disk.attach()]),
+      supervisor: supervise({ ...launch, ...hooks }, seeds, [network, ...events, ...disk.attach()]),
       host,
       disk,
       log: server.log,

@@ -79,7 +79,8 @@ typedef enum {
   // number. That is a RecentKind, or RECENT_KINDS for the threads, whose items are a wait and a name on two lines.
   // The list after that has the real pids of the processes.
   EVENT_DIAGNOSIS,
-  EVENT_QUESTION,
+  EVENT_QUESTION, // The number is a QuestionKind.
+  EVENT_DEBUG,    // To the supervisor, also in a request with a negative time. See debug.c.
 } EventKind;
 
 // The number of the events of all UDP sockets.
@@ -117,10 +118,12 @@ typedef struct {
   bool halts;
 } Answer;
 
-// Whether the current request allows questions.
+typedef enum { QUESTION_DISK, QUESTION_DEBUG } QuestionKind;
+
+// Whether the current request allows questions about the disk.
 bool channel_takes_questions(void);
 // Sends the events so far and a question, and waits for the answer. The step then continues.
-Answer channel_ask(const Buffer *question);
+Answer channel_ask(QuestionKind kind, const Buffer *question);
 
 // recent.c
 

@@ -127,8 +127,8 @@ void channel_respond(Time next) {
 
 bool channel_takes_questions(void) { return takes_questions; }
 
-Answer channel_ask(const Buffer *question) {
-  memcpy(channel_add_event(EVENT_QUESTION, 0, question->length), question->bytes, question->length);
+Answer channel_ask(QuestionKind kind, const Buffer *question) {
+  memcpy(channel_add_event(EVENT_QUESTION, kind, question->length), question->bytes, question->length);
   channel_respond(ASKING);
   start_response();
   // The header arrives in one piece, because it is smaller than PIPE_BUF. It stays zero if the channel is closed.

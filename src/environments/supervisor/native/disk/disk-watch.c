@@ -16,7 +16,7 @@ long watch_call(Thread *thread, DiskCall call) {
   static Buffer question;
   question.length = 0;
   for (size_t i = 0; i < COUNT(parts); i++) buffer_append(&question, parts[i], strlen(parts[i]) + 1);
-  const Answer answer = channel_ask(&question);
+  const Answer answer = channel_ask(QUESTION_DISK, &question);
   if (answer.halts) thread->halts_after_call = true;
   return answer.result;
 }

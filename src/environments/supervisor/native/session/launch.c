@@ -75,6 +75,7 @@ static _Noreturn void become_program(const Launch *launch, const int ends[STREAM
   // accordingly.
   if (network_is_enabled()) setrlimit(RLIMIT_NOFILE, &(struct rlimit){SERVER_DESCRIPTORS, SERVER_DESCRIPTORS});
   personality(ADDR_NO_RANDOMIZE);
+  debug_allow_attaching();
   if (ptrace(PTRACE_TRACEME, 0, 0, 0) == 0 && raise(SIGSTOP) == 0 && syscalls_install_filter()) {
     prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
     execute(launch);

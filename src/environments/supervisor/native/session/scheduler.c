@@ -81,8 +81,10 @@ static int handle_stop(Thread *thread, int status) {
     return 0;
   case PTRACE_EVENT_EXEC:
     exec_prepare(thread);
+    debug_set_breakpoints(thread);
     return 0;
   default:
+    if (WSTOPSIG(status) == SIGTRAP) debug_check_trap(thread);
     return signal_intercept(thread, WSTOPSIG(status));
   }
 }

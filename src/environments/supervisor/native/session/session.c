@@ -84,6 +84,9 @@ static void handle(const Event *event) {
   case EVENT_INODES:
     inodes_receive(event);
     break;
+  case EVENT_DEBUG:
+    debug_receive(event);
+    break;
   case EVENT_ARGUMENT:
     append_string(&arguments, copy_text(event));
     break;
@@ -117,6 +120,7 @@ void session_run(void) {
   Time wall = 0;
   while (channel_receive(&monotonic, &wall)) {
     if (monotonic < 0) {
+      for (Event event; channel_next_event(&event);) handle(&event);
       diagnosis_send();
       channel_respond(NEVER);
       continue;

@@ -24,6 +24,16 @@ void syscalls_handle(Thread *thread);
 
 void diagnosis_send(void);
 
+// debug.c
+
+void debug_receive(const Event *event);
+// Called in the main process before its exec. Without it, Yama would let only the supervisor attach to the process.
+void debug_allow_attaching(void);
+// Sets the requested breakpoints, if any, in the process of a main thread.
+void debug_set_breakpoints(const Thread *thread);
+// Handles a SIGTRAP. Ends the session if a breakpoint has caused it.
+void debug_check_trap(Thread *thread);
+
 // scheduler.c
 
 // Makes threads lose their turn at one in `period` system calls, or never if it is 0.

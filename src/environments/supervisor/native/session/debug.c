@@ -1,0 +1,99 @@
+// Stops a process, at once or at a breakpoint, and releases it so that gdb can attach to it and write a core file.
+// Harness finds the addresses and runs gdb while it answers the questions of this file. The session then ends.
+#include "session.h"
+
+#include <stdio.h>
+#include <sys/prctl.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+enum { INT3 = 0xcc };
+
+// The numbers of EVENT_DEBUG.
+enum { DEBUG_PREPARE, DEBUG_BREAK, DEBUG_STOP };
+
+typedef struct {
+  Address address;
+  uint8_t code; // The byte that INT3 has replaced.
+} Breakpoint;
+
+static bool is_prepared;
+static bool has_breakpoints;
+static Buffer breakpoints;
+
+// The question is "KIND PID NUMBER".
+static long ask(const char *kind, const Process *process, long number) {
+  char text[64];
+  int length = snprintf(text, sizeof text, "%s %d %ld", kind, process->pid, number);
+  return channel_ask(QUESTION_DEBUG, &(Buffer){.bytes = text, .length = length}).result;
+}
+
+static uint8_t replace_code(const Thread *thread, Address address, uint8_t code) {
+  unsigned long word = ptrace(PTRACE_PEEKTEXT, thread->tid, address, 0);
+  if (ptrace(PTRACE_POKETEXT, thread->tid, address, (word & ~0xffUL) | code) != 0) fail("ptrace");
+  return (uint8_t)word;
+}
+
+// The threads stay stopped, because each has SIGSTOP pending when it is detached.
+static _Noreturn void release(const Thread *chosen) {
+  long count = 0;
+  long position = 0;
+  for (size_t i = 0; i < thread_count; i++) {
+    Thread *thread = threads[i];
+    if (thread->process != chosen->process || thread->state == GONE) continue;
+    count++;
+    if (thread == chosen) position = count;
+    // Skip the system call in which the thread waits, which the kernel would otherwise execute.
+    registers_load(thread);
+    thread->registers.orig_rax = -1;
+    registers_store(thread, &thread->registers);
+    syscall(SYS_tkill, thread->tid, SIGSTOP);
+    ptrace(PTRACE_DETACH, thread->tid, 0, 0);
+  }
+  ask("stopped", chosen->process, position);
+  session_end(EVENT_SIGNAL, SIGKILL, "");
+}
+
+// Returns the process with the most threads, or the latest of those. That is the server, not its wrapper script.
+static const Thread *find_main_thread(void) {
+  const Thread *found = NULL;
+  for (size_t i = 0; i < thread_count; i++) {
+    const Thread *thread = threads[i];
+    if (thread->tid != thread->process->pid || thread->state == GONE) continue;
+    if (found == NULL || process_count_threads(thread->process) >= process_count_threads(found->process))
+      found = thread;
+  }
+  return found;
+}
+
+void debug_set_breakpoints(const Thread *thread) {
+  if (!has_breakpoints || thread->tid != thread->process->pid || thread->state == GONE) return;
+  Address address = 0;
+  for (long index = 0; (address = ask("breakpoint", thread->process, index)) != 0; index++)
+    buffer_append(&breakpoints, &(Breakpoint){address, replace_code(thread, address, INT3)}, sizeof(Breakpoint));
+}
+
+void debug_receive(const Event *event) {
+  const Thread *main_thread = find_main_thread();
+  if (event->number == DEBUG_STOP && main_thread != NULL) release(main_thread);
+  is_prepared = true;
+  has_breakpoints = event->number == DEBUG_BREAK;
+  for (size_t i = 0; i < thread_count; i++) debug_set_breakpoints(threads[i]);
+}
+
+void debug_allow_attaching(void) {
+  if (is_prepared) prctl(PR_SET_PTRACER, PR_SET_PTRACER_ANY);
+}
+
+void debug_check_trap(Thread *thread) {
+  for (size_t i = 0; i < breakpoints.length / sizeof(Breakpoint); i++) {
+    const Breakpoint *breakpoint = (const Breakpoint *)breakpoints.bytes + i;
+    registers_load(thread);
+    if (thread->registers.rip != breakpoint->address + 1) continue;
+    thread->registers.rip--;
+    registers_store(thread, &thread->registers);
+    replace_code(thread, breakpoint->address, breakpoint->code);
+    release(thread);
+  }
+}
