@@ -171,6 +171,8 @@ export type DebugOptions = Optional<{
   node: string;
   /** The line to which the node continues. */
   break: { readonly file: string; readonly line: number };
+  /** Stops at the last execution of the line up to the step or time, instead of the next one. */
+  last: boolean;
 }>;
 
 export type ReplayOptions = PullOption &

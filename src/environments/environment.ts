@@ -156,9 +156,11 @@ export interface Deployment {
   readonly debugger?: ClusterDebugger | undefined;
 }
 
+export type DebuggedTimeline = Sequencer & Pick<World, 'now'>;
+
 export interface ClusterDebugger {
   /** Called before any node starts. */
-  start(timeline: Sequencer & { now(): Instant }): void;
+  start(timeline: DebuggedTimeline): void;
   /** Called for each incarnation. Returns undefined if the node is not debugged. */
   forNode(node: NodeId): ProgramDebugger | undefined;
 }

@@ -40,6 +40,8 @@ export interface ProgramDebugger {
   attach(control: DebugControl): void;
   /** Returns the address of a process's breakpoint with this index, or 0 after the last one. */
   findBreakpoint(pid: number, index: number): number;
+  /** Called at a breakpoint. If it returns false, the program continues without that breakpoint. */
+  shouldStop(): boolean;
   /** Called while the process is stopped and not traced. The program is then killed. `thread` counts from 1. */
   onStopped(pid: number, thread: number): void;
 }

@@ -36,16 +36,21 @@ describe('a node program', needs(whyNoDebugger), () => {
   });
   afterAll(() => project[Symbol.dispose]());
 
-  test.each(['echo', 'wrapper'])('is stopped at a time, or at the next execution of a line: %s', async (name) => {
-    const count = (text: string): number => Number(/\$1 = (\d+)/.exec(text)?.[1]);
-    const atTime = await replay(`--bin ./${name} --at 1s --node n1`);
-    expect(atTime).toMatchObject({ code: 0, out: expect.stringContaining('stopped     n1 at 1.00 s\n') });
-    const before = count(inspect(project, atTime, 'print answered'));
-    expect(before).toBeGreaterThan(1);
-    const atLine = inspect(project, await replay(`--bin ./${name} --at 1s --node n1 --break ${line}`), 'p answered');
-    expect(atLine).toMatch(/#0 +answer \(.*echo\.c:23/s);
-    expect(count(atLine)).toBe(before);
-  });
+  test.each(['echo', 'wrapper'])(
+    'is stopped at a time, or at the next or last execution of a line: %s',
+    async (name) => {
+      const count = (text: string): number => Number(/\$1 = (\d+)/.exec(text)?.[1]);
+      const atTime = await replay(`--bin ./${name} --at 1s --node n1`);
+      expect(atTime).toMatchObject({ code: 0, out: expect.stringContaining('stopped     n1 at 1.00 s\n') });
+      const before = count(inspect(project, atTime, 'print answered'));
+      expect(before).toBeGreaterThan(1);
+      const atLine = inspect(project, await replay(`--bin ./${name} --at 1s --node n1 --break ${line}`), 'p answered');
+      expect(atLine).toMatch(/#0 +answer \(.*echo\.c:23/s);
+      expect(count(atLine)).toBe(before);
+      const last = await replay(`--bin ./${name} --at 1s --node n1 --break ${line} --last`);
+      expect(count(inspect(project, last, 'print answered'))).toBe(before - 1);
+    },
+  );
 
   test('is stopped during its start, and at a step of the story', async () => {
     expect(inspect(project, await replay(`--break ${line}`), 'print answered')).toContain('$1 = 0');
@@ -64,7 +69,7 @@ describe('a node program', needs(whyNoDebugger), () => {
     ['--break echo.c', '--break must be a file and a line'],
     ['--break other.c:1', 'has no code from a file other.c.'],
     ['--break echo.c:999', 'echo.c has no code at or after line 999.'],
-    ['--break echo.c:34 --at 1', 'n0, n1 did not reach echo.c:34 between 1.00 s and the end of the run.'],
+    ['--break echo.c:34 --at 1', 'n0, n1 did not reach echo.c:34 after 1.00 s.'],
     [`--break ${line} --bin ./stripped`, 'has no debug symbols'],
   ])('%s is refused with the cause', async (flags, text) => {
     expect(await replay(flags)).toMatchObject({ code: 254, err: expect.stringContaining(text) });
@@ -88,5 +93,7 @@ test('a lab shows the local variables at a line of the solution', needs(whyNoDeb
 test('a built-in protocol is refused', async () => {
   using project = new TempProject();
   await run(project, 'test --system raft --env sim --seed 1 --time-limit 1');
-  expect((await run(project, 'replay --step 1')).err).toContain('raft runs inside harness, so a node has no core file.');
+  expect((await run(project, 'replay --step 1')).err).toContain(
+    'raft runs inside harness, so a node has no core file.',
+  );
 });

@@ -9,7 +9,7 @@ import { instant } from '../../core/time.ts';
 import type { Environment } from '../../environments/environment.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import { hasSymbols } from '../../environments/supervisor/gdb.ts';
-import { NodeStopper, type StoppedNode } from '../../environments/supervisor/node-stopper.ts';
+import { NodeStopper, type StopRequest, type StoppedNode } from '../../environments/supervisor/node-stopper.ts';
 import { buildSolution } from '../../catalogue/lab/build.ts';
 import { adapterPackage } from '../../catalogue/lab/overlay.ts';
 import { readSolution } from '../../catalogue/lab/solution.ts';
@@ -32,7 +32,7 @@ export interface SavedCore extends Pick<StoppedNode, 'node' | 'at' | 'line'> {
 }
 
 /** Throws a UsageError for the mistakes that are known before the replay. */
-export function checkDebugOptions(saved: SavedRun, { step, at, node, break: line }: DebugOptions): void {
+export function checkDebugOptions(saved: SavedRun, { step, at, node, last, break: line }: DebugOptions): void {
   const { plan, path } = saved;
   if (plan.environment !== 'sim')
     throw new UsageError(
@@ -43,9 +43,13 @@ export function checkDebugOptions(saved: SavedRun, { step, at, node, break: line
       `${plan.system} runs inside harness, so a node has no core file. Print its state with effects.log, replay the run, and read the output with \`harness logs\`.`,
     );
   if (step !== undefined && at !== undefined) throw new UsageError('Use either --step or --at, not both.');
+  if (last === true && (line === undefined || (step ?? at) === undefined))
+    throw new UsageError('--last needs --break, and either --step or --at.');
   if (step === undefined && line === undefined && (at === undefined || node === undefined))
     throw new UsageError(
-      at === undefined ? '--node needs --step, --at or --break.' : `--at needs a node, such as --node ${plan.nodes[0]}.`,
+      at === undefined
+        ? '--node needs --step, --at or --break.'
+        : `--at needs a node, such as --node ${plan.nodes[0]}.`,
     );
   if (node !== undefined && !plan.nodes.includes(node as NodeId)) throw unknownName('node', node, plan.nodes);
   if (findOnPath('gdb') === undefined)
@@ -74,19 +78,24 @@ export async function saveCore(
   const trace = unoptimized && (await repeat(unoptimized, simulation({ abandon: signal }))).report.trace;
   const isSame = trace?.hash === report.trace?.hash;
 
-  const done = new AbortController();
-  const request = { nodes, at, line, generatedFolder: adapterPackage, folder: join(folder.path, 'debug') };
-  const stopper = new NodeStopper(request, () => done.abort());
-  const environment = simulation({ abandon: AbortSignal.any([signal, done.signal]) });
-  await repeat((isSame ? unoptimized : undefined) ?? test, {
-    ...environment,
-    deploy: (deployment, own) => environment.deploy({ ...deployment, debugger: stopper }, own),
-  }).catch((error: unknown) => {
-    if (!done.signal.aborted) throw error;
-  });
-  const stopped = stopper.result();
+  const debug = async (target: Pick<StopRequest, 'nodes' | 'at' | 'watchUntil'>): Promise<NodeStopper> => {
+    const done = new AbortController();
+    const request = { ...target, line, generatedFolder: adapterPackage, folder: join(folder.path, 'debug') };
+    const stopper = new NodeStopper(request, () => done.abort());
+    const environment = simulation({ abandon: AbortSignal.any([signal, done.signal]) });
+    await repeat((isSame ? unoptimized : undefined) ?? test, {
+      ...environment,
+      deploy: (deployment, own) => environment.deploy({ ...deployment, debugger: stopper }, own),
+    }).catch((error: unknown) => {
+      if (!done.signal.aborted) throw error;
+    });
+    return stopper;
+  };
+  const hit = options.last === true ? (await debug({ nodes, at: instant(0), watchUntil: at })).lastHit() : undefined;
+  const stopped = (await debug(hit === undefined ? { nodes, at } : { nodes: [hit.node], at: hit.at })).result();
   const { command, notes } = chooseDebugger(stopped);
-  const optimized = 'Without optimization the lab takes other steps, so this is the optimized build. It hides some variables.';
+  const optimized =
+    'Without optimization the lab takes other steps, so this is the optimized build. It hides some variables.';
   return { ...stopped, step, command, notes: unoptimized === undefined || isSame ? notes : [optimized, ...notes] };
 }
 

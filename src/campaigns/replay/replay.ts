@@ -40,7 +40,8 @@ export async function replay(
 ): Promise<ReplayResult> {
   const { repeat = 1, record, bug } = options;
   const saved = { ...original, plan: planReplay(original, bug) };
-  const isDebugged = (options.step ?? options.at ?? options.break ?? options.node) !== undefined;
+  const isDebugged =
+    (options.step ?? options.at ?? options.break ?? options.node) !== undefined || options.last === true;
   const debug = isDebugged ? await import('./debug.ts') : undefined;
   debug?.checkDebugOptions(saved, options);
   if (saved.plan.environment !== 'sim') {

@@ -28,7 +28,11 @@ const maxCacheAgeMs = 7 * 24 * 3600 * 1000;
  * Returns the path of the executable. It is named after its content, so that a build after an edit does not affect a
  * search that is still running.
  */
-export async function buildSolution(solution: Solution, isService: boolean, extraFlags: readonly string[] = []): Promise<string> {
+export async function buildSolution(
+  solution: Solution,
+  isService: boolean,
+  extraFlags: readonly string[] = [],
+): Promise<string> {
   const moduleFlags = await checkToolchain(solution);
   const cache = openCache();
   const scratch = mkdtempSync(join(cache, 'build-'));

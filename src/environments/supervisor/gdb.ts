@@ -1,6 +1,6 @@
 /** Uses gdb to find the addresses of a source line, and to write the core file of a stopped process. */
 import { spawnSync } from 'node:child_process';
-import { readFileSync, rmSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, readSync, rmSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { UsageError } from '../../core/errors.ts';
 
@@ -50,7 +50,8 @@ export function findLine(
   }));
 }
 
-export const hasSymbols = (executable: string): boolean => findLine(executable, { file: '-', line: 1 }) !== 'no-symbols';
+export const hasSymbols = (executable: string): boolean =>
+  findLine(executable, { file: '-', line: 1 }) !== 'no-symbols';
 
 /** Returns the distance between a process's addresses and the linker's, by comparing the two entry points. */
 export function readLoadOffset(pid: number): number {
@@ -58,7 +59,10 @@ export function readLoadOffset(pid: number): number {
   const vector = readFileSync(`/proc/${pid}/auxv`);
   let at = 0;
   while (vector.readBigUInt64LE(at) !== entryType) at += 16;
-  return Number(vector.readBigUInt64LE(at + 8) - readFileSync(`/proc/${pid}/exe`).readBigUInt64LE(entryField));
+  const [linked, executable] = [Buffer.alloc(8), openSync(`/proc/${pid}/exe`, 'r')];
+  readSync(executable, linked, 0, linked.length, entryField);
+  closeSync(executable);
+  return Number(vector.readBigUInt64LE(at + 8) - linked.readBigUInt64LE());
 }
 
 /** `thread` counts from 1, in the order of creation. Debuggers select that thread when they open the file. */

@@ -4,8 +4,8 @@ import { basename, join } from 'node:path';
 import { UsageError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { formatTime } from '../../core/time-format.ts';
-import type { Instant } from '../../core/time.ts';
-import type { ClusterDebugger, Sequencer } from '../environment.ts';
+import { type Instant, instant } from '../../core/time.ts';
+import type { ClusterDebugger, DebuggedTimeline } from '../environment.ts';
 import type { DebugControl, ProgramDebugger } from '../program-process.ts';
 import { type CodeLocation, type SourceLine, findLine, readLoadOffset, writeCore } from './gdb.ts';
 
@@ -14,6 +14,8 @@ export interface StopRequest {
   readonly nodes: readonly NodeId[];
   readonly at: Instant;
   readonly line: SourceLine | undefined;
+  /** If set, no node is stopped. The run ends after this time, and `lastHit` says when the line was last reached. */
+  readonly watchUntil?: Instant;
   /** Files below a folder of this name count only if no other file matches `line`. */
   readonly generatedFolder: string;
   /** Receives the core file and a copy of the executable, which the next build would otherwise replace. */
@@ -28,7 +30,8 @@ export interface StoppedNode {
   readonly executable: string;
 }
 
-const interpreter = /^(?:python|pypy|node|bun|deno|java|ruby|perl|php|lua|beam|dotnet|bb|(?:ba|da|z)?sh)(?:js|\.smp|[\d.]*)$/;
+const interpreter =
+  /^(?:python|pypy|node|bun|deno|java|ruby|perl|php|lua|beam|dotnet|bb|(?:ba|da|z)?sh)(?:js|\.smp|[\d.]*)$/;
 
 const explainInterpreter = (node: NodeId, name: string): string =>
   `${node} runs in ${name}, whose core file would not show your variables. Print them to standard error instead, and replay the run.`;
@@ -40,7 +43,8 @@ export class NodeStopper implements ClusterDebugger {
   readonly #controls = new Map<NodeId, DebugControl>();
   /** By the path of the executable. */
   readonly #locations = new Map<string, readonly CodeLocation[]>();
-  #now = (): Instant => 0 as Instant;
+  #timeline!: DebuggedTimeline;
+  #lastHit: Pick<StoppedNode, 'node' | 'at'> | undefined;
   #isDue = false;
   /** The reason why an executable lacks the line. It matters only if no executable has the line. */
   #miss: { readonly text: string; readonly isInterpreter: boolean } | undefined;
@@ -53,13 +57,17 @@ export class NodeStopper implements ClusterDebugger {
     this.#onDone = onDone;
   }
 
-  start(timeline: Sequencer & { now(): Instant }): void {
-    const { at, line } = this.#request;
-    this.#now = () => timeline.now();
-    timeline.place(at, 0, () => {
-      this.#isDue = true;
-      for (const control of this.#controls.values()) control(line === undefined ? 'stop' : 'break');
-    });
+  start(timeline: DebuggedTimeline): void {
+    const { at, line, watchUntil } = this.#request;
+    this.#timeline = timeline;
+    if (watchUntil !== undefined) timeline.place(instant(watchUntil + 1), 0, this.#onDone);
+    // Programs take their first step before the first event.
+    if (at === 0 && line !== undefined) this.#isDue = true;
+    else
+      timeline.place(at, 0, () => {
+        this.#isDue = true;
+        for (const control of this.#controls.values()) control(line === undefined ? 'stop' : 'break');
+      });
   }
 
   forNode(node: NodeId): ProgramDebugger | undefined {
@@ -69,28 +77,45 @@ export class NodeStopper implements ClusterDebugger {
       attach: (control) => {
         this.#controls.set(node, control);
         if (this.#isDue && line !== undefined) control('break');
-        else if (this.#isDue) this.#finish({ error: this.#explainDown(`starts at ${formatTime(this.#now())}`) });
+        else if (this.#isDue)
+          this.#finish({ error: this.#explainDown(`starts at ${formatTime(this.#timeline.now())}`) });
       },
       findBreakpoint: (pid, index) =>
         this.#guard(() => {
           const location = line && this.#locate(node, pid, line)[index];
           return location === undefined ? 0 : location.address + readLoadOffset(pid);
         }) ?? 0,
+      shouldStop: () => {
+        if (this.#request.watchUntil === undefined) return true;
+        this.#lastHit = { node, at: this.#timeline.now() };
+        this.#timeline.place(instant(this.#lastHit.at + 1), 0, () => this.#controls.get(node)?.('break'));
+        return false;
+      },
       onStopped: (pid, thread) => this.#guard(() => this.#finish({ stopped: this.#save(node, pid, thread) })),
     };
   }
 
   /** Call this after the run. Throws a UsageError that names the cause if no node was stopped. */
   result(): StoppedNode {
-    const { nodes, at, line } = this.#request;
     if (this.#result !== undefined && 'stopped' in this.#result) return this.#result.stopped;
-    if (this.#result !== undefined) throw this.#result.error;
-    if (!this.#isDue) throw new UsageError(`The run ends at ${formatTime(this.#now())}. Choose an earlier time.`);
-    if (line === undefined || this.#locations.size === 0) throw this.#explainDown('does not start again');
-    if (this.#line === undefined) throw new UsageError(this.#miss?.text);
-    throw new UsageError(
-      `${nodes.join(', ')} did not reach ${line.file}:${this.#line.line} between ${formatTime(at)} and the end of the run. Choose an earlier step or time, or another node with --node.`,
-    );
+    const advice = 'Add --last for its last execution before that, or choose another node.';
+    throw this.#explainFailure(`after ${formatTime(this.#request.at)}. ${advice}`);
+  }
+
+  /** Like `result`, for a request with `watchUntil`. */
+  lastHit(): Pick<StoppedNode, 'node' | 'at'> {
+    if (this.#result === undefined && this.#lastHit !== undefined) return this.#lastHit;
+    throw this.#explainFailure(`by ${formatTime(this.#timeline.now())}. Choose a later step or another node.`);
+  }
+
+  #explainFailure(period: string): unknown {
+    const { nodes, line } = this.#request;
+    if (this.#result !== undefined && 'error' in this.#result) return this.#result.error;
+    if (!this.#isDue)
+      return new UsageError(`The run ends at ${formatTime(this.#timeline.now())}. Choose an earlier time.`);
+    if (line === undefined || this.#locations.size === 0) return this.#explainDown('does not start again');
+    if (this.#line === undefined) return new UsageError(this.#miss?.text);
+    return new UsageError(`${nodes.join(', ')} did not reach ${line.file}:${this.#line.line} ${period}`);
   }
 
   #explainDown(later: string): UsageError {
@@ -135,7 +160,7 @@ export class NodeStopper implements ClusterDebugger {
     mkdirSync(folder, { recursive: true });
     copyFileSync(`/proc/${pid}/exe`, executable);
     writeCore(pid, thread, core);
-    return { node, at: this.#now(), line: this.#line, core, executable };
+    return { node, at: this.#timeline.now(), line: this.#line, core, executable };
   }
 
   /** Keeps errors out of the supervisor's step, where they would count as a crash of the node. */

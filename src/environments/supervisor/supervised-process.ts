@@ -268,6 +268,7 @@ const answerFor =
   (question) => {
     const [kind, pid, number] = question.toString().split(' ');
     if (kind === 'breakpoint') return { result: target.findBreakpoint(Number(pid), Number(number)), halts: false };
+    if (kind === 'reached') return { result: Number(target.shouldStop()), halts: false };
     target.onStopped(Number(pid), Number(number));
     return { result: 0, halts: false };
   };

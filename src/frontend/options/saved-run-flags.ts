@@ -3,7 +3,7 @@ import { normalize } from 'node:path';
 import type { ReplayOptions, ShrinkOptions, StoreOption } from '../../campaigns/options.ts';
 import type { FileOptions } from '../../catalogue/selection.ts';
 import { UsageError } from '../../core/errors.ts';
-import { type FlagsFor, withPath, withReader, withValue } from './flag.ts';
+import { type FlagsFor, toggle, withPath, withReader, withValue } from './flag.ts';
 import type { JsonOptions } from './output-options.ts';
 import { json, program, pull, store } from './shared-flags.ts';
 import { asCount, asName, asSeconds, asText } from './values.ts';
@@ -64,7 +64,11 @@ export const replayFlags: FlagsFor<ReplayArguments> = {
   step: withReader(asStep, 'N|key', 'stop a node just before this step of the story, and write its core file'),
   at: withReader(asTimeInRun, 'TIME', 'stop at this time of the run instead, such as 2.5s'),
   break: withReader(asSourceLine, 'FILE:LINE', 'continue from the step or time to this line, and stop there'),
-  node: withValue('NAME', "the node to stop (default: the step's first node; with --break, the first to reach the line)"),
+  last: toggle('with --break: stop where the line was last reached before the step or time'),
+  node: withValue(
+    'NAME',
+    "the node to stop (default: the step's first node; with --break, the first to reach the line)",
+  ),
   pull,
   ...otherProgram,
   ...savedRunFlags,

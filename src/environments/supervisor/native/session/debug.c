@@ -67,11 +67,20 @@ static const Thread *find_main_thread(void) {
   return found;
 }
 
+static const Breakpoint *find_breakpoint(Address address) {
+  const Breakpoint *all = (const Breakpoint *)breakpoints.bytes;
+  for (size_t i = 0; i < breakpoints.length / sizeof *all; i++)
+    if (all[i].address == address) return &all[i];
+  return NULL;
+}
+
 void debug_set_breakpoints(const Thread *thread) {
   if (!has_breakpoints || thread->tid != thread->process->pid || thread->state == GONE) return;
   Address address = 0;
-  for (long index = 0; (address = ask("breakpoint", thread->process, index)) != 0; index++)
-    buffer_append(&breakpoints, &(Breakpoint){address, replace_code(thread, address, INT3)}, sizeof(Breakpoint));
+  for (long index = 0; (address = ask("breakpoint", thread->process, index)) != 0; index++) {
+    Breakpoint added = {address, replace_code(thread, address, INT3)};
+    if (find_breakpoint(address) == NULL) buffer_append(&breakpoints, &added, sizeof added);
+  }
 }
 
 void debug_receive(const Event *event) {
@@ -86,14 +95,14 @@ void debug_allow_attaching(void) {
   if (is_prepared) prctl(PR_SET_PTRACER, PR_SET_PTRACER_ANY);
 }
 
-void debug_check_trap(Thread *thread) {
-  for (size_t i = 0; i < breakpoints.length / sizeof(Breakpoint); i++) {
-    const Breakpoint *breakpoint = (const Breakpoint *)breakpoints.bytes + i;
-    registers_load(thread);
-    if (thread->registers.rip != breakpoint->address + 1) continue;
-    thread->registers.rip--;
-    registers_store(thread, &thread->registers);
-    replace_code(thread, breakpoint->address, breakpoint->code);
-    release(thread);
-  }
+bool debug_handle_trap(Thread *thread) {
+  if (!has_breakpoints) return false;
+  registers_load(thread);
+  const Breakpoint *breakpoint = find_breakpoint(thread->registers.rip - 1);
+  if (breakpoint == NULL) return false;
+  thread->registers.rip--;
+  registers_store(thread, &thread->registers);
+  replace_code(thread, breakpoint->address, breakpoint->code);
+  if (ask("reached", thread->process, 0) != 0) release(thread);
+  return true;
 }

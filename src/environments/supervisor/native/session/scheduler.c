@@ -84,7 +84,7 @@ static int handle_stop(Thread *thread, int status) {
     debug_set_breakpoints(thread);
     return 0;
   default:
-    if (WSTOPSIG(status) == SIGTRAP) debug_check_trap(thread);
+    if (WSTOPSIG(status) == SIGTRAP && debug_handle_trap(thread)) return 0;
     return signal_intercept(thread, WSTOPSIG(status));
   }
 }

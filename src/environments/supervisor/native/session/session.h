@@ -31,8 +31,8 @@ void debug_receive(const Event *event);
 void debug_allow_attaching(void);
 // Sets the requested breakpoints, if any, in the process of a main thread.
 void debug_set_breakpoints(const Thread *thread);
-// Handles a SIGTRAP. Ends the session if a breakpoint has caused it.
-void debug_check_trap(Thread *thread);
+// Returns false unless a breakpoint has caused the SIGTRAP. That breakpoint is removed, and may end the session.
+bool debug_handle_trap(Thread *thread);
 
 // scheduler.c
 
