@@ -24,7 +24,8 @@ it('a simulated failure saves its messages and its story, and analyze keeps them
   expect(story.map(({ text }) => text)).toMatchInlineSnapshot(`
     [
       "n5 committed entry 16 of term 1: write 3 to k1, session 11, sequence 4 (counted copies on n5, n1 and n3).",
-      "Process 6 wrote 3 to key k1 at node n5 and swapped 3 for 4 on key k1 at node n5.",
+      "n5 committed entry 17 of term 1: cas k1 from 3 to 4, session 11, sequence 5 (counted copies on n5, n3 and n4).",
+      "Process 6 swapped 3 for 4 on key k1 at node n5.",
       "The network cut n5 (leader) off from n1, n2, n3 and n4.",
       "n4 became leader in term 2 with votes from n4, n2 and n1, then sent append for k1 to n5 (dropped by the partition).",
       "n4 committed entry 24 of term 2: write 6 to k1, session 5, sequence 7 (counted copies on n4, n1 and n2), then acknowledged process 7's write of 6.",
@@ -42,4 +43,15 @@ it('a simulated failure saves its messages and its story, and analyze keeps them
   writeFileSync(project.path('store/latest/messages.json'), '{"messages":[1]}');
   expect((await project.inProcess('analyze', 'store/latest')).code).toBe(1);
   expect(readTrace()).toBeUndefined();
+});
+
+it('the key step of a forgotten vote is the restart, and correct Raft breaks no rule under that seed', async () => {
+  using project = new TempProject();
+  const explore = 'explore --system raft --bug forget-vote --seed 777002 --seeds 1 --jobs 1 --no-shrink';
+  const { out } = await project.inProcess(...explore.split(' '));
+  expect(out).toMatch(/key step +n\d restarted in term \d+ after voting in term \d+\./);
+
+  const read = () => JSON.parse(readFileSync(project.path('store/latest/results.json'), 'utf8')) as RunReport;
+  const { code } = await project.inProcess(...read().command.replace(' --bug forget-vote', '').split(' ').slice(1));
+  expect([code, read().plan.bug, read().warnings]).toEqual([0, null, undefined]);
 });

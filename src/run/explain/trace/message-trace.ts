@@ -119,9 +119,16 @@ async function traceFailure(
   const { window, isShrunk, keys } = focus;
   const classifierFor = lineClassifier(operations);
   const request = { window, classify: classifierFor(keys), keepsUnrelated: isShrunk };
-  const [excerpt] = await readExcerpts(withNodeNames(withoutTeardown(readLogs, marks), marks), [request], maxLines);
-  const lines = excerpt?.lines ?? [];
-  const log = lines.map((line) => ({ ...line, text: logMessage(line.text) }));
+  const startUpEnd = Math.min(
+    faults[0]?.begunAt ?? Infinity,
+    operations.find(({ type }) => type === 'ok')?.completedAt ?? focus.firstInvocation,
+    ...focus.disturbances.flatMap((one) => ('at' in one ? one.at : [])),
+  );
+  const requests = [request, { ...request, window: { from: 0, to: startUpEnd }, classify: classifierFor([]) }];
+  const excerpts = await readExcerpts(withNodeNames(withoutTeardown(readLogs, marks), marks), requests, maxLines);
+  const [log = [], startUpLog = []] = excerpts.map(({ lines }) =>
+    lines.map((line) => ({ ...line, text: logMessage(line.text) })),
+  );
   const messages = captured.messages.filter(({ sentAt }) => sentAt <= window.to);
   const sources = {
     focus,
@@ -131,6 +138,7 @@ async function traceFailure(
     isComplete: captured.leftOut === 0,
     changes: captured.changes ?? [],
     log,
+    startUpLog,
     classify: classifierFor(keys),
     faults,
     roles: rolesInGroup(roles, incident.group),

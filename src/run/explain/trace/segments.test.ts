@@ -63,6 +63,7 @@ test("the story of a store quotes its log, omits heartbeats, and does not date a
       { at: 500 * ms, node: 'n2', role: 'leader', term: 2, leads: true },
     ],
     isComplete: true,
+    startUpLog: [],
     changes: [],
     classify: () => 'general',
   });
@@ -84,6 +85,7 @@ test("the story quotes few of a server's lines, and prefers damage to replicatio
     log,
     roles: [],
     isComplete: true,
+    startUpLog: [],
     changes: [],
     classify: () => 'general',
   });

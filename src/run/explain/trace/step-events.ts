@@ -150,16 +150,6 @@ function explainTakeover(
     : undefined;
 }
 
-/** Returns the time of the first fault, disturbed message or successful operation. */
-function findStartUpEnd({ focus, operations, messages }: StorySources): number {
-  const times = [
-    ...focus.faults.map(({ begunAt }) => begunAt),
-    messages.find((one) => isNeeded(one, focus))?.sentAt ?? Infinity,
-    operations.find(({ type }) => type === 'ok')?.completedAt ?? focus.firstInvocation,
-  ];
-  return Math.min(...times);
-}
-
 /** Returns the changes of leader. The first election is routine, and so is a leader that reports its role again. */
 function findTakeovers(roles: readonly RoleChange[]): readonly RoleChange[] {
   const latest = new Map<string, RoleChange>();
@@ -241,8 +231,7 @@ function scoreLines(steps: readonly Step[], sources: StorySources): readonly Sco
     ...focus.faults.map(({ begunAt }) => begunAt),
   );
   // Lines like those of the startup, such as the lines of an ordinary election, are routine.
-  const startUpEnd = findStartUpEnd(sources);
-  const routine = new Set(steps.flatMap(({ at, lines }) => (at < startUpEnd ? lines.map(templateOf) : [])));
+  const routine = new Set(sources.startUpLog.map(({ text }) => templateOf(text)));
   const isUnusual = ({ at, isRestart, message }: Step): boolean =>
     isRestart ||
     (message !== undefined && isNeeded(message, focus)) ||

@@ -18,6 +18,8 @@ export interface StorySources {
   readonly changes: readonly ValueChange[];
   /** The log lines in the window, sorted by time. */
   readonly log: readonly LogLine[];
+  /** The lines before the first fault, needed disturbance or successful operation. */
+  readonly startUpLog: readonly LogLine[];
   readonly classify: Classify;
   /** The role changes in the incident's group, sorted by time. */
   readonly roles: readonly RoleChange[];

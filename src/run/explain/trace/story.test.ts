@@ -24,6 +24,7 @@ const tell = (more: Partial<StorySources>): readonly StorySentence[] =>
     log: [],
     roles: [],
     isComplete: true,
+    startUpLog: [],
     changes: [],
     classify: (text) => (text.includes('k1') ? 'related' : 'general'),
     ...more,
@@ -109,12 +110,11 @@ test('a story says what a server lost with its power', () => {
 
 test('a story omits lines like those of the startup, and keeps other lines', () => {
   const log = [
-    line(1, n2, 'voted for n3 in term 1'),
     line(101, n2, 'voted for n1 in term 2'),
     line(104, n2, 'truncated entry 2'),
     line(107, n3, 'disk is full'),
   ];
-  expect(marked({ log, focus: crashFocus({ firstInvocation: 50 * ms }) })).toEqual([
+  expect(marked({ log, startUpLog: [line(1, n2, 'voted for n3 in term 1')] })).toEqual([
     'n2 truncated entry 2.',
     'n3 logged “disk is full”.',
   ]);
