@@ -59,15 +59,21 @@ const describePlan = (saved: SavedRun, { schedule, failure }: ReplayEvent & { ty
   ...(failure === null ? [] : [`Looking for ${describeFailure(failure)}.`]),
 ];
 
+const clockSeedLines = [
+  '  clock       A clock that is 1 µs ahead changes this run, so the program probably takes a random seed from the clock.',
+  '              A new print with a timestamp changes that seed. Print without timestamps; `harness logs` adds them.',
+];
+
 function describeReplay(
   saved: SavedRun,
-  { test, report, nearby, shown }: ReplayEvent & { type: 'simulated' },
+  { test, report, nearby, shown, isSeededByClock }: ReplayEvent & { type: 'simulated' },
   { verbose }: Terminal,
 ): readonly string[] {
   const changed = findChangedBinaries(saved.versions, report.versions);
   return [
     ...formatBinariesRow(changed?.length === 0 && verbose === true ? ['the same as before'] : (changed ?? [])),
     `  steps       ${compareSteps(saved, report, test, changed)}`,
+    ...(isSeededByClock ? clockSeedLines : []),
     ...(nearby === null ? [] : [`  nearby      ${describeSearch(nearby, shown, report)}`]),
   ];
 }

@@ -15,7 +15,7 @@ const run = (project: TempProject, line: string): Promise<CommandResult> => proj
 
 /** Opens the core file that a replay has named, and returns gdb's output for the commands. */
 function inspect(project: TempProject, { out }: CommandResult, ...commands: readonly string[]): string {
-  const files = /^ {2}debug +(?:gdb|dlv core) (.*)/m.exec(out)?.[1];
+  const files = /^ {2}debug +(?:gdb|dlv core \S+) (.*)/m.exec(out)?.[1];
   const command = `gdb -nx -batch ${commands.map((one) => `-ex '${one}'`).join(' ')} ${files}`;
   return execSync(command, { cwd: project.folder, encoding: 'utf8', stdio: 'pipe' });
 }
@@ -88,6 +88,27 @@ test('a lab shows the local variables at a line of the solution', needs(whyNoDeb
   const line = lines.findIndex((text) => text.includes('rf.commit = last.Index')) + 1;
   const result = await run(project, `replay --break raft.go:${line}`);
   expect(inspect(project, result, 'info locals')).toMatch(/last = \{Term = \d+, Index = 1,/);
+});
+
+test('a replay says that a print may have changed a seed from the clock', needs(whyNoSupervisor), async () => {
+  using project = new TempProject();
+  const source = readFileSync(join(fixtures, 'debugging/echo.c'), 'utf8');
+  const build = (code: string): void => {
+    const input = `#include <time.h>\n#include <unistd.h>\n${source.replace('answered++;', `answered++; struct timespec now; ${code}`)}`;
+    execFileSync('cc', ['-pthread', '-x', 'c', '-o', project.path('echo'), '-'], { input });
+  };
+  const read = 'clock_gettime(CLOCK_REALTIME, &now);';
+  const sleep = `${read} srand(now.tv_nsec); usleep(rand() % 20000);`;
+  build(sleep);
+  await run(project, 'test --bin ./echo --workload echo --env sim --seed 1 --node-count 1 --rate 20 --time-limit 2');
+  const replayWith = async (code: string): Promise<string> => {
+    build(code);
+    return (await run(project, 'replay')).out;
+  };
+  const warning = 'probably takes a random seed from the clock';
+  expect(await replayWith(`fputs("step\\n", stderr); ${sleep}`)).toMatch(/steps +the same [^\n]*$/);
+  expect(await replayWith(`${read} ${sleep}`)).toContain(warning);
+  expect(await replayWith(`${read} usleep(rand() % 20000);`)).toMatch(/steps +different [^\n]*$/);
 });
 
 test('a built-in protocol is refused', async () => {

@@ -121,10 +121,12 @@ async function buildUnoptimized(test: Test): Promise<Test | undefined> {
 function chooseDebugger({ executable, core }: StoppedNode): Pick<SavedCore, 'command' | 'notes'> {
   const files = [executable, core].map((path) => quote(relative('.', path))).join(' ');
   const gdb = `gdb ${files}`;
+  // Delve refuses all but three versions of Go, although it can read the others.
+  const delve = `dlv core --check-go-version=false ${files}`;
   if (!hasSymbols(executable))
     return { command: gdb, notes: ['The executable has no debug symbols, so gdb cannot show its variables.'] };
   if (!readFileSync(executable).includes('\u00FF Go buildinf:', 0, 'latin1')) return { command: gdb, notes: [] };
   return findOnPath('dlv') === undefined
-    ? { command: gdb, notes: [`Delve also shows goroutines and maps. If you install it: dlv core ${files}`] }
-    : { command: `dlv core ${files}`, notes: [] };
+    ? { command: gdb, notes: [`Delve also shows goroutines and maps. If you install it: ${delve}`] }
+    : { command: delve, notes: [] };
 }

@@ -12,6 +12,7 @@ import type { ReplayOptions } from '../options.ts';
 import { savingSettings } from '../run-test.ts';
 import { type NearbyResult, type NearbySchedule, searchNearby } from '../shrink/nearby-schedules.ts';
 import { requireFile } from '../writable.ts';
+import { dependsOnClockReads } from './clock-seed.ts';
 import type { SavedCore } from './debug.ts';
 import { writeScript } from './record-script.ts';
 import type { RealReplay, RealReplayEvent } from './replay-real.ts';
@@ -26,6 +27,8 @@ export type ReplayEvent =
       readonly report: RunReport;
       readonly nearby: NearbyResult | null;
       readonly shown: NearbySchedule | null;
+      /** Whether the steps have changed, and a single read of the clock is enough to change them. */
+      readonly isSeededByClock: boolean;
     }
   | { readonly type: 'recorded'; readonly file: string }
   | ({ readonly type: 'stopped' } & SavedCore);
@@ -109,7 +112,11 @@ async function replaySimulation(
   await observer.writeReports(finished, 'result');
   const result = { test: { ...test, plan }, finished };
   if (signal.aborted) return result;
-  observer.emit({ type: 'simulated', test, report: finished.report, nearby, shown });
+  const recorded = saved.report?.trace?.hash ?? saved.plan.shrunk?.trace;
+  const hasChanged = recorded !== undefined && recorded !== exact.finished.report.trace?.hash;
+  const isSeededByClock =
+    hasChanged && test.system.kind === 'program' && (await dependsOnClockReads(test, exact.finished, signal));
+  observer.emit({ type: 'simulated', test, report: finished.report, nearby, shown, isSeededByClock });
   if (record !== undefined && recorder !== undefined) {
     writeScript(record, plan, recorder, finished.report);
     observer.emit({ type: 'recorded', file: record });

@@ -1,6 +1,7 @@
 /**
  * The simulated environment, which runs a whole cluster in memory on virtual time. The same seed produces the same run.
  */
+import { type Duration, plus } from '../../core/time.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { requireSupervisor, startSupervised } from '../supervisor/supervised-process.ts';
 import type { StepObserver } from './runtime/timeline.ts';
@@ -38,6 +39,8 @@ export interface SimulationOptions {
   readonly abandon?: AbortSignal;
   /** Aborting this signal ends a run without healing its faults. Its history is still checked. */
   readonly cutOff?: AbortSignal;
+  /** Is added to the wall clocks of node programs. */
+  readonly wallShift?: Duration;
 }
 
 export const simulation = ({
@@ -48,13 +51,23 @@ export const simulation = ({
   isHashed = true,
   abandon,
   cutOff,
+  wallShift,
 }: SimulationOptions = {}): Environment => ({
   name: 'sim',
   faults: simulatedFaultKinds,
   limitations: new Map([['packets:rate', 'The simulation cannot limit bandwidth. Use --env docker for packets:rate.']]),
   deploy: async (deployment, signal) => {
     if (capabilitiesOf(deployment.system).isSupervised) requireSupervisor();
-    const launcher: ProgramLauncher = { start: (launch, seeds, _wake, disk) => startSupervised(launch, seeds, disk) };
+    const launcher: ProgramLauncher = {
+      start: (launch, seeds, _wake, disk) => {
+        const process = startSupervised(launch, seeds, disk);
+        if (wallShift === undefined) return process;
+        return {
+          step: (now, input) => process.step({ ...now, wall: plus(now.wall, wallShift) }, input),
+          stop: () => process.stop(),
+        };
+      },
+    };
     return await SimulatedCluster.deploy(
       deployment,
       { kind: 'virtual', launcher, yieldEvery, stormLimit, stepLimitMs, observe, isHashed, abandon, cutOff },
