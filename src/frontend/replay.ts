@@ -78,8 +78,10 @@ function describeReplay(
   ];
 }
 
-function describeStop({ node, at, line, step, command, notes }: ReplayEvent & { type: 'stopped' }): readonly string[] {
-  const place = line === undefined ? '' : `, before ${basename(line.file)}:${line.line}`;
+function describeStop(stop: ReplayEvent & { type: 'stopped' }): readonly string[] {
+  const { node, at, line, step, command, notes } = stop;
+  const place =
+    line === undefined ? `, in its process ${printable(stop.process)}` : `, before ${basename(line.file)}:${line.line}`;
   return [
     ...(step === undefined ? [] : [`  step ${String(step.number).padEnd(6)} ${printable(step.text)}`]),
     `  stopped     ${node} at ${formatTime(at)}${place}`,

@@ -41,7 +41,10 @@ describe('a node program', needs(whyNoDebugger), () => {
     async (name) => {
       const count = (text: string): number => Number(/\$1 = (\d+)/.exec(text)?.[1]);
       const atTime = await replay(`--bin ./${name} --at 1s --node n1`);
-      expect(atTime).toMatchObject({ code: 0, out: expect.stringContaining('stopped     n1 at 1.00 s\n') });
+      expect(atTime).toMatchObject({
+        code: 0,
+        out: expect.stringContaining('stopped     n1 at 1.00 s, in its process echo\n'),
+      });
       const before = count(inspect(project, atTime, 'print answered'));
       expect(before).toBeGreaterThan(1);
       const atLine = inspect(project, await replay(`--bin ./${name} --at 1s --node n1 --break ${line}`), 'p answered');

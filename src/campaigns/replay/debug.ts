@@ -24,7 +24,7 @@ import type { DebugOptions } from '../options.ts';
 import { savingSettings } from '../run-test.ts';
 import { type SavedRun, resolveSimulated } from './saved-run.ts';
 
-export interface SavedCore extends Pick<StoppedNode, 'node' | 'at' | 'line'> {
+export interface SavedCore extends Pick<StoppedNode, 'node' | 'at' | 'line' | 'process'> {
   readonly step: { readonly number: number; readonly text: string } | undefined;
   /** The shell command that opens the core file. */
   readonly command: string;
@@ -120,7 +120,8 @@ async function buildUnoptimized(test: Test): Promise<Test | undefined> {
 
 function chooseDebugger({ executable, core }: StoppedNode): Pick<SavedCore, 'command' | 'notes'> {
   const files = [executable, core].map((path) => quote(relative('.', path))).join(' ');
-  const gdb = `gdb ${files}`;
+  // libthread_db would list each thread a second time, under its virtual id and without registers.
+  const gdb = `gdb -iex 'set libthread-db-search-path /' ${files}`;
   // Delve refuses all but three versions of Go, although it can read the others.
   const delve = `dlv core --check-go-version=false ${files}`;
   if (!hasSymbols(executable))

@@ -1,5 +1,5 @@
 /** Stops a node of a simulation at a time, or at the next execution of a line after it, and saves its core file. */
-import { copyFileSync, mkdirSync, readlinkSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { UsageError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -26,6 +26,8 @@ export interface StoppedNode {
   readonly node: NodeId;
   readonly at: Instant;
   readonly line: SourceLine | undefined;
+  /** The name of the process. */
+  readonly process: string;
   readonly core: string;
   readonly executable: string;
 }
@@ -160,7 +162,8 @@ export class NodeStopper implements ClusterDebugger {
     mkdirSync(folder, { recursive: true });
     copyFileSync(`/proc/${pid}/exe`, executable);
     writeCore(pid, thread, core);
-    return { node, at: this.#timeline.now(), line: this.#line, core, executable };
+    const process = readFileSync(`/proc/${pid}/comm`, 'utf8').trim();
+    return { node, at: this.#timeline.now(), line: this.#line, process, core, executable };
   }
 
   /** Keeps errors out of the supervisor's step, where they would count as a crash of the node. */

@@ -55,14 +55,17 @@ static _Noreturn void release(const Thread *chosen) {
   session_end(EVENT_SIGNAL, SIGKILL, "");
 }
 
-// Returns the process with the most threads, or the latest of those. That is the server, not its wrapper script.
+// Chooses the first process with the most threads. If none has several, chooses the last, which is no wrapper script.
 static const Thread *find_main_thread(void) {
   const Thread *found = NULL;
+  size_t max_count = 1;
   for (size_t i = 0; i < thread_count; i++) {
     const Thread *thread = threads[i];
     if (thread->tid != thread->process->pid || thread->state == GONE) continue;
-    if (found == NULL || process_count_threads(thread->process) >= process_count_threads(found->process))
-      found = thread;
+    size_t count = process_count_threads(thread->process);
+    if (count <= max_count && max_count > 1) continue;
+    found = thread;
+    max_count = count;
   }
   return found;
 }
