@@ -13,6 +13,7 @@ export const warningKinds = [
   'lost-entry',
   'outdated-candidate',
   'minority-commit',
+  'early-decision',
   'outdated-leader',
   'discarded-commit',
   'replaced-commit',

@@ -44,3 +44,12 @@ test("a leader's log must have the decisions of earlier terms", () => {
 
   expect(events.map((event) => warn(['n1', decide('a')], ['n2', event]).length)).toEqual([0, 0, 1, 1]);
 });
+
+test('a follower learns only what a leader has decided', () => {
+  const learn = ['n2', { ...decide('a'), isLearned: true }] as const;
+
+  expect([warn(['n1', decide('a')], learn), warn(learn)]).toEqual([
+    [],
+    ['n2 applied entry 5 before any leader had committed it.'],
+  ]);
+});

@@ -21,13 +21,13 @@ interface Group {
   readonly highest: Map<number, { readonly index: number; readonly subject: string; readonly node: string }>;
 }
 
-/** The number of decisions that a group remembers. The oldest are dropped first. */
-const maxDecisions = 50_000;
+/** A group is no longer checked once it has this many decisions. */
+const maxDecisions = 200_000;
 
 export class ProtocolRules {
   readonly #termName: string;
   readonly #warnings: NodeWarnings;
-  /** The subjects that have a warning. The nodes that follow the first one only repeat its mistake. */
+  /** The rules that each group has broken. Only the first time counts, because the others usually follow from it. */
   readonly #reported = new Set<string>();
   readonly #groups = new Map<string | undefined, Group>();
 
@@ -43,10 +43,11 @@ export class ProtocolRules {
   add({ at, node, group: name, event }: ReportedEvent): void {
     const group = this.#groups.get(name) ?? { votes: new Map(), decisions: new Map(), highest: new Map() };
     this.#groups.set(name, group);
+    if (group.decisions.size >= maxDecisions) return;
     const seen = { at, node, group: name, term: event.term ?? 0 };
     const vote = group.votes.get(node);
     const broken = this.#check(node, event, group);
-    const id = `${broken?.[0]} ${name} ${'subject' in event ? event.subject : node}`;
+    const id = `${broken?.[0]} ${name}`;
     if (broken !== undefined && !this.#reported.has(id)) {
       this.#reported.add(id);
       this.#warnings.add(broken[0], seen, `${node} ${broken[1]}.`);
@@ -78,7 +79,9 @@ export class ProtocolRules {
     } else if (event.kind === 'decide') {
       const first = group.decisions.get(event.subject);
       if (first === undefined) remember(group, node, event);
-      else if (first.value !== event.value) {
+      if (first === undefined && event.isLearned === true)
+        return ['early-decision', `applied ${event.subject} before any leader had committed it`];
+      if (first !== undefined && first.value !== event.value) {
         const earlier = `${first.node === node ? 'it' : first.node} had decided on ${first.value}`;
         return ['conflicting-decision', `decided on ${event.value} for ${event.subject}, although ${earlier}`];
       }
@@ -89,8 +92,7 @@ export class ProtocolRules {
 
 function remember({ decisions, highest }: Group, node: string, event: EventOf<'decide'>): void {
   const { subject, index, term } = event;
-  if (decisions.set(subject, { ...event, node }).size > maxDecisions)
-    decisions.delete(decisions.keys().next().value as string);
+  decisions.set(subject, { ...event, node });
   if (index !== undefined && term !== undefined && index > (highest.get(term)?.index ?? -1))
     highest.set(term, { index, subject, node });
 }

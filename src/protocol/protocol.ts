@@ -101,6 +101,8 @@ export type ProtocolEvent =
       readonly value?: string;
       readonly index?: number;
       readonly term?: number;
+      /** Set if the node only follows a leader, which must have decided first. */
+      readonly isLearned?: boolean;
     }
   /** A node must not remove a decided value from its log, unless it is still in an earlier term than the decision. */
   | { readonly kind: 'discard'; readonly subject: string; readonly value: string; readonly term: number }

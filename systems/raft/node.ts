@@ -265,7 +265,8 @@ export class RaftNode {
   /** Reports the entry at its index and, if it executed an operation, the index at which that operation took effect. */
   #reportApplied({ term, command }: Entry, response: ResponseBody | null): void {
     const index = this.lastApplied;
-    this.effects.report?.({ kind: 'decide', ...identifyEntry(index, term), index, term: this.#term });
+    const isLearned = this.role.kind !== 'leader';
+    this.effects.report?.({ kind: 'decide', ...identifyEntry(index, term), index, term: this.#term, isLearned });
     if (command.kind !== 'operation' || this.stateMachine.wasDuplicate || response?.['code'] === codes.abort) return;
     const subject = `operation ${command.sequence} of session ${command.session}`;
     this.effects.report?.({ kind: 'decide', subject, value: `entry ${index}` });

@@ -109,9 +109,10 @@ export const warningAdvice: { readonly [kind in NodeWarning['kind']]: string } =
   'minority-commit': 'Check how the leader counts acknowledgments, especially late ones.',
   'replaced-commit':
     'Check the commit rule, the comparison of logs in elections, and that acknowledged entries are kept.',
-  'outdated-leader': 'Check how a new leader or its log is chosen, and that acknowledged entries are kept.',
-  'discarded-commit': 'Check the commit rule, and why the node that sent the replacement lacked the entry.',
-  'conflicting-decision': 'Check what the later node knew when it decided, and that the earlier decision was durable.',
+  'early-decision': 'Check how a follower advances its commit index.',
+  'outdated-leader': 'Either the log was chosen wrongly, or a node had lost or misreported its entries before.',
+  'discarded-commit': 'Either the entry was committed too early, or the node that replaced it should have had it.',
+  'conflicting-decision': 'Either decision may be the wrong one.',
   'dead-thread': 'The node kept running without the thread.',
 };
 

@@ -71,6 +71,7 @@ const stepWarnings: ReadonlySet<NodeWarning['kind']> = new Set([
   'minority-election',
   'outdated-candidate',
   'minority-commit',
+  'early-decision',
   'discarded-commit',
   'outdated-leader',
   'conflicting-decision',
