@@ -78,8 +78,9 @@ export class ProtocolRules {
         return ['discarded-commit', `discarded ${event.subject}, although ${first.node} had committed it`];
     } else if (event.kind === 'decide') {
       const first = group.decisions.get(event.subject);
+      const isNew = first === undefined && [...group.highest.values()].every(({ index }) => index < (event.index ?? 0));
       if (first === undefined) remember(group, node, event);
-      if (first === undefined && event.isLearned === true)
+      if (isNew && event.isLearned === true)
         return ['early-decision', `applied ${event.subject} before any leader had committed it`];
       if (first !== undefined && first.value !== event.value) {
         const earlier = `${first.node === node ? 'it' : first.node} had decided on ${first.value}`;

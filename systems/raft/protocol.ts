@@ -31,7 +31,14 @@ import type {
   Vote,
   VoteReply,
 } from './messages.ts';
-import { formatMembers, formatRecovery, formatMilliseconds, formatRejection, formatVote } from './logging.ts';
+import {
+  formatMembers,
+  identifyEntry,
+  formatRecovery,
+  formatMilliseconds,
+  formatRejection,
+  formatVote,
+} from './logging.ts';
 import {
   onReadsTimer,
   onLocalRead,
@@ -61,7 +68,10 @@ export class RaftMachine implements Machine<RaftDialect> {
     this.node = new RaftNode(now, context, records, effects);
     this.node.restartElectionTimer();
     if (context.life > 1) effects.log?.(formatRecovery(this.node));
-    effects.report?.({ kind: 'recover', term: this.node.term });
+    const { term, log, snapshotIndex: index } = this.node;
+    effects.report?.({ kind: 'recover', term });
+    // The snapshot may have become durable just before the crash, so that its entries were never reported.
+    if (index > 0) effects.report?.({ kind: 'decide', ...identifyEntry(index, log.termAt(index) ?? 0), index, term });
   }
 
   step(now: Now, input: Input<RaftDialect>, effects: Effects<RaftDialect>): void {
