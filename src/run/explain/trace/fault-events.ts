@@ -186,13 +186,13 @@ function findUnreachableOwner(fault: LoggedFault, { focus, operations }: StorySo
   return fault === longest && overlap(fault) > 0 ? first : undefined;
 }
 
-/** Describes the unsynced data that one server lost, preferably one of `harmed`, with the name of only its first file. */
+/** Describes the unsynced data that one server lost, preferably one of `harmed`, with the names of at most two files. */
 function describeLoss(fault: LoggedFault, harmed: readonly string[]): string {
   const all = listLosses(fault);
   const [first, ...others] = [...harmed.flatMap((node) => all.filter((one) => one.startsWith(`${node} `))), ...all];
   if (first === undefined) return '';
   const loss = first
-    .replace(/( in [^\s,]+)(?:,| and) .*/, '$1 and other files')
+    .replace(/( in [^\s,]+, [^\s,]+)(?:,| and) .*/, '$1 and other files')
     .replace(/ in \S+\/(?=[^\s/]+\/)/, ' in …/');
   if (fault.begin.nodes.length === 1) return ` and, with it, ${loss.replace(/^\S+ lost /, '')}`;
   const rest = [...new Set(others.map((clause) => clause.split(' ', 1).join('')))].filter(

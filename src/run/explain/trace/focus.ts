@@ -119,14 +119,16 @@ export const listHarmedNodes = ({ evidence, nodes }: Incident): readonly string[
   [...nodes, findMissed(evidence)?.node].filter((node) => node !== undefined);
 
 /**
- * Returns the first fault that destroyed data of one of `listHarmedNodes` after the missed write. Without such a write,
- * returns the last one.
+ * Returns the first fault that destroyed data of one of `listHarmedNodes` after the missed write, or else the only
+ * one that destroyed any. Without such a write, returns the last one.
  */
 export function findDataLoss(incident: Incident, faults: readonly LoggedFault[]): LoggedFault | undefined {
   const missed = findMissed(incident.evidence);
   const earlier = faults.filter(({ begunAt }) => begunAt <= incident.window.to && begunAt >= (missed?.invokedAt ?? 0));
   const ordered = missed === undefined ? earlier.toReversed() : earlier;
-  return listHarmedNodes(incident).flatMap((node) => ordered.find((one) => harms(one, node)) ?? [])[0];
+  const [own] = listHarmedNodes(incident).flatMap((node) => ordered.find((one) => harms(one, node)) ?? []);
+  const losses = missed === undefined ? [] : earlier.filter((one) => listLosses(one).length > 0);
+  return own ?? (losses.length === 1 ? losses[0] : undefined);
 }
 
 /**

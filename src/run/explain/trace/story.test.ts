@@ -356,6 +356,8 @@ test('of several power losses, a story marks that of the node that lacks the wri
   expect(keyStep({ focus: staleRead({ kind: 'service', faults: [losing(0, [n3]), losing(1, [n3, n1])] }) })).toBe(
     'n3 and n1 lost power (n1 lost 9 unsynced bytes in n1.wal; n3 also lost data).',
   );
+  expect(keyStep({ focus: staleRead({ faults: [losing(0, [n3])] }) })).toMatch(/^n3 lost power/);
+  expect(keyStep({ focus: staleRead({ faults: [losing(0, [n3]), losing(1, [n3])] }) })).toBeUndefined();
 });
 
 test("a story marks a store's acknowledgment only if it preceded the replication", () => {
