@@ -151,7 +151,9 @@ function findEvidence(fault: LoggedFault, sources: StorySources, endsLease = fal
   const isLostAtRestart = ({ node, at }: Reversion): boolean =>
     nodes.includes(node) && at >= fault.begunAt && at <= (fault.endedAt ?? Infinity);
   if (injected.kind === 'kill' && findReversions(sources).some(isLostAtRestart)) return 'lost-data';
-  if (endsLease || !networkFaults.has(injected.kind)) return 'needed-node-fault';
+  // A node that stays down has lost nothing that matters. It is only unreachable, as behind a partition.
+  const isOutage = networkFaults.has(injected.kind) || (injected.kind === 'kill' && fault.active.to > focus.window.to);
+  if (endsLease || !isOutage) return 'needed-node-fault';
   return hasOneCause(focus) ? 'only-fault' : undefined;
 }
 

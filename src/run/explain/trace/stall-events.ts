@@ -136,7 +136,8 @@ function ongoingEvents(late: readonly TracedMessage[]): readonly StoryEvent[] {
           : isUnchanged
             ? scores.ongoingTraffic
             : scores.changingTraffic,
-      evidence: isStuck ? 'no-progress' : undefined,
+      // It is often right to refuse a vote.
+      evidence: isUnanswered || (isStuck && !/vote/i.test(type)) ? 'no-progress' : undefined,
       subject: from,
       action: `kept sending ${type}${isUnchanged ? fields : ''} to ${to}${isUnchanged ? '' : `, last with${fields}`}${isUnanswered ? ', without a reply' : ''}`,
     };

@@ -222,6 +222,13 @@ const isUnderFault = (node: string, at: number, { faults }: Focus): boolean =>
       begin.nodes.includes(node) && at >= begunAt && at <= (endedAt ?? Infinity) + logPrecision,
   );
 
+/** Whether both texts name the same entry, slot or similar object. */
+function sharesObject(text: string, other: string): boolean {
+  const words = ` ${wordsOf(text).join(' ')} `;
+  const objects = other.match(/\b(?:entry|slot|index|version|sequence|batch) \d+\b|\b\w+(?:\.\d+)+/g) ?? [];
+  return objects.some((object) => words.includes(` ${wordsOf(object).join(' ')} `));
+}
+
 function scoreLines(steps: readonly Step[], sources: StorySources): readonly ScoredLine[] {
   const { focus, messages, changes, classify } = sources;
   const { incident } = focus;
@@ -238,12 +245,7 @@ function scoreLines(steps: readonly Step[], sources: StorySources): readonly Sco
     (message !== undefined && isNeeded(message, focus)) ||
     (incident.evidence.kind === 'progress' && at > (incident.window.from + incident.window.to) / 2);
   // An error such as `cannot overwrite entry 6` names the object whose history matters.
-  const objects =
-    incident.evidence.kind === 'crash'
-      ? (incident.summary?.match(/\b(?:entry|slot|index|version|sequence) \d+\b/g) ?? [])
-      : [];
-  const namesObject = (text: string): boolean =>
-    objects.some((object) => ` ${wordsOf(text).join(' ')} `.includes(` ${object} `));
+  const error = incident.evidence.kind === 'crash' ? (incident.summary ?? '') : '';
   const effects = new Set(changes.map(({ node, at }) => stepId(node, at)));
   const lines = steps.flatMap((step) =>
     step.lines.flatMap((text): ScoredLine[] => {
@@ -254,7 +256,7 @@ function scoreLines(steps: readonly Step[], sources: StorySources): readonly Sco
       const score =
         lineScores.base +
         (effects.has(stepId(step.node, step.at)) ? lineScores.effect : 0) +
-        (namesObject(text) ? 2 * lineScores.key : 0) +
+        (sharesObject(text, error) ? 2 * lineScores.key : 0) +
         (isRelated ? lineScores.key : 0) -
         (topic === 'unrelated' && !deciding.has(step) ? lineScores.otherKey : 0) +
         (incident.nodes.includes(step.node) ? lineScores.node : 0) +
@@ -335,6 +337,8 @@ function toEvent(
     (arrivalScore > 0 || hasEvidence || (focus.isShrunk && !hasSegments && isIrregular(message, focus)));
   const best = scored
     .filter(({ text, score }) => text !== account && (hasEvidence || score > lineScores.threshold))
+    // A step may apply several entries, of which only one broke the rule.
+    .filter(({ text }) => warning === undefined || step.lines.length === 1 || sharesObject(text, warning))
     .toSorted((one, other) => other.score - one.score)
     .slice(0, showsArrival || role !== undefined ? 1 : maxLinesPerStep);
   const top = best[0]?.score ?? 0;

@@ -333,9 +333,27 @@ test('a story marks the step in which a node went back from the missed write, un
   ]);
 });
 
+test('a story marks a response with a value that no node had applied', () => {
+  const focus = withEvidence([{ ...write(2, 900, 910), f: 'read', input: null, output: 3, node: n1 }]);
+  const applying = (value: string) => keyStep({ focus, changes: [{ at: 100 * ms, node: n2, key: 'k1', value }] });
+
+  expect([applying('2'), applying('3')]).toEqual([
+    "n1 answered process 2's read with 3, which no node had applied.",
+    undefined,
+  ]);
+});
+
+test('a needed kill is no stronger evidence than a partition if the node stays down', () => {
+  const faults = [
+    logged(0, { kind: 'kill', nodes: [n2] }, [n2], 100, 2000),
+    logged(1, { kind: 'pause', nodes: [n3] }, [n3], 100, 200),
+  ];
+  expect(keyStep({ focus: crashFocus({ faults, neededFaults: [0, 1] }) })).toBeUndefined();
+});
+
 test('a fault is the key step only if the failure needs it, and no similar fault is as close to the failure', () => {
   const killing = (nodes: readonly string[], neededFaults: readonly number[]) => {
-    const faults = nodes.map((node, id) => logged(id, { kind: 'kill', nodes: [nodeId(node)] }, [node], 100 + id, 2000));
+    const faults = nodes.map((node, id) => logged(id, { kind: 'kill', nodes: [nodeId(node)] }, [node], 100 + id, 500));
     return keyStep({ focus: crashFocus({ faults, neededFaults }) });
   };
 

@@ -7,6 +7,7 @@ import { groupBy } from '../../../core/group-by.ts';
 import { clientId } from '../../../protocol/wire.ts';
 import { type RoleChange, describeRole } from '../../../report/incident.ts';
 import type { TracedMessage } from '../../../report/message-trace.ts';
+import { valueId } from '../../judge/value-id.ts';
 import { joinNames } from '../incidents/circumstances.ts';
 import { findMissed, findOffending, nameOperation } from '../incidents/summary.ts';
 import { errorText } from './message-events.ts';
@@ -141,6 +142,15 @@ function answerEvent(
   };
   const answered = `answered process ${offending.process}'s ${effectsOf(offending).target === 'transaction' ? `transaction #${offending.id}` : offending.f}${asRole(role)}${isLocal(offending, sources) ? ' without waiting for another node' : ''}`;
   if (although !== '') return [{ ...event, evidence: 'unsafe-response', action: `${answered}${although}` }];
+  const [read] = effectsOf(offending).reads;
+  const value = valueId(read?.value ?? null);
+  const { changes } = sources;
+  if (
+    typeof read?.value === 'number' &&
+    changes.length > 0 &&
+    !changes.some((one) => one.value === value && one.at <= at)
+  )
+    return [{ ...event, evidence: 'unsafe-response', action: `${answered} with ${value}, which no node had applied` }];
   if (isKeyLogged || missed === undefined) return [];
   if (role?.leads !== true && findUnreachable(missed, sources).includes(node)) {
     const action = `${answered}, after being unreachable when ${missed.node} completed the ${phrase(missed, 'noun')}`;
