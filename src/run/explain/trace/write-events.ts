@@ -22,6 +22,7 @@ export function writeEvents(sources: StorySources, isKeyLogged: boolean): readon
   return [
     ...(missed === undefined ? [] : acknowledgmentEvent(missed, sources, isKeyLogged)),
     ...answerEvent(offending, missed, sources, isKeyLogged),
+    ...[...(missed === undefined ? [] : [missed]), offending].flatMap((one) => unappliedValueEvent(one, sources)),
     ...(isKeyLogged || styleOf(sources.focus).hasSegments ? [] : copyEvents(offending, missed, sources)),
   ];
 }
@@ -142,21 +143,24 @@ function answerEvent(
   };
   const answered = `answered process ${offending.process}'s ${effectsOf(offending).target === 'transaction' ? `transaction #${offending.id}` : offending.f}${asRole(role)}${isLocal(offending, sources) ? ' without waiting for another node' : ''}`;
   if (although !== '') return [{ ...event, evidence: 'unsafe-response', action: `${answered}${although}` }];
-  const [read] = effectsOf(offending).reads;
-  const value = valueId(read?.value ?? null);
-  const { changes } = sources;
-  if (
-    typeof read?.value === 'number' &&
-    changes.length > 0 &&
-    !changes.some((one) => one.value === value && one.at <= at)
-  )
-    return [{ ...event, evidence: 'unsafe-response', action: `${answered} with ${value}, which no node had applied` }];
   if (isKeyLogged || missed === undefined) return [];
   if (role?.leads !== true && findUnreachable(missed, sources).includes(node)) {
     const action = `${answered}, after being unreachable when ${missed.node} completed the ${phrase(missed, 'noun')}`;
     return [{ ...event, evidence: isLocal(offending, sources) ? 'unsafe-response' : undefined, action }];
   }
   return role?.leads === false ? [{ ...event, action: answered }] : [];
+}
+
+/** Describes a read of a register that returned a value before any node had applied it. */
+function unappliedValueEvent(read: Operation, sources: StorySources): readonly StoryEvent[] {
+  const { changes, messages } = sources;
+  const { node, f, process, output } = read;
+  if (node === undefined || f !== 'read' || typeof output !== 'number' || changes.length === 0) return [];
+  const { at } = findServer(read, sources);
+  if (changes.some((one) => one.value === valueId(output) && one.at <= at)) return [];
+  const action = `answered process ${process}'s read with ${output}, which no node had applied`;
+  const links = linksToOperation(read, messages);
+  return [{ ...links, at: afterLines(at), score: scores.answer, evidence: 'unsafe-response', subject: node, action }];
 }
 
 /** Returns the messages between nodes that contain an object with all the arguments of an operation's request. */
