@@ -114,13 +114,10 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
   return stacks.length === 0 ? fitted : [...fitted, ['stacks', stacks]];
 }
 
-/** Describes the node with the clearest evidence. If no thread is blocked, only a stall is worth a line. */
-function stackLines({ stacks: [first] = [], findings }: RunReport): readonly string[] {
-  if (first === undefined) return [];
-  const { node, path, isBlocked, summary } = first;
-  const [head, ...rest] = summary;
-  if (isBlocked) return [`${node}: ${head} See ${path}.`, ...rest].map((line) => sanitize(line));
-  return findings.some(({ kind }) => kind === 'liveness') ? [sanitize(`${node}: ${head} ${rest[0]} See ${path}.`)] : [];
+/** Describes the node with the clearest evidence, if one of its threads is blocked. */
+function stackLines({ stacks: [first] = [] }: RunReport): readonly string[] {
+  if (first?.isBlocked !== true) return [];
+  return first.summary.map((line, index) => sanitize(index === 0 ? `${first.node}: ${line} See ${first.path}.` : line));
 }
 
 /** Returns the lines of output up to the stack frame that the finding names, or else the last lines. */

@@ -3,6 +3,7 @@ import { printable } from 'knossos-ts';
 import { type NodeStacks, formatFrame } from '../../src/report/node-stacks.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { fold } from './fold.ts';
+import { mark } from './marks.ts';
 import { type Content, html } from './markup.ts';
 
 export function stacksSection({ stacks = [] }: Pick<RunReport, 'stacks'>): Content {
@@ -21,11 +22,12 @@ export function stacksSection({ stacks = [] }: Pick<RunReport, 'stacks'>): Conte
 
 const listGroups = ({ groups, path }: NodeStacks): Content =>
   html`<ul class="list">
-      ${groups.map(
-        ({ count, wait, frames }) =>
-          html`<li>
-            <span>${count} ${printable(wait)} at <code>${printable(frames.map(formatFrame).join(' ← '))}</code></span>
-          </li>`,
-      )}
+      ${groups.map(({ count, wait, frames }) => {
+        const threads = printable(wait === '' ? `${count}` : `${count} blocked ${wait}`);
+        const calls = printable(frames.map(formatFrame).join(' ← '));
+        return html`<li>
+          ${mark('note')}<span>${threads} at <code>${calls}</code></span>
+        </li>`;
+      })}
     </ul>
     <p class="introduction">The full stacks are in <code>${path}</code>.</p>`;

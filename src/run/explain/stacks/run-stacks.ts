@@ -7,7 +7,7 @@ import { groupBy } from '../../../core/group-by.ts';
 import type { Cluster } from '../../../environments/environment.ts';
 import type { RunReport } from '../../../report/run-report.ts';
 import { isDurabilityKind } from '../../judge/findings.ts';
-import { marksOf } from '../../results/marks.ts';
+import { type Mark, marksOf } from '../../results/marks.ts';
 import { type ReadLogs, logPath, stacksPath } from '../../results/node-logs.ts';
 import type { RunFolder } from '../../results/run-folders.ts';
 import { summarizeStacks } from './summarize-stacks.ts';
@@ -15,12 +15,14 @@ import { summarizeStacks } from './summarize-stacks.ts';
 /** How many unsuccessful calls in a row are a stall. One function needs more, because a `cas` often fails. */
 const lastCalls = { ofRun: 3, ofFunction: 10 } as const;
 
-const isStall = (kind: string): boolean => kind === 'liveness' || isDurabilityKind(kind);
+const isStall = (mark: Mark): boolean =>
+  mark.mark === 'finding' && (mark.kind === 'liveness' || isDurabilityKind(mark.kind));
 
 /** Whether the run has a liveness finding, has missed a deadline, or ends with calls that do not succeed. */
 function hasStalled(events: readonly HistoryEvent[]): boolean {
-  if (marksOf(events).some(({ mark }) => mark.mark === 'note' || (mark.mark === 'finding' && isStall(mark.kind))))
-    return true;
+  // A note may report a missed deadline, but healthy runs have notes too.
+  const endsWell = events.findLast(({ process }) => process !== 'nemesis')?.type === 'ok';
+  if (marksOf(events).some(({ mark }) => (mark.mark === 'note' ? !endsWell : isStall(mark)))) return true;
   const operations = operationsIn(events);
   const endsInFailures = (calls: typeof operations, count: number): boolean =>
     calls.length >= lastCalls.ofRun && calls.slice(-count).every(({ type }) => type !== 'ok');
@@ -65,7 +67,7 @@ export async function readStacks(
     const text = ignoreErrors(() => readFileSync(join(folder, stacksPath(node)), 'utf8'));
     return text === null || logged.has(node) ? [] : { node, path: stacksPath(node), text };
   });
-  const crashed = [...logged].map(([node, text]) => ({ node, path: logPath(node), text }));
-  const stacks = [...summarizeStacks(crashed).map((one) => ({ ...one, isBlocked: true })), ...summarizeStacks(saved)];
+  const crashed = [...logged].map(([node, text]) => ({ node, path: logPath(node), text, isDeadlock: true }));
+  const stacks = summarizeStacks([...crashed, ...saved]);
   return stacks.length === 0 ? {} : { stacks };
 }

@@ -50,8 +50,18 @@ test('a lock without an owner gets a hint', () => {
   const applier = goroutine('sync.Cond.Wait', 'sync.(*Cond).Wait /go/src/sync/cond.go:70', at('apply', 200));
   expect(summarize(pile + reader + applier)).toEqual([
     '86 goroutines wait for a lock: 85 at raft.go:84 (Raft.Start), 1 at raft.go:20 (Raft.handle).',
-    'If no goroutine holds the lock, look for a return that does not unlock it.',
+    'If no other goroutine holds the lock, look for a caller that already holds it, or a return that does not unlock it.',
   ]);
+});
+
+test('a goroutine that locks again, after the line at which the others wait, needs no hint', () => {
+  expect(summarize(pile + waiter('0xa', at('GetState', 30), at('Start', 90)))?.slice(1)).toEqual([
+    'One is blocked on a lock at raft.go:30 (Raft.GetState), called from raft.go:90 (Raft.Start).',
+  ]);
+});
+
+test('the summary of an idle node blames no goroutine', () => {
+  expect(summarize(idle)).toEqual(['No goroutine waits for a lock.']);
 });
 
 test('a blocked node comes before an idle one, and a node without user code is left out', () => {

@@ -14,11 +14,14 @@ const limits = { sites: 4, suspects: 3, frames: 4, groups: 30 } as const;
 const isLocking = ({ wait }: Thread): boolean => wait === waits.lock;
 const isSending = ({ wait }: Thread): boolean => wait === waits.send || wait === waits.put;
 
-/** Returns the nodes that have a thread in the user's code, with the clearest evidence first. */
+/**
+ * Returns the nodes that have a thread in the user's code, with the clearest evidence first. `isDeadlock` marks a dump
+ * of Go's deadlock detector.
+ */
 export function summarizeStacks(
-  dumps: readonly { readonly node: string; readonly path: string; readonly text: string }[],
+  dumps: readonly (Pick<NodeStacks, 'node' | 'path'> & { readonly text: string; readonly isDeadlock?: boolean })[],
 ): readonly NodeStacks[] {
-  const nodes = dumps.flatMap(({ node, path, text }) => {
+  const nodes = dumps.flatMap(({ node, path, text, isDeadlock = false }) => {
     const threads = parseStacks(text);
     const groups = groupThreads(threads, ({ wait, frames, held }) => JSON.stringify([wait, frames, held]));
     const [largest] = groups;
@@ -28,25 +31,18 @@ export function summarizeStacks(
     const score = (group: Group): number => scores.get(group) ?? 0;
     const ranked = groups.toSorted((one, other) => score(other) - score(one));
     const suspects = ranked.filter((group) => score(group) > 0).slice(0, limits.suspects);
-    const isBlocked = waiters.length > 0 || threads.some(isSending);
+    const isBlocked = isDeadlock || waiters.length > 0 || threads.some(isSending);
     // A thread releases the lock while it waits on a condition variable.
     const isOtherwiseBlocked = (one: Thread): boolean =>
-      !isLocking(one) && (waiters.length === 0 || one.wait !== 'in sync.Cond.Wait');
+      isBlocked && !isLocking(one) && (waiters.length === 0 || one.wait !== 'in sync.Cond.Wait');
     const shown = suspects.length > 0 ? suspects : groups.filter(isOtherwiseBlocked).slice(0, limits.suspects);
-    const stacks: NodeStacks = {
-      node,
-      path,
-      isBlocked,
-      summary: [
-        describeWaiters(waiters, largest.noun),
-        ...shown.map((group) => describeGroup(group, waiters)),
-        ...(waiters.length === 0 || suspects.some((one) => isSending(one) || holdsLock(one, waiters))
-          ? []
-          : [`If no ${largest.noun} holds the lock, look for a return that does not unlock it.`]),
-      ],
-      groups: ranked.slice(0, limits.groups).map(({ count, wait, frames }) => ({ count, wait, frames })),
-    };
-    return { stacks, weight: [Number(isBlocked), waiters.length, largest.count] };
+    const hasOwner = suspects.some((one) => isSending(one) || holdsLock(one, waiters) || locksTwice(one, waiters));
+    const hint = `If no other ${largest.noun} holds the lock, look for a caller that already holds it, or a return that does not unlock it.`;
+    const summary = [describeWaiters(waiters, largest.noun), ...shown.map((group) => describeGroup(group, waiters))];
+    if (waiters.length > 0 && !hasOwner) summary.push(hint);
+    const listed = ranked.slice(0, limits.groups).map(({ count, wait, frames }) => ({ count, wait, frames }));
+    const stacks: NodeStacks = { node, path, isBlocked, summary, groups: listed };
+    return { stacks, weight: [Number(isDeadlock), Number(isBlocked), waiters.length, largest.count] };
   });
   return nodes.toSorted((one, other) => compareWeights(one.weight, other.weight)).map(({ stacks }) => stacks);
 }
@@ -70,6 +66,11 @@ const waitsForOtherLock = ({ lock }: Thread, waiters: readonly Thread[]): boolea
 
 const isBefore = (one: StackFrame, other: StackFrame): boolean =>
   one.file === other.file && one.function === other.function && one.line < other.line;
+
+/** Whether a thread waits for a lock in a call that it made after the line at which another thread waits. */
+const locksTwice = (thread: Thread, waiters: readonly Thread[]): boolean =>
+  isLocking(thread) &&
+  waiters.some(({ frames }) => thread.frames.slice(1).some((caller) => isBefore(frames[0] as StackFrame, caller)));
 
 /** `main` does not count, because it usually only runs a loop that calls the handlers. */
 const countCalls = ({ frames }: Thread): number => Math.max(1, frames.filter((one) => one.function !== 'main').length);
