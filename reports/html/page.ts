@@ -32,10 +32,10 @@ export function page(run: RunReport, history: readonly HistoryEvent[]): string {
     script: pageScript,
     skipLink: 'Skip to the verdict',
     breadcrumb: `${system} · ${plan.workload}`,
-    main: html`${verdictSection(run, history)} ${ringSection(run)} ${stacksSection(run)}
-    ${getMessageNotes(run).map((note) => html`<p class="sub">${note}</p>`)} ${messagesSection(run, history)}
-    ${incidentsSection(run, history)} ${runSection(run, history)} ${plotsSection(run, all)}
-    ${operationsSection(run, history, all)}`,
+    main: html`${verdictSection(run, history)} ${ringSection(run)}
+    ${getMessageNotes(run).map((note) => html`<p class="sub">${note}</p>`)} ${stacksSection(run)}
+    ${messagesSection(run, history)} ${incidentsSection(run, history)} ${runSection(run, history)}
+    ${plotsSection(run, all)} ${operationsSection(run, history, all)}`,
     footer: html`This page is self-contained and works offline.
       <span
         >harness ${run.versions.harness} · report schema ${run.schema} · <span class="mono">${run.name}</span></span

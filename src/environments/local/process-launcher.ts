@@ -177,8 +177,6 @@ class ProcessIncarnation implements Incarnation {
   }
 
   takeStacks(read: () => string): Promise<string> {
-    // The descendants cannot be found once the process has exited.
-    this.#findOrphans();
     return takeProcessStacks(this.#identity, read);
   }
 

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { needs } from '../testing/needs.ts';
 import { takeProcessStacks } from './process-stacks.ts';
-import { identify, killProcess } from './process-table.ts';
+import { findDescendants, identify, isAlive, killProcess } from './process-table.ts';
 
 const python = ['python3', '-c', 'import time; print("up", flush=True); time.sleep(600)'];
 const node = [
@@ -21,16 +21,20 @@ test.for([
   needs(existsSync('/proc/self/exe') ? null : 'Stacks need /proc.'),
   async ([, command, PYTHONFAULTHANDLER, stacks]) => {
     const env = { ...process.env, PYTHONFAULTHANDLER };
-    const child = spawn('sh', ['-c', '"$@"; echo ended', 'sh', ...command], { env, detached: true });
+    const child = spawn('sh', ['-c', 'setsid sleep 600 & "$@"; echo ended', 'sh', ...command], { env, detached: true });
     const root = identify(child.pid ?? 0);
     let output = '';
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (text: Buffer) => (output += String(text)));
     const read = (): string => [output, (output = '')][0] ?? '';
+    let descendants: ReturnType<typeof findDescendants> = [];
     try {
       await expect.poll(() => output, { timeout: 60_000 }).toContain('up');
+      descendants = root === null ? [] : findDescendants(root);
       expect(await takeProcessStacks(root, read)).toMatch(stacks);
+      // A child in another process group could not be found after its parent's exit.
+      await expect.poll(() => descendants.filter(isAlive), { timeout: 20_000 }).toEqual([]);
     } finally {
-      if (root !== null) killProcess(root);
+      for (const one of [root ?? [], descendants].flat()) killProcess(one);
     }
   },
 );

@@ -2,9 +2,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ignoreErrors } from '../../core/errors.ts';
 import { dumpStacks, readIntervalMs } from '../os/stack-dump.ts';
-import { type ProcessIdentity, findDescendants, isAlive } from './process-table.ts';
+import { type ProcessIdentity, findDescendants, isAlive, killProcess } from './process-table.ts';
 
-/** `root` is the process that harness has started. `read` returns the node's output since its last call. */
+/**
+ * Kills the processes afterward, because the descendants cannot be found once `root` has exited. `root` is the process
+ * that harness has started. `read` returns the node's output since its last call.
+ */
 export function takeProcessStacks(root: ProcessIdentity | null, read: () => string): Promise<string> {
   const processes = root === null ? [] : [root, ...findDescendants(root)].filter(isAlive);
   return dumpStacks({
@@ -13,5 +16,5 @@ export function takeProcessStacks(root: ProcessIdentity | null, read: () => stri
       if (processes.some((one) => one.pid === pid && isAlive(one))) ignoreErrors(() => process.kill(pid, signal));
     },
     read: () => sleep(readIntervalMs).then(read),
-  });
+  }).finally(() => processes.forEach(killProcess));
 }

@@ -96,6 +96,8 @@ export interface ProcessDiagnosis {
   readonly missingPaths: readonly string[];
   /** `wait` is a phrase such as `in futex without a timeout`. */
   readonly threads: readonly { readonly name: string; readonly wait: string }[];
+  /** The real pids of the processes, parents first. */
+  readonly pids: readonly number[];
 }
 
 /** One supervisor with its program. */
@@ -171,11 +173,9 @@ export class Supervisor {
 
   /** Runs the program by itself while it prints its stacks. The simulation sees none of these steps. */
   takeStacks(): Promise<string> {
-    const request = { monotonic: -1, wall: 0, events: [] };
-    const events = (this.#startEvents === null ? this.#channel?.exchange(request)?.events : null) ?? [];
     const signals: RequestEvent[] = [];
     return dumpStacks({
-      pids: listDiagnosed(events, 4).map(Number),
+      pids: this.#startEvents === null && this.#channel !== null ? this.diagnose().pids : [],
       send: (pid, signal) => signals.push({ kind: eventKinds.signal, number: signal, data: String(pid) }),
       read: () =>
         this.step({ monotonic: afterRead(this.#now.monotonic), wall: afterRead(this.#now.wall) }, signals.splice(0))
@@ -275,17 +275,15 @@ const answerFor =
 
 const isRefusal = ({ kind }: ResponseEvent): boolean => kind === eventKinds.refused;
 
-const listDiagnosed = (events: readonly ResponseEvent[], list: number): readonly string[] =>
-  events.flatMap(({ kind, number, bytes }) =>
-    kind === eventKinds.diagnosis && number === list ? bytes.toString() : [],
-  );
-
 function decodeDiagnosis(events: readonly ResponseEvent[]): ProcessDiagnosis {
-  const list = (index: number): readonly string[] => listDiagnosed(events, index);
+  const list = (index: number): readonly string[] =>
+    events.flatMap(({ kind, number, bytes }) =>
+      kind === eventKinds.diagnosis && number === index ? bytes.toString() : [],
+    );
   const threads = list(3)
     .map((text) => text.split('\n'))
     .map(([wait = '', name = '']) => ({ name, wait }));
-  return { declinedCalls: list(0), hiddenPaths: list(1), missingPaths: list(2), threads };
+  return { declinedCalls: list(0), hiddenPaths: list(1), missingPaths: list(2), threads, pids: list(4).map(Number) };
 }
 
 function decodeEnd({ kind, number, bytes }: ResponseEvent): ProgramEnd {

@@ -14,10 +14,7 @@ const limits = { sites: 4, suspects: 3, frames: 4, groups: 30 } as const;
 const isLocking = ({ wait }: Thread): boolean => wait === waits.lock;
 const isSending = ({ wait }: Thread): boolean => wait === waits.send || wait === waits.put;
 
-/**
- * Returns the nodes that have a thread in the user's code, with the clearest evidence first. `isDeadlock` marks a dump
- * of Go's deadlock detector.
- */
+/** Returns the nodes that have a thread in the user's code, with the clearest evidence first. */
 export function summarizeStacks(
   dumps: readonly (Pick<NodeStacks, 'node' | 'path'> & { readonly text: string; readonly isDeadlock?: boolean })[],
 ): readonly NodeStacks[] {
