@@ -12,7 +12,7 @@ test.each([
   ['after a failed call', [...call('ok'), ...call('fail'), note], 1],
   ['in a run that ends with a successful call', [note, ...call('ok')], 0],
 ])('a note %s', async (_, history, signals) => {
-  const takeStacks = vi.fn(() => Promise.resolve(''));
+  const takeStacks = vi.fn<() => Promise<string>>(() => Promise.resolve(''));
   const events = history.map((event, index) => ({ ...event, index, time: index, key: null })) as HistoryEvent[];
   await saveStacks({ nodes: ['n0'], takeStacks } as unknown as Cluster, events, {} as RunFolder);
   expect(takeStacks).toHaveBeenCalledTimes(signals);
