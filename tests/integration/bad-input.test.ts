@@ -137,7 +137,7 @@ describe('bad arguments', () => {
     [
       test('--system raft --set keyz=3'),
       'Unknown option "keyz". Did you mean keys? Known: cas, delete, electionMax, electionMin, heartbeat, hot-key-fraction, keys, ' +
-        'maxDrift, maxEntriesPerAppend, maxInFlight, maxSessions, operations-per-key, read, scan, reads, retry, snapshotChunk, snapshotEvery, value-bytes, write.',
+        'maxDrift, maxEntriesPerAppend, maxInFlight, maxSessions, operations-per-key, read, reads, retry, scan, snapshotChunk, snapshotEvery, value-bytes, write.',
     ],
     [
       test('--system raft --set value-bytes=6000'),
