@@ -18,7 +18,7 @@ export interface CrashExcerpt {
 
 /** The first lines of reports after which a process ends. */
 const fatalStarts = [
-  /^(?:panic: |fatal error: |SIG[A-Z]+: )/, // Go
+  /^(?:panic|fatal error|SIG[A-Z]+): /, // Go
   /Assertion .*failed|^terminate called|^Segmentation fault|ERROR: \w+Sanitizer|^\*\*\* .* \*\*\*: terminated/, // C, C++
   /^# A fatal error has been detected|^Error occurred during initialization of/, // Java
   /^Fatal Python error: |^FATAL ERROR: /, // Python, Node.js

@@ -241,7 +241,7 @@ function adaptMembership<C extends StoreClient>(store: StoreDefinition<C>): Pick
  * the list of nodes as an argument, as in `command`.
  */
 function explainSetupArguments(error: unknown): never {
-  if (!(error instanceof TypeError) || !/is not (?:a function|iterable)|of undefined/.test(error.message)) throw error;
+  if (!(error instanceof TypeError) || !/is not (?:a function|iterable)|of undefined/i.test(error.message)) throw error;
   throw new Error(`${error.message}. Its arguments are (client, address), and address.nodes lists the nodes`, {
     cause: error,
   });

@@ -22,7 +22,7 @@ const tailLines = 20;
 
 /** Matches warnings and progress lines, which do not explain a failure. */
 const noise =
-  /^(?:-*$|time=.* level=warning|WARN\[|--->|Sending build context|Remov\w+ intermediate|DEPRECATED: |Install the buildx|\S+go\/buildx\/$|(?:Image|Service|Container|Volume) \S+ +(?:Build|Creat|Pull)\w+$)/;
+  /^(?:-*$|time=.* level=warning|WARN\[|--->|Sending build context|Remov\w+ intermediate|DEPRECATED: |Install the buildx|\S+go\/buildx\/$|(?:Image|Service|Container|Volume) \S+ +(?:Build|Creat|Pull)\w+$)/i;
 
 /** Returns the command's standard output. If it fails, rejects with a UsageError that quotes the end of its output. */
 export async function runEngineCommand(command: EngineCommand): Promise<string> {

@@ -89,7 +89,7 @@ async function readCounter(host: string): Promise<CounterReading | null> {
   const index = rules.findIndex((rule) => rule.host === host);
   if (index < 0) return null;
   const text = await runTool('tc', ['-s', 'class', 'show', 'dev', networkDevice()]);
-  const sent = new RegExp(`^class htb 1:${classMinor(index)} [^\\n]*\\n Sent (\\d+) bytes`, 'm').exec(text)?.[1];
+  const sent = new RegExp(`^class htb 1:${classMinor(index)} [^\\n]*\\n Sent (\\d+)`, 'm').exec(text)?.[1];
   return sent === undefined ? null : { bytes: Number(sent), at: performance.now(), rules };
 }
 

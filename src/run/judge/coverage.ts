@@ -370,7 +370,7 @@ export interface FunctionTally {
  * error code `abort`. Redirects have a different code, so they do not count.
  */
 const threwRefused = (completion: HistoryEvent | undefined): boolean =>
-  completion?.error?.code === codes.abort && !/fetch failed|ECONNREFUSED/.test(completion.error.text);
+  completion?.error?.code === codes.abort && !/fetch failed|ECONNREFUSED/i.test(completion.error.text);
 
 const emptyTally = (): { -readonly [name in keyof FunctionTally]: number } => ({
   invoked: 0,

@@ -1,0 +1,97 @@
+import { describe, expect, it } from 'vitest';
+import { openCanaries, openSources } from './program.ts';
+import { findOwnMatches, listNativeStrings } from './wording.ts';
+
+/** The files that may match harness's own sentences, each with its reason. */
+const exceptions: { readonly [path: string]: string } = {
+  'reports/rows/older-identity.ts': 'reads the repeat commands of stored runs',
+  'src/cli/commands/list-claims.ts': 'recognizes the pages that earlier versions have generated',
+  'src/core/log-lines.ts': 'parses the lines of a node log, beside their formatters',
+
+  'knossos-ts/src/explain/register-sentences.ts': 'not converted yet',
+
+  'src/campaigns/explore/determinism.ts': 'not converted yet',
+
+  'src/campaigns/seeds/batch.ts': 'not converted yet',
+
+  'src/campaigns/sweep/results.ts': 'not converted yet',
+
+  'src/cli/commands/doctor-system.ts': 'not converted yet',
+
+  'src/environments/crash-excerpt.ts': 'not converted yet',
+
+  'src/environments/stores/service-start.ts': 'not converted yet',
+
+  'src/environments/stores/start-failure.ts': 'not converted yet',
+
+  'src/run/drive/final-phase.ts': 'not converted yet',
+
+  'src/run/explain/incidents/circumstances.ts': 'not converted yet',
+
+  'src/run/explain/incidents/needed-faults.ts': 'not converted yet',
+
+  'src/run/explain/incidents/summary.ts': 'not converted yet',
+
+  'src/run/explain/incidents/symptoms.ts': 'not converted yet',
+
+  'src/run/explain/stacks/run-stacks.ts': 'not converted yet',
+
+  'src/run/explain/trace/fault-events.ts': 'not converted yet',
+
+  'src/run/explain/trace/focus.ts': 'not converted yet',
+
+  'src/run/explain/trace/line-prose.ts': 'not converted yet',
+
+  'src/run/explain/trace/operation-events.ts': 'not converted yet',
+
+  'src/run/explain/trace/step-events.ts': 'not converted yet',
+
+  'src/run/explain/trace/story.ts': 'not converted yet',
+
+  'src/run/judge/delivery.ts': 'not converted yet',
+
+  'src/run/judge/refusals.ts': 'not converted yet',
+
+  'src/run/judge/refused-starts.ts': 'not converted yet',
+
+  'src/run/judge/timing-report.ts': 'not converted yet',
+};
+
+describe("harness's own sentences", () => {
+  using program = openSources();
+  const matches = findOwnMatches(program.sources, listNativeStrings());
+
+  it('are matched by no code, so that they can be reworded freely', () => {
+    const forbidden = matches.filter(({ path }) => !(path in exceptions));
+    expect(forbidden.map(({ path, line, phrase }) => `${path}:${line} matches "${phrase}"`)).toEqual([]);
+  });
+
+  it('are still matched by every listed exception', () => {
+    expect(Object.keys(exceptions).filter((path) => !matches.some((one) => one.path === path))).toEqual([]);
+  });
+});
+
+describe('the check for own sentences', () => {
+  const writer = 'export const text = (n: string) => `${n} lost its unsynced writes.`;';
+  const canaries: readonly (readonly [code: string, ...phrases: string[]])[] = [
+    ["export const a = (s: string) => s.includes('lost its');", 'lost its'],
+    ['export const a = (s: string) => /^\\S+ lost (?:its|the)/.test(s);', ' lost '],
+    ["const end = 'unsynced writes.'; export const a = (s: string) => s.endsWith(end);", 'unsynced writes'],
+    ['export const a = (n: string) => new RegExp(`${n} lost`);', ' lost'],
+    ["export const a = (s: string) => s.includes('in the supervisor');", 'in the supervisor'],
+    ["export const a = (s: string) => s.includes('No space left');"],
+    ['export const a = (s: string) => /lost its/i.test(s);'],
+    ["export const a = (s: string) => s.startsWith('lost');"],
+  ];
+  using program = openCanaries([writer, ...canaries.map(([code]) => code)].map((text) => ({ path: 'src/x.ts', text })));
+  const found = canaries.map((_, index) =>
+    findOwnMatches(
+      program.sources.filter((__, at) => at === 0 || at === index + 1),
+      ['"written in the supervisor"'],
+    ),
+  );
+
+  it.each(canaries.map(([code, ...phrases], index) => ({ code, phrases, index })))('reads $code', (one) => {
+    expect(found[one.index]?.map(({ phrase }) => phrase)).toEqual(one.phrases);
+  });
+});
