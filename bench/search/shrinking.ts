@@ -60,7 +60,10 @@ async function measure({ system, name, planted }: Target, programs: Programs): P
     (await programs.correct.replay({
       replay: {
         ...plan,
-        script: plan.script && { ...plan.script, needsFailover: undefined },
+        pattern:
+          plan.pattern.kind === 'script'
+            ? { ...plan.pattern, script: { ...plan.pattern.script, needsFailover: undefined } }
+            : plan.pattern,
         bug: null,
         assertions: undefined,
       },

@@ -5,7 +5,7 @@ import { includesAll } from '../core/nemesis-list.ts';
 import { resolvePullPolicy } from '../environments/docker/images/pull-policy.ts';
 import type { EnvironmentName } from '../environments/environment.ts';
 import { type PlanRequest, expand } from '../run/plan/expand.ts';
-import { type RunPlan, type Test, defaultsOf } from '../run/plan/plan.ts';
+import { type RunPlan, type Test, defaultsOf, scheduleIn } from '../run/plan/plan.ts';
 import { timeLimitFor } from '../run/plan/scheduled-faults.ts';
 import { readSchedule } from '../run/results/schedule-file.ts';
 import type { FinishedRun } from '../run/finish.ts';
@@ -103,8 +103,9 @@ function loadSchedule({ schedule: file, matchRoles, liveness, nemesis }: TestOpt
 const coverSchedule = ({ schedule }: PlanRequest, name: EnvironmentName, configured?: number): number | undefined =>
   schedule === undefined ? configured : Math.max(configured ?? defaultsOf(name).timeLimit, timeLimitFor(schedule));
 
-function warnOfLateFaults({ schedule, timeLimit }: RunPlan, observer: Observer): void {
-  if (schedule?.timesFrom === undefined || schedule.faults.every(({ at }) => at < timeLimit)) return;
+function warnOfLateFaults(plan: RunPlan, observer: Observer): void {
+  const schedule = scheduleIn(plan);
+  if (schedule?.timesFrom === undefined || schedule.faults.every(({ at }) => at < plan.timeLimit)) return;
   const needed = `--time-limit ${timeLimitFor(schedule)}`;
   note(
     observer,

@@ -130,7 +130,7 @@ function compareSteps(
   const before = report?.trace ?? null;
   const hash = before?.hash ?? plan.shrunk?.trace;
   if (now === null || hash === undefined)
-    return `not compared: ${plan.script === undefined ? 'the original run has no readable results.json' : 'the script does not store the steps of an earlier run'}`;
+    return `not compared: ${plan.pattern.kind !== 'script' ? 'the original run has no readable results.json' : 'the script does not store the steps of an earlier run'}`;
   if (hash === now.hash) return `the same ${formatCount(now.events)} events as before`;
   if (bug !== plan.bug) return `different from the original run, which had the planted bug ${plan.bug}`;
   const isSameVersion = versions.harness === harnessVersion();
@@ -139,7 +139,7 @@ function compareSteps(
   const explanation = isSameVersion ? kindOf(system).explainOtherSteps(plan) : null;
   if (explanation !== null) return explanation;
   const other = isSameVersion ? 'The code has changed since that run' : `That run used harness ${versions.harness}`;
-  if (plan.script !== undefined || before === null)
+  if (plan.pattern.kind === 'script' || before === null)
     return `different from the recorded run. ${isSameVersion ? 'The code or the script has changed since then' : other}.`;
   // The hashes can differ with equal event counts. For example, the hash covers the text of error replies, so rewording
   // an error changes it.

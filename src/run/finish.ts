@@ -22,6 +22,7 @@ import { createLogReader, listLogFiles } from './results/node-logs.ts';
 import type { RunFolder } from './results/run-folders.ts';
 import { formatSchedule } from './results/schedule-file.ts';
 import { scriptFile } from './results/stored-plan.ts';
+import { scriptIn } from './plan/plan.ts';
 
 export interface FinishedRun {
   readonly report: RunReport;
@@ -65,7 +66,8 @@ export async function finish(
   };
   save('history.edn', () => formatEdnLines(events));
   save('schedule.json', () => formatSchedule(marksOf(events)));
-  const { nodes, script } = recording.test.plan;
+  const { nodes } = recording.test.plan;
+  const script = scriptIn(recording.test.plan);
   const files =
     script === undefined ? runFiles : [{ path: scriptFile, summary: 'the script that repeats this run' }, ...runFiles];
   const logs = createLogReader(folder?.path ?? null, nodes, recording.startedAt, (text) => warnings.push(text));

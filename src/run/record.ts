@@ -97,7 +97,8 @@ export async function record(settings: RunSettings, files?: RunFiles): Promise<R
       ? null
       : fileSink(join(folder.path, 'history.jsonl'), inResultsFolder(resultsFolder)),
   );
-  const choices = recorder ?? (plan.script && new ScriptedChoices(plan.script, plan));
+  const choices =
+    recorder ?? (plan.pattern.kind === 'script' ? new ScriptedChoices(plan.pattern.script, plan) : undefined);
   setAssertionsEnabled(plan.assertions !== false);
   const directory = folder === null ? (settings.logFolder ?? null) : join(folder.path, 'nodes');
   const cluster = await deploy(environment, { ...toDeployment(planned, directory, choices), onProgramLine }, signal);

@@ -16,7 +16,7 @@ type PlanSettings = Pick<RunSettings, 'test' | 'version' | 'program' | 'customRe
 
 /** Returns the command that repeats the run. */
 export const commandOf = ({ test, program, customResultsFolder }: PlanSettings): string =>
-  test.plan.script === undefined
+  test.plan.pattern.kind !== 'script'
     ? repeatCommand(test, program, customResultsFolder)
     : `${program} replay ${scriptFile}`;
 
@@ -27,7 +27,8 @@ export function savePlan(resultsFolder: string, settings: PlanSettings, started:
   const stored = { schema: 1, startedAt: started.toISOString(), versions, command: commandOf(settings), plan } as const;
   const name = runName(plan);
   const path = join(resultsFolder, name, formatFolderTime(started));
-  const script = plan.script && { [scriptFile]: formatScriptFile(stored, plan.script, path) };
+  const script =
+    plan.pattern.kind === 'script' ? { [scriptFile]: formatScriptFile(stored, plan.pattern.script, path) } : undefined;
   return createRunFolder(resultsFolder, name, started, formatStoredPlan(stored, path), script);
 }
 
@@ -64,8 +65,8 @@ export class RunFiles {
     this.#versions = { ...this.#versions, ...found };
     this.#writePlan(test);
     const stored = { schema: 1, startedAt: this.#started.toISOString(), versions: this.#versions, plan } as const;
-    if (plan.script !== undefined)
-      this.folder?.write(scriptFile, formatScriptFile(stored, plan.script, this.folder.path));
+    if (plan.pattern.kind === 'script')
+      this.folder?.write(scriptFile, formatScriptFile(stored, plan.pattern.script, this.folder.path));
   }
 
   /** Saves the test as it ran. The client and the measurements may have changed its plan and its name. */

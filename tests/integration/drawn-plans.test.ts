@@ -7,6 +7,7 @@ import type { Search } from '../../src/campaigns/explore/searches.ts';
 import { drawSwarm, expandWidest } from '../../src/campaigns/explore/swarm.ts';
 import { repeatCommand } from '../../src/run/plan/command.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
+import type { RunPlan } from '../../src/run/plan/plan.ts';
 
 const environment = { ...simulation(), reason: '' };
 
@@ -21,13 +22,7 @@ function drawPlans(given: Partial<PlanRequest>, search?: Search) {
 }
 
 const listRunKinds = (tests: ReturnType<typeof drawPlans>): readonly string[] =>
-  [
-    ...new Set(
-      tests.map(({ plan }) =>
-        plan.faultBursts === undefined ? 'long' : plan.quorumChurn === undefined ? 'bursts' : 'churn',
-      ),
-    ),
-  ].toSorted();
+  [...new Set(tests.map(({ plan }) => plan.pattern.kind))].toSorted();
 
 it('each search strategy draws its own kinds of runs, within the limits of the request', () => {
   expect(listRunKinds(drawPlans({}))).toEqual(['bursts', 'churn', 'long']);
@@ -47,8 +42,10 @@ it.each(Object.keys(catalogue.systems))('the focused search draws valid plans fo
   expect(new Set(plans.map(({ operationTimeout }) => operationTimeout))).toEqual(new Set([7e9]));
 });
 
+const profileOf = ({ pattern }: RunPlan) => (pattern.kind === 'churn' ? pattern.profile : undefined);
+
 it('consecutive seeds of the focused search use different churn profiles', () => {
-  const profiles = drawPlans({ system: 'quorum' }, 'focused').flatMap(({ plan }) => plan.churnProfile ?? []);
+  const profiles = drawPlans({ system: 'quorum' }, 'focused').flatMap(({ plan }) => profileOf(plan) ?? []);
   expect(new Set(profiles.slice(0, 10))).toEqual(
     new Set(['concurrency', 'partial-writes', 'crash-recovery', 'minority-writes']),
   );
@@ -85,7 +82,7 @@ it.each([
 });
 
 it('quorum churn leaves all timeouts unchanged if the user has set one', () => {
-  const withChurn = drawPlans({ set: { electionMax: 60000 } }).filter(({ plan }) => plan.quorumChurn !== undefined);
+  const withChurn = drawPlans({ set: { electionMax: 60000 } }).filter(({ plan }) => plan.pattern.kind === 'churn');
   expect(new Set(withChurn.map(({ plan }) => plan.systemOptions['electionMin']))).toEqual(new Set([500]));
 });
 
@@ -113,7 +110,7 @@ it.each([
 });
 
 it('during quorum churn, the attempt timeout allows one round trip per client', () => {
-  for (const { plan } of drawPlans({}).filter((test) => test.plan.quorumChurn !== undefined))
+  for (const { plan } of drawPlans({}).filter((test) => test.plan.pattern.kind === 'churn'))
     expect(plan.attemptTimeout).toBeGreaterThan(plan.concurrency * ((plan.network.delay?.[1] ?? 0) + 1e6));
 });
 
@@ -141,7 +138,7 @@ it('only the deep search drops repair messages, and only if the request leaves t
   const listProfiles = (given: Partial<PlanRequest>, search?: Search) =>
     new Set(
       drawPlans({ system: 'pbft', ...given }, search).flatMap(({ plan }) =>
-        plan.network.repairLoss === undefined ? [] : [plan.churnProfile],
+        plan.network.repairLoss === undefined ? [] : [profileOf(plan)],
       ),
     );
   expect(listProfiles({})).toEqual(new Set(['partial-commits', 'stalled-commits']));

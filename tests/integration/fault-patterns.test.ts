@@ -40,11 +40,11 @@ describe('plans', () => {
       plan({ nemesis: ['all'] }, 'sim'),
       plan({ nemesis: ['all'], faultPattern: 'long' }),
     ])
-      expect(long.plan).not.toHaveProperty('faultPattern');
+      expect(long.plan.pattern).toEqual({ kind: 'long' });
   });
 
   test('a timeout implies bursts', () => {
-    expect(plan({ faultBursts: 2 }).plan.faultPattern).toBe('bursts');
+    expect(plan({ faultBursts: 2 }).plan.pattern).toEqual({ kind: 'rounds', name: 'bursts', pace: 2e9 });
   });
 
   test.each([

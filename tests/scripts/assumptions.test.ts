@@ -19,7 +19,7 @@ import { findFailure, showsFailure } from '../../src/campaigns/shrink/failure.ts
 import { FailureDetector, type Heartbeat } from '../../systems/shared/failure-detector.ts';
 import { readResponse } from '../../systems/shared/register.ts';
 import { sessionClient } from '../../systems/shared/session-client.ts';
-import { observeRun } from './runs.ts';
+import { observeRun, withScript } from './runs.ts';
 
 /** The first node that is not presumed dead serves from its own memory, so replicas diverge and a failover loses data. */
 const protocol: Protocol<{ message: Heartbeat; record: never; timer: 'heartbeat' }> = {
@@ -215,7 +215,7 @@ it('a crash interrupts a broadcast only if the system asks for it, and a script 
   const disturbed = async (test: Test) => {
     const live = await observeRun(test);
     const script = live.recorder.script();
-    const again = await observeRun({ ...test, plan: { ...test.plan, script } });
+    const again = await observeRun({ ...test, plan: withScript(test.plan, script) });
     expect(again.steps).toEqual(live.steps);
     return [...new Set(script.disturbances.map(({ kind }) => kind))].toSorted();
   };
@@ -441,7 +441,10 @@ describe('Byzantine nodes', () => {
     const others = await Promise.all([2, 3, 4].map((seed) => runSystem(lying(1), { seed })));
     const other = others.find(({ byzantine }) => byzantine?.[0] !== report.byzantine?.[0]);
     expect(other).toBeDefined();
-    const again = await observeRun({ ...test, plan: { ...test.plan, seed: other?.plan.seed ?? 1, script } });
+    const again = await observeRun({
+      ...test,
+      plan: withScript({ ...test.plan, seed: other?.plan.seed ?? 1 }, script),
+    });
     expect(again.report.counters).toEqual(report.counters);
   });
 

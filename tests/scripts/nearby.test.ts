@@ -4,6 +4,7 @@ import { instant, seconds } from '../../src/core/time.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { call, heal, inject, kill, scriptOf } from '../../src/run/testing/scripts.ts';
 import { planTest, scriptedTest } from './runs.ts';
+import { scriptIn } from '../../src/run/plan/plan.ts';
 
 it('finds a bug whose window is a fraction of the gap between a call and a fault', async () => {
   // The bug syncs once a second, and no scale factor shortens the gap to that.
@@ -16,6 +17,6 @@ it('finds a bug whose window is a fraction of the gap between a call and a fault
   const script = scriptOf({ actions, end: { at: instant(seconds(37)) } });
   const test = scriptedTest(planTest({ system: 'raft', bug: 'no-fsync', nodeCount: 1, seed: 1 }), script);
   const { failing } = await searchNearby(test, script, simulation(), new AbortController().signal);
-  const [written = 0, killed = Infinity] = failing?.plan.script?.actions.map(({ at }) => at) ?? [];
+  const [written = 0, killed = Infinity] = (failing && scriptIn(failing.plan))?.actions.map(({ at }) => at) ?? [];
   expect(killed - written).toBeLessThan(seconds(1));
 });

@@ -2,15 +2,15 @@
 import { expect, it } from 'vitest';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { instant } from '../../src/core/time.ts';
-import type { RunPlan } from '../../src/run/plan/plan.ts';
+import { type RunPlan, scriptIn } from '../../src/run/plan/plan.ts';
 import { resolveScript } from '../../src/run/plan/script-plan.ts';
 import { scriptOf } from '../../src/run/testing/scripts.ts';
 import type { Call } from '../../src/protocol/client.ts';
-import { observeRun, planTest } from './runs.ts';
+import { observeRun, planTest, withScript } from './runs.ts';
 
 const plan = (workload: string): RunPlan => planTest({ system: 'two-phase-commit', workload, seed: 1 }).plan;
 const resolve = (given: RunPlan): RunPlan =>
-  resolveScript(given, given.script ?? scriptOf({}), catalogue, 'bug.json').plan;
+  resolveScript(given, scriptIn(given) ?? scriptOf({}), catalogue, 'bug.json').plan;
 
 // No built-in protocol has logs or watches.
 it.each(Object.keys(catalogue.workloads).filter((name) => !['log', 'watch'].includes(name)))(
@@ -18,7 +18,7 @@ it.each(Object.keys(catalogue.workloads).filter((name) => !['log', 'watch'].incl
   async (workload) => {
     const test = planTest({ system: 'two-phase-commit', workload, nodeCount: 3, rate: 40, timeLimit: 1, seed: 1 });
     const script = (await observeRun(test)).recorder.flatScript('stop');
-    expect(resolve({ ...test.plan, script })).toEqual({ ...test.plan, script });
+    expect(resolve(withScript(test.plan, script))).toEqual(withScript(test.plan, script));
   },
 );
 
@@ -30,13 +30,13 @@ it.each<readonly [string, Call]>([
   ['lock', { f: 'acquire', key: 'k1', value: null }],
 ])('the workload %s rejects %j', (workload, call) => {
   const script = scriptOf({ actions: [{ type: 'call', at: instant(0), client: 0, ...call }] });
-  expect(() => resolve({ ...plan(workload), script })).toThrow(
+  expect(() => resolve(withScript(plan(workload), script))).toThrow(
     `bug.json is not a valid script. script.actions.0 calls "${call.f}" with a key or value that does not fit the ${workload} workload.`,
   );
 });
 
 it('a missing option gets its default, and an invalid one is rejected', () => {
-  const full = { ...plan('register'), script: scriptOf({}) };
+  const full = withScript(plan('register'), scriptOf({}));
   expect(resolve({ ...full, systemOptions: {} })).toEqual(full);
   expect(() => resolve({ ...full, workloadOptions: { keys: 'many' } })).toThrow(
     /^bug\.json is not a valid script\. .*keys must be a whole/,

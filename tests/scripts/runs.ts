@@ -3,7 +3,7 @@ import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
 import { type PlanRequest, expand, resolve } from '../../src/run/plan/expand.ts';
-import type { Test } from '../../src/run/plan/plan.ts';
+import { type RunPlan, type Test, paceIn } from '../../src/run/plan/plan.ts';
 import { run } from '../../src/run/run.ts';
 import { ScriptRecorder } from '../../src/run/script/recorder.ts';
 import type { Script } from '../../src/run/script/script.ts';
@@ -21,6 +21,12 @@ export interface ObservedRun {
 }
 
 export const planTest = (request: PlanRequest): Test => expand(request, { ...simulation(), reason: '' }, catalogue);
+
+/** Returns the plan with a script in place of its fault pattern. */
+export const withScript = (plan: RunPlan, script: Script): RunPlan => ({
+  ...plan,
+  pattern: { kind: 'script', script, pace: paceIn(plan) },
+});
 
 /** Returns the test that runs a script with the system and options of `plan`. */
 export const scriptedTest = ({ plan }: Test, script: Script): Test =>

@@ -3,12 +3,12 @@ import { expect, it } from 'vitest';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { type PlanRequest, resolve } from '../../src/run/plan/expand.ts';
-import type { RunPlan, Test } from '../../src/run/plan/plan.ts';
+import { type RunPlan, type Test, scriptIn } from '../../src/run/plan/plan.ts';
 import { findScriptProblem } from '../../src/run/script/script-problems.ts';
 import { type Failure, findFailure, showsFailure } from '../../src/campaigns/shrink/failure.ts';
 import { shrinkSimulation } from '../../src/campaigns/shrink/shrink-simulation.ts';
 import { type RunTrial, runTrial } from '../../src/campaigns/shrink/trial.ts';
-import { observeRun, planTest } from './runs.ts';
+import { observeRun, planTest, withScript } from './runs.ts';
 
 const short = { nodeCount: 3, concurrency: '1n', rate: 15, timeLimit: 5, nemesisInterval: 1 };
 const staleRead = { system: 'raft', bug: 'stale-read', nemesis: ['partition:primary'], nemesisInterval: 2, seed: 5 };
@@ -23,12 +23,14 @@ const shrink = (test: Test, failure: Failure, runners = [runner], work = 60): Pr
 /** Checks that a shrunk plan can be saved, that it fails as recorded, and that the correct system passes it. */
 async function expectRegressionTest(plan: RunPlan | null, failure: Failure): Promise<RunPlan> {
   if (plan === null) throw new Error('the failure was not repeated');
-  expect(plan.script && findScriptProblem(plan.script, plan)).toBeNull();
+  if (plan.pattern.kind !== 'script') throw new Error('the shrunk plan has no script');
+  const { script } = plan.pattern;
+  expect(findScriptProblem(script, plan)).toBeNull();
   const { report } = await observeRun(resolve(plan, catalogue), false);
   expect([showsFailure(report, failure), report.trace?.hash]).toEqual([true, plan.shrunk?.trace]);
   // Without the bug, the failover may need a nearby schedule, which only the replay command tries.
-  const script = plan.script && { ...plan.script, needsFailover: undefined, needsTakeover: undefined };
-  const control = await observeRun(resolve({ ...plan, script, bug: null }, catalogue), false);
+  const relaxed = { ...script, needsFailover: undefined, needsTakeover: undefined };
+  const control = await observeRun(resolve(withScript({ ...plan, bug: null }, relaxed), catalogue), false);
   expect(control.report.outcome).toMatchObject({ kind: 'valid' });
   return plan;
 }
@@ -84,13 +86,13 @@ it.each(cases)('%s shrinks to a small script that only the planted bug fails', a
   const failure = findFailure({ models: expected.kind === 'violation' ? models : [], findings });
   expect(failure).toMatchObject(expected);
   if (failure === null) return;
-  const { shrunk, script } = await expectRegressionTest(await shrink(test, failure), failure);
+  const { shrunk, pattern } = await expectRegressionTest(await shrink(test, failure), failure);
   expect(shrunk?.isComplete).toBe(true);
   expect(shrunk?.after.faults).toBeLessThanOrEqual(3);
   expect(shrunk?.after.operations).toBeLessThanOrEqual(5);
   expect(shrunk?.after.disturbances).toBeLessThanOrEqual(2);
   // A stall is only shown if the cluster gets its recovery time.
-  expect([failure.kind, script?.ending.kind]).not.toEqual(['stall', 'stop']);
+  expect([failure.kind, scriptIn({ pattern })?.ending.kind]).not.toEqual(['stall', 'stop']);
 });
 
 it.each([0.3, 60])('the result of %d units of work does not depend on the number of runners', async (work) => {

@@ -3,11 +3,12 @@
  * pairs a churn profile with the options that those bugs need. Drawing the profile and the options independently would
  * produce such a pair up to ten times less often.
  */
-import type { RunPlan, Test } from '../../run/plan/plan.ts';
+import type { Test } from '../../run/plan/plan.ts';
+import type { ChurnPreset } from '../../run/schedule/churn/profile.ts';
 
 /** One kind of run. Omitted settings are drawn at random. */
 export interface Turn {
-  readonly profile?: RunPlan['churnProfile'];
+  readonly profile?: ChurnPreset | undefined;
   readonly nodeCount?: number;
   /**
    * The probability of each nemesis. It varies because packet faults disrupt the scenarios of some churn profiles,

@@ -10,7 +10,7 @@ import { createSwarm } from './seed-draws.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
 import { healLimit } from '../../run/drive/phases.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
-import type { Test } from '../../run/plan/plan.ts';
+import { type Test, paceIn } from '../../run/plan/plan.ts';
 import { defineStore } from '../../store-api/define-store.ts';
 
 const [catalogue, chosen] = [programCatalogue('node', { path: '/node', args: [] }), simulated()];
@@ -48,7 +48,7 @@ describe('the swarm of a node program', () => {
 
   it('has only long faults if a variant is added to all, and says so', () => {
     const request = { system: 'node', nemesis: ['all', 'packets:duplicate'], seed: 0 };
-    expect(drawTests(request).filter(({ plan }) => plan.faultBursts !== undefined)).toEqual([]);
+    expect(drawTests(request).filter(({ plan }) => plan.pattern.kind !== 'long')).toEqual([]);
     expect(describeOmittedFaults({ request, chosen, catalogue })).toContain('no fault bursts or quorum churn');
   });
 
@@ -61,7 +61,9 @@ describe('the swarm of a node program', () => {
     const plans = drawTests()
       .slice(20, 37)
       .map(({ plan }) => plan);
-    expect(plans.flatMap(({ churnProfile, network }) => [churnProfile, ...Object.keys(network)])).toEqual(
+    expect(
+      plans.flatMap(({ pattern, network }) => [pattern.kind === 'churn' && pattern.profile, ...Object.keys(network)]),
+    ).toEqual(
       expect.arrayContaining(['compaction', 'reelection', 'forwarding', 'heldShare', 'staleShare', 'maxInitDelay']),
     );
   });
@@ -80,12 +82,12 @@ describe('the swarm of a node program', () => {
 
   it("times short faults by the program's timeout, and never changes it", () => {
     const plans = drawTests().map(({ plan }) => plan);
-    expect(new Set(plans.map(({ faultBursts }) => faultBursts))).toEqual(new Set([seconds(3), undefined]));
+    expect(new Set(plans.map((plan) => paceIn(plan)))).toEqual(new Set([seconds(3), undefined]));
     expect(new Set(plans.map(({ systemOptions }) => systemOptions['timeout']))).toEqual(new Set([3000]));
   });
 
   it('nodes that answer on their own get no quorum churn', () => {
-    expect(drawTests({ workload: 'unique-ids' }).filter(({ plan }) => plan.quorumChurn !== undefined)).toEqual([]);
+    expect(drawTests({ workload: 'unique-ids' }).filter(({ plan }) => plan.pattern.kind === 'churn')).toEqual([]);
   });
 
   it('leaves gossip enough time to converge', () => {
@@ -149,16 +151,14 @@ describe('the swarm of a store', () => {
 
   it('has faults at single disk calls beside fault bursts, unless the user has left out disk faults', () => {
     const beside = (nemesis: readonly string[]): readonly string[] =>
-      drawPlans(1000, { nemesis }, 'deep').flatMap(({ nemeses, faultBursts }) =>
-        faultBursts === undefined ? [] : nemeses,
-      );
+      drawPlans(1000, { nemesis }, 'deep').flatMap(({ nemeses, pattern }) => (pattern.kind === 'long' ? [] : nemeses));
     expect(beside(['all'])).toEqual(expect.arrayContaining(['disk:call', 'disk:nearly-full']));
     expect(new Set(beside(['kill', 'partition']))).toEqual(new Set(['kill', 'partition']));
   });
 
   it('has quorum churn and fault bursts, which are timed by the failovers, and long faults', () => {
     const kinds = drawPlans(4000).map(
-      ({ faultBursts, quorumChurn }) => `${faultBursts} ${quorumChurn === undefined ? '' : 'churn'}`,
+      ({ pattern }) => `${paceIn({ pattern })} ${pattern.kind === 'churn' ? 'churn' : ''}`,
     );
     expect(new Set(kinds)).toEqual(new Set([`${seconds(4)} churn`, `${seconds(4)} `, 'undefined ']));
   });
@@ -203,6 +203,6 @@ describe('the swarm of a store', () => {
     const plans = drawPlans(1000, { nodeCount: 1 });
     const names = plans.flatMap(({ nemeses }) => nemeses.map((name) => name.replace(/:.*/, '')));
     expect(new Set(names)).toEqual(new Set(['clock', 'disk', 'kill', 'pause', 'power']));
-    expect(plans.some(({ faultBursts, nemeses }) => faultBursts !== undefined && nemeses.includes('power'))).toBe(true);
+    expect(plans.some(({ pattern, nemeses }) => pattern.kind !== 'long' && nemeses.includes('power'))).toBe(true);
   });
 });

@@ -36,8 +36,8 @@ export const store: Kind = {
     needsFinalReads: false,
   },
   changeable: 'store',
-  explainOtherSteps: ({ script }) =>
-    `DIFFERENT from the recorded run. Either ${script === undefined ? '' : 'the script, '}a library or another file that the store uses has changed, or the simulation cannot repeat this store exactly.`,
+  explainOtherSteps: ({ pattern }) =>
+    `DIFFERENT from the recorded run. Either ${pattern.kind === 'script' ? 'the script, ' : ''}a library or another file that the store uses has changed, or the simulation cannot repeat this store exactly.`,
 };
 
 async function prepareSearch(setup: Setup, policy: SearchPolicy, signal: AbortSignal): Promise<Preparation> {

@@ -39,7 +39,7 @@ export function readFaultSchedule(saved: SavedRun): FaultSchedule {
   const schedule = readSavedSchedule(file, plan.liveness);
   if (schedule.timesFrom === undefined && schedule.faults.length > 0)
     throw new UsageError(`${file} is from an older version. To update the file: ${programName()} check ${quote(path)}`);
-  const faults = injectedFaults({ schedule, timeLimit: plan.timeLimit }, instant(0));
+  const faults = injectedFaults({ pattern: { kind: 'schedule', schedule }, timeLimit: plan.timeLimit }, instant(0));
   return { faults, timeLimit: plan.timeLimit, liveness: plan.liveness };
 }
 

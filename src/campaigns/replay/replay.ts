@@ -2,7 +2,7 @@
 import { UsageError } from '../../core/errors.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { failoverItem } from '../../run/judge/script-coverage.ts';
-import type { RunPlan, Test } from '../../run/plan/plan.ts';
+import { type RunPlan, type Test, scriptIn } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';
 import { hasFailedBefore } from '../../run/script/recorded-failure.ts';
@@ -98,7 +98,7 @@ async function replaySimulation(
     return { plan, recorder, finished: await run({ ...settings, test: { ...test, plan } }) };
   };
   const exact = await runPlan(test.plan);
-  const { script } = test.plan;
+  const script = scriptIn(test.plan);
   const { outcome, coverage } = exact.finished.report;
   const mustSearch = script !== undefined && hasFailed && outcome.exitCode !== 1 && !signal.aborted;
   if (mustSearch)

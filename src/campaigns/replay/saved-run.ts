@@ -125,9 +125,9 @@ const isScriptFile = (path: string): boolean =>
 
 /** Returns the test that repeats a simulated run. Throws a UsageError if its script does not fit the system. */
 export function resolveSimulated({ plan, catalogue, path }: SavedRun): Test {
-  if (plan.script === undefined)
+  if (plan.pattern.kind !== 'script')
     return resolveToRun(plan, { ...simulation(), reason: plan.environmentReason }, catalogue);
-  return resolveScript(plan, plan.script, catalogue, isScriptFile(path) ? path : join(path, scriptFile));
+  return resolveScript(plan, plan.pattern.script, catalogue, isScriptFile(path) ? path : join(path, scriptFile));
 }
 
 /** Returns the name of the run if it is in `store`, the folder where new runs are saved. Otherwise returns null. */

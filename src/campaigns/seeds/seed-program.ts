@@ -94,7 +94,7 @@ const trialStepLimitMs = 100;
 
 async function runTrialJob({ trial }: TrialJob): Promise<TrialResult> {
   const { plan, failure, stormLimit } = trial;
-  const loops = failure.kind === 'crash' && failure.finding === 'runaway' && plan.script !== undefined;
+  const loops = failure.kind === 'crash' && failure.finding === 'runaway' && plan.pattern.kind === 'script';
   const environment = simulation({
     ...(stormLimit === undefined ? {} : { stormLimit }),
     ...(loops ? { stepLimitMs: trialStepLimitMs } : {}),

@@ -16,8 +16,9 @@ export interface FaultSchedule extends Pick<RunPlan, 'timeLimit' | 'liveness'> {
  * targets. `file` is the schedule.json that the faults came from.
  */
 export function withSchedule(plan: RunPlan, { faults, timeLimit, liveness }: FaultSchedule, file: string): RunPlan {
-  const { schedule: _schedule, shrunk: _shrunk, ...rest } = plan;
-  if (faults.length === 0 && !liveness) return { ...rest, timeLimit, liveness, nemeses: ['none'] };
+  const { shrunk: _shrunk, ...rest } = plan;
+  if (faults.length === 0 && !liveness)
+    return { ...rest, timeLimit, liveness, nemeses: ['none'], pattern: { kind: 'long' } };
   // Drop the unused nemeses, because a run must inject a fault from every nemesis in its plan. A run with a liveness
   // phase keeps all its nemeses, because they determine the faults of that phase.
   const used = faults.map(({ nemesis, variant }) =>
@@ -25,7 +26,7 @@ export function withSchedule(plan: RunPlan, { faults, timeLimit, liveness }: Fau
   );
   const ordered = [...plan.nemeses.filter((name) => liveness || used.includes(name)), ...used];
   const schedule = { file, timesFrom: 'main-phase', matchesRoles: true, faults } as const;
-  return { ...rest, timeLimit, liveness, nemeses: [...new Set(ordered)], schedule };
+  return { ...rest, timeLimit, liveness, nemeses: [...new Set(ordered)], pattern: { kind: 'schedule', schedule } };
 }
 
 export const withoutFaults = (schedule: FaultSchedule, removed: readonly ScriptedFault[]): FaultSchedule => ({

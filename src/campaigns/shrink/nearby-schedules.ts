@@ -101,9 +101,11 @@ function* nearbySchedules({ plan, system }: Test, script: Script, count: number)
       return isFirst && !isProtocol ? Math.max(1, factor) : factor;
     };
     const moved = moveTimes(swapsNodes ? swapNodes(original, random) : original, scaleGaps(script, factorOf));
-    const nearby = { ...scriptedPlan(plan, moved), ...stretchTimeouts(plan, scale), stopsEarly: plan.stopsEarly };
+    const stretched = stretchTimeouts(plan, scale);
+    const failed = { ...moved, script: { ...moved.script, failedWith: listTiming(stretched) } };
+    const nearby = { ...scriptedPlan(stretched, failed), stopsEarly: plan.stopsEarly };
     if (findScriptProblem(moved.script, nearby) === null && moved.script.end.at <= maxLength)
-      yield { plan: { ...nearby, script: { ...moved.script, failedWith: listTiming(nearby) } }, scale, swapsNodes };
+      yield { plan: nearby, scale, swapsNodes };
   }
 }
 
@@ -149,15 +151,14 @@ function scaleGaps(
 }
 
 /** Timeouts are never shortened, because retries could then overload a correct system. */
-function stretchTimeouts(
-  { attemptTimeout, operationTimeout, faultBursts }: RunPlan,
-  scale: number,
-): Pick<RunPlan, 'attemptTimeout' | 'operationTimeout' | 'faultBursts'> {
+function stretchTimeouts(plan: RunPlan, scale: number): RunPlan {
+  const { attemptTimeout, operationTimeout, pattern } = plan;
   const max = seconds(durationLimits['operation-timeout'][1]);
   const stretch = (time: Duration): Duration => nanoseconds(Math.min(max, Math.round(time * Math.max(1, scale))));
   return {
+    ...plan,
     attemptTimeout: stretch(attemptTimeout),
     operationTimeout: stretch(operationTimeout),
-    faultBursts: faultBursts && stretch(faultBursts),
+    pattern: 'pace' in pattern && pattern.pace !== undefined ? { ...pattern, pace: stretch(pattern.pace) } : pattern,
   };
 }

@@ -45,7 +45,7 @@ it('starts at the counterexample, with the last earlier write and the faults tha
   };
   const tried: Script[] = [];
   const runner: RunTrial = async ({ plan }) => {
-    if (plan.script !== undefined) tried.push(plan.script);
+    if (plan.pattern.kind === 'script') tried.push(plan.pattern.script);
     return { steps: 1, work: 1, failed: null };
   };
   const problem: Problem = {

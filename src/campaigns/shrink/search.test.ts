@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { nodeNames } from '../../core/ids.ts';
-import { instant } from '../../core/time.ts';
+import { instant, nanoseconds } from '../../core/time.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { scriptOf } from '../../run/testing/scripts.ts';
 import type { Candidate } from './edits.ts';
 import { type Problem, Search, Trials, scriptedPlan, withoutRepeats } from './search.ts';
 import type { FailedTrial, RunTrial, TrialRequest } from './trial.ts';
+import { scriptIn } from '../../run/plan/plan.ts';
 
 const { plan } = fakeTest();
 const failure = { kind: 'stall' } as const;
@@ -85,7 +86,7 @@ describe('a search', () => {
     const tried: number[] = [];
     const changes: number[] = [];
     const runner: RunTrial = async (request) => {
-      const seed = request.plan.script?.seed ?? -1;
+      const seed = scriptIn(request.plan)?.seed ?? -1;
       tried.push(seed);
       return { steps: 1, work: 1, failed: results[seed] ?? null };
     };
@@ -144,9 +145,16 @@ describe('a search', () => {
 it('the plan of a candidate keeps the options, and takes its nodes and phases from the script', () => {
   const script = scriptOf({ end: { at: instant(77) } });
   const smaller = { nodes: nodeNames(2), concurrency: 2, script };
-  expect(scriptedPlan({ ...plan, quorumChurn: 9, stopsEarly: true, liveness: true }, smaller)).toEqual({
+  expect(
+    scriptedPlan(
+      { ...plan, pattern: { kind: 'churn', pace: nanoseconds(5), changes: 9 }, stopsEarly: true, liveness: true },
+      smaller,
+    ),
+  ).toEqual({
     ...plan,
-    ...smaller,
+    nodes: smaller.nodes,
+    concurrency: 2,
+    pattern: { kind: 'script', script, pace: 5 },
     timeLimit: 77,
     liveness: false,
   });

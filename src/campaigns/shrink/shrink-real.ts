@@ -100,8 +100,12 @@ async function save(original: FailedRun, trial: FinishedRun, shrunk: Shrinkage):
   const folder = createRunFolder(original.store, dirname(name), new Date(startedAt), '');
   for (const entry of readdirSync(from)) renameSync(join(from, entry), join(folder.path, entry));
   const { plan: tried } = recording.test;
-  const schedule = tried.schedule && { ...tried.schedule, file: join(folder.path, 'schedule.json') };
-  const test = { ...recording.test, plan: { ...tried, schedule, shrunk } };
+  const file = join(folder.path, 'schedule.json');
+  const pattern =
+    tried.pattern.kind === 'schedule'
+      ? { ...tried.pattern, schedule: { ...tried.pattern.schedule, file } }
+      : tried.pattern;
+  const test = { ...recording.test, plan: { ...tried, pattern, shrunk } };
   const store = customResultsFolder(original);
   const command = repeatCommand(test, program, store);
   folder.write(

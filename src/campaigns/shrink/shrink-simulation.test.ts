@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { instant } from '../../core/time.ts';
-import type { RunPlan, Test } from '../../run/plan/plan.ts';
+import { type RunPlan, type Test, scriptIn } from '../../run/plan/plan.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, heal, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
 import { shrinkSimulation } from './shrink-simulation.ts';
@@ -23,7 +23,7 @@ async function shrink(
   const plans: RunPlan[] = [];
   const runner: RunTrial = async ({ plan }) => {
     plans.push(plan);
-    const script = plan.script ?? recorded;
+    const script = scriptIn(plan) ?? recorded;
     const calls = script.actions.flatMap(({ type }) => (type === 'call' ? ['effect' as const] : []));
     const failed = {
       script,
@@ -55,7 +55,7 @@ it.each([
   const { plans } = await shrink(kind);
   expect({
     fewerNodes: plans.some(({ nodes }) => nodes.length < fakeTest().plan.nodes.length),
-    earlierStart: plans.some(({ script }) => (script?.actions[0]?.at ?? Infinity) < 2000 * ms),
+    earlierStart: plans.some((plan) => (scriptIn(plan)?.actions[0]?.at ?? Infinity) < 2000 * ms),
   }).toEqual({ fewerNodes: isTried, earlierStart: isTried });
 });
 

@@ -9,7 +9,7 @@ import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
 import { isUnfoundedRead } from '../../run/explain/incidents/anomalies.ts';
-import { type RunPlan, type Test, claimsOf, ownClaims } from '../../run/plan/plan.ts';
+import { type RunPlan, type Test, claimsOf, ownClaims, hasFixedFaults, paceIn } from '../../run/plan/plan.ts';
 import { markFailed } from '../../run/script/recorded-failure.ts';
 import { callsIn, faultsIn } from '../../run/script/script.ts';
 import { kindOf } from '../kinds/kind-of.ts';
@@ -71,7 +71,7 @@ export async function shrinkSimulation(options: SimulationOptions): Promise<RunP
   const { shrinking } = kindOf(test.system);
   const isSlow = capabilitiesOf(test.system).isSupervised;
   const trials = new Trials(isSlow ? withoutRepeats(runners) : runners, budget);
-  const pace = plan.faultBursts ?? shrinking.pace(test);
+  const pace = paceIn(plan) ?? shrinking.pace(test);
   // The first recording is not subject to the budget, so that there is always a result.
   const original = await trials.findFirst([{ plan, failure }]);
   if (original === null) return null;
@@ -192,7 +192,7 @@ class OtherRuns {
     const problem = this.#problem;
     const { plan, trials } = problem;
     // If the faults are fixed, a different seed cannot give a shorter run.
-    if (plan.script !== undefined || plan.schedule !== undefined) return null;
+    if (hasFixedFaults(plan)) return null;
     trials.limit = limit;
     while (trials.work < maxWork && this.#seed <= maxSeeds && !trials.isOver) {
       const batch = Array.from({ length: seedsPerBatch }, (_, index) => shortRun(problem, this.#seed + index));
@@ -207,11 +207,11 @@ class OtherRuns {
 
 /** Returns a trial that is like the original run, but has only a few faults. */
 function shortRun({ plan, failure }: Problem, seed: number): TrialRequest {
-  const pace = plan.faultBursts ?? plan.nemesisInterval;
+  const pace = paceIn(plan) ?? plan.nemesisInterval;
   const shorter =
-    plan.quorumChurn === undefined
-      ? { timeLimit: nanoseconds(Math.min(plan.timeLimit, 5 * pace)) }
-      : { quorumChurn: Math.min(plan.quorumChurn, 6) };
+    plan.pattern.kind === 'churn'
+      ? { pattern: { ...plan.pattern, changes: Math.min(plan.pattern.changes, 6) } }
+      : { timeLimit: nanoseconds(Math.min(plan.timeLimit, 5 * pace)) };
   return { plan: { ...plan, ...shorter, seed, liveness: plan.liveness && failure.kind === 'stall' }, failure };
 }
 

@@ -73,12 +73,14 @@ export async function runTrial(
   catalogue: Catalogue,
 ): Promise<TrialResult> {
   const test =
-    plan.script === undefined
+    plan.pattern.kind !== 'script'
       ? resolveToRun(plan, { ...environment, reason: '' }, catalogue)
       : resolve({ ...plan, nemeses: ['none'] }, catalogue);
   const recorder = new ScriptRecorder(
     test.plan,
-    plan.script && alignment && new ElectionAlignment(plan.script, test.plan, alignment),
+    plan.pattern.kind === 'script'
+      ? alignment && new ElectionAlignment(plan.pattern.script, test.plan, alignment)
+      : undefined,
   );
   const { signal } = new AbortController();
   const unsaved = { resultsFolder: null, version: '', program: '', limits: trialLimits };
@@ -92,7 +94,7 @@ export async function runTrial(
   const failed: FailedTrial = {
     script: recorder.script(),
     flatScript:
-      plan.script === undefined && !needsLivenessPhase
+      plan.pattern.kind !== 'script' && !needsLivenessPhase
         ? recorder.flatScript(evidence.at === null ? 'recover' : 'stop')
         : null,
     trace: report.trace?.hash ?? '',

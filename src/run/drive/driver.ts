@@ -21,7 +21,7 @@ import { describeWriters } from '../judge/fault-coverage.ts';
 import { findKeptKeys } from '../judge/replicas.ts';
 import { ViolationWatch } from '../judge/violation-watch.ts';
 import { byzantineNodes, honestNodes } from '../plan/byzantine.ts';
-import { type Test, canPeek, keepsKeys, primaryTargets } from '../plan/plan.ts';
+import { type Test, canPeek, keepsKeys, primaryTargets, scriptIn } from '../plan/plan.ts';
 import { isStartFault, mainPhaseLength } from '../plan/scheduled-faults.ts';
 import type { Journal } from '../results/journal.ts';
 import { type Mark, markEvent } from '../results/marks.ts';
@@ -209,7 +209,7 @@ class Driver {
     const lag = this.#cluster.fellBehind?.() === true ? { fellBehind: true } : {};
     const roles = this.#cluster.roleChanges?.() ?? [];
     if (this.#recorder !== undefined) this.#recorder.roles = roles;
-    const failover = checkFailovers(this.#test.plan.script, roles);
+    const failover = checkFailovers(scriptIn(this.#test.plan), roles);
     const ending = { interrupted: this.#interrupted, trace: this.#cluster.trace(), ...lag, ...failover };
     const coverageGaps = this.#cluster.coverageGaps?.() ?? [];
     this.#mark({ mark: 'phase', phase: 'end', ...ending, ...(coverageGaps.length === 0 ? {} : { coverageGaps }) });
@@ -225,7 +225,7 @@ class Driver {
 
   /** Puts the faults that have ended the start into the history. Those of a schedule are due at once. */
   #recordStartFaults(): void {
-    const { script } = this.#test.plan;
+    const script = scriptIn(this.#test.plan);
     this.#injector.start();
     for (const { id, nemesis, variant, targets, nodes, fault } of script === undefined ? [] : faultsIn(script))
       if (isStartFault(fault)) this.#injector.order({ id, inject: { nemesis, variant, targets, nodes, fault } });
@@ -273,7 +273,7 @@ class Driver {
   }
 
   #makePlayer(safe: Guard): ScriptPlayer | null {
-    const { script } = this.#test.plan;
+    const script = scriptIn(this.#test.plan);
     if (script === undefined) return null;
     const targets: PlayerTargets = {
       poll: safe(() => this.#operations.poll()),
@@ -518,9 +518,9 @@ class Driver {
   /** Called twice: when the operations of the main phase have completed, and when its faults have ended. */
   #settled(): void {
     if (--this.#pending > 0 || this.#phase !== 'heal') return;
-    const { script, recoveryTime } = this.#test.plan;
+    const { plan } = this.#test;
     // Waiting for a stalled program or store once more would cost much CPU time.
-    const isOver = script?.ending.kind === 'stop' || (this.#hasStalled && recoveryTime !== undefined);
+    const isOver = scriptIn(plan)?.ending.kind === 'stop' || (this.#hasStalled && plan.recoveryTime !== undefined);
     if (isOver && this.#cluster.unstartedNodes?.().some(({ exits }) => exits > 0) !== true) this.#end();
     else this.#quiesce();
   }
@@ -551,7 +551,7 @@ class Driver {
   #startFinalReads(): void {
     // Skip the final reads if a scripted run has stalled. They would take long and add nothing to a shrunk run.
     if (this.#hasStalled && this.#player !== null && this.#test.plan.stopsEarly === true) return this.#end();
-    if (this.#test.plan.script?.ending.kind === 'stop') return this.#end();
+    if (scriptIn(this.#test.plan)?.ending.kind === 'stop') return this.#end();
     const [test, cluster, world, operations] = [this.#test, this.#cluster, this.#world, this.#operations];
     const requirement = serviceRequirement(test, cluster, this.#injector);
     this.#final = new FinalPhase({

@@ -25,7 +25,7 @@ import { shortFaultStyles } from '../schedule/short-fault-style.ts';
 import { isReadOnly } from '../../protocol/key-value.ts';
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { boundedClocks } from '../plan/clocks.ts';
-import { activePattern, realPace } from '../plan/fault-pattern.ts';
+import { estimatePace } from '../plan/fault-pattern.ts';
 import {
   type Test,
   canFollowBroadcasts,
@@ -33,6 +33,9 @@ import {
   faultNemesisNames,
   nodesByRole,
   primaryTargets,
+  hasFixedFaults,
+  paceIn,
+  scheduleIn,
 } from '../plan/plan.ts';
 import { injectedFaults } from '../plan/scheduled-faults.ts';
 import type { Mark } from '../results/marks.ts';
@@ -191,8 +194,8 @@ const toMarkFields = (answer: Result<string> | null): { readonly held: boolean; 
 
 /** Creates the fault schedule of a test. */
 export function createSchedule(test: Test, nodes: readonly NodeId[], pacing?: Pacing): FaultSchedule {
-  const pattern = activePattern(test.plan);
-  if (pattern === 'long')
+  const { pattern } = test.plan;
+  if (pattern.kind !== 'rounds')
     return new Schedule({
       ...schedulePlan(test, nodes),
       pacing,
@@ -201,8 +204,8 @@ export function createSchedule(test: Test, nodes: readonly NodeId[], pacing?: Pa
       hasQuietPeriods: needsQuietPeriods(test),
     });
   return new RoundSchedule(schedulePlan(test, nodes), {
-    pattern,
-    pace: realPace(test),
+    pattern: pattern.name,
+    pace: pattern.pace ?? estimatePace(test),
     timeLimit: test.plan.timeLimit,
     style: shortFaultStyles[test.system.kind],
     hasByzantineQuorums: test.system.countByzantine !== undefined,
@@ -220,8 +223,8 @@ const schedulePlan = (test: Test, nodes: readonly NodeId[]): SchedulePlan => ({
   stopsRemoved: capabilitiesOf(test.system).stopsRemovedNodes,
   awaitsLeader: primaryTargets(test),
   upgraded: new Set(),
-  script: (test.plan.schedule ?? test.plan.script) && ((start) => injectedFaults(test.plan, start)),
-  matchesRoles: test.plan.schedule?.matchesRoles,
+  script: hasFixedFaults(test.plan) ? (start) => injectedFaults(test.plan, start) : undefined,
+  matchesRoles: scheduleIn(test.plan)?.matchesRoles,
 });
 
 /**
@@ -229,21 +232,27 @@ const schedulePlan = (test: Test, nodes: readonly NodeId[]): SchedulePlan => ({
  * leave their own gaps, and the faults of a schedule or a script have fixed times.
  */
 const needsQuietPeriods = (test: Test): boolean =>
-  faultNemesisNames(test).length > 1 && (test.plan.faultBursts ?? test.plan.schedule ?? test.plan.script) === undefined;
+  faultNemesisNames(test).length > 1 && test.plan.pattern.kind === 'long';
 
 function shortFaultOptions({ plan, system, workload, selections }: Test): ShortFaultOptions | undefined {
-  const { faultBursts: pace, quorumChurn: transitions, timeLimit, workloadOptions } = plan;
+  const { pattern, timeLimit, workloadOptions } = plan;
+  const pace = paceIn(plan);
   if (pace === undefined) return undefined;
   // With quorum churn, the fault-free period comes at the start of the main phase instead of at its end.
   const churn = {
-    preset: plan.churnProfile,
     endsAtStall: plan.liveness && judgesLastMajority({ plan, system }),
     functions: workload.functions(workloadOptions),
     membership: churnMembership(system, plan.nodes),
     hasByzantineQuorums: system.countByzantine !== undefined,
   };
   const style = shortFaultStyles[system.kind];
-  if (transitions !== undefined) return { pace, style, within: timeLimit, churn: { transitions, ...churn } };
+  if (pattern.kind === 'churn')
+    return {
+      pace,
+      style,
+      within: timeLimit,
+      churn: { transitions: pattern.changes, preset: pattern.profile, ...churn },
+    };
   const quiet = style.quietPaces * pace;
   const followsBroadcasts =
     canFollowBroadcasts({ system, selections }) && seeded(plan.seed).fork('follows').chance(0.8);

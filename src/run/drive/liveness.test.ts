@@ -417,7 +417,7 @@ describe('the liveness phase of a script', () => {
     } as const;
     const { phase, answer, wait, marks } = startPhase({
       ...test,
-      plan: { ...test.plan, script: scriptOf({ ending }) },
+      plan: { ...test.plan, pattern: { kind: 'script', script: scriptOf({ ending }) } },
     });
     for (const time of times) answer('n1', seconds(time), 'fail');
     wait(100);

@@ -35,7 +35,7 @@ import type { Call } from '../../protocol/client.ts';
 import type { Outcome } from '../../protocol/outcomes.ts';
 import type { Claim } from '../../protocol/system.ts';
 import { byzantineNodes } from '../plan/byzantine.ts';
-import { type RunPlan, type Test, claimsOf } from '../plan/plan.ts';
+import { type RunPlan, type Test, claimsOf, paceIn, scriptIn } from '../plan/plan.ts';
 import { type Mark, marksOf } from '../results/marks.ts';
 import type { Ending, LivenessPlan } from '../script/script.ts';
 import { isLivenessClaimed } from '../script/script-progress.ts';
@@ -84,7 +84,7 @@ const quiet = milliseconds(1500);
  * The length of the fault-free period after the liveness phase. It is shorter for a fast system, as indicated by the
  * `timeout` of `--fault-pattern`.
  */
-const quietTime = ({ faultBursts }: RunPlan): Duration => Math.min(quiet, 2 * (faultBursts ?? quiet)) as Duration;
+const quietTime = (plan: RunPlan): Duration => Math.min(quiet, 2 * (paceIn(plan) ?? quiet)) as Duration;
 
 /** The recovery time to assume if none is claimed. */
 const defaultRecovery = seconds(30);
@@ -129,7 +129,7 @@ export class Liveness {
   /** Returns null if the plan has no liveness phase, or if no claim guarantees progress. */
   static create(
     options: LivenessOptions,
-    ending: Ending | undefined = options.test.plan.script?.ending,
+    ending: Ending | undefined = scriptIn(options.test.plan)?.ending,
   ): Liveness | null {
     const { liveness, concurrency } = options.test.plan;
     const isSupervised = options.test.plan.recoveryTime !== undefined;
@@ -157,7 +157,8 @@ export class Liveness {
 
   private constructor(options: LivenessOptions, { healthy, required, faults }: LivenessPlan) {
     const { test, nodes } = options;
-    const { operationTimeout, script } = test.plan;
+    const { operationTimeout } = test.plan;
+    const script = scriptIn(test.plan);
     this.#options = options;
     this.plan = { healthy, required, faults };
     this.#healthy = healthy;
@@ -201,7 +202,7 @@ export class Liveness {
     // In a script, ignore failed calls that were invoked before the recovery time had passed. A script makes only a few
     // calls, so these could all fail in a correct system.
     const isTooEarly =
-      (this.#isSupervised || this.#options.test.plan.script !== undefined) &&
+      (this.#isSupervised || this.#options.test.plan.pattern.kind === 'script') &&
       invokedAt < this.#settledAt + recoveryTime(this.#recovery);
     const { test } = this.#options;
     for (const requirement of this.#requirements) {
@@ -311,7 +312,7 @@ export class Liveness {
       return (
         this.#periods < maxPeriods && this.#requirements.every((one) => one.met || this.#countTries(one) < minTries)
       );
-    if (this.#options.test.plan.script !== undefined || this.#recovery.kind === 'none') return false;
+    if (this.#options.test.plan.pattern.kind === 'script' || this.#recovery.kind === 'none') return false;
     const failures = this.#countFailures();
     return failures > 0 && failures < conclusiveFailures && this.#periods < maxPeriods;
   }
@@ -329,7 +330,7 @@ export class Liveness {
    */
   #reportMissing(): void {
     const { mark, test, world } = this.#options;
-    const isScript = test.plan.script !== undefined;
+    const isScript = test.plan.pattern.kind === 'script';
     const neededTries =
       isScript || this.#isSupervised || (this.#periods > 1 && this.#countFailures() < conclusiveFailures)
         ? minTries
@@ -369,7 +370,7 @@ export const pastFaults = ({ events }: Pick<LivenessOptions, 'events'>): readonl
 
 /** A script counts as working, because shrinking removes the calls that succeeded. */
 const hasWorked = ({ test, events }: LivenessOptions): boolean =>
-  test.plan.script !== undefined || events.some(({ type, process }) => type === 'ok' && process !== 'nemesis');
+  test.plan.pattern.kind === 'script' || events.some(({ type, process }) => type === 'ok' && process !== 'nemesis');
 
 const progressClaims = (options: LivenessOptions): readonly Claim[] =>
   options.test.plan.recoveryTime === undefined

@@ -7,7 +7,7 @@ import { type HistoryEvent, operationsIn } from 'knossos-ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { checkOperationCoverage, wroteDuringChurn } from '../judge/coverage.ts';
 import { faultLog } from '../judge/fault-log.ts';
-import { type Test, isFaulty } from '../plan/plan.ts';
+import { type Test, isFaulty, paceIn } from '../plan/plan.ts';
 import { marksOf } from '../results/marks.ts';
 import type { FaultInjector } from './fault-injector.ts';
 import type { Instant } from '../../core/time.ts';
@@ -55,8 +55,8 @@ export class MainExtension {
 const mayExtend = (test: Test): boolean =>
   (test.plan.environment === 'sim' || openTimes(test).includes('timeLimit')) &&
   isFaulty(test) &&
-  test.plan.schedule === undefined &&
-  (test.plan.faultBursts === undefined || capabilitiesOf(test.system).isSupervised);
+  test.plan.pattern.kind !== 'schedule' &&
+  (paceIn(test.plan) === undefined || capabilitiesOf(test.system).isSupervised);
 
 /**
  * Whether the coverage check needs more operations. Ignores functions that were never called, because the workload may
@@ -67,7 +67,7 @@ function needsOperations({ workload, plan }: Test, events: readonly HistoryEvent
   const faults = faultLog(marksOf(events));
   // Do not extend if no write succeeded during quorum churn. A write in the extension would wrongly count as a write
   // during churn.
-  if (plan.quorumChurn !== undefined && !wroteDuringChurn({ operations, faults }, Infinity).met) return false;
+  if (plan.pattern.kind === 'churn' && !wroteDuringChurn({ operations, faults }, Infinity).met) return false;
   const called = new Set(operations.map(({ f }) => f));
   return checkOperationCoverage({
     events,

@@ -7,7 +7,7 @@ import type { Cluster } from '../../environments/environment.ts';
 import type { Claim } from '../../protocol/system.ts';
 import { allowsProgress } from '../plan/network.ts';
 import { timeoutScale } from '../plan/options.ts';
-import { type Test, claimsOf } from '../plan/plan.ts';
+import { type Test, claimsOf, scriptIn } from '../plan/plan.ts';
 import { scriptAllowsProgress } from '../script/script-progress.ts';
 import { minRecoveryLimit } from './phases.ts';
 
@@ -29,7 +29,7 @@ function explainObstruction(test: Test): string | null {
     return 'recovery is not guaranteed on such an unreliable network (--network)';
   if ((plan.network.clientDelay ?? 0) > maxClientDelayFraction * plan.attemptTimeout)
     return 'the timeouts of the clients are too short for their delay (--network client)';
-  if (plan.script !== undefined && !scriptAllowsProgress(plan.script, plan, pace))
+  if (plan.pattern.kind === 'script' && !scriptAllowsProgress(plan.pattern.script, plan, pace))
     return 'the script loses or delays too many messages after its main phase';
   return null;
 }
@@ -41,7 +41,8 @@ export const isUnobstructed = (test: Test): boolean =>
     : recoveryGuarantee(test).kind === 'guaranteed';
 
 export function recoveryGuarantee(test: Test): Recovery {
-  const { recoveryTime, script, nodes } = test.plan;
+  const { recoveryTime, nodes } = test.plan;
+  const script = scriptIn(test.plan);
   if (recoveryTime !== undefined) {
     // The liveness phase stabilizes the network, so only an edited script can obstruct it.
     const isObstructed = script?.disturbances.some(

@@ -4,7 +4,7 @@ import { fakeTest } from '../testing/fake-test.ts';
 import { checkStepBudget } from './step-budget.ts';
 
 const { plan } = fakeTest();
-const withChurn = { ...plan, quorumChurn: 60 };
+const withChurn = { ...plan, pattern: { kind: 'churn', pace: plan.nemesisInterval, changes: 60 } } as const;
 const none = { ok: 0, fail: 0, info: 0 };
 const after = (events: number) => ({ trace: () => ({ events, hash: '' }) });
 

@@ -34,16 +34,16 @@ export interface LivenessProgress {
  * Steps of programs and stores are slow, so their liveness phase ends as soon as it is bound to exceed the budget.
  */
 export function checkStepBudget(
-  { quorumChurn, nodes, recoveryTime }: RunPlan,
+  { pattern, nodes, recoveryTime }: RunPlan,
   phase: Phase,
   { ok, fail, info }: Progress['counts'],
   cluster: Pick<Cluster, 'trace'>,
   liveness?: LivenessProgress,
 ): string | null {
   // Replicas get their full time to converge. Stopping early could report a false divergence.
-  if (quorumChurn === undefined || phase === 'converge') return null;
+  if (pattern.kind !== 'churn' || phase === 'converge') return null;
   const budget =
-    steps.base + nodes.length * (steps.perTransition * quorumChurn + steps.perOperation * (ok + fail + info));
+    steps.base + nodes.length * (steps.perTransition * pattern.changes + steps.perOperation * (ok + fail + info));
   const taken = cluster.trace()?.events ?? 0;
   if (phase === 'liveness' && recoveryTime !== undefined && liveness !== undefined) {
     const stalled = taken - liveness.stepsBefore;

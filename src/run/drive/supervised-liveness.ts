@@ -26,7 +26,7 @@ export const hasLastingEffect = ({ kind }: Fault): boolean => lastingKinds.has(k
  * `repair-loss`, so that the seeds of released searches keep their traces.
  */
 export const judgesLastMajority = ({ plan, system }: Pick<Test, 'plan' | 'system'>): boolean =>
-  plan.quorumChurn !== undefined &&
+  plan.pattern.kind === 'churn' &&
   (system.kind === 'program' ? plan.recoveryTime : plan.network.repairLoss) !== undefined;
 
 /** The number of calls per node in one burst, before and after the recovery time. */

@@ -12,7 +12,6 @@ import type { FaultId, FaultKind } from '../../environments/faults.ts';
 import { keepsMajorities, largestConnectedGroup } from '../../nemesis/bounds.ts';
 import { type StoreTiming, maxFailoverWait, retryTimeout, roundTime } from '../../protocol/store-timing.ts';
 import type { Call } from '../../protocol/client.ts';
-import { activePattern } from '../plan/fault-pattern.ts';
 import { type RunPlan, type Test, faultNemesisNames, nodesByRole } from '../plan/plan.ts';
 import { openTimes, withTiming } from '../plan/timing.ts';
 import type { Mark } from '../results/marks.ts';
@@ -77,8 +76,7 @@ export class TimingWatch implements Pacing {
     this.#timing = timing;
     this.#open = openTimes(test);
     this.#waitingNemeses = new Set(faultNemesisNames(test));
-    this.#hasLongFaults =
-      (plan.schedule ?? plan.script ?? plan.faultBursts) === undefined && activePattern(plan) === 'long';
+    this.#hasLongFaults = plan.pattern.kind === 'long';
     this.#plan = { value: plan, of: timing.current };
   }
 

@@ -6,7 +6,7 @@
 import { type Operation, effectsOf } from 'knossos-ts';
 import { isMinorityOfEach } from '../../nemesis/bounds.ts';
 import type { FindingReport, RunReport } from '../../report/run-report.ts';
-import { type Test, nodesByRole } from '../plan/plan.ts';
+import { type Test, nodesByRole, hasFixedFaults } from '../plan/plan.ts';
 import { corruptsData } from '../schedule/selection.ts';
 import type { FaultCoverageInput } from './fault-coverage.ts';
 import { type LoggedFault, corruptedIn } from './fault-log.ts';
@@ -27,7 +27,7 @@ export function judgeCorruption(
   const corruptions = run.faults.filter(({ begin }) => begin.fault.kind === 'corrupt');
   const [first] = corruptions;
   if (first === undefined) {
-    const isRequired = test.selections.some(corruptsData) && (test.plan.script ?? test.plan.schedule) === undefined;
+    const isRequired = test.selections.some(corruptsData) && !hasFixedFaults(test.plan);
     const text =
       'No file was corrupted. That needs a node that is a minority of its role and groups, and a successful write while the node is down. Run longer, or raise --nemesis-interval or --node-count.';
     return { models, findings, notes: [], coverage: isRequired ? [{ name: 'data corrupted', met: false, text }] : [] };

@@ -3,7 +3,7 @@ import type { HistoryEvent } from 'knossos-ts';
 import { capitalize } from '../../core/format.ts';
 import type { MessageCounters } from '../../protocol/wire.ts';
 import type { FindingReport, RunReport } from '../../report/run-report.ts';
-import type { RunPlan, Test } from '../plan/plan.ts';
+import { type RunPlan, type Test, hasFixedFaults } from '../plan/plan.ts';
 import type { MarkEvent, MarkOf } from '../results/marks.ts';
 import { isNamedTarget } from '../schedule/named-targets.ts';
 import type { CoverageInput } from './coverage.ts';
@@ -43,7 +43,7 @@ export const endedAtStall = ({ recoveryTime }: RunPlan, findings: readonly Findi
 
 /** Returns the requested variants that name a fixed role, a node or a group. A schedule or script has its own targets. */
 export function namedTargets({ plan, system, selections }: Test): readonly string[] {
-  if (plan.schedule !== undefined || plan.script !== undefined) return [];
+  if (hasFixedFaults(plan)) return [];
   const roles = system.roleOf === undefined ? [] : (system.roles ?? []);
   return selections
     .flatMap(({ nemesis, variants }) =>

@@ -7,7 +7,16 @@ import type { RunReport } from '../../report/run-report.ts';
 import { type Failures, findIncidents } from '../explain/incidents/incidents.ts';
 import { labelFaults, nameTargets } from '../explain/names.ts';
 import { byzantineNodes, honestNodes, optionsWithByzantine } from '../plan/byzantine.ts';
-import { type RunPlan, type Test, claimsNothing, claimsOf, faultNemesisNames, keepsKeys } from '../plan/plan.ts';
+import {
+  type RunPlan,
+  type Test,
+  claimsNothing,
+  claimsOf,
+  faultNemesisNames,
+  keepsKeys,
+  scheduleIn,
+  scriptIn,
+} from '../plan/plan.ts';
 import { type MarkEvent, type MarkOf, marksOf } from '../results/marks.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
 import { type RunConditions, excuseFindings } from './assumptions.ts';
@@ -87,9 +96,9 @@ export async function analyze(
   const { property, ...figures } = checkProperty(own, operations, judgedFrom, end?.fellBehind === true);
   // Drop the convergence result if the script stops after its last call, because the replicas had no time to converge.
   const checked = (await modelReports({ test, events, ...conditions, limits, property, ...eventual })).filter(
-    ({ model }) => model !== 'eventual' || plan.script?.ending.kind !== 'stop',
+    ({ model }) => model !== 'eventual' || scriptIn(plan)?.ending.kind !== 'stop',
   );
-  const requested = { nemeses: faultNemesisNames(test), schedule: plan.schedule };
+  const requested = { nemeses: faultNemesisNames(test), schedule: scheduleIn(plan) };
   const injected = { ...requested, operations, faults, marks, damaged, advice: capabilitiesOf(test.system).advice };
   const counted = countFailures(test, injected, { models: checked, findings: recorded }, isComplete);
   const { models, findings, refusedCalls } = counted;
@@ -257,7 +266,8 @@ function describeTest(
   | 'unserved'
   | 'needsDocker'
 > {
-  const { bug, script } = test.plan;
+  const { bug } = test.plan;
+  const script = scriptIn(test.plan);
   const title = systemTitle(test.system);
   const hasResults = operations.some(({ type }) => type === 'ok');
   const neverWorked = test.system.kind === 'program' && script === undefined && isOver && !hasResults;

@@ -41,10 +41,11 @@ export function findCoverage(
   if (endedAtStall(plan, findings)) return [];
   const outOfMemory = findMemoryStop(marks);
   if (outOfMemory !== undefined) return [{ name: memoryItem, met: false, text: outOfMemory }];
-  if (plan.script !== undefined) {
+  if (plan.pattern.kind === 'script') {
+    const { script } = plan.pattern;
     const hasFailed = findings.length > 0 || models.some(({ judged, valid }) => judged && valid === false);
-    const fix = hasFailed || !ended || interrupted ? [] : checkFixCoverage(plan.script, plan, end.hadFailover);
-    return [...checkScriptCoverage(plan.script, operations, faults, end), ...fix];
+    const fix = hasFailed || !ended || interrupted ? [] : checkFixCoverage(script, plan, end.hadFailover);
+    return [...checkScriptCoverage(script, operations, faults, end), ...fix];
   }
   const common = checkCoverage({
     ...injected,
@@ -66,13 +67,12 @@ export function findCoverage(
       plan.recoveryTime === undefined
         ? undefined
         : marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'liveness')?.index,
-    churnEnd: plan.quorumChurn === undefined ? undefined : (mainPhase(marks)?.to ?? Infinity),
+    churnEnd: plan.pattern.kind !== 'churn' ? undefined : (mainPhase(marks)?.to ?? Infinity),
   });
   const main = imported === undefined ? mainPhase(marks) : null;
   // Quorum churn leaves a working majority, so it excuses no outage. Protocol systems are exempt: they may need all
   // their nodes, and the liveness phase checks their claimed availability.
-  const keepsMajority =
-    plan.quorumChurn !== undefined && !capabilitiesOf(system).claimsLiveness && damaged.length === 0;
+  const keepsMajority = plan.pattern.kind === 'churn' && !capabilitiesOf(system).claimsLiveness && damaged.length === 0;
   const recovery = deadlinesOf(findTiming(test, marks)).outage;
   const outages = main === null ? [] : [checkOutages({ operations, faults, main, keepsMajority, recovery })];
   return [...common, ...outages, ...checkByzantineCoverage(byzantineNodes(test), findCounters(marks)?.counters)];

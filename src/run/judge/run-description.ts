@@ -44,7 +44,7 @@ export function describeRepeat({
   customResultsFolder,
 }: Recording): Pick<RunReport, 'command' | 'planCommand'> {
   const command = repeatCommand(test, program, customResultsFolder);
-  if (test.plan.script === undefined) return { command };
+  if (test.plan.pattern.kind !== 'script') return { command };
   return { command: replayCommand(name, program, customResultsFolder), planCommand: command };
 }
 

@@ -5,8 +5,16 @@ import { inSeconds, nanoseconds } from '../../core/time.ts';
 import type { Incident } from '../../report/incident.ts';
 import type { FindingReport } from '../../report/run-report.ts';
 import { optionsWithByzantine } from '../plan/byzantine.ts';
-import { activePattern, realPace } from '../plan/fault-pattern.ts';
-import { type RunPlan, type Test, claimsOf, primaryTargets, randomPrimaryRemarks } from '../plan/plan.ts';
+import { estimatePace } from '../plan/fault-pattern.ts';
+import {
+  type RunPlan,
+  type Test,
+  claimsOf,
+  primaryTargets,
+  randomPrimaryRemarks,
+  hasFixedFaults,
+  paceIn,
+} from '../plan/plan.ts';
 import { type MarkEvent, mainPhaseStart } from '../results/marks.ts';
 import { callsAdmin } from '../schedule/selection.ts';
 import { adminRemarks } from './admin-coverage.ts';
@@ -35,9 +43,7 @@ import { scriptRemarks } from './script-coverage.ts';
 import { upgradeRemarks } from './upgrades.ts';
 
 const adminVariants = ({ plan, selections }: Test): readonly string[] =>
-  (plan.schedule ?? plan.script) === undefined
-    ? (selections.find(callsAdmin)?.variants.map(({ name }) => name) ?? [])
-    : [];
+  hasFixedFaults(plan) ? [] : (selections.find(callsAdmin)?.variants.map(({ name }) => name) ?? []);
 
 /** Returns the remarks on a run. They do not affect the verdict. */
 export function collectNotes(
@@ -47,8 +53,9 @@ export function collectNotes(
 ): readonly string[] {
   const { operations, marks, faults } = injected;
   const { system, workload, plan } = test;
-  const pattern = activePattern(plan);
-  const timing = pattern === 'long' ? undefined : { pattern, pace: realPace(test) };
+  const { pattern } = plan;
+  const timing =
+    pattern.kind === 'rounds' ? { pattern: pattern.name, pace: pattern.pace ?? estimatePace(test) } : undefined;
   const failover = system.hasFixedLeader === true ? null : failoverRemark(faults, marks, plan.nodes, timing);
   const missing = findMissingVariants(plan, faults).filter((name) => !namedTargets(test).includes(name));
   // Infer this from the history, because a user's protocol or store may be leaderless without declaring it.
@@ -60,20 +67,20 @@ export function collectNotes(
   return [
     ...(early === undefined ? [] : [describeEarlyStop(early, marks, inSeconds(plan.timeLimit))]),
     ...marks.flatMap(({ mark }) => (mark.mark === 'remark' ? mark.text : [])),
-    ...(isChurnIncomplete(plan, marks)
+    ...(pattern.kind === 'churn' && reachedTimeLimit(plan, marks)
       ? [
-          `The time limit ended quorum churn before all ${plan.quorumChurn} quorum changes were made. Raise --time-limit.`,
+          `The time limit ended quorum churn before all ${pattern.changes} quorum changes were made. Raise --time-limit.`,
         ]
       : []),
     ...adminRemarks(faults, adminVariants(test), namedTargets(test)),
     ...idleGroupRemarks(injected, servingNodes(test)),
     ...unreachedRemarks(injected, plan.nodes),
     ...(refusal === null ? [] : [`${capitalize(refusal)}.`]),
-    ...(plan.script === undefined ? upgradeRemarks(injected, plan.nodes) : []),
+    ...(plan.pattern.kind !== 'script' ? upgradeRemarks(injected, plan.nodes) : []),
     ...leaderlessRemarks(injected),
     ...(failover === null ? [] : [failover]),
-    ...(plan.script === undefined ? unservedRemarks(injected) : []),
-    ...(plan.script === undefined
+    ...(plan.pattern.kind !== 'script' ? unservedRemarks(injected) : []),
+    ...(plan.pattern.kind !== 'script'
       ? finalReadRemarks({ operations, finalFrom, clients: plan, mayFailOften: workload.mayFailOften === true })
       : []),
     ...(isLeaderless ? randomPrimaryRemarks(system.name, random) : []),
@@ -94,26 +101,24 @@ export function collectNotes(
       faults.map(({ begin }) => begin.fault.kind),
     ) ?? []),
     // Omit the workload's remarks for a script. They assume that the workload's own generator made the calls.
-    ...(plan.script === undefined
+    ...(plan.pattern.kind !== 'script'
       ? (workload.remarks?.(operations, plan.workloadOptions, finalFrom) ?? [])
       : scriptRemarks(test, missedDeadlines(marks))),
   ];
 }
 
 /** Returns the requested variants that were never injected, provided that some other fault was. */
-const findMissingVariants = ({ nemeses, faultBursts }: RunPlan, faults: readonly LoggedFault[]): readonly string[] =>
-  faults.length === 0 || faultBursts !== undefined
+const findMissingVariants = (plan: RunPlan, faults: readonly LoggedFault[]): readonly string[] =>
+  faults.length === 0 || paceIn(plan) !== undefined
     ? []
-    : nemeses.filter(
+    : plan.nemeses.filter(
         (name) => name.includes(':') && !faults.some(({ begin }) => `${begin.nemesis}:${begin.variant}` === name),
       );
 
-/**
- * Whether the time limit cut quorum churn short. If all quorum changes complete, the main phase ends before the limit.
- */
-function isChurnIncomplete({ quorumChurn, timeLimit }: RunPlan, marks: readonly MarkEvent[]): boolean {
+/** Whether the main phase lasted until the time limit. Complete quorum churn ends it earlier. */
+function reachedTimeLimit({ timeLimit }: RunPlan, marks: readonly MarkEvent[]): boolean {
   const main = mainPhase(marks);
-  return quorumChurn !== undefined && main !== null && main.to - main.from >= timeLimit;
+  return main !== null && main.to - main.from >= timeLimit;
 }
 
 /** Explains that `--stop-early` ended the main phase. */

@@ -65,7 +65,7 @@ export function adviseMoreTime(outcome: RunOutcome, run: Inconclusive): RunOutco
   const { test, program, customResultsFolder, coverage, marks } = run;
   const unmet = coverage.filter(({ met }) => !met);
   const isCutShort = unmet.some(({ name }) => name === 'whole run');
-  if (outcome.exitCode !== 2 || isCutShort || findMark(marks) === undefined || test.plan.script !== undefined)
+  if (outcome.exitCode !== 2 || isCutShort || findMark(marks) === undefined || test.plan.pattern.kind === 'script')
     return outcome;
   const sparing = planWithMajority(run);
   const plan = sparing ?? planMoreTime(run, unmet);

@@ -45,7 +45,7 @@ test('a node that refused a newer format may stay down only until its own upgrad
   const upgradeOfN2 = { begin: { fault: { ...fault, nodes: ['n2'] } }, active: { from: 40, to: 50 } };
   const faults = [upgradeOfN1, upgradeOfN2 as unknown as LoggedFault];
   const exits = ['n2', 'n3'].map((node) => ({ kind: 'exit' as const, node, at: 30, text: refusal }));
-  const run = { plan: { nodes: ['n1', 'n2', 'n3'] } } as unknown as Test;
+  const run = { plan: { pattern: { kind: 'long' }, nodes: ['n1', 'n2', 'n3'] } } as unknown as Test;
   const { findings, refusedToStart } = excuseRefusedStarts(run, { faults, operations: [] }, exits);
   expect([findings, refusedToStart]).toEqual([[], ['n3']]);
 });

@@ -2,7 +2,7 @@
 import { seeded } from '../../core/random.ts';
 import { nanoseconds } from '../../core/time.ts';
 import type { BoundedClocks } from '../../nemesis/nemesis.ts';
-import { type Test, ownClaims, systemOptionsOf } from './plan.ts';
+import { type Test, ownClaims, systemOptionsOf, scriptIn } from './plan.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 
 /**
@@ -16,7 +16,7 @@ export function boundedClocks({ system, plan }: Pick<Test, 'system' | 'plan'>): 
   const assumed = ownClaims({ system, plan }).flatMap(({ assumes }) => assumes.maxClockError ?? []);
   const bound = Math.min(system.clockBound?.(systemOptionsOf(plan)) ?? Infinity, ...assumed);
   if (bound === Infinity) return undefined;
-  const scripted = plan.script?.disturbances.filter((one) => one.kind === 'clock-offset');
+  const scripted = scriptIn(plan)?.disturbances.filter((one) => one.kind === 'clock-offset');
   const offsetOf = (node: string): number => {
     // Real nodes share one machine's clock, so they have no initial offset.
     if (plan.environment !== 'sim' || capabilitiesOf(system).isSupervised) return 0;

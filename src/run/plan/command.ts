@@ -11,9 +11,16 @@ import { inSeconds } from '../../core/time.ts';
 import type { OptionValues } from '../../generators/workload.ts';
 import { currentFlagName, formatFaultPattern } from '../../core/aliases.ts';
 import type { PlanIdentity } from '../../report/run-report.ts';
-import { type Test, claimsOf, defaultConfigFiles, defaultNodeCount, defaultsOf, type derivableTimes } from './plan.ts';
+import {
+  type Test,
+  claimsOf,
+  defaultConfigFiles,
+  defaultNodeCount,
+  defaultsOf,
+  type derivableTimes,
+  scheduleIn,
+} from './plan.ts';
 import { claimDefaults, withFallbacks, workloadFallbacks, workloadOptionsOf } from './options.ts';
-import { activePattern } from './fault-pattern.ts';
 import { formatNetwork } from './network.ts';
 import { defaultNodes } from './nodes.ts';
 import { defaultsForSystem, formatTiming } from './timing.ts';
@@ -64,13 +71,14 @@ function planFlags(test: Test): readonly string[] {
     addIfChanged('--node-count', String(plan.nodes.length), String(defaultNodeCount(system)), bug?.nodeCount);
   addIfChanged('--concurrency', formatConcurrency(plan.concurrency, plan.nodes.length), defaults.concurrency);
   addIfChanged('--rate', String(plan.rate), String(defaults.rate));
+  const schedule = scheduleIn(plan);
   // With a schedule, the default time limit depends on the schedule file, so always include the flag.
-  addIfChanged('--time-limit', String(inSeconds(plan.timeLimit)), plan.schedule ? '' : usualTime('timeLimit'));
+  addIfChanged('--time-limit', String(inSeconds(plan.timeLimit)), schedule ? '' : usualTime('timeLimit'));
   const interval = String(inSeconds(plan.nemesisInterval));
   addIfChanged('--nemesis-interval', interval, usualTime('nemesisInterval'), bug?.nemesisInterval);
   addIfChanged('--fault-pattern', describePattern(plan), 'long');
-  if (plan.schedule !== undefined) args.push(`--schedule ${quote(plan.schedule.file)}`);
-  if (plan.schedule?.matchesRoles === true) args.push('--match-roles');
+  if (schedule !== undefined) args.push(`--schedule ${quote(schedule.file)}`);
+  if (schedule?.matchesRoles === true) args.push('--match-roles');
   addIfChanged('--attempt-timeout', String(inSeconds(plan.attemptTimeout)), usualTime('attemptTimeout'));
   addIfChanged('--operation-timeout', String(inSeconds(plan.operationTimeout)), usualTime('operationTimeout'));
   addIfChanged('--network', formatNetwork(plan.network), '');
@@ -93,13 +101,13 @@ function planFlags(test: Test): readonly string[] {
   return args;
 }
 
-function describePattern(plan: Test['plan']): string {
-  const { faultBursts, quorumChurn, churnProfile, environment } = plan;
-  if (faultBursts === undefined) return activePattern(plan);
-  const name = environment !== 'sim' ? activePattern(plan) : quorumChurn === undefined ? 'bursts' : 'churn';
-  return name === 'long'
-    ? name
-    : formatFaultPattern(name, { timeout: inSeconds(faultBursts), changes: quorumChurn, profile: churnProfile });
+function describePattern({ pattern }: Test['plan']): string {
+  if (pattern.kind === 'long' || pattern.kind === 'schedule') return 'long';
+  if (pattern.pace === undefined) return pattern.kind === 'rounds' ? pattern.name : 'long';
+  const timeout = inSeconds(pattern.pace);
+  if (pattern.kind !== 'churn')
+    return formatFaultPattern(pattern.kind === 'rounds' ? pattern.name : 'bursts', { timeout });
+  return formatFaultPattern('churn', { timeout, changes: pattern.changes, profile: pattern.profile });
 }
 
 function changedSettings(test: Test): readonly string[] {

@@ -43,6 +43,9 @@ describe('a plan', () => {
           "n5",
         ],
         "operationTimeout": 5000000000,
+        "pattern": {
+          "kind": "long",
+        },
         "rate": 100,
         "seed": 7,
         "source": null,

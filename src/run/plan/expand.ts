@@ -6,6 +6,7 @@ import { unknownName } from '../../core/suggest.ts';
 import { seconds } from '../../core/time.ts';
 import { listProperties } from '../../generators/workload.ts';
 import { churnPresets } from '../schedule/churn/profile.ts';
+import { faultPatterns } from '../schedule/real/pattern.ts';
 import { forStore, listNemeses, parseSelection, readSelection, withRoles } from '../schedule/selection.ts';
 import {
   type Bug,
@@ -20,7 +21,7 @@ import {
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { currentOptionName, renameKeys } from '../../core/aliases.ts';
 import { type Catalogue, find, systemFor } from './catalogue.ts';
-import { withFaultPattern } from './fault-pattern.ts';
+import { type PatternRequest, choosePattern } from './fault-pattern.ts';
 import { readUpgrade } from './upgrade.ts';
 import { type EnvironmentFaults, faultSupport, optInFaults } from './fault-support.ts';
 import { parseNetwork } from './network.ts';
@@ -157,9 +158,8 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     rate: checkNumber('--rate', request.rate ?? defaults.rate, ...rateLimits),
     timeLimit: seconds(timeLimit),
     nemesisInterval: seconds(checkDuration('nemesis-interval', nemesisInterval)),
-    ...readShortFaults(request),
+    pattern: request.schedule === undefined ? { kind: 'long' } : { kind: 'schedule', schedule: request.schedule },
     ...(request.assertions === false ? { assertions: false } : {}),
-    ...(request.schedule === undefined ? {} : { schedule: request.schedule }),
     seed: checkInteger('--seed', request.seed, 0, Number.MAX_SAFE_INTEGER),
     attemptTimeout: seconds(checkDuration('attempt-timeout', request.attemptTimeout ?? defaults.attemptTimeout)),
     operationTimeout: seconds(
@@ -175,7 +175,8 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     ...(request.availability === undefined ? {} : { availability: request.availability }),
   };
   const parts = { plan, system: restricted, bug, workload, selections };
-  const test = withFaultPattern(parts, request.faultPattern, includesAll(nemesis));
+  const pattern = choosePattern(parts, readPattern(request), includesAll(nemesis));
+  const test = { ...parts, plan: { ...plan, pattern } };
   validate(test);
   return test;
 }
@@ -209,21 +210,19 @@ const readLiveness = ({ liveness = false, recoveryTime }: PlanRequest): Pick<Run
   ...(recoveryTime === undefined ? {} : { recoveryTime: seconds(checkDuration('recovery-time', recoveryTime)) }),
 });
 
-function readShortFaults({
-  faultBursts,
-  quorumChurn,
-  churnProfile,
-}: PlanRequest): Pick<RunPlan, 'faultBursts' | 'quorumChurn' | 'churnProfile'> {
-  const preset = churnPresets.find((name) => name === churnProfile);
-  if (churnProfile !== undefined && preset === undefined)
-    throw unknownName('churn profile', churnProfile, churnPresets);
+function readPattern({ faultPattern, faultBursts, quorumChurn, churnProfile }: PlanRequest): PatternRequest {
   return {
-    ...(faultBursts === undefined ? {} : { faultBursts: seconds(checkDuration('fault-pattern timeout', faultBursts)) }),
-    ...(quorumChurn === undefined
-      ? {}
-      : { quorumChurn: checkInteger('--fault-pattern changes', quorumChurn, 1, 100_000) }),
-    ...(preset === undefined ? {} : { churnProfile: preset }),
+    profile: findName('churn profile', churnProfile, churnPresets),
+    pace: faultBursts === undefined ? undefined : seconds(checkDuration('fault-pattern timeout', faultBursts)),
+    changes: quorumChurn === undefined ? undefined : checkInteger('--fault-pattern changes', quorumChurn, 1, 100_000),
+    name: findName('fault pattern', faultPattern, faultPatterns),
   };
+}
+
+function findName<Name extends string>(noun: string, given: string | undefined, known: readonly Name[]) {
+  const name = known.find((one) => one === given);
+  if (given !== undefined && name === undefined) throw unknownName(noun, given, known);
+  return name;
 }
 
 function findParts(request: PlanRequest, catalogue: Catalogue): Pick<Test, 'system' | 'bug' | 'workload'> {

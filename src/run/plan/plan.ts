@@ -78,27 +78,9 @@ export interface RunPlan {
   readonly timeLimit: Duration;
   /** The mean pause between two faults. */
   readonly nemesisInterval: Duration;
-  /**
-   * `--fault-pattern timeout`: if set, faults are short and come in quick succession. The value is the system's longest timeout,
-   * from which all fault timings are derived.
-   */
-  readonly faultBursts?: Duration | undefined;
-  /**
-   * The `changes` setting of `--fault-pattern`. If set, short faults are injected as quorum churn instead of in bursts:
-   * they leave a bare majority running and keep changing its members. The main phase ends after this many changes, or
-   * at its time limit.
-   */
-  readonly quorumChurn?: number | undefined;
-  /** `--fault-pattern`: the timing of faults on processes and containers. Default: long faults. */
-  readonly faultPattern?: FaultPattern | undefined;
-  /** `--fault-pattern profile`. Default: the seed chooses one. */
-  readonly churnProfile?: ChurnPreset | undefined;
+  readonly pattern: PlannedPattern;
   /** `--no-assertions`: only what clients observe can fail the run. */
   readonly assertions?: false | undefined;
-  /** If set, exactly these faults are injected. */
-  readonly schedule?: PlannedSchedule | undefined;
-  /** If set, the run follows this script instead of the nemeses and the workload's generator. Simulation only. */
-  readonly script?: Script | undefined;
   readonly seed: number;
   readonly attemptTimeout: Duration;
   readonly operationTimeout: Duration;
@@ -130,6 +112,45 @@ export interface RunPlan {
 }
 
 export const derivableTimes = ['timeLimit', 'nemesisInterval', 'attemptTimeout', 'operationTimeout'] as const;
+
+/**
+ * How a run chooses and times its faults. `pace` is the `timeout` of `--fault-pattern`: the system's longest timeout,
+ * from which the timing of short faults is derived.
+ */
+export type PlannedPattern =
+  /** Each nemesis injects long faults, with pauses of about `nemesisInterval`. */
+  | { readonly kind: 'long' }
+  /** Simulation only: short faults in quick succession. */
+  | { readonly kind: 'bursts'; readonly pace: Duration }
+  /**
+   * Simulation only: short faults leave a bare majority running and keep changing its members. The main phase ends
+   * after `changes` changes, or at its time limit. Without a `profile`, the seed chooses one.
+   */
+  | {
+      readonly kind: 'churn';
+      readonly pace: Duration;
+      readonly changes: number;
+      readonly profile?: ChurnPreset | undefined;
+    }
+  /** Processes and containers only: rounds of short faults. Without a `pace`, the run estimates one. */
+  | { readonly kind: 'rounds'; readonly name: Exclude<FaultPattern, 'long'>; readonly pace?: Duration | undefined }
+  /** Exactly the listed faults. */
+  | { readonly kind: 'schedule'; readonly schedule: PlannedSchedule }
+  /** Simulation only: a script replaces the nemeses and the workload's generator. `pace` is that of the recorded run. */
+  | { readonly kind: 'script'; readonly script: Script; readonly pace?: Duration | undefined };
+
+export const scriptIn = ({ pattern }: Pick<RunPlan, 'pattern'>): Script | undefined =>
+  pattern.kind === 'script' ? pattern.script : undefined;
+
+export const scheduleIn = ({ pattern }: Pick<RunPlan, 'pattern'>): PlannedSchedule | undefined =>
+  pattern.kind === 'schedule' ? pattern.schedule : undefined;
+
+export const paceIn = ({ pattern }: Pick<RunPlan, 'pattern'>): Duration | undefined =>
+  'pace' in pattern ? pattern.pace : undefined;
+
+/** Whether the plan lists every fault, so that the nemeses choose none. */
+export const hasFixedFaults = ({ pattern }: RunPlan): boolean =>
+  pattern.kind === 'schedule' || pattern.kind === 'script';
 
 export interface PlannedSchedule {
   /** The path of the schedule file, as the user gave it. */
@@ -190,7 +211,7 @@ export const defaultsOf = (environment: EnvironmentName): Defaults => ({
 export const defaultNodeCount = ({ nodeCount = 5 }: Pick<System, 'nodeCount'>): number => nodeCount;
 
 /** The seed of the run's random streams. A shrunk script may have a different seed than the original run. */
-export const simulationSeed = ({ script, seed }: RunPlan): number => script?.seed ?? seed;
+export const simulationSeed = (plan: RunPlan): number => scriptIn(plan)?.seed ?? plan.seed;
 
 export const systemOptionsOf = (plan: RunPlan): SystemOptions => ({
   bug: plan.bug,
@@ -286,10 +307,10 @@ export const isFaulty = (test: Test): boolean => test.selections.some(({ variant
 const short = milliseconds(1000);
 
 /** Whether some faults are so short that the environment must confirm them quickly. */
-export const hasShortFaults = ({ environment, faultBursts, schedule, script }: RunPlan): boolean =>
-  script?.quickChecks ??
-  (faultBursts !== undefined ||
-    (environment === 'sim' && schedule?.faults.some(({ at, until }) => until - at < short) === true));
+export const hasShortFaults = (plan: RunPlan): boolean =>
+  scriptIn(plan)?.quickChecks ??
+  (paceIn(plan) !== undefined ||
+    (plan.environment === 'sim' && scheduleIn(plan)?.faults.some(({ at, until }) => until - at < short) === true));
 
 /**
  * Whether fault bursts may be triggered by broadcasts: the system's crashes interrupt broadcasts, and `kill` is the
@@ -331,7 +352,7 @@ export const durationLimits = {
  * schedule.
  */
 export const primaryTargets = ({ plan, selections }: Test): readonly string[] =>
-  plan.schedule !== undefined
+  plan.pattern.kind === 'schedule'
     ? []
     : selections
         .flatMap(({ nemesis, variants }) =>

@@ -1,11 +1,11 @@
 /** The timing of `--schedule`: which faults fit into a run, and how long its main phase must last for them. */
 import { type Duration, type Instant, inSeconds, instant, nanoseconds } from '../../core/time.ts';
 import { type ScriptedFault, openEnd } from '../schedule/scripted-scheduler.ts';
-import type { PlannedSchedule, RunPlan } from './plan.ts';
+import { type PlannedSchedule, type RunPlan, scheduleIn } from './plan.ts';
 import type { Fault } from '../../environments/faults.ts';
 import { faultsIn } from '../script/script.ts';
 
-type Timed = Pick<RunPlan, 'schedule' | 'timeLimit'>;
+type Timed = Pick<RunPlan, 'pattern' | 'timeLimit'>;
 
 /** Returns all faults, sorted by start time, on the clock of a run whose main phase starts at `mainAt`. */
 export function scheduledFaults(schedule: PlannedSchedule | undefined, mainAt: Instant): readonly ScriptedFault[] {
@@ -17,8 +17,8 @@ export function scheduledFaults(schedule: PlannedSchedule | undefined, mainAt: I
 }
 
 /** The faults that start before the time limit. */
-export const injectedFaults = ({ schedule, timeLimit }: Timed, mainAt: Instant): readonly ScriptedFault[] =>
-  scheduledFaults(schedule, mainAt).filter(({ at }) => at < mainAt + timeLimit);
+export const injectedFaults = (plan: Timed, mainAt: Instant): readonly ScriptedFault[] =>
+  scheduledFaults(scheduleIn(plan), mainAt).filter(({ at }) => at < mainAt + plan.timeLimit);
 
 /** The time limit, extended until every injected fault has reached its scheduled end. */
 export const mainPhaseLength = (plan: Timed, mainAt: Instant): Duration =>
@@ -39,8 +39,10 @@ export const timeLimitFor = ({ faults }: PlannedSchedule): number =>
   }, 0);
 
 /** The faults of the plan's script or schedule. */
-export const listFaults = ({ schedule, script }: RunPlan): readonly Fault[] =>
-  (script === undefined ? (schedule?.faults ?? []) : faultsIn(script)).map(({ fault }) => fault);
+export const listFaults = (plan: RunPlan): readonly Fault[] =>
+  (plan.pattern.kind === 'script' ? faultsIn(plan.pattern.script) : (scheduleIn(plan)?.faults ?? [])).map(
+    ({ fault }) => fault,
+  );
 
 export const isStartFault = (fault: Fault): boolean =>
   fault.kind === 'disk' && fault.trouble.type === 'call' && fault.trouble.atStart === true;

@@ -1,14 +1,14 @@
 /** The old version of a run with an upgrade. */
 import { UnsupportedError } from '../../core/errors.ts';
 import { isProgramFolder } from '../../protocol/service.ts';
-import type { RunPlan, Test } from './plan.ts';
+import type { PlannedSchedule, RunPlan, Test } from './plan.ts';
 
 /**
  * Returns the field of a plan with an upgrade. Other plans start on the new version, because a search or a matrix selects
  * the upgrade for only some of its runs. A shrunk schedule may need the old version without an upgrade.
  */
 export function readUpgrade(
-  { upgradeFrom, schedule }: Pick<RunPlan, 'upgradeFrom' | 'schedule'>,
+  { upgradeFrom, schedule }: Pick<RunPlan, 'upgradeFrom'> & { readonly schedule?: PlannedSchedule | undefined },
   selections: Test['selections'],
 ): Pick<RunPlan, 'upgradeFrom'> {
   const isSelected = selections.some(({ variants }) => variants.some(({ needs }) => needs === 'kill:upgrade'));

@@ -5,7 +5,7 @@ import { affectedNodes } from '../../environments/faults.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { areClaimsDecidable } from '../judge/model-reports.ts';
 import { hasRealShortFaults } from '../schedule/real/pattern.ts';
-import { type Test, isFaulty, supportsLargeValues, valueBytesOf } from './plan.ts';
+import { type Test, isFaulty, supportsLargeValues, valueBytesOf, hasFixedFaults, paceIn } from './plan.ts';
 import { validateUpgrade } from './upgrade.ts';
 import { supportedBy, unsupported } from './workload-support.ts';
 
@@ -48,8 +48,8 @@ export function validate(test: Test): void {
   workload.check?.(plan.workloadOptions);
   if (
     isFaulty(test) &&
-    plan.faultBursts === undefined &&
-    plan.schedule === undefined &&
+    paceIn(plan) === undefined &&
+    plan.pattern.kind !== 'schedule' &&
     plan.nemesisInterval >= plan.timeLimit
   )
     throw new UsageError(
@@ -82,7 +82,8 @@ function validateOperations({ plan, system, workload }: Test): void {
 /** Throws a UsageError if fault bursts or quorum churn conflict with the rest of the plan. */
 function validateFaultBursts({ plan, selections }: Test): void {
   const isSimulated = plan.environment === 'sim';
-  if (plan.faultBursts === undefined && plan.faultPattern === undefined) return;
+  const pattern = plan.pattern.kind === 'rounds' ? plan.pattern.name : plan.pattern.kind;
+  if (pattern === 'long' || hasFixedFaults(plan)) return;
   const capable = selections
     .filter((one) => (isSimulated ? one.nemesis.shortFault !== undefined : hasRealShortFaults(one)))
     .map(({ nemesis }) => nemesis.name);
@@ -90,11 +91,7 @@ function validateFaultBursts({ plan, selections }: Test): void {
     throw new UsageError(
       'No selected nemesis supports short faults. Select partition, pause, kill or packets, for example.',
     );
-  if (!isSimulated && plan.faultPattern === undefined && plan.schedule === undefined)
-    throw new UsageError(
-      'For node programs and running clusters, --fault-pattern works only in simulation. Add --env sim, or remove it.',
-    );
-  const hasChurn = plan.quorumChurn !== undefined || plan.faultPattern === 'churn';
+  const hasChurn = pattern === 'churn';
   if (hasChurn && plan.nodes.length < 3)
     throw new UsageError(
       '--fault-pattern churn needs at least 3 nodes, so that the majority can change. Raise --node-count.',
@@ -112,12 +109,8 @@ function validateFaultBursts({ plan, selections }: Test): void {
 
 /** Throws a UsageError if the schedule conflicts with the rest of the plan. */
 export function validateSchedule({ plan, selections }: Test): void {
-  if (plan.schedule === undefined) return;
-  const { file, faults } = plan.schedule;
-  if (plan.faultBursts !== undefined)
-    throw new UsageError(
-      '--schedule cannot be combined with --fault-pattern, because it lists every fault. Remove --fault-pattern.',
-    );
+  if (plan.pattern.kind !== 'schedule') return;
+  const { file, faults } = plan.pattern.schedule;
   const names = selections.map(({ nemesis }) => nemesis.name);
   const unselected = faults.find(({ nemesis }) => !names.includes(nemesis));
   if (unselected !== undefined)

@@ -33,7 +33,7 @@ export function readRecording(
   const { startedAt, versions, plan } = stored;
   const resolved = resolve({ ...plan, source: plan.source && (source ?? plan.source) }, catalogue);
   const test =
-    plan.script === undefined ? withoutUnsupported(resolved, upgradeCommand(stored.command, plan)) : resolved;
+    plan.pattern.kind !== 'script' ? withoutUnsupported(resolved, upgradeCommand(stored.command, plan)) : resolved;
   const recording = { test, name, startedAt, versions, program, ...readMeasurements(folder, test), events, torn };
   const shown = relative('.', folder);
   const location = { path: folder, alternative: 'analyze a copy of it elsewhere' };

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { readStoredPlan } from './stored-plan.ts';
+import { formatStoredPlan, readStoredPlan } from './stored-plan.ts';
 
 let folder: string;
 
@@ -44,8 +44,42 @@ const write = (content: unknown): void => writeFileSync(join(folder, 'test.json'
 describe('a stored plan', () => {
   test('from an older version gets defaults for missing fields', () => {
     write(stored);
-    const added = { source: null, network: {}, nodeLimits: { memory: null, cpus: null }, liveness: false };
+    const added = {
+      pattern: { kind: 'long' },
+      source: null,
+      network: {},
+      nodeLimits: { memory: null, cpus: null },
+      liveness: false,
+    };
     expect(readStoredPlan(folder)).toEqual({ ...stored, plan: { ...plan, ...added } });
+  });
+
+  const schedule = { file: 'schedule.json', faults: [] };
+  test.each([
+    [{ strikes: 5 }, { kind: 'bursts', pace: 5 }],
+    [
+      { strikes: 5, shifts: 3, churnProfile: 'elections' },
+      { kind: 'churn', pace: 5, changes: 3, profile: 'elections' },
+    ],
+    [
+      { environment: 'local', faultPattern: 'mixed' },
+      { kind: 'rounds', name: 'mixed' },
+    ],
+    [
+      { environment: 'local', faultPattern: 'churn', strikes: 5 },
+      { kind: 'rounds', name: 'churn', pace: 5 },
+    ],
+    [{ schedule }, { kind: 'schedule', schedule }],
+  ])('with %j has a fault pattern that is stored in the same fields', (fields, pattern) => {
+    write({ ...stored, plan: { ...plan, ...fields } });
+    const read = readStoredPlan(folder);
+    expect(read.plan.pattern).toEqual(pattern);
+    expect(JSON.parse(formatStoredPlan(read, folder)).plan).toMatchObject(fields);
+  });
+
+  test('follows its schedule, and not the pattern of the run that it repeats', () => {
+    write({ ...stored, plan: { ...plan, environment: 'local', faultPattern: 'churn', strikes: 5, schedule } });
+    expect(readStoredPlan(folder).plan.pattern).toEqual({ kind: 'schedule', schedule });
   });
 
   test.each([

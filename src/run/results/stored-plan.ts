@@ -7,15 +7,23 @@ import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'nod
 import * as v from 'valibot';
 import { ignoreErrors, UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { churnPresets } from '../schedule/churn/profile.ts';
-import { faultPatterns } from '../schedule/real/pattern.ts';
+import type { Duration } from '../../core/time.ts';
+import { type ChurnPreset, churnPresets } from '../schedule/churn/profile.ts';
+import { type FaultPattern, faultPatterns } from '../schedule/real/pattern.ts';
 import { anyConsistencyModels, workloadProperties } from '../../protocol/system.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
 import { storedOptions } from '../../core/aliases.ts';
 import { findOnPath } from '../find-on-path.ts';
 import type { PlannedNetwork } from '../plan/network.ts';
-import { type RunPlan, type Source, derivableTimes } from '../plan/plan.ts';
+import {
+  type PlannedPattern,
+  type PlannedSchedule,
+  type RunPlan,
+  type Source,
+  derivableTimes,
+  scriptIn,
+} from '../plan/plan.ts';
 import type { Script } from '../script/script.ts';
 import { disturbanceSchema, formatScript, scriptSchema } from '../script/script-format.ts';
 import { findScriptProblem } from '../script/script-problems.ts';
@@ -34,17 +42,27 @@ export interface StoredPlan {
 /** The name of the file in a run's folder that holds the script, if the run follows one. */
 export const scriptFile = 'script.json';
 
-/** The stored form of a plan. Four fields keep their former names, so that stored files stay compatible. */
+/** The stored form of a fault pattern. A simulated plan has no `faultPattern`: `strikes` and `shifts` imply it. */
+interface StoredPattern {
+  /** The pace. */
+  readonly strikes?: Duration | undefined;
+  /** The number of quorum changes. */
+  readonly shifts?: number | undefined;
+  readonly churnProfile?: ChurnPreset | undefined;
+  readonly faultPattern?: FaultPattern | undefined;
+  readonly schedule?: PlannedSchedule | undefined;
+}
+
+/** The stored form of a plan. Fields keep their former names, so that stored files stay compatible. */
 type PlanFile = Omit<StoredPlan, 'plan'> & {
-  readonly plan: Omit<RunPlan, 'source' | 'script' | 'faultBursts' | 'quorumChurn' | 'network' | 'claim'> & {
-    readonly strikes?: RunPlan['faultBursts'];
-    readonly shifts?: RunPlan['quorumChurn'];
-    readonly weather: RunPlan['network'];
-    readonly promise?: RunPlan['claim'];
-    readonly source: StoredSource | null;
-    /** Set in test.json if the run follows a script. */
-    readonly script?: typeof scriptFile | undefined;
-  };
+  readonly plan: Omit<RunPlan, 'source' | 'pattern' | 'network' | 'claim'> &
+    StoredPattern & {
+      readonly weather: RunPlan['network'];
+      readonly promise?: RunPlan['claim'];
+      readonly source: StoredSource | null;
+      /** Set in test.json if the run follows a script. */
+      readonly script?: typeof scriptFile | undefined;
+    };
   /** Set in a script file. */
   readonly script?: Script | undefined;
 };
@@ -182,7 +200,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
  * folder.
  */
 export const formatStoredPlan = (stored: StoredPlan, folder: string): string =>
-  `${JSON.stringify(toPlanFile(stored, folder, stored.plan.script && scriptFile), null, 2)}\n`;
+  `${JSON.stringify(toPlanFile(stored, folder, scriptIn(stored.plan) && scriptFile), null, 2)}\n`;
 
 /** Formats a script file that will be saved in `folder`. Users commit such files, so it has no absolute paths. */
 export function formatScriptFile(stored: Omit<StoredPlan, 'command'>, script: Script, folder: string): string {
@@ -203,16 +221,18 @@ export function formatScriptFile(stored: Omit<StoredPlan, 'command'>, script: Sc
 }
 
 function toPlanFile({ plan, ...rest }: StoredPlan, folder: string, script: PlanFile['plan']['script']): PlanFile {
-  const {
-    faultBursts: strikes,
-    quorumChurn: shifts,
-    network: weather,
-    claim: promise,
-    masks: _masks,
-    ...fields
-  } = plan;
+  const { pattern, network: weather, claim: promise, masks: _masks, ...fields } = plan;
   const source = plan.source && toStoredSource(plan.source, folder);
-  return { ...rest, plan: { ...fields, strikes, shifts, weather, promise, ...storedOptions(plan), source, script } };
+  const renamed = { ...toStoredPattern(pattern), weather, promise };
+  return { ...rest, plan: { ...fields, ...renamed, ...storedOptions(plan), source, script } };
+}
+
+function toStoredPattern(pattern: PlannedPattern): StoredPattern {
+  if (pattern.kind === 'long') return {};
+  if (pattern.kind === 'schedule') return { schedule: pattern.schedule };
+  if (pattern.kind === 'churn')
+    return { churnProfile: pattern.profile, strikes: pattern.pace, shifts: pattern.changes };
+  return { faultPattern: pattern.kind === 'rounds' ? pattern.name : undefined, strikes: pattern.pace };
 }
 
 /** Returns advice for a run folder in which a file is missing or damaged. */
@@ -271,12 +291,31 @@ export function readScriptFile(path: string): StoredPlan {
   return fromPlanFile(parsed.output, dirname(path));
 }
 
-const fromPlanFile = ({ plan, script, ...rest }: PlanFile, folder: string): StoredPlan => {
-  const { script: _file, strikes, shifts, weather, promise, ...fields } = plan;
-  const renamed = { faultBursts: strikes, quorumChurn: shifts, network: weather, claim: promise };
+function fromPlanFile({ plan, script, ...rest }: PlanFile, folder: string): StoredPlan {
+  const {
+    script: _file,
+    strikes: pace,
+    shifts,
+    churnProfile,
+    faultPattern = 'long',
+    schedule,
+    weather,
+    promise,
+    ...fields
+  } = plan;
+  // Older versions kept the settings of the original run beside its script or schedule.
+  const readPattern = (): PlannedPattern => {
+    if (script !== undefined) return { kind: 'script', script, pace };
+    if (schedule !== undefined) return { kind: 'schedule', schedule };
+    if (plan.environment !== 'sim' && faultPattern !== 'long') return { kind: 'rounds', name: faultPattern, pace };
+    if (pace === undefined) return { kind: 'long' };
+    return shifts === undefined
+      ? { kind: 'bursts', pace }
+      : { kind: 'churn', pace, changes: shifts, profile: churnProfile };
+  };
   const source = plan.source && locateSource(plan.source, folder);
-  return { ...rest, plan: { ...fields, ...renamed, source, ...(script === undefined ? {} : { script }) } };
-};
+  return { ...rest, plan: { ...fields, pattern: readPattern(), network: weather, claim: promise, source } };
+}
 
 /** Returns the user's file that the run depended on. Null if there was none, or if the plan cannot be read. */
 export function readRunSource(folder: string): Source | null {

@@ -26,8 +26,8 @@ export const listTiming = ({
  * Whether the plan's script comes from a failed run. Shrunk scripts of older versions lack `failed`, so `shrunk` is
  * checked too.
  */
-export const hasFailedBefore = ({ script, shrunk }: RunPlan): boolean =>
-  script !== undefined && (script.failed === true || shrunk !== undefined);
+export const hasFailedBefore = ({ pattern, shrunk }: RunPlan): boolean =>
+  pattern.kind === 'script' && (pattern.script.failed === true || shrunk !== undefined);
 
 /** Returns phrases such as `electionMin is 100 instead of 150`. */
 export function findTimingChanges({ failedWith = [] }: Script, plan: Timing): readonly string[] {

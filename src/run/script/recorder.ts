@@ -7,7 +7,7 @@ import { type Instant, instant } from '../../core/time.ts';
 import type { Call } from '../../protocol/client.ts';
 import type { SentMessage } from '../../report/shrinkage.ts';
 import type { Phase } from '../drive/phases.ts';
-import { type RunPlan, hasShortFaults, simulationSeed } from '../plan/plan.ts';
+import { type RunPlan, hasShortFaults, simulationSeed, scriptIn } from '../plan/plan.ts';
 import type { Mark, MarkOf } from '../results/marks.ts';
 import {
   type Action,
@@ -53,7 +53,8 @@ export class ScriptRecorder implements Choices {
   constructor(plan: RunPlan, adapter?: ScriptAdapter) {
     this.adapter = adapter;
     this.#plan = plan;
-    this.#scripted = plan.script === undefined ? null : (adapter ?? new ScriptedChoices(plan.script, plan));
+    this.#scripted =
+      plan.pattern.kind !== 'script' ? null : (adapter ?? new ScriptedChoices(plan.pattern.script, plan));
   }
 
   /** Returns the script that repeats the run with all its phases. */
@@ -69,7 +70,7 @@ export class ScriptRecorder implements Choices {
     });
     const ending: Ending =
       this.#liveness === null
-        ? (this.#plan.script?.ending ?? { kind: 'recover' })
+        ? (scriptIn(this.#plan)?.ending ?? { kind: 'recover' })
         : { kind: 'liveness', ...this.#liveness };
     return this.#build(actions, end, ending);
   }

@@ -10,6 +10,7 @@ import { formatScriptFile, readScriptFile } from '../results/stored-plan.ts';
 import { fakeCatalogue, fakeTest } from '../testing/fake-test.ts';
 import { call, heal, inject, kill, partition, scriptOf } from '../testing/scripts.ts';
 import type { Script } from './script.ts';
+import { scriptIn } from '../plan/plan.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'harness-script-'));
 const path = join(folder, 'script.json');
@@ -45,7 +46,7 @@ const text = formatScriptFile(stored, full, folder);
 
 function read(content: string): Script | undefined {
   writeFileSync(path, content);
-  return readScriptFile(path).plan.script;
+  return scriptIn(readScriptFile(path).plan);
 }
 
 /** Returns the part of the error message that describes the damage. */

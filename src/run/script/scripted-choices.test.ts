@@ -11,7 +11,10 @@ const fromSeed = -1;
 
 /** Choices reach 1000 ns. Normal latency is 10 to 20 ns. */
 function play(fields: Partial<Script>) {
-  const choices = new ScriptedChoices(scriptOf(fields), { concurrency: 3, faultBursts: nanoseconds(1000) });
+  const choices = new ScriptedChoices(scriptOf(fields), {
+    concurrency: 3,
+    pattern: { kind: 'bursts', pace: nanoseconds(1000) },
+  });
   let now = 0;
   choices.useClock(() => instant(now));
   const number = (at: number, name = 'n1'): number => {
@@ -26,7 +29,7 @@ function play(fields: Partial<Script>) {
 }
 
 describe('a number', () => {
-  it('is the one that was drawn nearest in time, so an extra or a missing draw quorumChurn no other', () => {
+  it('is the one that was drawn nearest in time, so an extra or a missing draw shifts no other', () => {
     const { number } = play({ draws: { n1: [100, 1, 200, 2, 300, 3, 400, 4] } });
     expect([90, 100, 140, 160, 400].map((at) => number(at))).toEqual([1, 1, 1, 2, 4]);
   });

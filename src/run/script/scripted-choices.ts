@@ -5,7 +5,7 @@
  */
 import type { Choices, Replay, Route, Transmission } from '../../core/choices.ts';
 import { type Instant, instant, seconds } from '../../core/time.ts';
-import type { RunPlan } from '../plan/plan.ts';
+import { type RunPlan, paceIn } from '../plan/plan.ts';
 import { type Script, type ScriptedDisturbance, byThread, routeName } from './script.ts';
 
 type MessageDisturbance = Extract<ScriptedDisturbance, { kind: 'lost' | 'delayed' | 'duplicated' }>;
@@ -24,10 +24,10 @@ export class ScriptedChoices implements Choices {
   readonly #waiting = new Map<string, MessageDisturbance[]>();
   #now = (): Instant => instant(0);
 
-  constructor(script: Script, { concurrency, faultBursts }: Pick<RunPlan, 'concurrency' | 'faultBursts'>) {
+  constructor(script: Script, { concurrency, pattern }: Pick<RunPlan, 'concurrency' | 'pattern'>) {
     this.#script = script;
     this.#concurrency = concurrency;
-    this.#reach = faultBursts ?? seconds(1);
+    this.#reach = paceIn({ pattern }) ?? seconds(1);
     this.replays = script.disturbances.filter((one) => one.kind === 'replayed');
     const ofMessages = script.disturbances.filter((one) => one.kind !== 'clock-offset' && one.kind !== 'replayed');
     for (const one of ofMessages.toSorted((first, second) => first.at - second.at)) {
