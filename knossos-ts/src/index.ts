@@ -106,7 +106,7 @@ export {
   type LevelVerdict,
 } from './transactions/isolation/levels.ts';
 export { transactionModels, type TransactionModel } from './transactions/models.ts';
-export type { Evidence } from './evidence.ts';
+export type { Evidence, ViolationKind } from './evidence.ts';
 export type {
   Analysis,
   Counterexample,

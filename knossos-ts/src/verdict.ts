@@ -1,7 +1,7 @@
 /**
  * The result types of a check. When verdicts are merged, false takes precedence over unknown, and unknown over true.
  */
-import type { Evidence } from './evidence.ts';
+import type { Evidence, ViolationKind } from './evidence.ts';
 import type { Value } from './history/operation.ts';
 import type { Anomaly } from './transactions/anomalies.ts';
 import type { IsolationLevel } from './transactions/isolation/levels.ts';
@@ -44,6 +44,7 @@ export interface Analysis {
 
 /** A small set of operations that has no legal order, with an explanation. */
 export interface Counterexample extends Omit<Evidence<never>, 'cycle'> {
+  readonly kind: ViolationKind;
   readonly key: Value;
   /**
    * The id of the offending operation, which is among `operations`. The history up to its return has a legal order only

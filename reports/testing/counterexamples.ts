@@ -49,6 +49,7 @@ export function staleReadCounterexample(): Counterexample {
   const [one, two, read] = [operation(0), operation(1), operation(2)];
   return {
     key: '17',
+    kind: 'stale-read',
     sentence: 'Process 7 read 41 from key 17 at node n1, 431 ms after process 3’s write of 42 was acknowledged.',
     operations: [one, two, read],
     impossible: read.id,
@@ -92,6 +93,7 @@ export function lostWriteCounterexample(): Counterexample {
   ];
   return {
     key: '23',
+    kind: 'stale-read',
     sentence: 'Process 9 read null from key 23 at node n4, 5.5 s after process 14’s write of 7 was acknowledged.',
     operations: [write, seen, open, read],
     impossible: read.id,

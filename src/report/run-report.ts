@@ -11,6 +11,7 @@ import type {
   TransactionEdge,
   UnknownReason,
   Value,
+  ViolationKind,
 } from 'knossos-ts';
 import type { NodeWarning } from '../core/node-warnings.ts';
 import type { Json } from '../core/json.ts';
@@ -235,6 +236,8 @@ export interface ModelReport {
 
 /** Operations that contradict the model. */
 export interface Refutation extends Evidence<Edge | TransactionEdge> {
+  /** The checker's name for the violation of a model without transactions. Missing in older reports. */
+  readonly kind?: ViolationKind;
   /** The checker's name for a transaction anomaly. Missing for other models, and in older reports. */
   readonly anomaly?: Anomaly;
   /** The name of the anomaly, such as `duplicate id`. Set only for a property that the workload checks itself. */

@@ -2,6 +2,8 @@
 import type { Value } from '../history/operation.ts';
 import type { IsolationAnomaly } from '../transactions/isolation/levels.ts';
 import type { Counterexample } from '../verdict.ts';
+import { pickWording } from '../evidence.ts';
+import { classifyAnomaly } from '../transactions/anomalies.ts';
 
 /**
  * Converts a transaction anomaly to a linearizability counterexample. `impossible` is the id of the offending
@@ -9,11 +11,12 @@ import type { Counterexample } from '../verdict.ts';
  */
 export const toCounterexample = (
   key: Value,
-  { anomaly, level, sentence, operations, cycle, verified }: IsolationAnomaly,
+  { anomaly, level, operations, cycle, verified, ...wording }: IsolationAnomaly,
   impossible: number,
 ): Counterexample => ({
   key,
-  sentence,
+  kind: classifyAnomaly({ anomaly, operations, cycle, verified, ...wording }),
+  ...pickWording(wording),
   operations,
   impossible,
   order: [],

@@ -148,6 +148,7 @@ function genericCounterexample(key: Value, operations: readonly Operation[]): Co
   const { id, process } = lastToReturn(operations);
   return {
     key,
+    kind: 'no-order',
     sentence: `No order of these ${operations.length} transactions, the last of which is process ${process}'s transaction #${id}, explains their reads.`,
     operations,
     impossible: id,

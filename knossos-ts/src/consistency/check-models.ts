@@ -273,7 +273,11 @@ export class ModelsCheck {
     }
     // The history may still be linearizable if events with equal timestamps count as concurrent.
     if (ties === 'ordered' && this.#hasTies) return;
-    const counterexample = { model: 'linearizable', ...withoutCycle(verdict.counterexample) } as const;
+    const counterexample = {
+      model: 'linearizable',
+      kind: verdict.counterexample.kind,
+      ...withoutCycle(verdict.counterexample),
+    } as const;
     this.#verdicts.set('linearizable', { valid: false, counterexample });
   }
 

@@ -14,6 +14,7 @@ import { withoutCycle } from '../evidence.ts';
 import type { ConsistencyModel } from './models.ts';
 import { requestedLevels, requestedModels, type ModelsOptions } from './options.ts';
 import type { ModelVerdict, Verdicts } from './verdict.ts';
+import { classifyAnomaly } from '../transactions/anomalies.ts';
 
 /**
  * Returns the options for the transaction check. `left` is the remaining time in milliseconds. The check gets half of
@@ -51,7 +52,11 @@ export function addVerdicts(verdicts: Verdicts, analysis: TransactionAnalysis): 
 
 function asModel(model: ConsistencyModel, verdict: Exclude<TransactionVerdict, { valid: 'unknown' }>): ModelVerdict {
   if (verdict.valid) return { valid: true };
-  return { valid: false, counterexample: { model, ...withoutCycle(verdict.counterexample) } };
+  const { counterexample } = verdict;
+  return {
+    valid: false,
+    counterexample: { model, kind: classifyAnomaly(counterexample), ...withoutCycle(counterexample) },
+  };
 }
 
 export const notForTransactions: ModelVerdict = {

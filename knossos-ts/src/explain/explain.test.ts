@@ -57,6 +57,7 @@ test('a stale read is explained by a newer write, and by why no other order is l
       ],
       "impossible": 4,
       "key": "17",
+      "kind": "stale-read",
       "order": [
         {
           "operation": 0,

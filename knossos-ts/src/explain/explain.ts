@@ -31,6 +31,7 @@ import { describeLocation, phrase } from '../data-types/phrase.ts';
 import { explainRegister, withLater } from './register-sentences.ts';
 import { shrink, type ShrinkBudget } from './shrink.ts';
 import { ValueIndex } from './value-index.ts';
+import { pickWording } from '../evidence.ts';
 
 /**
  * Callbacks that report intermediate results, so that the caller can stop at any time and keep the best result so far.
@@ -176,6 +177,7 @@ function findBelatedViolation(
   const since = `; this became certain when process ${offending.process} ${phrase(offending, 'past', { words: dataType.words })}.`;
   const others = violation.operations.filter(({ id }) => id !== offending.id);
   return {
+    kind: violation.kind,
     sentence: violation.sentence.replace(/\.$/, since),
     operations: [...others, offending],
     subject: violation.subject,
@@ -286,7 +288,8 @@ export function explainProof(
   } = analyzeOrders(dataType, { known: proof, operations, order }, offending);
   return {
     key,
-    sentence: explanation?.sentence ?? genericSentence(dataType, key, operations, offending, found),
+    kind: explanation?.kind ?? 'no-order',
+    ...pickWording(explanation ?? { sentence: genericSentence(dataType, key, operations, offending, found) }),
     operations: withLater(operations, explanation),
     ...story,
     forced: forcedOrders(valueIndex, operations, dataType.words),
@@ -337,7 +340,8 @@ export function explainDirectViolation(
     : analyzeExcerpt(dataType, history, operations, offending);
   return {
     key,
-    sentence: violation.sentence,
+    kind: violation.kind,
+    ...pickWording(violation),
     operations,
     ...story,
     forced: forcedOrders(undefined, operations, dataType.words),
@@ -363,6 +367,7 @@ export function bareCounterexample(
   const operations = history.filter(({ type, called }) => type !== 'fail' && called <= at.returned);
   return {
     key,
+    kind: 'no-order',
     sentence: genericSentence(dataType, key, operations, at, order),
     operations,
     impossible: at.id,

@@ -10,21 +10,9 @@ import type { ValueIndex } from './value-index.ts';
 import { capitalize } from '../text/format.ts';
 import { phrase } from '../data-types/phrase.ts';
 import { describeGap, describeResult, describeNever, nameWithProcess } from './phrases.ts';
+import type { Statement } from '../evidence.ts';
 
-export type ExplanationKind =
-  | 'thin-air'
-  | 'failed-write-seen'
-  | 'read-from-the-future'
-  | 'lost-update'
-  | 'lost-write'
-  | 'stale'
-  | 'flicker'
-  | 'wrongly-refused'
-  | 'seen-though-refused';
-
-export interface Explanation {
-  readonly kind: ExplanationKind;
-  readonly sentence: string;
+export interface Explanation extends Statement {
   /** An operation that the sentence mentions and that was called after the offending operation returned. */
   readonly later?: Operation;
 }
@@ -69,7 +57,7 @@ function unfounded(valueIndex: ValueIndex, _: readonly Operation[], subject: Ope
   if (first !== undefined) {
     const early = describeGap(subject.completedAt, first.invokedAt, 'before');
     return {
-      kind: 'read-from-the-future',
+      kind: 'future-read',
       sentence: `${who}, ${early} ${nameWithProcess(first)} started.`,
       ...(isOrigin(first) ? { later: first } : {}),
     };
@@ -79,17 +67,15 @@ function unfounded(valueIndex: ValueIndex, _: readonly Operation[], subject: Ope
   if (failed !== undefined) {
     const fate = failed.type === 'fail' ? `${nameWithProcess(failed)} definitely failed` : describeRefusal(failed);
     const sentence = `${who}, although ${fate} and nothing else ever wrote ${shown}.`;
-    return { kind: 'failed-write-seen', sentence };
+    return { kind: 'aborted-read', sentence };
   }
   const nothing = attemptsItself(subject, seen) ? 'nothing else' : 'nothing';
   const sentence = `${who}, but ${nothing} ${describeNever('tried to write', seen, attempts)}.`;
-  return { kind: 'thin-air', sentence };
+  return { kind: 'garbage-read', sentence };
 }
 
 const describeRefusal = (cas: Operation): string =>
-  nameWithProcess(cas)
-    .replace(/ refused (cas|insert)/, ' $1')
-    .concat(' was refused');
+  `${nameWithProcess({ ...cas, type: 'info', output: null })} was refused`;
 
 function attemptsItself(subject: Operation, value: Value): boolean {
   const attempted = attemptedValue(subject);
@@ -152,15 +138,17 @@ function stale(valueIndex: ValueIndex, operations: readonly Operation[], subject
     const later = describeGap(witness.completedAt, subject.invokedAt, 'after');
     const newer = rank(witness) === 1 ? `, which is newer than ${showValue(seen)}` : '';
     const sentence = `${who}, ${later} ${describeResult(witness, subject)}${newer}${whyNotRestored(valueIndex, seen, witness, subject)}.`;
-    return { kind: 'stale', sentence };
+    return { kind: 'stale-read', sentence };
   }
   const earlier = describeGap(witness.completedAt, subject.invokedAt, 'earlier');
   const shown = showValue(seen);
-  const nothing = valueIndex.failedAttempts(seen).some((attempt) => attempt !== subject)
-    ? `no operation that could restore ${shown} took effect`
-    : `no ${attemptsItself(subject, seen) ? 'other ' : ''}operation that could restore ${shown} was ever invoked`;
-  const sentence = `${who}, although ${describeResult(witness, subject)} ${earlier}, and ${nothing}.`;
-  return { kind: 'lost-write', sentence };
+  const claim = `${who}, although ${describeResult(witness, subject)} ${earlier}`;
+  if (valueIndex.failedAttempts(seen).some((attempt) => attempt !== subject))
+    return { kind: 'stale-read', sentence: `${claim}, and no operation that could restore ${shown} took effect.` };
+  const other = attemptsItself(subject, seen) ? 'other ' : '';
+  const sentence = `${claim}, and no ${other}operation that could restore ${shown} was ever invoked.`;
+  // Readers do not expect a write of null, so the brief sentence need not rule one out.
+  return { kind: 'stale-read', sentence, ...(seen === null && other === '' && { brief: `${claim}.` }) };
 }
 
 /** Returns a clause that says why the old value cannot have been restored, or '' if that is obvious. */
@@ -199,7 +187,7 @@ function wronglyRefused(
   if (refused === undefined || from === undefined) return undefined;
   const who = `Process ${subject.process} ${phrase(subject, 'past')}`;
   if (refused.current !== undefined && sameValue(refused.current, from)) {
-    return { kind: 'wrongly-refused', sentence: `${who}, which is the value that the cas expected.` };
+    return { kind: 'wrong-refusal', sentence: `${who}, which is the value that the cas expected.` };
   }
   const writer = operations.find(
     (other) =>
@@ -214,7 +202,7 @@ function wronglyRefused(
     ? 'no operation that could change the value took effect after that'
     : 'no operation that could change the value was invoked after that';
   const sentence = `${who}, ${later} ${describeResult(writer, subject)}, and ${nothing}.`;
-  return { kind: 'wrongly-refused', sentence };
+  return { kind: 'wrong-refusal', sentence };
 }
 
 /** Detects a refused cas whose new value was observed, although no other operation can have written it. */
@@ -235,7 +223,7 @@ function seenThoughRefused(
   );
   if (others.some(({ called }) => called <= witness.returned)) return undefined;
   const sentence = `Process ${subject.process} ${phrase(subject, 'past')}, although ${describeResult(witness)} by then, and no other operation had tried to write ${showValue(value)}.`;
-  return { kind: 'seen-though-refused', sentence };
+  return { kind: 'aborted-read', sentence };
 }
 
 /**
@@ -262,7 +250,7 @@ function flicker(
       const first = `${capitalize(nameWithProcess(forth.before))} finished before ${nameWithProcess(forth.after)} started`;
       const second = `${nameWithProcess(back)} finished before ${nameWithProcess(subject)} started`;
       const sentence = `${first}, and ${second}; so ${a} would have to be both older and newer than ${b}.`;
-      return { kind: 'flicker', sentence };
+      return { kind: 'cycle', sentence };
     }
   }
   return undefined;

@@ -62,6 +62,7 @@ export class UnwrittenReadFinder {
     const { key, value, read } = first;
     const where = key === null ? '' : ` from key ${showKey(key)}`;
     return violation(
+      'garbage-read',
       `Process ${read.process} read ${showValue(value)}${where}, but that value was never written.`,
       read,
     );

@@ -93,7 +93,7 @@ class Bank implements KeyChecker {
   verdict(): Verdict {
     const [bad, wrong] = [this.#badBalance, this.#wrong];
     if (bad !== undefined && (wrong === undefined || bad.read.returned <= wrong.read.returned))
-      return violation(`${describeRead(bad.read)}, in which ${bad.what}.`, bad.read);
+      return violation('wrong-total', `${describeRead(bad.read)}, in which ${bad.what}.`, bad.read);
     if (wrong !== undefined) return this.#wrongTotal(wrong);
     if (!this.#hasBalances) return undecided('no read returned a balance, so no total was checked');
     if (this.#firstTransferCalled === Infinity)
@@ -115,7 +115,7 @@ class Bank implements KeyChecker {
     const others =
       this.#wrongReads > 1 ? ` ${count(this.#wrongReads)} of ${count(this.#reads)} reads show a different total.` : '';
     const sentence = `${describeRead(read)}, a total of ${total}, but ${instead}, and transfers do not change the total.${others}`;
-    return violation(sentence, read, first === undefined ? [] : [first]);
+    return violation('wrong-total', sentence, read, first === undefined ? [] : [first]);
   }
 }
 

@@ -88,7 +88,7 @@ export class EventualCounter extends EventualChecker<CounterAnalysis> {
     const proven = wrong.find(({ read }) => last.provesLoss(read, isUnanimous));
     const { read, value, allowed, lastAdd } = proven ?? wrong[0];
     const sentence = `Process ${read.process}'s final read${describeLocation(read)} returned ${value}, but with all acknowledged adds the count is ${allowed.toString()}, so an add was lost or miscounted.`;
-    const lost = proven && violation(sentence, read, lastAdd === undefined ? [] : [lastAdd]);
+    const lost = proven && violation('lost-write', sentence, read, lastAdd === undefined ? [] : [lastAdd]);
     const problem = `process ${read.process}'s last read returned ${value} instead of ${allowed.toString()}`;
     return { ...facts, ...last.unlessLate(lost, problem, (one) => -allowed.distance(valueOf(one))) };
   }
@@ -109,7 +109,7 @@ export class EventualCounter extends EventualChecker<CounterAnalysis> {
     const sentence = `Process ${read.process} read ${value}${describeLocation(read)}, but the adds up to that point allow only ${showRange(bounds)}.`;
     const isFirst =
       read === this.#reads[0]?.operation && this.#adds.every(({ operation }) => this.#precedes(read, operation));
-    return violation(sentence, read, [], isFirst ? { initial: value } : {});
+    return violation('wrong-total', sentence, read, [], isFirst ? { initial: value } : {});
   }
 
   /**

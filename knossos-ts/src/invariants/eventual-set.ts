@@ -183,9 +183,12 @@ export class EventualSet extends EventualChecker<SetAnalysis> {
   #reportInvented({ value, read, failed }: InventedElement): Verdict {
     const start = `Process ${read.process} read a set with ${showValue(value)}${describeLocation(read)}, but`;
     if (failed !== undefined)
-      return violation(`${start} process ${failed.process}'s add of it failed.`, read, [failed], { failed: failed.id });
-    const when = this.#element(value).adds.length === 0 ? 'was ever invoked' : 'had been invoked yet';
-    return violation(`${start} no add of it ${when}.`, read);
+      return violation('aborted-read', `${start} process ${failed.process}'s add of it failed.`, read, [failed], {
+        failed: failed.id,
+      });
+    const [later] = this.#element(value).adds;
+    const when = later === undefined ? 'was ever invoked' : 'had been invoked yet';
+    return violation(later === undefined ? 'garbage-read' : 'future-read', `${start} no add of it ${when}.`, read);
   }
 
   #reportMissing({ value, isLost }: MissingElement, read: Operation, missing: number): Verdict {
@@ -199,6 +202,6 @@ export class EventualSet extends EventualChecker<SetAnalysis> {
     const total =
       missing > 1 ? ` In all, ${pluralize(missing, 'element')} ${isLost ? 'were lost' : 'are missing'}.` : '';
     const sentence = `Element ${showValue(value)} ${isLost ? 'was lost' : 'did not reach every node'}: ${known}, but process ${read.process}'s final read${describeLocation(read)} misses it.${total}`;
-    return violation(sentence, read, evidence === undefined ? [] : [evidence]);
+    return violation(isLost ? 'lost-write' : 'stale-read', sentence, read, evidence === undefined ? [] : [evidence]);
   }
 }

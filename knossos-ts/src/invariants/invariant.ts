@@ -6,6 +6,7 @@ import type { Vocabulary } from '../data-types/function-names.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import type { Counterexample, Verdict } from '../verdict.ts';
 import type { FinalPhase } from './final-phase.ts';
+import type { ViolationKind } from '../evidence.ts';
 
 export interface Invariant {
   readonly vocabulary: Vocabulary;
@@ -50,6 +51,7 @@ export interface KeyChecker {
  * possible mistakes in how the history was recorded.
  */
 export function violation(
+  kind: ViolationKind,
   sentence: string,
   offending: Operation,
   others: readonly Operation[] = [],
@@ -57,6 +59,7 @@ export function violation(
 ): Verdict {
   const counterexample = {
     key: offending.key,
+    kind,
     sentence,
     operations: [offending, ...others].toSorted((one, other) => one.called - other.called),
     impossible: offending.id,

@@ -124,13 +124,14 @@ class TotalQueue implements KeyChecker {
   #reportInvented({ value, initial, enqueues, deliveries: [delivery] }: Item): Verdict | undefined {
     if (delivery === undefined || initial > 0) return undefined;
     const start = `Process ${delivery.process} dequeued ${showValue(value)}${describeLocation(delivery)}, but`;
-    if (enqueues.length === 0) return violation(`${start} no enqueue of it was ever invoked.`, delivery);
+    if (enqueues.length === 0)
+      return violation('garbage-read', `${start} no enqueue of it was ever invoked.`, delivery);
     const earlier = enqueues.filter((enqueue) => !this.#options.precedes(delivery, enqueue));
     if (this.#options.needsPriorEnqueue !== true || earlier.some(({ type }) => type !== 'fail')) return undefined;
     const [failed] = earlier;
     return failed === undefined
-      ? violation(`${start} no enqueue of it had been invoked yet.`, delivery)
-      : violation(`${start} process ${failed.process}'s enqueue of it failed.`, delivery, [failed], {
+      ? violation('future-read', `${start} no enqueue of it had been invoked yet.`, delivery)
+      : violation('aborted-read', `${start} process ${failed.process}'s enqueue of it failed.`, delivery, [failed], {
           failed: failed.id,
         });
   }
@@ -173,6 +174,7 @@ class TotalQueue implements KeyChecker {
         : [enqueue];
     const sentence = `Value ${showValue(first.value)} was lost: ${evidence}.${others}`;
     return violation(
+      'lost-write',
       sentence,
       end,
       [...new Set(shown)].filter((one) => one !== end),

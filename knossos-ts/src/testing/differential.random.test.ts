@@ -8,7 +8,7 @@ import { searchFor } from '../engines/search.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
 import { explainViolation } from '../explain/explain.ts';
 import type { Bounds } from '../explain/first-impossible.ts';
-import { explainRegister, type ExplanationKind } from '../explain/register-sentences.ts';
+import { explainRegister } from '../explain/register-sentences.ts';
 import { ValueBlocks } from '../explain/shrink.ts';
 import { ValueIndex } from '../explain/value-index.ts';
 import type { Operation, Value } from '../history/operation.ts';
@@ -17,21 +17,14 @@ import { smallHistory } from './histories.ts';
 import { isFirstViolation, mustBeFirstViolation, must, mustBeLegalOrder } from './legal-order.ts';
 import { isLargeSample, sampleSize } from './sample-size.ts';
 import { mustBeTrue } from './true-sentence.ts';
+import type { ViolationKind } from '../evidence.ts';
 
 const runs = sampleSize(500, 2_500, 12_000);
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
 
-const kinds: { readonly [name in 'register' | 'cas-register']: readonly ExplanationKind[] } = {
-  register: ['thin-air', 'failed-write-seen', 'read-from-the-future', 'lost-write', 'stale', 'flicker'],
-  'cas-register': [
-    'thin-air',
-    'failed-write-seen',
-    'read-from-the-future',
-    'lost-update',
-    'lost-write',
-    'stale',
-    'wrongly-refused',
-  ],
+const kinds: { readonly [name in 'register' | 'cas-register']: readonly ViolationKind[] } = {
+  register: ['garbage-read', 'aborted-read', 'future-read', 'stale-read', 'cycle'],
+  'cas-register': ['garbage-read', 'aborted-read', 'future-read', 'lost-update', 'stale-read', 'wrong-refusal'],
 };
 
 for (const name of Object.keys(kinds) as (keyof typeof kinds)[]) {
@@ -103,7 +96,7 @@ function classifyExplanation(
   dataType: DataType<unknown>,
   history: readonly Operation[],
   counterexample: Counterexample,
-): ExplanationKind | 'other' {
+): ViolationKind | 'other' {
   const evidence = new ValueIndex(dataType.init as Value, history);
   return (
     explainRegister(evidence, counterexample.operations, findOperation(counterexample, counterexample.impossible))

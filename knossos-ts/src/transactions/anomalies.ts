@@ -2,7 +2,7 @@
  * Transaction anomalies, named as in Adya ("Weak Consistency", MIT 1999) and Elle (VLDB 2020), and their
  * counterexamples.
  */
-import type { Evidence } from '../evidence.ts';
+import type { Evidence, ViolationKind } from '../evidence.ts';
 import type { TransactionModel } from './models.ts';
 
 export type DirectAnomaly =
@@ -76,6 +76,20 @@ export interface TransactionCounterexample extends Evidence<TransactionEdge> {
   readonly model: TransactionModel;
   readonly anomaly: Anomaly;
 }
+
+const violationKinds: { readonly [anomaly in Anomaly]?: ViolationKind } = {
+  G1a: 'aborted-read',
+  garbage: 'garbage-read',
+  'lost-update': 'lost-update',
+  'duplicate-version': 'lost-update',
+  duplicate: 'duplicate',
+  reordered: 'reordered',
+  'future-read': 'future-read',
+  'incompatible-order': 'reordered',
+};
+
+export const classifyAnomaly = ({ anomaly, cycle }: Omit<TransactionCounterexample, 'model'>): ViolationKind =>
+  violationKinds[anomaly] ?? (cycle.length > 0 ? 'cycle' : 'no-order');
 
 /**
  * Names a cycle by the kinds of its edges, as Adya and Elle do. `rules` lists the edges in cycle order. `premises`

@@ -15,8 +15,8 @@ export function checkDelivery(events: readonly HistoryEvent[]): ModelResult {
   return filled.size === 0 ? undecided('no enqueue was acknowledged') : held('no value was lost or unexpected');
 }
 
-function describeViolation({ sentence, operations, impossible }: Counterexample): ModelResult {
-  const isLoss = /^Value .* was lost/.test(sentence);
+function describeViolation({ kind, sentence, operations, impossible }: Counterexample): ModelResult {
+  const isLoss = kind === 'lost-write';
   const name = isLoss ? 'lost message' : 'unexpected message';
   const refutation = { name, sentence, operations, impossible, cycle: [], verified: false };
   return refuted(name, isLoss ? { ...refutation, needsFinalPhase: true } : refutation);

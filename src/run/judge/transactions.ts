@@ -69,11 +69,11 @@ function toResult(model: AnyTransactionModel, analysis: TransactionAnalysis): Mo
       ...(lostAppends && { note: lostAppends.sentence }),
     };
   }
-  const { anomaly = 'no-order', sentence, operations, cycle, verified } = verdict.counterexample;
+  const { anomaly = 'no-order', sentence, brief, operations, cycle, verified } = verdict.counterexample;
   if (operations.length === 0) return undecided('the checker found no counterexample in time');
   const rest = isolation === undefined ? '' : `; ${describeHeldLevels(isolation.holds)}`;
   const summary = `${anomaly} anomaly in ${pluralize(operations.length, 'operation')}${rest}`;
-  return refuted(summary, { sentence, anomaly, operations, cycle, verified });
+  return refuted(summary, { sentence, ...(brief !== undefined && { brief }), anomaly, operations, cycle, verified });
 }
 
 const uncheckedCycles = 'most write cycles were not checked, because registers hide the order of writes';

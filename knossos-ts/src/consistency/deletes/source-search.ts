@@ -123,6 +123,7 @@ export class SourceSearch {
     const { sentence } = example.counterexample;
     return {
       model,
+      kind: 'cycle',
       sentence: `${claim}: for example, if ${assumption}, then ${sentence.charAt(0).toLowerCase()}${sentence.slice(1)}`,
       operations,
       cycle: [],
@@ -146,6 +147,7 @@ const maxAssumptions = 3;
  */
 const withoutOrder = (model: ConsistencyModel, { operations }: HistoryIndex): ModelCounterexample => ({
   model,
+  kind: 'no-order',
   sentence: `An exhaustive search found no order of these ${operations.length} operations that respects the order within each process and explains every result.`,
   operations: operations.toSorted((one, other) => one.called - other.called),
   cycle: [],

@@ -8,6 +8,7 @@ import type { ConsistencyModel } from '../models.ts';
 import type { Edge, ModelCounterexample } from './edges.ts';
 import { explainCycle } from './sentence.ts';
 import { flattenEdges, verifyCycle, verifyImpossible } from './verify.ts';
+import { classifyUnwritten } from '../../evidence.ts';
 
 /** `history` must be the full history, so that verification also covers the operations that the index omits. */
 export function buildCounterexample(
@@ -22,7 +23,7 @@ export function buildCounterexample(
   const operations = withWitnesses(index, involved);
   return {
     model,
-    sentence: explainCycle(cycle, byId),
+    ...explainCycle(cycle, byId),
     operations: operations.toSorted((one, other) => one.called - other.called),
     cycle,
     verified: verifyCycle(model, cycle, history, index.kind === 'list' ? null : index.initial, index.assumed),
@@ -88,6 +89,7 @@ export const impossibleCounterexample = (
   initial: Value,
 ): ModelCounterexample => ({
   model,
+  kind: rule === 'thin-air' ? classifyUnwritten(undefined, others[0]) : rule === 'duplicate' ? rule : 'wrong-refusal',
   sentence,
   operations: [...others, operation].toSorted((one, other) => one.called - other.called),
   cycle: [],

@@ -4,7 +4,7 @@
  * edge can be verified independently. `initial` stands for the write of the initial value, which precedes all
  * operations.
  */
-import type { Evidence } from '../../evidence.ts';
+import type { Evidence, ViolationKind } from '../../evidence.ts';
 import type { ConsistencyModel } from '../models.ts';
 
 export type EdgeRule =
@@ -46,4 +46,5 @@ export interface Edge {
 
 export interface ModelCounterexample extends Evidence<Edge> {
   readonly model: ConsistencyModel;
+  readonly kind: ViolationKind;
 }

@@ -10,19 +10,25 @@ import { formatGap } from '../../transactions/graph/describe.ts';
 import type { Edge } from './edges.ts';
 import { describeOperation } from './explainer.ts';
 import { writtenBy } from './verify.ts';
+import type { Statement } from '../../evidence.ts';
 
 type OperationsById = ReadonlyMap<number, Operation>;
 
-export function explainCycle(cycle: readonly Edge[], byId: OperationsById): string {
+export function explainCycle(cycle: readonly Edge[], byId: OperationsById): Statement {
   const derived = cycle.filter(({ read }) => read !== undefined);
   const [single] = derived;
   const tailored =
     cycle.some(({ rule }) => rule === 'real-time') || single?.because[0]?.rule === 'real-time'
       ? realTimeSentence(cycle, byId)
       : derived.length === 1 && single !== undefined
-        ? staleSentence(single, cycle, byId)
+        ? explainStaleRead(single, cycle, byId)
         : swapSentence(cycle, byId);
-  return tailored ?? `The required order has a cycle: ${cycle.map((edge) => describeEdge(edge, byId)).join('; ')}.`;
+  return (
+    tailored ?? {
+      kind: 'cycle',
+      sentence: `The required order has a cycle: ${cycle.map((edge) => describeEdge(edge, byId)).join('; ')}.`,
+    }
+  );
 }
 
 const describeEndpoint = (end: number | 'initial', byId: OperationsById): string => {
@@ -34,22 +40,41 @@ const describeEdge = ({ from, to, why }: Edge, byId: OperationsById): string =>
   `${describeEndpoint(from, byId)} must precede ${describeEndpoint(to, byId)}, because ${why}`;
 
 /** Explains a read that misses a completed write, or that returns the value of a later write. */
-function realTimeSentence([first, second, third]: readonly Edge[], byId: OperationsById): string | undefined {
+function realTimeSentence([first, second, third]: readonly Edge[], byId: OperationsById): Statement | undefined {
   if (first === undefined || second === undefined || third !== undefined || first.rule === 'list-order')
     return undefined;
   const isFuture = first.read === undefined;
   const read = byId.get(Number(first.read ?? first.to));
   const write = byId.get(Number(first.rule === 'not-in-list' ? first.to : first.from));
   if (read === undefined || write === undefined) return undefined;
-  if (isFuture) return `${describe(read)}, but ${describeOperation(write)} started only after that had completed.`;
+  if (isFuture)
+    return {
+      kind: 'future-read',
+      sentence: `${describe(read)}, but ${describeOperation(write)} started only after that had completed.`,
+    };
   const stale = `${describe(read)}, although ${describeOperation(write)} had been acknowledged ${formatGap(write, read)} before the ${read.f} started`;
   return second.rule === 'real-time' && first.rule === 'seen-before-source'
-    ? `${stale}, and had itself started after ${describeEndpoint(first.to, byId)} was acknowledged.`
-    : `${stale}.`;
+    ? {
+        kind: first.to === 'initial' ? 'stale-read' : 'cycle',
+        sentence: `${stale}, and had itself started after ${describeEndpoint(first.to, byId)} was acknowledged.`,
+      }
+    : { kind: 'stale-read', sentence: `${stale}.` };
 }
 
 /** Explains a stale read, including why its process should have seen a newer value. */
-function staleSentence(edge: Edge, cycle: readonly Edge[], byId: OperationsById): string | undefined {
+function explainStaleRead(edge: Edge, cycle: readonly Edge[], byId: OperationsById): Statement | undefined {
+  const sentence = staleSentence(edge, cycle, byId, (edges) => formatRoute(edges, byId));
+  const brief = staleSentence(edge, cycle, byId, () => '');
+  if (sentence === undefined || brief === undefined) return undefined;
+  const isDirect = edge.rule === 'not-in-list' || edge.to === 'initial' || isSessionOrder(throughSwaps(edge).because);
+  return { kind: isDirect ? 'stale-read' : 'cycle', sentence, ...(brief !== sentence && { brief }) };
+}
+
+type Route = (edges: readonly Edge[]) => string;
+
+const isSessionOrder = (path: readonly Edge[]): boolean => path.length === 1 && path[0]?.rule === 'session';
+
+function staleSentence(edge: Edge, cycle: readonly Edge[], byId: OperationsById, route: Route): string | undefined {
   const read = byId.get(edge.read ?? -1);
   if (read === undefined) return undefined;
   const rest = cycle.filter((other) => other !== edge);
@@ -58,15 +83,15 @@ function staleSentence(edge: Edge, cycle: readonly Edge[], byId: OperationsById)
     const last = throughSwaps(edge);
     const reader = byId.get(last.read ?? -1);
     if (last !== edge && reader !== undefined) {
-      const origin = `${describeEndpoint(edge.to, byId)}, which is older${formatRoute(rest, byId)}`;
-      return `${describe(reader)}, although ${explainPrecedence(reader, last.because, byId)(newer)}, and the value derives through cas operations alone from ${origin}.`;
+      const origin = `${describeEndpoint(edge.to, byId)}, which is older${route(rest)}`;
+      return `${describe(reader)}, although ${explainPrecedence(reader, last.because, route)(newer)}, and the value derives through cas operations alone from ${origin}.`;
     }
-    const reason = explainPrecedence(read, edge.because, byId);
-    return `${describe(read)}, although ${reason(newer)}, which is newer than ${describeEndpoint(edge.to, byId)}${formatRoute(rest, byId)}.`;
+    const reason = explainPrecedence(read, edge.because, route);
+    return `${describe(read)}, although ${reason(newer)}, which is newer than ${describeEndpoint(edge.to, byId)}${route(rest)}.`;
   }
   if (edge.rule === 'not-in-list') {
     const missing = describeEndpoint(edge.to, byId);
-    return `${describe(read)}, which is missing ${missing}${formatRoute(rest, byId)}.`;
+    return `${describe(read)}, which is missing ${missing}${route(rest)}.`;
   }
   return undefined;
 }
@@ -83,7 +108,7 @@ function throughSwaps(edge: Edge): Edge {
 }
 
 /** Explains a successful cas that conflicts with another cas or a write. */
-function swapSentence(cycle: readonly Edge[], byId: OperationsById): string | undefined {
+function swapSentence(cycle: readonly Edge[], byId: OperationsById): Statement | undefined {
   const edge = cycle.find(({ rule }) => rule === 'read-before-overwrite');
   const back = cycle.find((other) => other !== edge);
   if (cycle.length !== 2 || edge === undefined || back === undefined) return undefined;
@@ -96,13 +121,15 @@ function swapSentence(cycle: readonly Edge[], byId: OperationsById): string | un
     const both = [swap, rival]
       .toSorted((one, other) => one.returned - other.returned)
       .map((one) => `process ${one.process} wrote ${showValue(writtenBy(one) ?? null)}${formatNode(one)}`);
-    return `Two cas operations both replaced ${old}${formatKey(swap, 'on')}, although the register held that value only once: ${both.join(', and ')}.`;
+    const sentence = `Two cas operations both replaced ${old}${formatKey(swap, 'on')}, although the register held that value only once: ${both.join(', and ')}.`;
+    return { kind: 'lost-update', sentence };
   }
   if (back.rule !== 'seen-before-source') return undefined;
   // Any of the three operations (the cas, the other write or the read) may be the wrong one, so the sentence blames
   // none of them.
   const read = describeEndpoint(back.read ?? 'initial', byId);
-  return `${describeOperation(rival).replace(/^p/, 'P')} cannot be ordered before or after ${describeOperation(swap)}: if it came first, it would have overwritten the ${old} that the cas saw; if it came second, it would have overwritten the ${showValue(writtenBy(swap) ?? null)} that ${read} saw later.`;
+  const sentence = `${describeOperation(rival).replace(/^p/, 'P')} cannot be ordered before or after ${describeOperation(swap)}: if it came first, it would have overwritten the ${old} that the cas saw; if it came second, it would have overwritten the ${showValue(writtenBy(swap) ?? null)} that ${read} saw later.`;
+  return { kind: 'cycle', sentence };
 }
 
 const formatNode = ({ node }: Operation): string => (node === undefined ? '' : ` at node ${node}`);
@@ -113,13 +140,9 @@ const formatKey = ({ key }: Operation, preposition: string): string =>
 const describe = (operation: Operation): string => `Process ${operation.process} ${phrase(operation, 'past')}`;
 
 /** Returns a function that explains why the write `newer` precedes the read. */
-function explainPrecedence(
-  { f }: Operation,
-  because: readonly Edge[],
-  byId: OperationsById,
-): (newer: string) => string {
+function explainPrecedence({ f }: Operation, because: readonly Edge[], route: Route): (newer: string) => string {
   const [first] = because;
-  if (because.length === 1 && first?.rule === 'session') {
+  if (isSessionOrder(because)) {
     return (newer) => `it had already completed ${newer.replace(/^process -?\d+'s /, 'its own ')}`;
   }
   const second = because[1];
@@ -127,7 +150,7 @@ function explainPrecedence(
     return (newer) => `it had already observed ${newer}`;
   }
   const came = because.some(({ read }) => read !== undefined) ? 'must have come' : 'came';
-  return (newer) => `the ${f} ${came} after ${newer}${formatRoute(because, byId)}`;
+  return (newer) => `the ${f} ${came} after ${newer}${route(because)}`;
 }
 
 /** Lists the intermediate operations of a path. */

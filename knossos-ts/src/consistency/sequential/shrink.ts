@@ -43,6 +43,7 @@ export function shrinkToCounterexample(
   const many = `${operations.length} operations by ${new Set(operations.map(({ process }) => process)).size} processes`;
   return {
     model: 'sequential',
+    kind: 'no-order',
     sentence: `An exhaustive search found no order of these ${many} that respects the order within each process and explains every result.`,
     operations,
     cycle: [],

@@ -26,6 +26,7 @@ import { attemptOf, operationAt, type RegisterSlice } from './register-slice.ts'
 import { Kind } from './register-columns.ts';
 import { absent } from './register-log.ts';
 import { verifyProof } from './verify.ts';
+import { type ViolationKind, pickWording } from '../../evidence.ts';
 
 /** The location of a proof's operations in the columns. */
 interface ProofLocation {
@@ -79,7 +80,8 @@ function buildCounterexample(
       : verifyByRules(dataType, resolved, weak);
   return {
     key,
-    sentence: explained?.sentence ?? describeViolation(resolved),
+    kind: explained?.kind ?? classify(resolved),
+    ...pickWording(explained ?? { sentence: describeViolation(resolved) }),
     operations: withLater(resolved.operations, explained),
     ...analysis,
     forced: forcedOrders(evidence, resolved.operations),
@@ -191,6 +193,18 @@ export interface ResolvedCertificate {
   readonly pivots: readonly (Operation | undefined)[];
 }
 
+function classify({ kind, pivots: [one, other, third], operations }: ResolvedCertificate): ViolationKind {
+  if (kind === 'contradiction') return 'wrong-refusal';
+  if (kind === 'thin-air') return 'garbage-read';
+  if (kind === 'lost-update') return kind;
+  if (kind === 'order') return findChain(operations, one, other).length === 0 ? 'stale-read' : 'cycle';
+  return kind !== 'cas-cycle' && (one === undefined || third === undefined) ? 'stale-read' : 'cycle';
+}
+
+/** Returns the updates that lead from the value of one of `ends` to that of the other. */
+const findChain = (operations: readonly Operation[], ...ends: readonly (Operation | undefined)[]): Operation[] =>
+  operations.filter((operation) => !ends.includes(operation) && operation.f !== 'read');
+
 function describeViolation(resolved: ResolvedCertificate): string {
   const [one, other, third, fourth] = resolved.pivots;
   switch (resolved.kind) {
@@ -247,7 +261,7 @@ function thinAir({ offender, operations }: ResolvedCertificate, first: Operation
 }
 
 function outOfOrder({ operations }: ResolvedCertificate, late: Operation, high: Operation): string {
-  const chain = operations.filter((operation) => operation !== late && operation !== high && operation.f !== 'read');
+  const chain = findChain(operations, late, high);
   const steps =
     chain.length === 0
       ? ''

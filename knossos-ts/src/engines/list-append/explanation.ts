@@ -12,6 +12,7 @@ import type { ListSlice, ResolvedViolation } from './list-slice.ts';
 import { findOffendingRead, type ListHistory, type ListViolation } from './list-append.ts';
 import { ListKind } from './list-columns.ts';
 import { verifyListViolation } from './verify.ts';
+import type { ViolationKind } from '../../evidence.ts';
 
 /** Builds the counterexample for `found`, which must be the earliest violation in the history. */
 export function explainListViolation(slice: ListSlice, found: ListViolation): Counterexample {
@@ -35,6 +36,7 @@ export function explainListViolation(slice: ListSlice, found: ListViolation): Co
     : analyzeOrders(slice.dataType, proof, subject);
   return {
     key: slice.key,
+    kind: classify(resolved),
     sentence: describeListViolation(resolved, slice.key),
     operations,
     ...analysis,
@@ -129,6 +131,15 @@ const codesOf = ({ columns }: ListHistory, operation: number): number[] =>
 
 function forcedIn(operations: readonly Operation[]): ForcedOrder[] {
   return [...forcedOrders(new ValueIndex(null, [], []), operations), ...readsFrom(operations)];
+}
+
+function classify({ violation: { kind }, offender, other }: ResolvedViolation): ViolationKind {
+  if (kind === 'thin-air') return 'garbage-read';
+  if (kind === 'duplicate') return kind;
+  if (kind === 'lost-beginning') return 'stale-read';
+  if (kind === 'incompatible' || other === undefined) return 'reordered';
+  const [early, late] = other.returned < offender.called ? [other, offender] : [offender, other];
+  return late === offender && late.f === 'read' ? 'stale-read' : early.f === 'read' ? 'future-read' : 'reordered';
 }
 
 // Describes list violations. Lists can be long, so only the relevant element is shown.

@@ -113,12 +113,7 @@ function inTransactions(
   }
   const subject = parts.get(sources[found.impossible] as Operation) as Operation;
   const operations = [...parts.values()];
-  const counterexample = explainDirectViolation(
-    dataType,
-    key,
-    { sentence: found.sentence, operations, subject },
-    operations,
-  );
+  const counterexample = explainDirectViolation(dataType, key, { ...found, operations, subject }, operations);
   const cut = found.cut?.map((id) => (sources[id] as Operation).id);
   return { ...counterexample, verified: found.verified, ...(cut === undefined ? {} : { cut }) };
 }

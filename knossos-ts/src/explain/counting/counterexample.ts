@@ -34,6 +34,7 @@ export function explainShortage(
     : '';
   return {
     key,
+    kind: 'write-shortage',
     sentence: `By the time process ${last.process} ${phrase(last, 'past')}, ${why}${indeterminate}.`,
     operations: history.filter((operation) => involved.has(operation)),
     impossible: last.id,

@@ -41,7 +41,7 @@ export function findStringViolation(
         ? `${observer} had ${words.deed(longer, '')}`
         : `process ${lost.process}'s append of ${JSON.stringify(asString(lost.input))} was acknowledged`;
     const sentence = `Process ${subject.process} ${phrase(subject, 'past', { words })}, ${later} ${earlier}, and no put can have taken effect in between.`;
-    return { sentence, operations: [longer, subject], subject };
+    return { kind: 'stale-read', sentence, operations: [longer, subject], subject };
   }
   return undefined;
 }

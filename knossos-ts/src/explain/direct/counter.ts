@@ -44,7 +44,7 @@ export function findCounterViolation(
     const bound = seen > max ? `cannot have been more than ${max}` : `cannot have been less than ${min}`;
     const sentence = `Process ${subject.process} ${phrase(subject, 'past', { words })}, although the count ${bound} at that time.`;
     const others = adds.filter((one) => one !== subject && one.called <= subject.returned);
-    return { sentence, operations: [...needed(others, subject, seen > max), subject], subject };
+    return { kind: 'wrong-total', sentence, operations: [...needed(others, subject, seen > max), subject], subject };
   }
   return undefined;
 }

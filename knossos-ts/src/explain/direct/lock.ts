@@ -50,6 +50,7 @@ function findPremature(
   if (subject === undefined) return undefined;
   const why = initial === 'held' ? 'it was held and no release had started by then' : 'no acquire had started by then';
   return {
+    kind: 'wrong-lock-state',
     sentence: `Process ${subject.process} ${phrase(subject, 'past', { words })}, although ${why}.`,
     operations: [subject],
     subject,
@@ -79,7 +80,7 @@ function findRepeated(
     const later = describeGap(before.completedAt, subject.invokedAt, 'after');
     const who = before.process === subject.process ? 'it' : `process ${before.process}`;
     const sentence = `Process ${subject.process} ${phrase(subject, 'past', { words })}, ${later} ${who} had ${did}, and no ${needed} can have taken effect in between.`;
-    return { sentence, operations: [before, subject], subject };
+    return { kind: 'wrong-lock-state', sentence, operations: [before, subject], subject };
   }
   return undefined;
 }
@@ -116,7 +117,12 @@ function findSurplus(
     const held = holder === undefined ? '' : `, although process ${holder.process} had acquired it and not released it`;
     const opposite = f === 'acquire' ? 'release' : 'acquire';
     const sentence = `Process ${subject.process} ${phrase(subject, 'past', { words })}${held}: by then ${pluralize(index + 1, f)} had succeeded, and at most ${pluralize(possible, opposite)} can have taken effect.`;
-    return { sentence, operations: [holder ?? (done[index - 1] as Operation), subject], subject };
+    return {
+      kind: 'wrong-lock-state',
+      sentence,
+      operations: [holder ?? (done[index - 1] as Operation), subject],
+      subject,
+    };
   }
   return undefined;
 }
@@ -161,7 +167,7 @@ export function findOwnedLockViolation(
       const later = describeGap(holder.completedAt, subject.completedAt, 'after');
       const who = `process ${holder.process} had ${words.deed(holder, '')}`;
       const sentence = `Process ${subject.process} ${phrase(subject, 'past', { words })}, ${later} ${who}, and no release can have taken effect by then.`;
-      return { sentence, operations: [holder, subject], subject };
+      return { kind: 'wrong-lock-state', sentence, operations: [holder, subject], subject };
     }
     if (longest === undefined || hold.until > longest.until) longest = hold;
   }

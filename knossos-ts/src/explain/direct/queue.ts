@@ -13,6 +13,7 @@ import { phrase } from '../../data-types/phrase.ts';
 import { describeGap, describeNever, nameWithProcess } from '../phrases.ts';
 import { count, formatTimes, listed, pluralize } from '../../text/format.ts';
 import { isOk, mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
+import { classifyUnwritten } from '../../evidence.ts';
 
 interface Traffic {
   readonly value: Value;
@@ -102,7 +103,12 @@ function findUnexplained(
       : idle !== undefined
         ? `, although ${nameWithProcess(idle, queueWords)} definitely failed and nothing else ever enqueued ${showValue(value)} there`
         : `, but nothing ${describeNever('enqueued', value, failed)}`;
-  return { sentence: `${who}${why}.`, operations: early === undefined ? [subject] : [subject, early], subject };
+  return {
+    kind: classifyUnwritten(early, idle),
+    sentence: `${who}${why}.`,
+    operations: early === undefined ? [subject] : [subject, early],
+    subject,
+  };
 }
 
 function findDuplicate(
@@ -123,7 +129,7 @@ function findDuplicate(
         ? `Processes ${listed(processes.map(String))} both dequeued ${shown}`
         : `${shown} was dequeued ${formatTimes(taken.length)}`;
   const sentence = `${who}, although it was in the queue only ${formatTimes(times)}.`;
-  return { sentence, operations: [...enqueues, ...taken], subject };
+  return { kind: 'duplicate', sentence, operations: [...enqueues, ...taken], subject };
 }
 
 /**
@@ -160,7 +166,7 @@ function describeReordering(slow: Passage, fast: Passage, untaken: readonly Pass
         : `${values} were all in the queue before ${nameWithProcess(in2, queueWords)} started`;
     const sentence = `${opening}${before}, but no dequeue returned any of them, and ${describeTakers(takers)} can have removed one before ${other} was dequeued.`;
     const enqueues = untaken.slice(0, slow.rank + 1).flatMap(({ enqueue }) => enqueue ?? []);
-    return { sentence, operations: [...enqueues, ...takers, ...toList(in2), subject], subject };
+    return { kind: 'reordered', sentence, operations: [...enqueues, ...takers, ...toList(in2), subject], subject };
   }
   const out = slow.rank < 0 ? slow.dequeue : undefined;
   const before =
@@ -171,6 +177,7 @@ function describeReordering(slow: Passage, fast: Passage, untaken: readonly Pass
         : `${nameWithProcess(slow.enqueue, queueWords)} finished before ${nameWithProcess(in2, queueWords)} started`;
   const still = out === undefined ? `${one} ${describeAbsence(slow)}` : `${one} was dequeued only after ${other}`;
   return {
+    kind: 'reordered',
     sentence: `${opening}${before}, but ${still}.`,
     operations: [...toList(slow.enqueue), ...toList(in2), subject, ...toList(out)],
     subject,
@@ -238,6 +245,7 @@ function describeFalseEmpty(
       ? seen.map(({ dequeue }) => dequeue)
       : [];
     return {
+      kind: 'stale-read',
       sentence: `${who}, although the queue was never empty during that call: it contained ${showValues(values)}${also}.`,
       operations: [...new Set(operations)].filter((one) => one.called <= subject.returned || late.includes(one)),
       subject,
@@ -251,6 +259,7 @@ function describeFalseEmpty(
       ? `although ${value} was in the initial queue and`
       : `${describeGap(inside.enqueue.completedAt, subject.invokedAt, 'after')} ${nameWithProcess(inside.enqueue, queueWords)} finished, although ${value}`;
   return {
+    kind: 'stale-read',
     sentence: `${who}, ${since} ${still}.`,
     operations: [...toList(inside.enqueue), subject, ...toList(out)],
     subject,

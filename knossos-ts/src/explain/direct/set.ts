@@ -9,6 +9,7 @@ import { membersSeen, presenceSeen, seenTwice, type Members } from '../../data-t
 import { phrase } from '../../data-types/phrase.ts';
 import { describeGap, describeNever, nameWithProcess } from '../phrases.ts';
 import { firstReturned, isOk, mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
+import { classifyUnwritten } from '../../evidence.ts';
 
 export function findSetViolation(
   history: readonly Operation[],
@@ -70,7 +71,7 @@ function describeDuplicate(subject: Operation, words: Words): DirectViolation {
   const shown = showValue(seenTwice(subject) ?? null);
   const seen = phrase({ ...subject, output: null }, 'past', { words }).replace('{}', showValue(subject.output));
   const sentence = `Process ${subject.process} ${seen}, which contains ${shown} more than once; a set holds each element once.`;
-  return { sentence, operations: [subject], subject };
+  return { kind: 'duplicate', sentence, operations: [subject], subject };
 }
 
 interface Element {
@@ -104,7 +105,12 @@ function findUnexplained(
         ? `, although ${nameWithProcess(idle, words)} definitely failed and nothing else ever added ${showValue(value)} there`
         : `, but nothing ${subject.f === 'add' ? 'else ' : ''}${describeNever('added', value, failed)}`;
   const sentence = `Process ${subject.process} ${phrase(subject, 'past', { words })}${why}.`;
-  return { sentence, operations: early === undefined ? [subject] : [subject, early], subject };
+  return {
+    kind: classifyUnwritten(early, idle),
+    sentence,
+    operations: early === undefined ? [subject] : [subject, early],
+    subject,
+  };
 }
 
 /** Detects an element that went missing before any remove was called. */
@@ -130,7 +136,7 @@ function findMissing(
     const writers = wasAdded
       ? []
       : adds.filter((add) => add.called <= observer.returned && add !== subject && add !== observer);
-    return { sentence, operations: [...writers.slice(0, 1), observer, subject], subject };
+    return { kind: 'stale-read', sentence, operations: [...writers.slice(0, 1), observer, subject], subject };
   }
   return undefined;
 }

@@ -3,11 +3,10 @@
  * search. Each rule in this folder must guarantee two things: its sentence is true of the whole history, and the
  * operations that it reports have no legal order.
  */
+import type { Statement } from '../../evidence.ts';
 import type { Operation } from '../../history/operation.ts';
 
-export interface DirectViolation {
-  /** A one-sentence description of the violation. */
-  readonly sentence: string;
+export interface DirectViolation extends Statement {
   /** A few operations without a legal order. */
   readonly operations: readonly Operation[];
   /** The offending operation. */

@@ -17,18 +17,43 @@ export function formatGap(first: Operation, second: Operation): string {
   return nanoseconds < 1e6 ? 'less than 1 ms' : duration(nanoseconds);
 }
 
+/** The names of an edge's two transactions in its `why`. A brief sentence substitutes their ids. */
+export const the = { first: 'the first', second: 'the second' } as const;
+
 /** Describes a process or real-time edge. Returns undefined for a data dependency. */
 export function describeOrderEdge(kind: number, first: Operation, second: Operation): TransactionEdge | undefined {
   const ends = { from: first.id, to: second.id };
   if (kind === Dependency.process)
     return { ...ends, rule: 'process', why: `process ${first.process} ran them in this order` };
   return kind === Dependency.realtime
-    ? { ...ends, rule: 'realtime', why: `the first completed ${formatGap(first, second)} before the second started` }
+    ? {
+        ...ends,
+        rule: 'realtime',
+        why: `${the.first} completed ${formatGap(first, second)} before ${the.second} started`,
+      }
     : undefined;
 }
 
 /** The maximum number of edges that a sentence describes. */
 const maxSteps = 5;
+
+/**
+ * Describes a dependency cycle. `remark` follows its edges. The brief sentence has one edge, preferably an
+ * anti-dependency, because that names a missed write.
+ */
+export function describeCycle(
+  edges: readonly TransactionEdge[],
+  steps: readonly Pick<Step, 'from' | 'to'>[],
+  operation: (transaction: number) => Operation,
+  remark = '',
+): { readonly sentence: string; readonly brief: string } {
+  const { from, to, why } = edges.find(({ rule }) => rule === 'rw') ?? edges[0]!;
+  const edge = why.replaceAll(the.first, `transaction #${from}`).replaceAll(the.second, `transaction #${to}`);
+  return {
+    sentence: `Dependency cycle: ${describeSteps(edges, steps, operation)}${remark}.`,
+    brief: sentence(`${edge}, and this closes a dependency cycle of ${edges.length} transactions`),
+  };
+}
 
 /** Describes the edges of a cycle as a clause without a final period. */
 export function describeSteps(

@@ -11,7 +11,7 @@ import {
 } from '../anomalies.ts';
 import type { VersionedGraph } from './graph.ts';
 import type { Step } from '../graph/cycles.ts';
-import { sentence, describeSteps, describeOrderEdge, formatGap } from '../graph/describe.ts';
+import { sentence, describeCycle, describeOrderEdge, formatGap, the } from '../graph/describe.ts';
 import { Dependency } from '../graph/dependency-graph.ts';
 import type { Sources, Unexplained, Version } from './sources.ts';
 import type { Transaction, Write, Observation } from './transaction.ts';
@@ -99,6 +99,7 @@ const describeOutcome = ({ operation }: Transaction): string => (operation.type 
 export interface ExplainedCycle {
   readonly anomaly: Anomaly;
   readonly sentence: string;
+  readonly brief?: string;
   readonly cycle: readonly TransactionEdge[];
   readonly operations: readonly Operation[];
 }
@@ -127,9 +128,10 @@ export function explainCycle(found: readonly Step[], graph: VersionedGraph, sour
     const ends = { from: first.operation.id, to: second.operation.id };
     return { ...ends, ...describeDependency(step.kind, version), first, second, version };
   });
+  const short = describeShortCycle(links);
   return {
     anomaly: nameCycle(links.map(({ rule }) => rule)),
-    sentence: sentence(describeShortCycle(links) ?? `dependency cycle: ${describeSteps(links, steps, operation)}`),
+    ...(short === null ? describeCycle(links, steps, operation) : { sentence: sentence(short) }),
     cycle: links.map(({ from, to, rule, why }) => ({ from, to, rule, why })),
     operations: withObservers(steps, sources).map(operation),
   };
@@ -137,9 +139,9 @@ export function explainCycle(found: readonly Step[], graph: VersionedGraph, sour
 
 function describeDependency(kind: number, version: Version): { rule: TransactionEdgeRule; why: string } {
   const name = formatVersion(version);
-  if (kind === Dependency.ww) return { rule: 'ww', why: `the second overwrote ${name}, which the first wrote` };
-  if (kind === Dependency.wr) return { rule: 'wr', why: `the second saw ${name}, which the first wrote` };
-  return { rule: 'rw', why: `the first saw ${name}, which the second overwrote` };
+  if (kind === Dependency.ww) return { rule: 'ww', why: `${the.second} overwrote ${name}, which ${the.first} wrote` };
+  if (kind === Dependency.wr) return { rule: 'wr', why: `${the.second} saw ${name}, which ${the.first} wrote` };
+  return { rule: 'rw', why: `${the.first} saw ${name}, which ${the.second} overwrote` };
 }
 
 /** Describes stale reads and fractured reads in plain terms. Returns null for other cycles. */

@@ -32,6 +32,7 @@ const operation = (key: string, f: 'read' | 'write', value: number, from: number
 
 const stale = (...operations: Operation[]): Counterexample => ({
   key: operations[0]?.key ?? null,
+  kind: 'stale-read',
   sentence: 'Process 1 read a stale value.',
   operations,
   impossible: operations.at(-1)?.id ?? -1,

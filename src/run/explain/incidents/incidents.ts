@@ -40,7 +40,7 @@ import {
 import { lineClassifier } from './line-topics.ts';
 import { describeCause } from './needed-faults.ts';
 import { type ExcerptRequest, leadersFromHistory, readExcerpts, readRoles } from './run-logs.ts';
-import { findMissed, summarize } from './summary.ts';
+import { findMissed } from './summary.ts';
 import {
   cycleSymptom,
   crashSymptoms,
@@ -386,8 +386,7 @@ function describeSymptom(
   symptom: Symptom,
   faults: readonly LoggedFault[],
 ): Pick<Incident, 'sentence' | 'summary' | 'circumstances'> {
-  const { evidence, at } = symptom;
-  const summary = summarize(symptom.sentence, evidence);
+  const { evidence, at, sentence: summary } = symptom;
   // Add no circumstances to a lack of progress. Its sentence already states which nodes were healthy.
   if (evidence.kind === 'progress') return { sentence: summary, summary };
   const own = faults.filter((fault) => affectsAny(involvedNodes(symptom), fault));

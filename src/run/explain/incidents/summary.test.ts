@@ -1,6 +1,6 @@
 import type { Operation } from 'knossos-ts';
 import { expect, test } from 'vitest';
-import type { Evidence, Reason } from '../../../report/incident.ts';
+import type { Evidence } from '../../../report/incident.ts';
 import { findMissed, summarize } from './summary.ts';
 
 const call = (id: number, f: string, value: number, called: number, returned: number): Operation => ({
@@ -17,12 +17,12 @@ const call = (id: number, f: string, value: number, called: number, returned: nu
   completedAt: returned,
 });
 
-const evidence = (operations: readonly Operation[], reasons: readonly Reason[] = []): Evidence => ({
+const evidence = (operations: readonly Operation[]): Evidence => ({
   kind: 'cycle',
   operations,
   impossible: 3,
   alsoImpossible: [],
-  reasons,
+  reasons: [],
   verified: true,
 });
 
@@ -31,7 +31,7 @@ const writes = [call(1, 'write', 1, 0, 1), call(2, 'write', 2, 2, 3)];
 test('shortens a proof to the offending operation and the write that it missed', () => {
   expect(
     summarize(
-      'No order of these 3 operations explains their results.',
+      { kind: 'cycle', sentence: 'A long proof.', operations: [], cycle: [], verified: true },
       evidence([...writes, call(3, 'read', 1, 4, 5)]),
     ),
   ).toMatchInlineSnapshot(
@@ -43,12 +43,9 @@ test('a write that precedes the observed one was not missed', () => {
   expect(findMissed(evidence([...writes, call(3, 'read', 2, 4, 5)]))).toBeUndefined();
 });
 
-test('describes a dependency cycle by its anti-dependency', () => {
-  const reasons = [
-    { before: 2, after: 3, rule: 'wr', why: 'the second saw x, which the first wrote' },
-    { before: 3, after: 2, rule: 'rw', why: 'the first saw y, which the second overwrote' },
-  ];
-  expect(summarize('Dependency cycle: ...', evidence([call(3, 'read', 1, 4, 5)], reasons))).toMatchInlineSnapshot(
-    `"Transaction #3 saw y, which transaction #2 overwrote, and this closes a dependency cycle of 2 transactions."`,
+test('prefers the brief sentence of a transaction anomaly', () => {
+  const proof = { sentence: 'A long proof.', brief: 'One edge.', operations: [], cycle: [], verified: true };
+  expect(summarize({ ...proof, anomaly: 'no-order' }, evidence([...writes, call(3, 'read', 1, 4, 5)]))).toBe(
+    'One edge.',
   );
 });

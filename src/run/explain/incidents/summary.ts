@@ -1,7 +1,7 @@
 /** States a violation with at most two operations. The checker's sentence is a whole proof, and may name many more. */
-import { type Operation, effectsOf, phrase } from 'knossos-ts';
-import { capitalize } from '../../../core/format.ts';
-import type { Evidence, OperationEvidence } from '../../../report/incident.ts';
+import { type Counterexample, type Operation, effectsOf, phrase } from 'knossos-ts';
+import type { Evidence } from '../../../report/incident.ts';
+import type { Refutation } from '../../../report/run-report.ts';
 import { valueId } from '../../judge/value-id.ts';
 
 export const nameOperation = (operation: Operation): string =>
@@ -36,23 +36,17 @@ export function findMissed(evidence: Evidence): Operation | undefined {
   return findLast('writes') ?? findLast('elementsRead');
 }
 
-export function summarize(proof: string, evidence: Evidence): string {
-  const offending = findOffending(evidence);
-  if (offending === undefined || !('operations' in evidence)) return proof;
-  if (proof.startsWith('Dependency cycle: ')) return summarizeCycle(evidence);
-  const short = proof.replace(/, and no operation that could restore null was ever invoked| \(via .*\)(?=\.$)/, '');
-  const isShort = (short.match(/\bprocess \d/gi)?.length ?? 0) <= 2 && !short.startsWith('No order of ');
-  const missed = findMissed(evidence);
-  if (isShort || missed === undefined || !['register', 'any'].includes(effectsOf(offending).target)) return short;
-  return `Process ${offending.process} ${phrase(offending, 'past')} after ${nameOperation(missed)} had completed, and no order of the operations explains that.`;
+/** Whether even the brief sentence of a proof needs more than two operations. */
+function isLong(proof: Counterexample | Refutation): boolean {
+  if ('key' in proof) return proof.kind === 'no-order' || (proof.kind === 'cycle' && proof.brief === undefined);
+  if (proof.anomaly === undefined) return proof.kind === 'cycle';
+  return proof.brief === undefined && (proof.anomaly === 'no-order' || proof.cycle.length > 2);
 }
 
-/** Describes a cycle by one edge. An anti-dependency says the most, because it names a missed write. */
-function summarizeCycle({ reasons }: OperationEvidence): string {
-  const edge = reasons.find(({ rule }) => rule === 'rw') ?? reasons[0];
-  const count = new Set(reasons.map(({ before }) => before)).size;
-  const why = (edge?.why ?? '')
-    .replaceAll('the first', `transaction #${edge?.before}`)
-    .replaceAll('the second', `transaction #${edge?.after}`);
-  return `${capitalize(why)}, and this closes a dependency cycle of ${count} transactions.`;
+export function summarize(proof: Counterexample | Refutation, evidence: Evidence): string {
+  const offending = findOffending(evidence);
+  const missed = isLong(proof) ? findMissed(evidence) : undefined;
+  if (offending === undefined || missed === undefined || !['register', 'any'].includes(effectsOf(offending).target))
+    return proof.brief ?? proof.sentence;
+  return `Process ${offending.process} ${phrase(offending, 'past')} after ${nameOperation(missed)} had completed, and no order of the operations explains that.`;
 }

@@ -20,6 +20,7 @@ import { valueId } from '../../judge/value-id.ts';
 import { type KeyHistory, nameKeyAnomaly, nameTransactionAnomaly } from './anomalies.ts';
 import { explainCycle } from './cycle-reasons.ts';
 import { findStall } from './stalls.ts';
+import { summarize } from './summary.ts';
 
 export interface Symptom extends Pick<
   Incident,
@@ -52,13 +53,14 @@ export function keySymptoms(
   historyOf: (key: Value) => KeyHistory,
 ): readonly Symptom[] {
   return counterexamples.flatMap((counterexample): Symptom[] => {
-    const { key, impossible, operations, sentence } = counterexample;
+    const { key, impossible, operations } = counterexample;
     const at = operations.find(({ id }) => id === impossible);
     if (at === undefined) return [];
     const history = historyOf(key);
+    const evidence = keyEvidence(counterexample);
     return [
       {
-        sentence,
+        sentence: summarize(counterexample, evidence),
         anomaly: nameKeyAnomaly(at, history),
         onset: at.invokedAt,
         models: [model],
@@ -66,7 +68,7 @@ export function keySymptoms(
         window: { from: lastCorrectTime(counterexample, at, history.operations), to: at.completedAt },
         keys: [key],
         nodes: at.node === undefined ? [] : [at.node],
-        evidence: keyEvidence(counterexample),
+        evidence,
         at,
       },
     ];
@@ -109,11 +111,13 @@ export function cycleSymptom(
 ): Symptom | null {
   const at = refutation === undefined ? undefined : findOffendingOperation(refutation);
   if (refutation === undefined || at === undefined) return null;
-  const { operations, verified, sentence, anomaly, name, hint } = refutation;
+  const { operations, verified, anomaly, name, hint } = refutation;
   const names = new Set(effectsOf(at).keys.map(valueId));
   const from = name === undefined ? lastSuccess(at, names, all) : earliestCause(refutation, all);
+  const reasons = explainCycle(refutation);
+  const evidence = { kind: 'cycle', operations, impossible: at.id, alsoImpossible: [], reasons, verified } as const;
   return {
-    sentence,
+    sentence: summarize(refutation, evidence),
     hint,
     anomaly:
       name ??
@@ -124,14 +128,7 @@ export function cycleSymptom(
     window: { from, to: at.completedAt },
     keys: findCycleKeys(at, operations).filter((key) => key !== null),
     nodes: at.node === undefined ? [] : [at.node],
-    evidence: {
-      kind: 'cycle',
-      operations,
-      impossible: at.id,
-      alsoImpossible: [],
-      reasons: explainCycle(refutation),
-      verified,
-    },
+    evidence,
     at,
   };
 }

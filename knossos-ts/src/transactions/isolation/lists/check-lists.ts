@@ -36,6 +36,7 @@ import { findLostAppends } from './lost-appends.ts';
 import { Outcome } from '../transaction-columns.ts';
 import { ListVerifier } from './verify-lists.ts';
 import { VersionGraph } from '../version-graph.ts';
+import { pickWording } from '../../../evidence.ts';
 
 export interface JudgedLists {
   readonly levels: ReadonlyMap<IsolationLevel, LevelVerdict>;
@@ -84,10 +85,10 @@ export function verifyProofs({ lists, operation }: ListHistory, proofs: readonly
     Array.from(related, (one) => operation(one)),
     new Set(ids.flat()),
   );
-  return proofs.map(({ anomaly, level, sentence, cycle, transactions, finding }, index) => ({
+  return proofs.map(({ anomaly, level, cycle, transactions, finding, ...rest }, index) => ({
     anomaly,
     level,
-    sentence,
+    ...pickWording(rest),
     cycle,
     operations: transactions.toSorted((one, other) => one - other).map((one) => operation(one)),
     verified:
@@ -141,10 +142,10 @@ function listVerdict(
   if (proof === undefined) return { valid: 'unknown', reason, detail: unknownDetails[reason] };
   const offenderSearch = new OffenderSearch(prefixes, level, proof);
   for (const _ of offenderSearch.search()) if (isLate()) break;
-  const { anomaly, sentence, operations, cycle, verified, impossible } = offenderSearch.result();
+  const { anomaly, operations, cycle, verified, impossible, ...rest } = offenderSearch.result();
   return {
     valid: false,
-    counterexample: { model, anomaly, sentence, operations, impossible, cycle, verified },
+    counterexample: { model, anomaly, ...pickWording(rest), operations, impossible, cycle, verified },
   };
 }
 

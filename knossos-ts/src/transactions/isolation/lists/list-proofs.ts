@@ -3,7 +3,7 @@ import { findFirstIndex } from '../../../binary-search.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { showKey, showValue } from '../../../history/value.ts';
 import { type Anomaly, type TransactionEdge, classifyCycle, nameCycle } from '../../anomalies.ts';
-import { formatTransaction, sentence, describeSteps, describeOrderEdge } from '../../graph/describe.ts';
+import { formatTransaction, sentence, describeCycle, describeOrderEdge, the } from '../../graph/describe.ts';
 import type { Step } from '../../graph/cycles.ts';
 import { missing, Dependency } from '../../graph/dependency-graph.ts';
 import { type Finding, describeListFinding } from '../findings.ts';
@@ -62,9 +62,7 @@ export class ListProofs {
     return {
       anomaly: this.#anomalyOf(found, cycle, keys),
       level,
-      sentence: sentence(
-        `dependency cycle: ${describeSteps(cycle, steps, this.#operation)}${this.#describeConflict(conflictingWriters)}`,
-      ),
+      ...describeCycle(cycle, steps, this.#operation, this.#describeConflict(conflictingWriters)),
       transactions: [...shown],
       keys: [...new Set(keys.filter((key) => key >= 0))],
       cycle,
@@ -136,13 +134,13 @@ class ListSteps {
     const createdBy = this.#found.createdBy[step.version]!;
     const earlier = createdBy < 0 ? undefined : this.#elementOf(createdBy);
     if (step.kind === Dependency.wr) {
-      const why = `the second read ${earlier} in ${name}, which the first appended`;
+      const why = `${the.second} read ${earlier} in ${name}, which ${the.first} appended`;
       return { edge: { ...ends, rule: 'wr', why }, witness: missing, key };
     }
     const later = this.#elementOf(this.#appendAfter(step, key));
     if (step.kind === Dependency.rw) {
       const extent = earlier === undefined ? `${name} as empty` : `${name} up to ${earlier}`;
-      const why = `the first read ${extent} and missed ${later}, which the second appended`;
+      const why = `${the.first} read ${extent} and missed ${later}, which ${the.second} appended`;
       return { edge: { ...ends, rule: 'rw', why }, witness: missing, key };
     }
     const why = this.#order(step.version, `${earlier}`, later, name);
@@ -152,10 +150,10 @@ class ListSteps {
   #order(version: number, earlier: string, later: string, name: string): string {
     const { isUnread } = this.#found.versions;
     if (isUnread[version] === 1)
-      return `the first appended ${earlier} to the longest observed version of ${name}, which lacks the second's append of ${later}`;
+      return `${the.first} appended ${earlier} to the longest observed version of ${name}, which lacks ${the.second}'s append of ${later}`;
     return isUnread[version + 1] === 1
-      ? `a read of ${name} contains the first's append of ${earlier}, but not the second's append of ${later}`
-      : `a read of ${name} contains the first's append of ${earlier} before the second's append of ${later}`;
+      ? `a read of ${name} contains ${the.first}'s append of ${earlier}, but not ${the.second}'s append of ${later}`
+      : `a read of ${name} contains ${the.first}'s append of ${earlier} before ${the.second}'s append of ${later}`;
   }
 
   /** Returns the append by transaction `step.to` that overwrote `step.version`. */

@@ -21,6 +21,7 @@ import { RegisterAnomalies } from './register-anomalies.ts';
 import { RegisterOrders } from './register-orders.ts';
 import { RegisterSources } from './register-sources.ts';
 import type { RegisterHistory, RegisterTransactions } from './register-transactions.ts';
+import { pickWording } from '../../../evidence.ts';
 
 /** The scope of the search for a version order: its deadline, and the levels for which it runs. */
 interface Search {
@@ -89,6 +90,6 @@ function registerVerdict(
   const [found] = against.toSorted((one, other) => one.operations.length - other.operations.length);
   const reason = isAmbiguous ? 'ambiguous' : 'time';
   if (found === undefined) return { valid: 'unknown', reason, detail: unknownDetails[reason] };
-  const { anomaly, sentence, operations, cycle, verified } = found;
-  return { valid: false, counterexample: { model, anomaly, sentence, operations, cycle, verified } };
+  const { anomaly, operations, cycle, verified } = found;
+  return { valid: false, counterexample: { model, anomaly, ...pickWording(found), operations, cycle, verified } };
 }

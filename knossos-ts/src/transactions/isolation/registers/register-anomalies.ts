@@ -3,7 +3,14 @@ import { describeTransaction } from '../../../data-types/cells.ts';
 import type { Operation, Value } from '../../../history/operation.ts';
 import { showKey, showValue } from '../../../history/value.ts';
 import { isCycle, nameCycle, type TransactionEdge, type TransactionEdgeRule, classifyCycle } from '../../anomalies.ts';
-import { formatTransaction, sentence, describeSteps, describeOrderEdge } from '../../graph/describe.ts';
+import {
+  formatTransaction,
+  sentence,
+  describeCycle,
+  describeSteps,
+  describeOrderEdge,
+  the,
+} from '../../graph/describe.ts';
 import { Dependency } from '../../graph/dependency-graph.ts';
 import { describeRegisterFinding } from '../findings.ts';
 import { formDependencies, weakestRuledOut } from '../judge-levels.ts';
@@ -124,7 +131,7 @@ export class RegisterAnomalies {
     return {
       anomaly: nameCycle(cycleRules(first), premises),
       level,
-      sentence: sentence(this.#sentence(first, second)),
+      ...describeCycle(first.edges, first.steps, this.#operation, this.#describeOtherwise(second)),
       operations,
       cycle: first.edges,
       ...(second === undefined ? {} : { otherwise: second.edges }),
@@ -132,9 +139,9 @@ export class RegisterAnomalies {
     };
   }
 
-  #sentence(first: RegisterCycle, second: RegisterCycle | undefined): string {
-    const describe = ({ edges, steps }: RegisterCycle): string => describeSteps(edges, steps, this.#operation);
-    return `dependency cycle: ${describe(first)}${second === undefined ? '' : `; if the two writers are ordered the other way, ${describe(second)}`}`;
+  #describeOtherwise(cycle: RegisterCycle | undefined): string {
+    if (cycle === undefined) return '';
+    return `; if the two writers are ordered the other way, ${describeSteps(cycle.edges, cycle.steps, this.#operation)}`;
   }
 }
 
@@ -248,7 +255,7 @@ class RegisterCycles {
       const [first, second] = [this.#operation(from), this.#operation(to)];
       const read = findOverwrittenRead(this.#sources, from, to);
       if (read !== undefined) {
-        const why = `the second read ${this.#seen(read)}, which the first wrote, and then overwrote it`;
+        const why = `${the.second} read ${this.#seen(read)}, which ${the.first} wrote, and then overwrote it`;
         return [{ from: first.id, to: second.id, rule: 'ww', why }];
       }
       const order = this.#orders.find(({ precedes }) => precedes(first, second));
@@ -269,7 +276,7 @@ class RegisterCycles {
     const ends = { from: first.id, to: second.id };
     const read = this.#reads(to).find(({ source }) => source >= 0 && owner.cells[source] === from);
     if (read !== undefined)
-      return { ...ends, rule: 'wr', why: `the second read ${this.#seen(read.part)}, which the first wrote` };
+      return { ...ends, rule: 'wr', why: `${the.second} read ${this.#seen(read.part)}, which ${the.first} wrote` };
     const order = this.#orders.find(({ precedes }) => precedes(first, second));
     if (order !== undefined) return describeOrderEdge(order.kind, first, second);
     if (assumed?.first.id !== first.id || assumed.second.id !== second.id) return undefined;
@@ -288,7 +295,7 @@ class RegisterCycles {
       const origin = source === initialValue ? 'its initial value' : this.#older(owner.cells[source]!, to, assumed);
       if (origin === undefined) continue;
       const written = showValue(values.valueOf(value.cells[write]!));
-      const why = `the first read ${this.#seen(part)}, ${origin}, and missed the second's write of ${written}`;
+      const why = `${the.first} read ${this.#seen(part)}, ${origin}, and missed ${the.second}'s write of ${written}`;
       return { from: this.#operation(from).id, to: this.#operation(to).id, rule: 'rw', why };
     }
     return undefined;
@@ -302,7 +309,7 @@ class RegisterCycles {
     const name = formatTransaction(this.#operation(writer));
     if (rule === 'ww') return `written by ${name} (assuming that #${from} wrote before #${to})`;
     const when = rule === 'wr' ? 'read from it' : rule === 'process' ? 'followed in the same process' : 'started';
-    return `written by ${name} before the second ${when}`;
+    return `written by ${name} before ${the.second} ${when}`;
   }
 
   #reads(transaction: number): readonly { readonly source: number; readonly part: number }[] {
