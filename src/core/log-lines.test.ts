@@ -2,7 +2,16 @@ import { describe, expect, it, test } from 'vitest';
 import { nodeId } from './ids.ts';
 import type { Inspection } from './inspection.ts';
 import type { LogLine } from './log-lines.ts';
-import { formatEvent, formatExternalStart, formatLogLine, logReader, formatRole, formatRecovery } from './log-lines.ts';
+import {
+  formatEvent,
+  formatExternalStart,
+  formatLogLine,
+  logReader,
+  formatRole,
+  formatRecovery,
+  parseRecovery,
+  isLifecycleLine,
+} from './log-lines.ts';
 import { instant } from './time.ts';
 
 const n4 = nodeId('n4');
@@ -93,4 +102,16 @@ describe('the log parser', () => {
     const lines = ['2026/11/20 19:30:02 ready', '2026/11/20 20:00:00 half an hour later'];
     expect(read(...lines).map(({ at }) => at)).toEqual([2e9, 1800e9]);
   });
+});
+
+it.each([
+  { survived: 1_204, cut: 0, written: null, isRoutine: true },
+  { survived: 1, cut: 0, written: 1, isRoutine: true },
+  { survived: 0, cut: 0, written: 1, isRoutine: false },
+  { survived: 1_100, cut: 0, written: 1_204, isRoutine: false },
+  { survived: 3, cut: 17, written: null, isRoutine: false },
+])('parses the recovery that it formats: %j', ({ survived, cut, written, isRoutine }) => {
+  const text = formatRecovery(survived, cut, written);
+  expect(parseRecovery(text)).toEqual({ survived, written: written ?? survived, isTorn: cut > 0 });
+  expect(isLifecycleLine(text)).toBe(isRoutine);
 });

@@ -38,12 +38,49 @@ export const maxLineLength = 2_000;
 const lineBreaks = /[\n\v\f\r\u0085\u2028\u2029]+/g;
 const plainRole = /^[^",\]\p{C}]+$/u;
 const harnessLine = /^ *(-?\d+\.\d+) (\S+) ([^]*)$/;
+
 /**
- * Matches the line that logs the start of an external program. Logs of older versions have `life` instead of
- * `incarnation`.
+ * Returns the source of a pattern for the output of `format`. `fields` are the patterns of its arguments. A parser that
+ * is derived from its formatter keeps working when the line is reworded.
  */
-const externalStart = /^(?:incarnation|life) \d+ of .*, started at (\S+)$/;
-const roleLine = /^\[("(?:[^"\\]|\\.)*"|[^",\]]+)(?:, term ([^,\]]+))?(, leads)?\]$/;
+const patternOf = (format: (...texts: string[]) => string, ...fields: readonly string[]): string =>
+  format(...fields.map((_, index) => `\0${index}`))
+    .replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`)
+    .replaceAll(/\0(\d)/gu, (_, index: string) => fields[Number(index)] ?? '');
+
+const wholeLine = (pattern: string): RegExp => new RegExp(`^${pattern}$`);
+
+/** The wording of the lines that harness both writes and reads. */
+const wording = {
+  term: (term: string) => `, term ${term}`,
+  leads: () => ', leads',
+  start: (incarnation: string, system: string) => `incarnation ${incarnation} of ${system}`,
+  externalStart: (start: string, wall: string) => `${start}, started at ${wall}`,
+  fraction: (part: string, whole: string) => `${part} of ${whole}`,
+  recovery: (records: string) => `${records} survived`,
+  tornTail: (bytes: string) => `, truncated a torn tail of ${bytes}`,
+  suspicion: (suspect: string, incarnation: string) => `presumed ${suspect} dead (incarnation ${incarnation})`,
+  exception: (details: string) => `a step threw: ${details}`,
+};
+
+export const lifecycleTexts = {
+  ready: 'ready',
+  killed: 'was killed',
+  paused: 'was paused',
+  resumed: 'was resumed',
+} as const;
+
+const roleName = String.raw`("(?:[^"\\]|\\.)*"|[^",\]]+?)`;
+const roleLine = wholeLine(
+  `\\[${roleName}(?:${patternOf(wording.term, '([^,\\]]+?)')})?(${patternOf(wording.leads)})?\\]`,
+);
+const startLine = wholeLine(patternOf(wording.start, '\\d+', '.*'));
+const externalStartLine = wholeLine(patternOf(wording.externalStart, '.+', '(\\S+)'));
+const suspicionLine = wholeLine(patternOf(wording.suspicion, '(\\S+)', '(\\d+)'));
+const exceptionLines = new RegExp(patternOf(wording.exception, '(.*)'), 'g');
+const recordCount = '([\\d,]+) records?';
+const recovered = `(?:${patternOf(wording.fraction, '([\\d,]+)', recordCount)}|${recordCount})`;
+const recoveryLine = wholeLine(`${patternOf(wording.recovery, recovered)}(${patternOf(wording.tornTail, '.*')})?`);
 
 /** The unit to which an inferred time zone offset is rounded. Every real offset is a multiple of 15 minutes. */
 const quarterHour = seconds(900);
@@ -60,7 +97,7 @@ export function formatEvent(text: string): string {
 export function formatRole(inspection: Pick<Inspection, 'role' | 'term' | 'leads'>): string {
   const { role, term } = inspection;
   const name = plainRole.test(role) ? role : JSON.stringify(role).replace(lineBreaks, ' ');
-  return `[${name}${term === undefined ? '' : `, term ${term}`}${isLeading(inspection) ? ', leads' : ''}]`;
+  return `[${name}${term === undefined ? '' : wording.term(`${term}`)}${isLeading(inspection) ? wording.leads() : ''}]`;
 }
 
 /** The role of a node that was killed, has crashed or has exited. */
@@ -69,36 +106,62 @@ export const downRoleText: string = formatRole({ role: 'down' });
 export const upRoleText: string = formatRole({ role: 'up' });
 
 export const formatStart = (incarnation: number, system: string, bug: string | null): string =>
-  `incarnation ${incarnation} of ${system}${bug === null ? '' : ` with the bug ${bug}`}`;
+  wording.start(`${incarnation}`, bug === null ? system : `${system} with the bug ${bug}`);
 
 /**
  * Formats the start of an external program. `wall` is the time in ISO 8601, which lets readers align the program's own
  * timestamps with the run's clock.
  */
 export const formatExternalStart = (incarnation: number, system: string, wall: string): string =>
-  `${formatStart(incarnation, system, null)}, started at ${wall}`;
+  wording.externalStart(formatStart(incarnation, system, null), wall);
 
 /**
  * Describes the records recovered after a restart. `written` is the number of records that the node had written when it
  * stopped, if known. `cut` is the size of a torn record in bytes.
  */
 export function formatRecovery(survived: number, cut: number, written: number | null = null): string {
-  const records = written === null || written === survived ? '' : `${survived} of `;
-  const torn = cut === 0 ? '' : `, truncated a torn tail of ${pluralize(cut, 'byte')}`;
-  return `${records}${pluralize(written ?? survived, 'record')} survived${torn}`;
+  const all = pluralize(written ?? survived, 'record');
+  const records = written === null || written === survived ? all : wording.fraction(`${survived}`, all);
+  return wording.recovery(records) + (cut === 0 ? '' : wording.tornTail(pluralize(cut, 'byte')));
+}
+
+export interface Recovery {
+  readonly survived: number;
+  /** Equal to `survived` if the node lost no record, or does not know how many it had written. */
+  readonly written: number;
+  readonly isTorn: boolean;
+}
+
+export function parseRecovery(text: string): Recovery | null {
+  const [line, part, whole, all, torn] = recoveryLine.exec(text) ?? [];
+  if (line === undefined) return null;
+  return { survived: parseCount(part ?? all), written: parseCount(whole ?? all), isTorn: torn !== undefined };
+}
+
+const parseCount = (digits = ''): number => Number(digits.replaceAll(',', ''));
+
+/** Whether a line reports that a node restarted with fewer records than it had written. */
+export function reportsLostRecords(text: string): boolean {
+  const recovery = parseRecovery(text);
+  return recovery !== null && recovery.survived < recovery.written;
 }
 
 /**
  * Describes a call of `Effects.presumeDead`. On real nodes, the control node parses this line to learn which nodes are
  * suspected.
  */
-export const formatSuspicion = (suspect: string, life: number): string =>
-  `presumed ${suspect} dead (incarnation ${life})`;
+export const formatSuspicion = (suspect: string, life: number): string => wording.suspicion(suspect, `${life}`);
 
 export function parseSuspicion(text: string): { readonly suspect: NodeId; readonly life: number } | null {
-  const [, suspect, life] = /^presumed (\S+) dead \(incarnation (\d+)\)$/.exec(text) ?? [];
+  const [, suspect, life] = suspicionLine.exec(text) ?? [];
   return suspect === undefined ? null : { suspect: nodeId(suspect), life: Number(life) };
 }
+
+/** Describes an exception in a step of a node. The first line of `details` is its summary. */
+export const formatException = (details: string): string => wording.exception(details);
+
+/** Returns the summary of the latest exception in a node's log, or null if there is none. */
+export const findLastException = (log: string): string | null => [...log.matchAll(exceptionLines)].at(-1)?.[1] ?? null;
 
 /** The last message in the log of a node that was still running when the run ended. */
 export const teardownText = 'was killed with its cluster';
@@ -107,9 +170,11 @@ export const teardownText = 'was killed with its cluster';
  * Whether a line reports only a routine event: a role change, or a simulated node that started, stopped or paused
  * without losing data.
  */
-export const isLifecycleLine = (text: string): boolean =>
-  roleLine.test(text) ||
-  /^(?:incarnation \d+ of .*|[\d,]+ records? survived|ready|was (?:killed|paused|resumed))$/.test(text);
+export function isLifecycleLine(text: string): boolean {
+  const recovery = parseRecovery(text);
+  if (recovery !== null) return recovery.survived === recovery.written && !recovery.isTorn;
+  return roleLine.test(text) || startLine.test(text) || Object.values<string>(lifecycleTexts).includes(text);
+}
 
 /**
  * Returns a parser that must be called with each line of a node's log, in order. `startedAt` is the start of the run in
@@ -130,10 +195,11 @@ export function logReader(node: NodeId, startedAt: number): (line: string) => Lo
     const [, time, name, text = ''] = harnessLine.exec(line) ?? [];
     if (name === node) {
       at = instant(Math.round(Number(time) * 1e9));
-      const wallStart = externalStart.exec(text)?.[1];
+      const [, stamp] = externalStartLine.exec(text) ?? [];
+      const wallStart = stamp === undefined ? null : parseLogTime(stamp);
       // The logged start time is more precise than `startedAt`, which may have been taken before the cluster was
       // prepared.
-      if (wallStart !== undefined) start = (parseLogTime(wallStart)?.wall ?? start) - at / 1e6;
+      if (wallStart !== null) start = wallStart.wall - at / 1e6;
       const role = parseRole(text);
       return { at, node, text: text.trim(), ...(role === null ? {} : { role }) };
     }

@@ -4,6 +4,7 @@ import { messageOf } from '../core/errors.ts';
 import type { Crash } from '../protocol/host.ts';
 import { ProgramError } from './program-error.ts';
 import { mapStackToSources, findSystemPosition } from './source-positions.ts';
+import { formatException } from '../core/log-lines.ts';
 
 /** Returns a one-line summary for the report, including the position in the system's source. */
 export function crashSummary(error: unknown): string {
@@ -17,13 +18,5 @@ export const crashDetails = (error: unknown): string => `${crashSummary(error)}\
 /** Formats a crash for the node's log, including the stack trace. */
 export function formatCrash({ finding, error }: Crash): string {
   if (error instanceof ProgramError) return error.message.split('\n', 1)[0] ?? '';
-  return finding ? `${crashPrefix}${crashDetails(error)}` : `the disk failed: ${messageOf(error)}`;
+  return finding ? formatException(crashDetails(error)) : `the disk failed: ${messageOf(error)}`;
 }
-
-/** Returns the summary of the latest crash in a node's log, or null if there is none. */
-export function findLastCrash(log: string): string | null {
-  const from = log.lastIndexOf(crashPrefix);
-  return from < 0 ? null : (log.slice(from + crashPrefix.length).split('\n', 1)[0] ?? null);
-}
-
-const crashPrefix = 'a step threw: ';

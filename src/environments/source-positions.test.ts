@@ -1,8 +1,9 @@
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { ScriptedNode } from '../protocol/testing/scripted-runtime.ts';
-import { findLastCrash, crashSummary, formatCrash } from './crash-format.ts';
+import { crashSummary, formatCrash } from './crash-format.ts';
 import { findSystemPosition } from './source-positions.ts';
+import { findLastException } from '../core/log-lines.ts';
 
 const at = (...frames: string[]): Error =>
   Object.assign(new Error('no'), { stack: ['Error: no', ...frames.map((frame) => `    at ${frame}`)].join('\n') });
@@ -41,6 +42,6 @@ test('a crash is summarized in one line that can be found in the log', () => {
   expect(summary).toMatch(/^two lines( \(.*\))?$/);
   const text = crash === undefined ? '' : formatCrash(crash);
   expect(text.split('\n')[0]).toBe(`a step threw: ${summary}`);
-  expect(findLastCrash(`ready\nn1 exit 70: ${text}\n`)).toBe(summary);
-  expect(findLastCrash('ready\n')).toBeNull();
+  expect(findLastException(`ready\nn1 exit 70: ${text}\n`)).toBe(summary);
+  expect(findLastException('ready\n')).toBeNull();
 });

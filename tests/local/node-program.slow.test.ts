@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { exitCodes } from '../../src/environments/real/node/exit-codes.ts';
 import { frameRecord } from '../../src/protocol/record-log.ts';
-import { findLastCrash } from '../../src/environments/crash-format.ts';
+import { findLastException } from '../../src/core/log-lines.ts';
 import { mapStackToSources } from '../../src/environments/source-positions.ts';
 import { bundle, ledgerNode } from './programs.ts';
 
@@ -58,7 +58,7 @@ test("a crash reports the system's source line, although all systems are bundled
   });
   rmSync(directory, { recursive: true });
   expect(exitCode).toBe(exitCodes.crashed);
-  expect(findLastCrash(stdout)).toMatch(
+  expect(findLastException(stdout)).toMatch(
     /^Invariant broken: cannot write at index 5: .* \(systems\/raft\/log\.ts:\d+:\d+\)$/,
   );
 });

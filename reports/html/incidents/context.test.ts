@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Incident } from '../../../src/report/incident.ts';
-import { reportsLostRecords, describeLastChange } from './context.ts';
+import { describeLastChange } from './context.ts';
+import { formatRecovery } from '../../../src/core/log-lines.ts';
 
 const incident = (log: Incident['log'], keys: Incident['keys'] = []): Incident =>
   ({ window: { from: 0, to: 9e9 }, nodes: ['n3'], keys, log, evidence: { kind: 'key' } }) as unknown as Incident;
@@ -17,8 +18,12 @@ it('prefers records lost by the offending node to role changes', () => {
   expect(describeLastChange(incident(log.slice(2)), [])).toBe('n3 at 4.00 s: ready');
 });
 
-it('reports no loss if all records survived or the total is unknown', () => {
-  expect(['33 of 33 records survived', '0 records survived'].map(reportsLostRecords)).toEqual([false, false]);
+it.each([
+  [804, 1204, '804 of 1,204 records survived'],
+  [0, 1, '0 of 1 record survived'],
+])('reports that only %d of %d records survived', (survived, written, text) => {
+  const log = [formatRecovery(survived, 0, written), 'ready'].map((one) => ({ at: 3e9, node: 'n3', text: one }));
+  expect(describeLastChange(incident(log), [])).toBe(`n3 at 3.00 s: ${text}`);
 });
 
 it('quotes a line about the key, or none', () => {

@@ -2,7 +2,7 @@
 import { printable } from 'knossos-ts';
 import { formatDuration, formatTime } from '../../../src/core/time-format.ts';
 import { pluralize } from '../../../src/core/format.ts';
-import { isLifecycleLine } from '../../../src/core/log-lines.ts';
+import { isLifecycleLine, reportsLostRecords } from '../../../src/core/log-lines.ts';
 import {
   type Evidence,
   type Incident,
@@ -249,12 +249,6 @@ function isAbout({ keys: [key] }: Incident, text: string): boolean {
 
 const formatLogLine = ({ node, at, text }: LogLine): string =>
   `${clip(printable(node), 40)} at ${formatTime(at)}: ${clip(text, 100)}`;
-
-/** Whether a log line reports that a node restarted with fewer records than it had written. */
-export function reportsLostRecords(text: string): boolean {
-  const [, survived, written] = /^(\d+) of (\d+) records survived/.exec(text) ?? [];
-  return survived !== undefined && Number(survived) < Number(written);
-}
 
 /** Formats a role: `leader, term 3` or `down`. */
 export function formatRole(change: Pick<RoleChange, 'role' | 'roleName' | 'term' | 'termName' | 'groups'>): string {

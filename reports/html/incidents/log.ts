@@ -1,7 +1,7 @@
 /** Merges the node logs around an incident into one table, with rows for the faults and for the failure itself. */
 import { formatTime } from '../../../src/core/time-format.ts';
 import { pluralize } from '../../../src/core/format.ts';
-import { maxLineLength } from '../../../src/core/log-lines.ts';
+import { maxLineLength, reportsLostRecords } from '../../../src/core/log-lines.ts';
 import { logMessage } from '../../../src/core/log-message.ts';
 import type { Incident, LogLine } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
@@ -11,7 +11,6 @@ import { clip, serviceNamer } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { fold } from '../fold.ts';
 import { faultClass } from '../marks.ts';
-import { reportsLostRecords } from './context.ts';
 
 /** The size budget of a log on the page, as an average number of characters per line. */
 const lineBudget = 400;

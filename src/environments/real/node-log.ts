@@ -6,10 +6,9 @@ import { appendFileSync, closeSync, existsSync, fstatSync, openSync, readSync, s
 import { join } from 'node:path';
 import { ignoreErrors, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { formatLogLine } from '../../core/log-lines.ts';
+import { formatLogLine, findLastException } from '../../core/log-lines.ts';
 import type { Instant } from '../../core/time.ts';
 import { maxCrashLength } from '../crash-excerpt.ts';
-import { findLastCrash } from '../crash-format.ts';
 import { withOutput } from '../program-error.ts';
 
 const tailBytes = 16 * 1024;
@@ -27,7 +26,7 @@ export function withLog(sentence: string, folder: string, isExplained = false): 
 
 /** Returns the cause of the node's crash as one line, or null if the log does not contain it. */
 export function readCrash(folder: string): string | null {
-  return ignoreErrors(() => findLastCrash(readTail(folder, tailBytes)));
+  return ignoreErrors(() => findLastException(readTail(folder, tailBytes)));
 }
 
 const readTail = (folder: string, bytes: number): string => readEnd(folder, (size) => size - bytes).toString('utf8');

@@ -6,7 +6,14 @@
 import { HarnessError, isUsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
-import { downRoleText, formatExternalStart, formatRole, teardownText, upRoleText } from '../../core/log-lines.ts';
+import {
+  downRoleText,
+  formatExternalStart,
+  formatRole,
+  teardownText,
+  upRoleText,
+  lifecycleTexts,
+} from '../../core/log-lines.ts';
 import { type Instant, inMilliseconds } from '../../core/time.ts';
 import { type StopPolicy, describeStop } from '../faults.ts';
 import { interruption, type Exit } from './exit.ts';
@@ -301,7 +308,7 @@ export class RealNode {
       throw new HarnessError(`${this.name} still exists ${within} ms after SIGKILL`);
     }
     this.#dying = null;
-    this.#log(stopped ?? 'was killed', downRoleText);
+    this.#log(stopped ?? lifecycleTexts.killed, downRoleText);
     return stopped ?? incarnation.killed;
   }
 
@@ -309,7 +316,7 @@ export class RealNode {
     this.#state = 'stopped';
     const seen = (await this.#current?.stop(this.#timeoutsMs.change)) ?? null;
     if (seen === null) throw new HarnessError(`${this.name} did not pause within ${this.#timeoutsMs.change} ms`);
-    this.#log('was paused');
+    this.#log(lifecycleTexts.paused);
     return seen;
   }
 
@@ -317,7 +324,7 @@ export class RealNode {
     const incarnation = this.#current;
     this.#state = 'changing';
     const running = (await incarnation?.resume(this.#timeoutsMs.change)) ?? null;
-    if (running !== null) this.#log('was resumed');
+    if (running !== null) this.#log(lifecycleTexts.resumed);
     let why = '';
     const answered = await poll(this.#timeoutsMs.change, () =>
       this.#options.responds(this.#incarnations).then(

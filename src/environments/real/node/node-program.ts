@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { ignoreErrors, messageOf } from '../../../core/errors.ts';
 import { type NodeId, nodeId } from '../../../core/ids.ts';
-import { formatLogLine, formatStart, formatRecovery } from '../../../core/log-lines.ts';
+import { formatLogLine, formatStart, formatRecovery, lifecycleTexts } from '../../../core/log-lines.ts';
 import { seeded } from '../../../core/random.ts';
 import { instant } from '../../../core/time.ts';
 import { Host } from '../../../protocol/host.ts';
@@ -55,7 +55,7 @@ export async function runNode(argument: string, find: (name: string) => System |
   } catch (error) {
     exit(exitCodes.cannotStart, messageOf(error));
   }
-  log('ready');
+  log(lifecycleTexts.ready);
 }
 
 /** Returns the wall clock's offset in nanoseconds, or 0 if the file cannot be read. */

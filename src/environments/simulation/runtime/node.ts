@@ -6,7 +6,7 @@ import { type Choices, chosenStream } from '../../../core/choices.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import type { Json } from '../../../core/json.ts';
-import { downRoleText, formatStart, formatRecovery, teardownText } from '../../../core/log-lines.ts';
+import { downRoleText, formatStart, formatRecovery, teardownText, lifecycleTexts } from '../../../core/log-lines.ts';
 import type { Random } from '../../../core/random.ts';
 import { type Duration, instant, milliseconds } from '../../../core/time.ts';
 import type { Encoded, Encoder } from '../../../protocol/encoding.ts';
@@ -126,7 +126,7 @@ export class SimulatedNode {
     const { encode, onEvent } = this.#options;
     const listeners = { log, onCrash, onSuspicion, onEvent };
     this.#host = new Host({ protocol, context, runtime, records, encode, sync, messages, ...listeners });
-    if (this.#host.alive) log?.('ready');
+    if (this.#host.alive) log?.(lifecycleTexts.ready);
     else this.#host = null;
     if (this.#paused) program?.follow(self, 'paused');
   }
@@ -135,7 +135,7 @@ export class SimulatedNode {
    * Kills the node. With `tearing`, a write in progress always leaves a torn record; otherwise it does so at random.
    */
   kill(tearing = false): void {
-    this.#end('was killed', tearing);
+    this.#end(lifecycleTexts.killed, tearing);
   }
 
   /** Ends the incarnation after a graceful stop. `outcome` is logged. */
@@ -150,7 +150,7 @@ export class SimulatedNode {
 
   pause(): void {
     if (!this.#paused) this.#frames = 0;
-    if (!this.#paused && this.running) this.#options.log?.('was paused');
+    if (!this.#paused && this.running) this.#options.log?.(lifecycleTexts.paused);
     this.#paused = true;
     this.#options.program?.follow(this.#options.self, 'paused');
   }
@@ -160,7 +160,7 @@ export class SimulatedNode {
    * loop polls timers and several sockets.
    */
   resume(shuffles = false): void {
-    if (this.#paused && this.running) this.#options.log?.('was resumed');
+    if (this.#paused && this.running) this.#options.log?.(lifecycleTexts.resumed);
     this.#paused = false;
     this.#options.program?.follow(this.#options.self, 'running');
     const backlog = shuffles ? this.#shuffle(this.#backlog) : this.#backlog;

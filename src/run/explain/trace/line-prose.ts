@@ -1,4 +1,6 @@
 /** Turns log lines into verb phrases in the past tense. It relies only on English grammar, and knows no protocol. */
+import { pluralize } from '../../../core/format.ts';
+import { parseRecovery } from '../../../core/log-lines.ts';
 import { joinNames } from '../incidents/circumstances.ts';
 import { shorten } from './story-event.ts';
 
@@ -17,15 +19,23 @@ const progressive = /^(?![a-z]*thing |during |incoming |missing |outgoing |pendi
  */
 export function toPredicate(line: string, isPlural: boolean): string {
   const text = tidy(line);
-  const [, kept, all] = /^([\d,]+) of ([\d,]+ records?) survived$/.exec(text) ?? [];
-  if (kept !== undefined)
-    return `recovered ${kept === '0' ? 'none' : `only ${kept}`} of the ${all} that it had written`;
+  const recovery = parseRecovery(text);
+  if (recovery?.isTorn === false && recovery.survived < recovery.written) {
+    const kept = recovery.survived === 0 ? 'none' : `only ${recovery.survived}`;
+    return `recovered ${kept} of the ${pluralize(recovery.written, 'record')} that it had written`;
+  }
   const [clause = '', ...details] = joinNodeLists(text.replace(componentPrefix, '').replace(/\.$/, '')).split('; ');
   if (!pastTense.test(clause) && !progressive.test(clause)) return quoteLines([line]);
   const auxiliary = pastTense.test(clause) ? '' : isPlural ? 'were ' : 'was ';
   const notes = [...(componentPrefix.exec(text)?.slice(1) ?? []), ...details];
   if (notes.length === 0) return `${auxiliary}${clause}`;
   return `${auxiliary}${/\(\w+\)$/.test(clause) ? `${clause.slice(0, -1)}; ` : `${clause} (`}${notes.join('; ')})`;
+}
+
+/** Returns the rest of a system's own line that starts with `verb`, such as `became`. Otherwise returns undefined. */
+export function afterVerb(verb: string, line = ''): string | undefined {
+  const [first, ...rest] = line.split(' ');
+  return first === verb && rest.length > 0 ? rest.join(' ') : undefined;
 }
 
 export const quoteLines = (lines: readonly string[]): string =>
