@@ -11,6 +11,7 @@ import type { Inspection } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
 import type { Random } from '../core/random.ts';
 import { type Duration, inSeconds, seconds } from '../core/time.ts';
+import type { FaultEffect } from '../core/fault-effects.ts';
 
 /** A one-way link from the first node to the second. The opposite direction is a separate link. */
 export type Link = readonly [from: NodeId, to: NodeId];
@@ -150,7 +151,10 @@ export type FaultVariant =
 
 export type FaultId = number;
 
-export type Result<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: string };
+/** `effects` states as data what the evidence of a fault says about its nodes. */
+export type Result<T> =
+  | { readonly ok: true; readonly value: T; readonly effects?: readonly FaultEffect[] }
+  | { readonly ok: false; readonly error: string };
 
 export type Done<T> = (result: Result<T>) => void;
 
@@ -300,13 +304,21 @@ export const isOneWay = (fault: Fault): boolean =>
 
 export const failure = (error: string): { readonly ok: false; readonly error: string } => ({ ok: false, error });
 
-export const success = <T>(value: T): Result<T> => ({ ok: true, value });
+export const success = <T>(value: T, effects: readonly FaultEffect[] = []): Result<T> => ({
+  ok: true,
+  value,
+  ...(effects.length > 0 && { effects }),
+});
 
 /** Combines the results for several nodes or links. Joins the errors if there are any, and the values otherwise. */
 export function combineResults(results: readonly Result<string>[]): Result<string> {
   const errors = results.flatMap((result) => (result.ok ? [] : [result.error]));
   if (errors.length > 0) return failure(errors.join('; '));
-  return success(results.flatMap((result) => (result.ok ? [result.value] : [])).join('; '));
+  const all = results.filter((result) => result.ok);
+  return success(
+    all.map(({ value }) => value).join('; '),
+    all.flatMap(({ effects = [] }) => effects),
+  );
 }
 
 /** Acts on all nodes concurrently, and combines the results. An exception becomes a failure that names the node. */

@@ -19,6 +19,7 @@ import type { ClockOffset, FalseSuspicion, Incident, RoleChange } from './incide
 import type { MessageTrace } from './message-trace.ts';
 import type { NodeStacks } from './node-stacks.ts';
 import type { Shrinkage } from './shrinkage.ts';
+import type { FaultEffect } from '../core/fault-effects.ts';
 
 /** A file that a run depends on. */
 export interface Binary {
@@ -377,6 +378,8 @@ export interface FaultReport {
   /** Whether a probe confirmed the fault, and what the probe observed. */
   readonly proof: { readonly held: boolean; readonly text: string };
   readonly healed: { readonly held: boolean; readonly text: string };
+  /** What `proof` and `healed` say about the nodes, as data. Absent if there is nothing, and in older reports. */
+  readonly effects?: readonly FaultEffect[];
   /** Set if the fault has affected a single disk call, which `proof` names. */
   readonly affectsCall?: true;
   /** The operations invoked while the fault was active, by outcome. */
@@ -412,6 +415,8 @@ export interface FindingReport {
   /** Nanoseconds since the start of the run. */
   readonly at: number;
   readonly text: string;
+  /** For a stall, the nodes that made no progress. Missing in older reports. */
+  readonly nodes?: readonly string[];
   /**
    * Set if the run missed its required availability: the calls that did not succeed, one line per function, node and
    * outcome.

@@ -6,9 +6,7 @@ import { findOwnMatches, listNativeStrings } from './wording.ts';
 const exceptions: { readonly [path: string]: string } = {
   'reports/rows/older-identity.ts': 'reads the repeat commands of stored runs',
   'src/cli/commands/list-claims.ts': 'recognizes the pages that earlier versions have generated',
-  'src/core/log-lines.ts': 'parses the lines of a node log, beside their formatters',
-
-  'knossos-ts/src/explain/register-sentences.ts': 'not converted yet',
+  'src/run/results/old-wording.ts': 'derives facts from the wording of stored runs',
 
   'src/campaigns/explore/determinism.ts': 'not converted yet',
 
@@ -25,30 +23,6 @@ const exceptions: { readonly [path: string]: string } = {
   'src/environments/stores/start-failure.ts': 'not converted yet',
 
   'src/run/drive/final-phase.ts': 'not converted yet',
-
-  'src/run/explain/incidents/circumstances.ts': 'not converted yet',
-
-  'src/run/explain/incidents/needed-faults.ts': 'not converted yet',
-
-  'src/run/explain/incidents/summary.ts': 'not converted yet',
-
-  'src/run/explain/incidents/symptoms.ts': 'not converted yet',
-
-  'src/run/explain/stacks/run-stacks.ts': 'not converted yet',
-
-  'src/run/explain/trace/fault-events.ts': 'not converted yet',
-
-  'src/run/explain/trace/focus.ts': 'not converted yet',
-
-  'src/run/explain/trace/line-prose.ts': 'not converted yet',
-
-  'src/run/explain/trace/operation-events.ts': 'not converted yet',
-
-  'src/run/explain/trace/step-events.ts': 'not converted yet',
-
-  'src/run/explain/trace/story.ts': 'not converted yet',
-
-  'src/run/judge/delivery.ts': 'not converted yet',
 
   'src/run/judge/refusals.ts': 'not converted yet',
 

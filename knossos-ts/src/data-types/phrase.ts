@@ -20,13 +20,16 @@ export interface PhraseStyle {
   readonly value?: (value: Value) => string;
   /** Formats a key. Default: without quotes if it is a plain word. */
   readonly key?: (key: Value) => string;
+  /** Whether the `past` and `keyed` forms name a transaction by its id, as in `transaction #12`. Default: false. */
+  readonly showsId?: boolean;
 }
 
 export function phrase(operation: Operation, form: PhraseForm, style: PhraseStyle = {}): string {
   const { words, value = showValue, key = showKey } = style;
   if (words !== undefined && form === 'noun') return words.noun(operation);
   if (words !== undefined && form === 'past') return words.deed(operation, describeLocation(operation));
-  return new Phrases(operation, value, key)[form]();
+  const phrases = new Phrases(operation, value, key);
+  return phrases[form](style.showsId);
 }
 
 /** Returns ` on key 17 at node n1`, omitting the parts that do not apply. */
@@ -80,21 +83,21 @@ class Phrases implements Record<PhraseForm, () => string> {
     return `${this.#isRefused ? 'refused ' : ''}${this.#call()}`;
   }
 
-  keyed(): string {
-    const { f, key } = this.#operation;
-    if (f === 'txn') return `${this.noun()} (${this.#parts()})`;
+  keyed(showsId = false): string {
+    const { id, f, key } = this.#operation;
+    if (f === 'txn') return `${this.noun()}${showsId ? ` #${id}` : ''} (${this.#parts()})`;
     const on = key === null ? '' : ` ${verbs.get(f)?.[1] ?? 'on'} ${this.#showKey(key)}`;
     return this.noun() + on + this.#found(' that found ');
   }
 
-  past(): string {
-    const { f, key, input, output, node } = this.#operation;
+  past(showsId = false): string {
+    const { id, f, key, input, output, node } = this.#operation;
     const at = node === undefined ? '' : ` at node ${node}`;
     const on = (preposition: string): string => (key === null ? '' : ` ${preposition} key ${this.#showKey(key)}`);
     if (f === 'txn') {
-      const transaction = `transaction (${this.#parts()})`;
-      if (!this.#isRefused) return `completed a ${transaction}${at}`;
-      return `had its ${transaction} refused${at}${this.#conflicts(' because ')}`;
+      const name = showsId ? `transaction #${id}` : `${this.#isRefused ? 'its' : 'a'} transaction`;
+      if (!this.#isRefused) return `completed ${name} (${this.#parts()})${at}`;
+      return `had ${name} (${this.#parts()}) refused${at}${this.#conflicts(' because ')}`;
     }
     if (this.#isRefused)
       return `had its ${this.#call()} refused${on('on')}${at}${this.#found(' and found the value ')}`;

@@ -5,6 +5,7 @@ import type { RunOutcome, RunReport } from '../../report/run-report.ts';
 import type { Figures } from '../../report/run-summary.ts';
 import { memoryItem } from '../../run/judge/outcome.ts';
 import type { FinishedRun } from '../../run/finish.ts';
+import type { FaultEffect } from '../../core/fault-effects.ts';
 
 export interface SeedResult {
   readonly seed: number;
@@ -30,7 +31,11 @@ export interface SeedResult {
   /** Sorted by time. Absent if there are none. */
   readonly warnings?: readonly NodeWarning[];
   /** The last fault that has affected a single disk call, and how its nodes reacted. */
-  readonly affectedCall?: { readonly evidence: string; readonly reaction: string };
+  readonly affectedCall?: {
+    readonly evidence: string;
+    readonly reaction: string;
+    readonly effects: readonly FaultEffect[];
+  };
   /** Set if a node refused to start after a disk error. */
   readonly refusedToStart?: true;
   readonly trace: RunReport['trace'];
@@ -109,7 +114,9 @@ export function seedResult(
     inputs: inputs ?? {},
     findings: findings.map(({ kind }) => kind),
     ...(report.warnings === undefined ? {} : { warnings: report.warnings }),
-    ...(atCall && { affectedCall: { evidence: atCall.proof.text, reaction: atCall.healed.text } }),
+    ...(atCall && {
+      affectedCall: { evidence: atCall.proof.text, reaction: atCall.healed.text, effects: atCall.effects ?? [] },
+    }),
     ...(report.refusedToStart !== undefined && { refusedToStart: true }),
     trace,
     compared: false,

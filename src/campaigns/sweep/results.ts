@@ -41,7 +41,7 @@ export function toCaseResult({ siteId, problem, scope }: SweepCase, result: Seed
   const { site, effect, persists, atStart } = problem;
   const { call, file, functions } = site;
   const { kind, headline, reasons, affectedCall } = result;
-  const { evidence: fault = null, reaction = '' } = affectedCall ?? {};
+  const { evidence: fault = null, reaction = '', effects = [] } = affectedCall ?? {};
   const [outcome, text] = ((): readonly [CaseOutcome, string] => {
     if (isFailing(result)) return ['failed', headline];
     if (result.refusedToStart === true)
@@ -51,14 +51,8 @@ export function toCaseResult({ siteId, problem, scope }: SweepCase, result: Seed
       ];
     if (fault === null) return ['missed', reasons[0] ?? ''];
     if (!isConclusive(result)) return ['undecided', reasons[0] ?? headline];
-    return [
-      /^\S+ crashed|; \S+ crashed/.test(reaction)
-        ? 'crashed'
-        : / exited | was ended /.test(reaction)
-          ? 'exited'
-          : 'passed',
-      reaction,
-    ];
+    const ending = (['crashed', 'exited'] as const).find((one) => effects.some((found) => found.kind === one));
+    return [ending ?? 'passed', reaction];
   })();
   const options = { effect, ...(persists && { persists }), ...(atStart && { atStart }) };
   return { siteId, site: { call, file, functions }, ...options, scope, outcome, kind, fault, text };

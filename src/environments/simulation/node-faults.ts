@@ -5,7 +5,7 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import { type Duration, inMilliseconds, microseconds, milliseconds } from '../../core/time.ts';
-import { describePowerLosses } from './server/power-loss.ts';
+import { describePowerLosses, listDataLosses } from './server/power-loss.ts';
 import type { SimulatedNode } from './runtime/node.ts';
 import { type Done, type Fault, type FaultId, combineResults, failure, success, upgradedNodes } from '../faults.ts';
 import { encodeFrame } from '../../protocol/wire.ts';
@@ -70,8 +70,9 @@ export class NodeFaults implements FaultHandler<NodeFault> {
       if (fault.power === true) for (const node of nodes) disks?.powerOff?.(node);
       for (const node of nodes) this.kill(id, node);
       if (fault.power !== true || disks === undefined) return this.#confirmSilent(nodes, 'killed', done);
-      const lost = describePowerLosses(nodes.map((node) => disks.disk(node).losePower('random')));
-      return this.#confirmSilent(nodes, 'lost power', (silent) => done(combineResults([silent, success(lost)])));
+      const losses = nodes.map((node) => disks.disk(node).losePower('random'));
+      const lost = success(describePowerLosses(losses), listDataLosses(losses));
+      return this.#confirmSilent(nodes, 'lost power', (silent) => done(combineResults([silent, lost])));
     }
     for (const node of nodes) {
       this.#paused.add(node, id);

@@ -38,7 +38,7 @@ import {
   scheduleIn,
 } from '../plan/plan.ts';
 import { injectedFaults } from '../plan/scheduled-faults.ts';
-import type { Mark } from '../results/marks.ts';
+import type { Mark, MarkOf } from '../results/marks.ts';
 import type { EndedOperation, Operations } from './operations.ts';
 import type { Pacing } from '../schedule/scheduler-context.ts';
 
@@ -187,10 +187,12 @@ function toCompletedOperation({ call, outcome, node, invokedAt }: EndedOperation
   return { f, key, node, wroteAfter, result: isDone ? 'write-ok' : 'write-not-ok' };
 }
 
-const toMarkFields = (answer: Result<string> | null): { readonly held: boolean; readonly text: string } =>
+const toMarkFields = (answer: Result<string> | null): Pick<MarkOf<'begun' | 'ended'>, 'held' | 'text' | 'effects'> =>
   answer === null
     ? { held: false, text: 'The environment did not respond.' }
-    : { held: answer.ok, text: answer.ok ? answer.value : answer.error };
+    : answer.ok
+      ? { held: true, text: answer.value, ...(answer.effects && { effects: answer.effects }) }
+      : { held: false, text: answer.error };
 
 /** Creates the fault schedule of a test. */
 export function createSchedule(test: Test, nodes: readonly NodeId[], pacing?: Pacing): FaultSchedule {

@@ -345,7 +345,9 @@ export class Liveness {
       const recovery = this.#recovery;
       const caveat = recovery.kind === 'guaranteed' ? '' : `, but ${recovery.why}`;
       const text = `${prefix}, these operations never succeeded: ${formatRequirements(failed)}${caveat}. Last error: ${withPeriod(failed[0]?.lastError ?? '')}`;
-      if (recovery.kind === 'guaranteed') mark({ mark: 'finding', kind: 'liveness', node: '', at: world.now(), text });
+      const nodes = this.#healthy.filter((node) => failed.some((one) => one.node === node));
+      if (recovery.kind === 'guaranteed')
+        mark({ mark: 'finding', kind: 'liveness', node: '', at: world.now(), text, nodes });
       else mark({ mark: 'note', text });
     }
     if (this.#isSupervised && failed.length > 0) return;

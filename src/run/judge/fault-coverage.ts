@@ -11,7 +11,7 @@ import type { PlannedSchedule } from '../plan/plan.ts';
 import { scheduledFaults, timeLimitFor } from '../plan/scheduled-faults.ts';
 import { type MarkEvent, mainPhaseStart } from '../results/marks.ts';
 import { checkAdminCoverage, isAdminCall, wasHitAtSite } from './admin-coverage.ts';
-import { type LoggedFault, findAffectedCall, withinAnyFault } from './fault-log.ts';
+import { type LoggedFault, affectsCall, withinAnyFault } from './fault-log.ts';
 import { GroupHistory } from './group-history.ts';
 import { checkUpgradeCoverage } from './upgrades.ts';
 import { joinNames } from '../explain/incidents/circumstances.ts';
@@ -166,7 +166,7 @@ function servedDuringFaults(input: FaultCoverageInput): CoverageItem {
 export function unservedRemarks(input: FaultCoverageInput): readonly string[] {
   const hadFault = input.faults.some((fault) => fault.proof.held && !isAdminCall(fault));
   // A fault at a disk call is meant to test recovery.
-  if (input.faults.some((fault) => findAffectedCall(fault) !== null)) return [];
+  if (input.faults.some(affectsCall)) return [];
   if (!hadFault || isServed(input) || missedLeaders(input).length > 0) return [];
   return [
     `No operation succeeded during any fault, so only recovery was tested. If the system should stay available during faults, make the faults longer.${input.advice?.failover ?? ''}`,

@@ -2,6 +2,7 @@
 import type { Operation } from 'knossos-ts';
 import type { MarkEvent, MarkOf } from '../results/marks.ts';
 import { Spans } from './spans.ts';
+import type { FaultEffect } from '../../core/fault-effects.ts';
 
 export interface LoggedFault {
   readonly begin: MarkOf<'begin'>;
@@ -23,6 +24,8 @@ export interface LoggedFault {
   readonly active: { readonly from: number; readonly to: number };
   readonly proof: { readonly held: boolean; readonly text: string };
   readonly healed: { readonly held: boolean; readonly text: string };
+  /** What `proof` and `healed` say about the nodes, as data. */
+  readonly effects: readonly FaultEffect[];
 }
 
 const missing = (text: string): { readonly held: boolean; readonly text: string } => ({ held: false, text });
@@ -42,6 +45,7 @@ export function faultLog(marks: readonly MarkEvent[]): readonly LoggedFault[] {
         active: { from: Infinity, to: Infinity },
         proof: missing('The run ended before the fault was confirmed.'),
         healed: missing('The run ended before the fault was healed.'),
+        effects: [],
       });
       continue;
     }
@@ -53,16 +57,17 @@ export function faultLog(marks: readonly MarkEvent[]): readonly LoggedFault[] {
 }
 
 function applyMark(
-  { active }: LoggedFault,
+  { active, effects: earlier }: LoggedFault,
   mark: MarkOf<'begun' | 'end' | 'ended'>,
   index: number,
   at: number,
 ): Partial<LoggedFault> {
   if (mark.mark === 'end') return { healRequested: index, active: { ...active, to: at } };
   const answer = { held: mark.held, text: mark.text };
+  const effects = [...earlier, ...(mark.effects ?? [])];
   return mark.mark === 'begun'
-    ? { confirmed: index, proof: answer, active: { ...active, from: at } }
-    : { healConfirmed: index, endedAt: at, healed: answer };
+    ? { confirmed: index, proof: answer, effects, active: { ...active, from: at } }
+    : { healConfirmed: index, endedAt: at, healed: answer, effects };
 }
 
 /** Whether the operation ran entirely between the confirmation of the fault and the request to heal it. */
@@ -90,14 +95,5 @@ export const corruptedIn = (faults: readonly LoggedFault[]): readonly string[] =
   ...new Set(faults.flatMap(({ begin: { fault } }) => (fault.kind === 'corrupt' ? fault.nodes : []))),
 ];
 
-/** Returns the evidence of a fault that has affected a single disk call, or null. It starts with the node's name. */
-export const findAffectedCall = ({
-  begin: { fault, nodes },
-  proof,
-}: Pick<LoggedFault, 'begin' | 'proof'>): string | null =>
-  fault.kind === 'disk' &&
-  (fault.trouble.type === 'call' || fault.trouble.type === 'nearly-full') &&
-  proof.held &&
-  nodes.some((node) => proof.text.startsWith(node))
-    ? proof.text
-    : null;
+/** Whether the fault took effect at a single disk call. Its evidence then names that call. */
+export const affectsCall = ({ effects }: LoggedFault): boolean => effects.some(({ kind }) => kind === 'affected-call');

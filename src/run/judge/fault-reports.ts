@@ -6,7 +6,7 @@ import { type Operation, effectsOf } from 'knossos-ts';
 import { findFirstIndex } from '../../core/binary-search.ts';
 import type { Link } from '../../environments/faults.ts';
 import type { FaultReport } from '../../report/run-report.ts';
-import { findAffectedCall, type LoggedFault, isWithin, overlapsAnyFault } from './fault-log.ts';
+import { affectsCall, type LoggedFault, isWithin, overlapsAnyFault } from './fault-log.ts';
 
 export function faultReports(
   faults: readonly LoggedFault[],
@@ -32,7 +32,7 @@ export function faultReports(
     }
     const active = { from: logged.active.from, to: Math.min(logged.active.to, end) };
     const { id, nemesis, variant, targets, nodes, fault } = logged.begin;
-    const { begunAt, endedAt, proof, healed } = logged;
+    const { begunAt, endedAt, proof, healed, effects } = logged;
     return {
       id,
       nemesis,
@@ -45,7 +45,8 @@ export function faultReports(
       endedAt,
       proof,
       healed,
-      ...(findAffectedCall(logged) !== null && { affectsCall: true }),
+      ...(effects.length > 0 && { effects }),
+      ...(affectsCall(logged) && { affectsCall: true }),
       during,
       served: servedDuring(active, around.near(active.from, active.to), normal),
       writes: { ...writes, againAfter: timeToNextWrite(logged, around) },

@@ -294,8 +294,8 @@ function extractFindings(
 ): ReturnType<typeof excuseFindings> & ReturnType<typeof excuseRefusedStarts> {
   const recorded = marks.flatMap(({ mark }) => {
     if (mark.mark !== 'finding' || mark.kind === 'memory') return [];
-    const { kind, node, at, text } = mark;
-    return [{ kind, node, at, text }];
+    const { mark: _, ...finding } = mark;
+    return [finding];
   });
   const functions = test.workload.functions(test.plan.workloadOptions);
   const { findings, excused } = excuseFindings(recorded, claimsOf(test), functions, conditions);

@@ -36,6 +36,8 @@ import type { Fault } from '../../environments/faults.ts';
 import type { BrokenRing } from '../../report/run-report.ts';
 import type { Timing } from '../../protocol/store-timing.ts';
 import { callEffects, diskCallKinds } from '../../core/disk-calls.ts';
+import type { FaultEffect } from '../../core/fault-effects.ts';
+import { withOldEffects } from './old-wording.ts';
 
 export type Mark =
   | {
@@ -55,6 +57,8 @@ export type Mark =
       readonly kind: string;
       readonly held: boolean;
       readonly text: string;
+      /** Absent if there are none. */
+      readonly effects?: readonly FaultEffect[];
     }
   | {
       readonly mark: 'phase';
@@ -82,6 +86,8 @@ export type Mark =
       readonly node: string;
       readonly at: number;
       readonly text: string;
+      /** For a stall, the nodes that made no progress. */
+      readonly nodes?: readonly string[];
     }
   | {
       readonly mark: 'false-suspicion';
@@ -185,7 +191,19 @@ const faultSchema = v.variant('kind', [
 ]);
 
 export const fault: v.GenericSchema<unknown, Fault> = v.custom<Fault>((value) => v.is(faultSchema, value));
-const answer = { id: number, kind: text, held: v.boolean(), text };
+const effect = v.variant('kind', [
+  v.object({ kind: v.picklist(['affected-call', 'crashed', 'exited']), node: text }),
+  v.object({
+    kind: v.literal('lost-data'),
+    node: text,
+    bytes: number,
+    metadataChanges: number,
+    tornWrites: number,
+    paths: v.array(text),
+    fileCount: number,
+  }),
+]);
+const answer = { id: number, kind: text, held: v.boolean(), text, effects: v.exactOptional(v.array(effect)) };
 const description = { nemesis: text, variant: text, targets: text, nodes: nodeNames };
 
 const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
@@ -217,7 +235,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
     ),
   }),
   v.object({ mark: v.literal('led-majority'), node: text, since: number }),
-  v.object({ mark: v.literal('finding'), kind: text, node: text, at: number, text }),
+  v.object({ mark: v.literal('finding'), kind: text, node: text, at: number, text, nodes: v.exactOptional(nodeNames) }),
   v.object({
     mark: v.literal('false-suspicion'),
     node: text,
@@ -274,7 +292,12 @@ export function marksOf(events: readonly HistoryEvent[]): readonly MarkEvent[] {
   const marks: MarkEvent[] = [];
   for (const event of nemesisEventsIn(events)) {
     const parsed = v.safeParse(markSchema, event.value);
-    if (parsed.success) marks.push({ index: event.index, at: event.time, mark: parsed.output });
+    if (parsed.success)
+      marks.push({
+        index: event.index,
+        at: event.time,
+        mark: parsed.output.mark === 'begun' ? withOldEffects(parsed.output) : parsed.output,
+      });
   }
   const leaderless = new Set(marks.flatMap(({ mark }) => (mark.mark === 'leaderless' ? [mark.group] : [])));
   return marks.filter(({ mark }) => mark.mark !== 'leader' || !leaderless.has(mark.group));

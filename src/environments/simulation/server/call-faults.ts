@@ -10,7 +10,8 @@ import { type DiskProblem, type Done, type Fault, type FaultId, failure, success
 import type { NodeFaults } from '../node-faults.ts';
 import { type NodeDisks, type SimulatedParts, getNode } from '../parts.ts';
 import { interveneAtCall, limitSpace } from './call-interventions.ts';
-import { describePowerLosses } from './power-loss.ts';
+import { describePowerLosses, listDataLosses } from './power-loss.ts';
+import type { FaultEffect, Reaction } from '../../../core/fault-effects.ts';
 
 export type CallFault = Extract<Fault, { kind: 'disk' }> & {
   readonly trouble: Extract<DiskProblem, { type: 'call' | 'nearly-full' }>;
@@ -25,12 +26,19 @@ const timeouts = { site: seconds(5), any: seconds(1) };
 /** The id of the faults at the first start, until the schedule injects them. */
 const startId: FaultId = -1;
 
+interface Exit {
+  readonly kind: Reaction;
+  /** Completes the sentence "n2 ...". */
+  readonly text: string;
+}
+
 interface ArmedFault {
   id: FaultId;
   /** What the fault has done to each node so far. */
   readonly evidence: Map<NodeId, string>;
   /** How the nodes have ended after the error. */
-  readonly exits: Map<NodeId, string>;
+  readonly exits: Map<NodeId, Exit>;
+  readonly losses: FaultEffect[];
   readonly cancels: Cancel[];
   onFired: () => void;
 }
@@ -81,10 +89,10 @@ export class CallFaults {
       const when = early === undefined ? `within ${formatElapsed(timeout)}` : 'during the start';
       const silence = missed === '' ? [] : [`${missed} made no such call ${when}`];
       const text = [...armed.evidence.values(), ...silence].join('; ');
+      const calls = Array.from(armed.evidence.keys(), (node) => ({ kind: 'affected-call', node }) as const);
+      if (calls.length > 0) return done(success(text, [...calls, ...armed.losses]));
       // Like a full disk, a fault without a site is in effect for whichever call comes next.
-      done(
-        armed.evidence.size > 0 ? success(text) : hasSite ? failure(text) : success(`the fault is set, but ${text}`),
-      );
+      done(hasSite ? failure(text) : success(`the fault is set, but ${text}`));
     };
     if (early !== undefined) return report();
     cancel = this.#parts.timeline.after(timeout, report);
@@ -99,13 +107,14 @@ export class CallFaults {
     if (nodes.length === 0) return done(success('no call was affected'));
     const isCrash = trouble.type === 'call' && isCrashEffect(trouble.effect);
     const reactions = (isCrash ? [] : nodes).flatMap((node) => {
-      const reaction = exits.get(node) ?? (getNode(this.#parts, node).running ? 'kept running' : 'was down');
+      const reaction = exits.get(node)?.text ?? (getNode(this.#parts, node).running ? 'kept running' : 'was down');
       this.#nodes.kill(id, node);
       return [`${node} ${reaction}`, this.#disks.disk(node).dropCache() ?? []].flat();
     });
+    const effects = Array.from(isCrash ? [] : exits, ([node, { kind }]) => ({ kind, node }));
     this.#nodes.release(id, nodes, () =>
       this.#nodes.confirmResponding(nodes, 'restarted', (result) =>
-        done(result.ok ? success([...reactions, result.value].join('; ')) : result),
+        done(result.ok ? success([...reactions, result.value].join('; '), effects) : result),
       ),
     );
   }
@@ -113,12 +122,12 @@ export class CallFaults {
   /** Must be called when a node has exited after an error. `text` says how, and ends with the node's last output. */
   exited(node: NodeId, text: string): void {
     for (const { evidence, exits } of [...this.#armed.values(), ...this.#early.values()])
-      if (evidence.has(node) && !exits.has(node)) exits.set(node, describeExit(node, text));
+      if (evidence.has(node) && !exits.has(node)) exits.set(node, classifyExit(text));
   }
 
   #arm(id: FaultId, { nodes, trouble }: CallFault): ArmedFault {
     const { timeline } = this.#parts;
-    const armed: ArmedFault = { id, evidence: new Map(), exits: new Map(), cancels: [], onFired: () => {} };
+    const armed: ArmedFault = { id, evidence: new Map(), exits: new Map(), losses: [], cancels: [], onFired: () => {} };
     const overdueAt = timeline.now() + timeouts.any / 2;
     const effect = trouble.type === 'call' ? trouble.effect : 'enospc';
     for (const node of nodes) {
@@ -129,7 +138,7 @@ export class CallFaults {
         }
         // Defer the rest, because this is the middle of the node's step.
         timeline.after(nanoseconds(0), () => {
-          if (isCrashEffect(effect)) armed.evidence.set(node, this.#crash(armed.id, node, effect, evidence));
+          if (isCrashEffect(effect)) armed.evidence.set(node, this.#crash(armed, node, effect, evidence));
           armed.onFired();
         });
       };
@@ -142,23 +151,26 @@ export class CallFaults {
     return armed;
   }
 
-  #crash(id: FaultId, node: NodeId, effect: CallEffect, when: string): string {
+  #crash({ id, losses }: ArmedFault, node: NodeId, effect: CallEffect, when: string): string {
     if (effect !== 'kill') this.#disks.powerOff?.(node);
     this.#nodes.kill(id, node);
     const loss = effect === 'kill' ? null : this.#disks.disk(node).losePower(effect === 'power' ? 'all' : 'data');
     // The start cannot wait for the schedule, and a fault may have been healed during the call.
     if (!this.#armed.has(id)) this.#nodes.release(id, [node], () => {});
     const own = when.replace(`${node}'s`, 'its');
-    return loss === null ? `${node} was killed ${own}` : `${node} lost power ${own}; ${describePowerLosses([loss])}`;
+    if (loss === null) return `${node} was killed ${own}`;
+    losses.push(...listDataLosses([loss]));
+    return `${node} lost power ${own}; ${describePowerLosses([loss])}`;
   }
 }
 
 /** The signs of an invalid memory access or an unhandled null, as opposed to a deliberate exit or panic. */
 const crashSigns = /\bSIG(?:SEGV|BUS|ILL|FPE)\b|runtime error: |NullPointerException/;
 
-function describeExit(node: NodeId, text: string): string {
-  const sign = crashSigns.exec(text);
-  if (sign === null) return (/^\S+ (.*?)(?:[.:]|$)/m.exec(text)?.[1] ?? 'exited').replace(`${node} `, '');
-  const line = text.slice(sign.index).split('\n', 1).join('');
-  return `crashed (${line.replace(/[.:]? ?(?:Its .*)?$/, '')})`;
+/** Only the program's output and the name of its signal decide the kind. The text quotes a part of `message`. */
+function classifyExit(message: string): Exit {
+  const sign = crashSigns.exec(message);
+  if (sign === null) return { kind: 'exited', text: /^\S+ (.*?)(?:[.:]|$)/m.exec(message)?.[1] ?? 'exited' };
+  const [line = ''] = message.slice(sign.index).split('\n', 1);
+  return { kind: 'crashed', text: `crashed (${line.replace(/[.:]? ?$/, '')})` };
 }

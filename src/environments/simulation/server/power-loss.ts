@@ -22,14 +22,9 @@ import { pluralize } from '../../../core/format.ts';
 import type { Random } from '../../../core/random.ts';
 import { type Removal, type Resize, type Write, blockBytes, displayPath, groupByBlock } from './disk-events.ts';
 import type { JournalEntry, TrackedFile, UnsyncedChanges } from './unsynced-changes.ts';
+import { type DataLoss, describeLostAmounts } from '../../../core/fault-effects.ts';
 
-interface PowerLoss {
-  /** The number of written bytes that were lost. */
-  readonly bytes: number;
-  /** The number of lost changes to names and sizes. */
-  readonly metadataChanges: number;
-  /** The number of writes of which only a part survived. */
-  readonly tornWrites: number;
+interface PowerLoss extends Pick<DataLoss, 'bytes' | 'metadataChanges' | 'tornWrites'> {
   /** The affected files, sorted. */
   readonly paths: readonly string[];
 }
@@ -81,18 +76,27 @@ export function losePower(folder: string, changes: UnsyncedChanges, random: Rand
 
 /** Returns the evidence of power losses: `n1 lost 600 unsynced bytes (1 torn write) in wal/0.log`. */
 export function describePowerLosses(losses: readonly NodePowerLoss[]): string {
-  const texts = losses.flatMap((loss) => [loss.paths.length > 0 ? describe(loss) : [], loss.dropped ?? []].flat());
+  const texts = losses.flatMap((loss) => [listDataLosses([loss]).map(describe), loss.dropped ?? []].flat());
   return texts.length === 0 ? 'the disk kept all completed writes' : texts.join('; ');
 }
 
-function describe({ node, bytes, metadataChanges, tornWrites, paths }: NodePowerLoss): string {
-  const torn = tornWrites === 0 ? '' : ` (${pluralize(tornWrites, 'torn write')})`;
-  const amounts = [
-    ...(bytes === 0 ? [] : [`${pluralize(bytes, 'unsynced byte')}${torn}`]),
-    ...(metadataChanges === 0 ? [] : [pluralize(metadataChanges, 'metadata change')]),
-  ];
-  const others = paths.length > maxNamedFiles ? ` and ${pluralize(paths.length - maxNamedFiles, 'other file')}` : '';
-  return `${node} lost ${amounts.join(' and ')} in ${paths.slice(0, maxNamedFiles).join(', ')}${others}`;
+export const listDataLosses = (losses: readonly NodePowerLoss[]): readonly DataLoss[] =>
+  losses
+    .filter(({ paths }) => paths.length > 0)
+    .map(({ node, bytes, metadataChanges, tornWrites, paths }) => ({
+      kind: 'lost-data',
+      node,
+      bytes,
+      metadataChanges,
+      tornWrites,
+      paths: paths.slice(0, maxNamedFiles),
+      fileCount: paths.length,
+    }));
+
+function describe(loss: DataLoss): string {
+  const { node, paths, fileCount } = loss;
+  const others = fileCount > paths.length ? ` and ${pluralize(fileCount - paths.length, 'other file')}` : '';
+  return `${node} lost ${describeLostAmounts(loss)} in ${paths.join(', ')}${others}`;
 }
 
 /**

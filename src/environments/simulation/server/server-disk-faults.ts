@@ -9,7 +9,7 @@
 import { formatElapsed } from '../../../core/time-format.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { type Cancel, type Duration, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
-import { describePowerLosses } from './power-loss.ts';
+import { describePowerLosses, listDataLosses } from './power-loss.ts';
 import { type TimedCall, syncTime } from './server-disk.ts';
 import { type DiskProblem, type Done, type Fault, type FaultId, failure, success } from '../../faults.ts';
 import type { NodeFaults } from '../node-faults.ts';
@@ -100,7 +100,8 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
       timeline.after(nanoseconds(0), () => {
         this.#disks.powerOff?.(node);
         this.#nodes.kill(id, node);
-        done(success(`the power of ${node} was cut ${when}; ${describePowerLosses([disk.losePower('tear')])}`));
+        const losses = [disk.losePower('tear')];
+        done(success(`the power of ${node} was cut ${when}; ${describePowerLosses(losses)}`, listDataLosses(losses)));
       });
     };
     const cancels = [

@@ -18,6 +18,7 @@ const logged = (fault: unknown, targets: string, nodes: readonly string[], ended
   active: { from: 11, to: 19 },
   proof: { held: true, text: '' },
   healed: { held: true, text: '' },
+  effects: [],
 });
 
 describe('the circumstances of a failure', () => {

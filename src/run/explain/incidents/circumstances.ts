@@ -18,18 +18,20 @@ const maxFaults = 2;
  * active for most of a run, so they are named only if there is no other fault.
  */
 export function describeCircumstances(faults: readonly LoggedFault[], at: number): string | undefined {
-  const active = faults.filter(({ endedAt }) => endedAt === null || endedAt > at);
-  const describe = (some: readonly LoggedFault[]): readonly string[] =>
-    some.flatMap((fault) => describeFault(fault, at) ?? []);
-  const clauses = describe(active.filter(({ begin }) => begin.fault.kind !== 'packets')).slice(0, maxFaults);
-  return clauses.length > 0 ? [...new Set(clauses)].join(' and ') : describe(active)[0];
+  const clauses = describeActive(faults.filter(isMajor), at).slice(0, maxFaults);
+  return clauses.length > 0 ? [...new Set(clauses)].join(' and ') : describeActive(faults, at)[0];
 }
+
+const isMajor = ({ begin }: LoggedFault): boolean => begin.fault.kind !== 'packets';
+
+const describeActive = (faults: readonly LoggedFault[], at: number): readonly string[] =>
+  faults.filter(({ endedAt }) => endedAt === null || endedAt > at).flatMap((fault) => describeFault(fault, at) ?? []);
 
 /** Puts the circumstances before the sentence, or after it if they are only a packet fault. */
 export function withCircumstances(sentence: string, faults: readonly LoggedFault[], at: number): string {
   const clause = describeCircumstances(faults, at);
   if (clause === undefined) return sentence;
-  return clause.startsWith('while packets ')
+  return describeActive(faults.filter(isMajor), at).length === 0
     ? `${sentence.replace(/\.$/, '')}, ${clause}.`
     : `${capitalize(clause)}, ${decapitalize(sentence)}`;
 }

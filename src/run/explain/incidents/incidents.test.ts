@@ -174,7 +174,7 @@ it('traces unreadable data back to the fault at a disk call, although a kill fol
   const atCall: Fault = { kind: 'disk', nodes: [n1], trouble: { type: 'call', occurrence: 1, effect: 'short' } };
   const cutWrite = faultMarks(1, atCall, 'n1', 1, 2).map(([time, mark]): [number, Mark] => [
     time,
-    mark.mark === 'begun' ? { ...mark, text: "n1's write to `log` was cut" } : mark,
+    mark.mark === 'begun' ? { ...mark, effects: [{ kind: 'affected-call', node: n1 }] } : mark,
   ]);
   const { incidents } = await findIncidents(
     failures([], [...cutWrite, ...faultMarks(2, kill, 'n1', 3, 4)], {
@@ -224,10 +224,9 @@ it('merges repeats of a crash, and includes the source location and the log', as
 });
 
 it('names the nodes that made no progress, but not the other healthy nodes', async () => {
-  const text =
-    'With only n1, n2 healthy for 9 s, these operations never succeeded: write at n2. Last error: n3 is down.';
+  const text = 'With n1 healthy, a write never succeeded.';
   const { incidents } = await findIncidents(
-    failures([], [], { findings: [{ kind: 'liveness', node: '', at: 9 * second, text }] }),
+    failures([], [], { findings: [{ kind: 'liveness', node: '', at: 9 * second, text, nodes: ['n2'] }] }),
   );
   expect(incidents).toMatchObject([{ sentence: text, nodes: ['n2'], evidence: { kind: 'progress' } }]);
 });

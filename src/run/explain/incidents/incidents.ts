@@ -21,7 +21,7 @@ import type { Shrinkage } from '../../../report/shrinkage.ts';
 import { type MarkEvent, warningsIn } from '../../results/marks.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
 import { findSuspicionBefore } from '../../judge/false-suspicions.ts';
-import { type LoggedFault, findAffectedCall } from '../../judge/fault-log.ts';
+import { type LoggedFault, affectsCall } from '../../judge/fault-log.ts';
 import { GroupHistory } from '../../judge/group-history.ts';
 import { valueId } from '../../judge/value-id.ts';
 import { nameRoles, withNodeNames } from '../names.ts';
@@ -210,7 +210,7 @@ function collectGroups(failures: Failures, { operationsOn, shards }: RunContext)
   const shown = (keyed.length > 0 ? keyed : whole.slice(0, isClaimed ? undefined : 1)).map(locate);
   const others = divergence === null ? findings : findings.filter((finding) => !isDivergence(finding));
   // A kill after a fault at a disk call only exposes the damage.
-  const lastFault = faults.findLast((fault) => findAffectedCall(fault) !== null) ?? faults.at(-1);
+  const lastFault = faults.findLast(affectsCall) ?? faults.at(-1);
   const failed = [
     ...crashSymptoms(others, lastFault?.begunAt ?? 0),
     ...stallSymptoms(others, marks, operations, nodes),

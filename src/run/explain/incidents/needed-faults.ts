@@ -20,6 +20,8 @@ import { describeCallProblem } from '../../../core/disk-calls.ts';
 interface Need {
   readonly noun: string;
   readonly detail: string;
+  /** The detail after a plural noun. Default: `detail`. */
+  readonly pluralDetail?: string;
 }
 
 /**
@@ -69,18 +71,17 @@ function countNeeds(needs: readonly Need[]): readonly string[] {
     const name = `${need.noun} ${need.detail}`;
     counts.set(name, [need, (counts.get(name)?.[1] ?? 0) + 1]);
   }
-  return [...counts.values()].map(([{ noun, detail }, count]) =>
-    (count === 1
-      ? `a ${noun} ${detail}`
-      : `${pluralize(count, noun)} ${detail.replace(/^that cuts/, 'that cut')}`
-    ).trim(),
+  return [...counts.values()].map(([{ noun, detail, pluralDetail = detail }, count]) =>
+    (count === 1 ? `a ${noun} ${detail}` : `${pluralize(count, noun)} ${pluralDetail}`).trim(),
   );
 }
 
 function faultNeed(fault: Fault): Need {
   switch (fault.kind) {
-    case 'partition':
-      return partitionNeed(fault.cut);
+    case 'partition': {
+      const cut = describeCut(fault.cut);
+      return { noun: 'partition', detail: `that cuts ${cut}`, pluralDetail: `that cut ${cut}` };
+    }
     case 'kill':
       return fault.power === true
         ? { noun: 'power failure', detail: `on ${joinNames(fault.nodes)}` }
@@ -138,19 +139,17 @@ function describeSkew(skew: ClockSkew): string {
   return `jumps of ${by} ${skew.type === 'strobe' ? 'back and forth' : 'back'}`;
 }
 
-function partitionNeed(cut: readonly Link[]): Need {
-  if (isOneWay({ kind: 'partition', cut }))
-    return { noun: 'partition', detail: `that cuts the traffic ${describeLinks(cut)}` };
+function describeCut(cut: readonly Link[]): string {
+  if (isOneWay({ kind: 'partition', cut })) return `the traffic ${describeLinks(cut)}`;
   const sides = findSides(cut);
   if (sides !== null) {
     const [few = [], many = []] = [sides.from.toSorted(), sides.to.toSorted()].toSorted(
       (one, other) => one.length - other.length,
     );
-    return { noun: 'partition', detail: `that cuts ${joinNames(few)} off from ${joinNames(many)}` };
+    return `${joinNames(few)} off from ${joinNames(many)}`;
   }
   const pairs = cut.flatMap(([from, to]) => (from < to ? [`${from}–${to}`] : [])).toSorted();
-  const links = pairs.length > maxLinks ? pluralize(pairs.length, 'link') : `the links ${joinNames(pairs)}`;
-  return { noun: 'partition', detail: `that cuts ${links}` };
+  return pairs.length > maxLinks ? pluralize(pairs.length, 'link') : `the links ${joinNames(pairs)}`;
 }
 
 function describeLinks(links: readonly Link[]): string {

@@ -21,6 +21,7 @@ import { type KeyHistory, nameKeyAnomaly, nameTransactionAnomaly } from './anoma
 import { explainCycle } from './cycle-reasons.ts';
 import { findStall } from './stalls.ts';
 import { summarize } from './summary.ts';
+import { readStalledNodes } from '../../results/old-wording.ts';
 
 export interface Symptom extends Pick<
   Incident,
@@ -239,8 +240,10 @@ function dissentingNodes(peeks: readonly Peek[]): readonly string[] {
 /** How long before a crash its window starts, in nanoseconds. */
 const leadTime = 1e9;
 
+export const unexpectedExit = 'unexpected exit';
+
 const findingNames: ReadonlyMap<string, string> = new Map([
-  ['exit', 'unexpected exit'],
+  ['exit', unexpectedExit],
   ['protocol', 'protocol violation'],
   ['storm', 'message storm'],
   ['runaway', 'endless loop or allocation'],
@@ -286,16 +289,17 @@ export function stallSymptoms(
   operations: readonly Operation[],
   nodes: readonly string[],
 ): readonly Symptom[] {
-  const stalls = new Map<number, Pick<Symptom, 'window' | 'stalled'> & { readonly texts: string[] }>();
-  for (const { at, text } of findings.filter(isStall)) {
+  const stalls = new Map<number, Pick<Symptom, 'window' | 'stalled'> & { readonly own: FindingReport[] }>();
+  for (const finding of findings.filter(isStall)) {
+    const { at } = finding;
     const phase = { from: phaseStartBefore(marks, at), to: at };
     const { lastSuccess: from = phase.from, onset = at, name } = findStall(operations, phase) ?? {};
     const known = stalls.get(onset);
-    if (known === undefined) stalls.set(onset, { window: { from, to: at }, stalled: name, texts: [text] });
-    else known.texts.push(text);
+    if (known === undefined) stalls.set(onset, { window: { from, to: at }, stalled: name, own: [finding] });
+    else known.own.push(finding);
   }
-  return Array.from(stalls, ([onset, { window, stalled, texts }]) => ({
-    sentence: texts.map(firstLine).join(' '),
+  return Array.from(stalls, ([onset, { window, stalled, own }]) => ({
+    sentence: own.map(({ text }) => firstLine(text)).join(' '),
     anomaly: 'stalled',
     stalled,
     onset,
@@ -303,8 +307,8 @@ export function stallSymptoms(
     promised: true,
     window,
     keys: [],
-    nodes: [...new Set(texts.flatMap((text) => stalledNodes(text, nodes)))],
-    evidence: { kind: 'progress', text: texts.join(' ') },
+    nodes: [...new Set(own.flatMap((one) => one.nodes ?? readStalledNodes(one.text, nodes)))],
+    evidence: { kind: 'progress', text: own.map(({ text }) => text).join(' ') },
     at: window.to,
   }));
 }
@@ -319,20 +323,6 @@ export function withKnownOnset(symptom: Symptom, causes: readonly number[]): Sym
   if (stalled === undefined || causes.every((at) => at <= onset)) return symptom;
   const since = formatTime(window.from);
   return { ...symptom, onset: window.to, sentence: `${sentence} No ${stalled} has succeeded since ${since}.` };
-}
-
-/**
- * Returns the nodes that the text of a liveness finding names. Ignores nodes that appear only in its list of healthy
- * nodes or in a quoted error.
- */
-function stalledNodes(text: string, all: readonly string[]): readonly string[] {
-  const words = new Set(
-    firstLine(text)
-      .replace(/^With only .*? healthy/, '')
-      .replace(/ Last error: .*/, '')
-      .split(/[^\w.:-]+|[.,:]+(?=\s|$)/),
-  );
-  return all.filter((node) => words.has(node));
 }
 
 const verbs: { readonly [kind: string]: string } = { crash: 'crashed', exit: 'exited', client: 'The client failed' };

@@ -49,7 +49,7 @@ export async function saveStacks(
   return failed === undefined ? [] : [`The stacks of a node were not saved: ${messageOf(failed.reason)}`];
 }
 
-const goDeadlock = 'fatal error: all goroutines are asleep';
+const goDeadlock = /fatal error: all goroutines are asleep/;
 
 /** Summarizes the saved stacks, or those that Go has logged when it found a deadlock itself. */
 export async function readStacks(
@@ -58,9 +58,9 @@ export async function readStacks(
   readLogs: ReadLogs,
 ): Promise<Pick<RunReport, 'stacks'>> {
   const logged = new Map<string, string>();
-  if (findings.some(({ text }) => text.includes(goDeadlock)))
+  if (findings.some(({ text }) => goDeadlock.test(text)))
     await readLogs(({ node, text }) => {
-      if (text.startsWith(goDeadlock)) logged.set(node, '');
+      if (text.search(goDeadlock) === 0) logged.set(node, '');
       else if (logged.has(node)) logged.set(node, `${logged.get(node)}${text}\n`);
     });
   const saved = plan.nodes.flatMap((node) => {

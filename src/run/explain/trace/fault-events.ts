@@ -5,7 +5,7 @@ import { formatElapsed } from '../../../core/time-format.ts';
 import type { ClockSkew, DiskProblem, Fault, PacketInterference } from '../../../environments/faults.ts';
 import { type FalseSuspicion, describePresumption, nameRole } from '../../../report/incident.ts';
 import type { MessageTrace } from '../../../report/message-trace.ts';
-import { type LoggedFault, findAffectedCall } from '../../judge/fault-log.ts';
+import { type LoggedFault, affectsCall } from '../../judge/fault-log.ts';
 import { joinNames } from '../incidents/circumstances.ts';
 import { findOffending } from '../incidents/summary.ts';
 import { findDataLoss, hasOneCause, listHarmedNodes, listLosses } from './focus.ts';
@@ -23,6 +23,8 @@ import { type StoryStyle, styleOf } from './story-style.ts';
 import { type Reversion, findReversions } from './value-changes.ts';
 import { describeCallProblem } from '../../../core/disk-calls.ts';
 import { formatCount } from '../../../core/format.ts';
+import { describeLostAmounts } from '../../../core/fault-effects.ts';
+import { lifecycleTexts } from '../../../core/log-lines.ts';
 
 interface Wording {
   readonly subject: string;
@@ -81,9 +83,9 @@ const suspicionEvent = (suspicion: FalseSuspicion): StoryEvent => ({
 
 /** Quotes the evidence of a fault at a disk call, which names the call. Returns null for other faults. */
 function affectedCall(fault: LoggedFault, sources: StorySources): readonly StoryEvent[] | null {
-  const [subject, ...rest] = findAffectedCall(fault)?.split(' ') ?? [];
-  if (subject === undefined) return null;
-  const { begin, active } = fault;
+  if (!affectsCall(fault)) return null;
+  const { begin, active, proof } = fault;
+  const [subject = '', ...rest] = proof.text.split(' ');
   const at = Math.min(afterLines(active.from), sources.focus.window.to);
   const evidence = findEvidence(fault, sources);
   return [
@@ -191,16 +193,16 @@ function findUnreachableOwner(fault: LoggedFault, { focus, operations }: StorySo
 /** Describes the unsynced data that one server lost, preferably one of `harmed`, with the names of at most two files. */
 function describeLoss(fault: LoggedFault, harmed: readonly string[]): string {
   const all = listLosses(fault);
-  const [first, ...others] = [...harmed.flatMap((node) => all.filter((one) => one.startsWith(`${node} `))), ...all];
+  const [first, ...others] = [...harmed.flatMap((node) => all.filter((one) => one.node === node)), ...all];
   if (first === undefined) return '';
-  const loss = first
-    .replace(/( in [^\s,]+, [^\s,]+)(?:,| and) .*/, '$1 and other files')
-    .replace(/ in \S+\/(?=[^\s/]+\/)/, ' in …/');
-  if (fault.begin.nodes.length === 1) return ` and, with it, ${loss.replace(/^\S+ lost /, '')}`;
-  const rest = [...new Set(others.map((clause) => clause.split(' ', 1).join('')))].filter(
-    (node) => !first.startsWith(`${node} `),
-  );
-  return ` (${loss}${rest.length === 0 ? '' : `; ${joinNames(rest)} also lost data`})`;
+  const files = first.paths
+    .slice(0, 2)
+    .join(', ')
+    .replace(/^\S+\/(?=[^\s/]+\/)/, '…/');
+  const loss = `${describeLostAmounts(first)} in ${files}${first.fileCount > 2 ? ' and other files' : ''}`;
+  if (fault.begin.nodes.length === 1) return ` and, with it, ${loss}`;
+  const rest = [...new Set(others.map(({ node }) => node))].filter((node) => node !== first.node);
+  return ` (${first.node} lost ${loss}${rest.length === 0 ? '' : `; ${joinNames(rest)} also lost data`})`;
 }
 
 export const findFaultEnds = (sources: StorySources): NonNullable<MessageTrace['faultEnds']> =>
@@ -223,8 +225,8 @@ function findEnd({ begin, active, endedAt }: LoggedFault, { log, roles, messages
     );
   if (fault.kind === 'pause')
     return (
-      log.find(({ node, at, text }) => text === 'was resumed' && nodes.includes(node) && isWhileHealing(at))?.at ??
-      Infinity
+      log.find(({ node, at, text }) => text === lifecycleTexts.resumed && nodes.includes(node) && isWhileHealing(at))
+        ?.at ?? Infinity
     );
   if (fault.kind !== 'partition') return active.to;
   const lastCut = messages.findLast(

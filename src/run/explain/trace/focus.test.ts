@@ -5,7 +5,7 @@ import { findFocus, fitFocus } from './focus.ts';
 import { crashFocus } from './testing/focus.ts';
 
 const fault = (id: number, begunAt: number): LoggedFault =>
-  ({ begin: { id, fault: { kind: 'kill' } }, proof: { text: '' }, begunAt }) as LoggedFault;
+  ({ begin: { id, fault: { kind: 'kill' } }, effects: [], begunAt }) as unknown as LoggedFault;
 
 test('the trace of a stall ends before the first fault after its onset', () => {
   const crash: Incident = { ...crashFocus().incident, onset: 3e8, faults: [{ id: 1, state: 'active' }] };

@@ -7,6 +7,7 @@ import type { Disturbance } from '../../../report/shrinkage.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 import { findMissed } from '../incidents/summary.ts';
 import type { System } from '../../../protocol/system.ts';
+import type { DataLoss } from '../../../core/fault-effects.ts';
 
 export interface Focus {
   readonly incident: Incident;
@@ -105,14 +106,13 @@ function findPossibleCauses(
   return [...nearby.map(({ begin }) => begin.id), before?.begin.id, findDataLoss(incident, all)?.begin.id];
 }
 
-/** Returns the clauses of a fault's evidence that describe the unsynced data that a server lost. */
-export const listLosses = ({ proof }: LoggedFault): readonly string[] =>
-  proof.text.split('; ').filter((clause) => /^\S+ lost [\d,]+ (?:unsynced|metadata) /.test(clause));
+export const listLosses = ({ effects }: LoggedFault): readonly DataLoss[] =>
+  effects.filter((effect) => effect.kind === 'lost-data');
 
 const harms = (one: LoggedFault, node: string): boolean =>
   one.begin.fault.kind === 'corrupt'
     ? one.begin.nodes.includes(node)
-    : listLosses(one).some((clause) => clause.startsWith(`${node} `));
+    : listLosses(one).some((loss) => loss.node === node);
 
 /** Returns the nodes whose data the failure misses: the nodes that failed, then the node that acknowledged the write. */
 export const listHarmedNodes = ({ evidence, nodes }: Incident): readonly string[] =>

@@ -96,7 +96,7 @@ function toEvent(
   all: readonly TracedMessage[],
   included: readonly Operation[],
 ): StoryEvent {
-  const { id, process, type, node, invokedAt, completedAt } = operation;
+  const { process, type, node, invokedAt, completedAt } = operation;
   const messages = messagesOf(operation, all);
   const isKnown = type !== 'info' && completedAt <= until;
   const where = node === undefined ? '' : ` at node ${node}`;
@@ -104,11 +104,11 @@ function toEvent(
   const error = errorText(messages.findLast((one) => one.to === clientId(process)));
   const reason = error === null ? '' : ` with ${error}`;
   const named = operation.key === noKey ? { ...operation, key: null } : operation;
-  const call = phrase({ ...named, type: 'info', output: null }, 'keyed', style);
-  let action = `started its ${call}${laterOutcomes[type]}`;
-  if (isKnown && type === 'fail') action = `had its ${call} rejected${where}${took}${reason}`;
-  else if (isKnown) action = `${phrase(named, 'past', style)}${took}`;
-  action = action.replace(/\b(?:a|its) transaction\b/, `transaction #${id}`);
+  const withId = { ...style, showsId: true };
+  const call = `${operation.f === 'txn' ? '' : 'its '}${phrase({ ...named, type: 'info', output: null }, 'keyed', withId)}`;
+  let action = `started ${call}${laterOutcomes[type]}`;
+  if (isKnown && type === 'fail') action = `had ${call} rejected${where}${took}${reason}`;
+  else if (isKnown) action = `${phrase(named, 'past', withId)}${took}`;
   return {
     at: isKnown ? completedAt : invokedAt,
     ...linksToOperation(operation, all),

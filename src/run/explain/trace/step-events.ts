@@ -5,7 +5,7 @@
  */
 import { type Operation, phrase } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
-import { formatSuspicion, isLifecycleLine } from '../../../core/log-lines.ts';
+import { formatSuspicion, isLifecycleLine, findLastException, lifecycleTexts } from '../../../core/log-lines.ts';
 import type { NodeWarning } from '../../../core/node-warnings.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { clientId } from '../../../protocol/wire.ts';
@@ -35,6 +35,8 @@ import {
 } from './story-event.ts';
 import { findUnreachable } from './write-events.ts';
 import { styleOf } from './story-style.ts';
+import { afterVerb } from './line-prose.ts';
+import { unexpectedExit } from '../incidents/symptoms.ts';
 
 interface Step {
   readonly node: string;
@@ -177,12 +179,12 @@ function collectSteps(sources: StorySources, elections: readonly RoleChange[]): 
     if (isEcho(text) || (parsesLogs && isCrashOutput({ node, at, text }, focus))) continue;
     if (isIncidentSuspicion({ node, at, text }, focus)) continue;
     if (!isLifecycleLine(text)) getStep(node, at).lines.push(text);
-    else if (text === 'ready' && at > 0) getStep(node, at).isRestart = true;
+    else if (text === lifecycleTexts.ready && at > 0) getStep(node, at).isRestart = true;
   }
   for (const change of elections) getStep(change.node, change.at).role = change;
   for (const change of findReversions(sources)) getStep(change.node, change.at).reversion = change;
   const { warning } = focus.incident;
-  const offender = warning?.nodes.find((node) => warning.text.startsWith(`${node} `));
+  const offender = warning?.nodes[0];
   // Other warnings are dated by a poll, or by a later step than the one that broke the rule.
   if (warning !== undefined && offender !== undefined && parsesLogs && stepWarnings.has(warning.kind))
     getStep(offender, warning.at).warning = warning.text.slice(offender.length + 1, -1);
@@ -204,7 +206,7 @@ function collectSteps(sources: StorySources, elections: readonly RoleChange[]): 
 
 /** Whether the line is part of the error with which a node crashed. The last sentence quotes that error. */
 const isCrashOutput = ({ node, at, text }: LogLine, { incident: { anomaly, nodes, window } }: Focus): boolean =>
-  (anomaly === 'unexpected exit' || /^(?:a step threw: |\w*Error: |\s*at )/.test(text)) &&
+  (anomaly === unexpectedExit || findLastException(text) !== null || /^(?:\w*Error: |\s*at\s)/.test(text)) &&
   node === nodes[0] &&
   at > window.to - 1e7;
 
@@ -331,7 +333,9 @@ function toEvent(
   const change = role && `${pollsRoles ? 'reported that it was' : 'became'} ${describeRole(role)}`;
   // Prefer the node's own log line about its new role, which may have more detail, such as who voted for it.
   const account =
-    role && parsesLogs ? step.lines.find((text) => text.startsWith(`became ${nameRole(role)} `)) : undefined;
+    role && parsesLogs
+      ? step.lines.find((text) => afterVerb('became', text)?.startsWith(`${nameRole(role)} `) === true)
+      : undefined;
   const showsArrival =
     message !== undefined &&
     (arrivalScore > 0 || hasEvidence || (focus.isShrunk && !hasSegments && isIrregular(message, focus)));
@@ -373,7 +377,7 @@ function mergeAcrossNodes(events: readonly StoryEvent[]): readonly StoryEvent[] 
   const latest = new Map<string, number>();
   for (const event of events) {
     const text =
-      (event.action ?? event.result) === undefined && event.lines?.[0]?.startsWith('became ') !== true
+      (event.action ?? event.result) === undefined && afterVerb('became', event.lines?.[0]) === undefined
         ? JSON.stringify(event.lines)
         : null;
     const index = (text === null ? undefined : latest.get(text)) ?? merged.length;

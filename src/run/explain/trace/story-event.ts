@@ -81,8 +81,8 @@ export interface StoryEvent extends Partial<Omit<StorySentence, 'text' | 'at' | 
   readonly action?: string;
   /** Replaces `action` if the sentence has just described the start of the same fault. */
   readonly sequel?: string;
-  /** The role that `action` states after `as`. A sentence states it only once. */
-  readonly role?: string | undefined;
+  /** The role that `action` states, and the action without it. A sentence states a role only once. */
+  readonly role?: { readonly name: string; readonly actionWithout: string };
   /** Lines that the subject logged. */
   readonly lines?: readonly string[];
   /**

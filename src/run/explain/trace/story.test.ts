@@ -10,6 +10,7 @@ import { type Focus, findFocus } from './focus.ts';
 import type { StorySources } from './story-event.ts';
 import { tellStory } from './story.ts';
 import { crashFocus } from './testing/focus.ts';
+import type { DataLoss } from '../../../core/fault-effects.ts';
 
 const ms = 1e6;
 const [n1, n2, n3] = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
@@ -45,6 +46,7 @@ function logged(id: number, fault: Fault, nodes: readonly string[], from: number
     active: { from: from * ms, to: to * ms },
     proof: answer,
     healed: answer,
+    effects: [],
   };
 }
 
@@ -101,10 +103,21 @@ test('a story dates a restart by the log, and omits restarts after faults that a
   `);
 });
 
+const lostBytes = (node: string, bytes: number, path: string): DataLoss => ({
+  kind: 'lost-data',
+  node,
+  bytes,
+  metadataChanges: 0,
+  tornWrites: 0,
+  paths: [path],
+  fileCount: 1,
+});
+
 test('a story says what a server lost with its power', () => {
   const fault = logged(1, { kind: 'kill', nodes: [n1], power: true }, [n1], 100, 2000);
-  const proof = { held: true, text: 'n1: lost power; n1 lost 600 unsynced bytes in wal' };
-  const [first] = tell({ focus: crashFocus({ kind: 'service', faults: [{ ...fault, proof }] }) });
+  const [first] = tell({
+    focus: crashFocus({ kind: 'service', faults: [{ ...fault, effects: [lostBytes(n1, 600, 'wal')] }] }),
+  });
   expect(first?.text).toBe('n1 lost power and, with it, 600 unsynced bytes in wal.');
 });
 
@@ -368,7 +381,7 @@ test('a fault is the key step only if the failure needs it, and no similar fault
 test('of several power losses, a story marks that of the node that lacks the write, and names its file', () => {
   const losing = (id: number, nodes: readonly (typeof n1)[]): LoggedFault => ({
     ...logged(id, { kind: 'kill', nodes, power: true }, nodes, 400 + 100 * id, 2000),
-    proof: { held: true, text: nodes.map((node) => `${node} lost 9 unsynced bytes in ${node}.wal`).join('; ') },
+    effects: nodes.map((node) => lostBytes(node, 9, `${node}.wal`)),
   });
 
   expect(keyStep({ focus: staleRead({ kind: 'service', faults: [losing(0, [n3]), losing(1, [n3, n1])] }) })).toBe(

@@ -8,7 +8,7 @@ import { joinNames } from '../incidents/circumstances.ts';
 import { faultEvents } from './fault-events.ts';
 import type { Focus } from './focus.ts';
 import { findKeyStep } from './key-step.ts';
-import { quoteLines, toPredicate } from './line-prose.ts';
+import { afterVerb, quoteLines, toPredicate } from './line-prose.ts';
 import { messageEvents } from './message-events.ts';
 import { messagesOf, operationEvents } from './operation-events.ts';
 import { stallEvents } from './stall-events.ts';
@@ -134,32 +134,42 @@ function toSentences(events: readonly StoryEvent[], decisive: StoryEvent | undef
 function toPredicates(events: Sentence): readonly string[] {
   const [{ isPlural = false }] = events;
   const predicates: string[] = [];
+  let restart: string | undefined;
   for (const [index, event] of events.entries()) {
-    const action = event.sequel !== undefined && isSameFault(events[index - 1], event) ? event.sequel : event.action;
-    const { role, lines = [], isQuoted = false } = event;
+    const { role, lines = [], isQuoted = false, sequel } = event;
     const isRoleStated =
-      role !== undefined && predicates.some((one) => `${one.replaceAll(',', '')} `.includes(` ${role} `));
-    if (action !== undefined) predicates.push(isRoleStated ? action.replace(` as ${role}`, '') : action);
+      role !== undefined && predicates.some((one) => `${one.replaceAll(',', '')} `.includes(` ${role.name} `));
+    const isSequel = sequel !== undefined && isSameFault(events[index - 1], event);
+    const action = isSequel ? sequel : isRoleStated ? role.actionWithout : event.action;
+    if (action !== undefined) predicates.push(action);
+    if (sequel !== undefined) restart = action;
     const own = isQuoted && lines.length > 0 ? [quoteLines(lines)] : lines.map((line) => toPredicate(line, isPlural));
     for (const predicate of own) {
       // The end of a kill and the node's own log line both say "restarted". Merge them into one phrase.
-      const isRestart = /^restarted(?: .* later)?$/.test(predicates.at(-1) ?? '') && predicate.startsWith('restarted ');
-      predicates.push(isRestart ? `${predicates.pop()}${predicate.slice('restarted'.length)}` : predicate);
+      const rest =
+        restart !== undefined && predicates.at(-1) === restart ? afterVerb('restarted', predicate) : undefined;
+      predicates.push(rest === undefined ? predicate : `${predicates.pop()} ${rest}`);
     }
     if (event.result !== undefined) predicates.push(event.result);
   }
   return predicates.filter(
     (predicate, index) =>
       predicate !== predicates[index - 1] &&
-      (predicate !== 'restarted' || !predicates.slice(index).some((later) => later.startsWith('restarted '))),
+      (predicate !== 'restarted' ||
+        !predicates.slice(index).some((later) => afterVerb(predicate, later) !== undefined)),
   );
 }
+
+const conjunctions: ReadonlySet<string> = new Set(['and', 'while']);
+
+const isCompound = (predicate: string): boolean =>
+  /[,:]/.test(predicate) || predicate.split(' ').some((word) => conjunctions.has(word));
 
 function formatSentence(events: Sentence): string {
   const [{ subject }] = events;
   const predicates = toPredicates(events);
   if (predicates.length === 0) return `${subject}.`;
-  const isSimple = predicates.slice(0, -1).every((predicate) => !/[,:]| and | while /.test(predicate));
+  const isSimple = !predicates.slice(0, -1).some(isCompound);
   return `${subject} ${isSimple ? joinNames(predicates) : predicates.join(', then ')}.`;
 }
 

@@ -66,7 +66,15 @@ function findServer(operation: Operation, { roles, messages, focus }: StorySourc
   };
 }
 
-const asRole = (role: RoleChange | undefined): string => (role === undefined ? '' : ` as ${describeRole(role)}`);
+/** Returns the action of a node in a role. `describe` inserts a phrase such as ` as leader`, which may be empty. */
+function inRole(
+  role: RoleChange | undefined,
+  describe: (asRole: string) => string,
+): Pick<StoryEvent, 'action' | 'role'> {
+  if (role === undefined) return { action: describe('') };
+  const name = describeRole(role);
+  return { action: describe(` as ${name}`), role: { name, actionWithout: describe('') } };
+}
 
 /** Returns the nodes that were stopped, or cut off from the node of an operation, while it served the request. */
 export function findUnreachable(operation: Operation, { faults, nodes, messages }: StorySources): readonly string[] {
@@ -101,7 +109,7 @@ function acknowledgmentEvent(write: Operation, sources: StorySources, isKeyLogge
   const lacksMajority = role?.leads === true && 2 * unreachable.length >= sources.nodes.length;
   const isolation = unreachable.length === 0 ? '' : ` while it could not reach ${joinNames(unreachable)}`;
   const isEarly = !lacksMajority && isLocal(write, sources);
-  const context = `${asRole(role)}${isEarly ? ' before any other node had received it' : isolation}${although}`;
+  const context = `${isEarly ? ' before any other node had received it' : isolation}${although}`;
   const isSuspect = lacksMajority || isEarly || although !== '';
   return [
     {
@@ -110,8 +118,7 @@ function acknowledgmentEvent(write: Operation, sources: StorySources, isKeyLogge
       score: scores.missedWrite,
       evidence: isSuspect ? 'unsafe-response' : undefined,
       subject: write.node,
-      role: role && describeRole(role),
-      action: `acknowledged ${nameOperation(write)}${isKeyLogged && !isSuspect ? '' : context}`,
+      ...inRole(role, (as) => `acknowledged ${nameOperation(write)}${isKeyLogged && !isSuspect ? '' : as + context}`),
     },
   ];
 }
@@ -139,16 +146,18 @@ function answerEvent(
     at: afterLines(at),
     score: scores.answer,
     subject: node,
-    role: role && describeRole(role),
   };
-  const answered = `answered process ${offending.process}'s ${effectsOf(offending).target === 'transaction' ? `transaction #${offending.id}` : offending.f}${asRole(role)}${isLocal(offending, sources) ? ' without waiting for another node' : ''}`;
-  if (although !== '') return [{ ...event, evidence: 'unsafe-response', action: `${answered}${although}` }];
+  const name = effectsOf(offending).target === 'transaction' ? `transaction #${offending.id}` : offending.f;
+  const how = isLocal(offending, sources) ? ' without waiting for another node' : '';
+  const answered = (rest: string): ReturnType<typeof inRole> =>
+    inRole(role, (as) => `answered process ${offending.process}'s ${name}${as}${how}${rest}`);
+  if (although !== '') return [{ ...event, evidence: 'unsafe-response', ...answered(although) }];
   if (isKeyLogged || missed === undefined) return [];
   if (role?.leads !== true && findUnreachable(missed, sources).includes(node)) {
-    const action = `${answered}, after being unreachable when ${missed.node} completed the ${phrase(missed, 'noun')}`;
-    return [{ ...event, evidence: isLocal(offending, sources) ? 'unsafe-response' : undefined, action }];
+    const why = `, after being unreachable when ${missed.node} completed the ${phrase(missed, 'noun')}`;
+    return [{ ...event, evidence: isLocal(offending, sources) ? 'unsafe-response' : undefined, ...answered(why) }];
   }
-  return role?.leads === false ? [{ ...event, action: answered }] : [];
+  return role?.leads === false ? [{ ...event, ...answered('') }] : [];
 }
 
 /** Describes a read of a register that returned a value before any node had applied it. */
