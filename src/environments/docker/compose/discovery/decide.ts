@@ -1,4 +1,4 @@
-/** Decides from observations of a running project which services are nodes, or what is still worth waiting for. */
+/** Decides from observations of a running project which services are nodes, or whether to keep waiting. */
 import { groupBy } from '../../../../core/group-by.ts';
 import type { Candidate } from '../../../../protocol/compose-project.ts';
 import { type ServiceEntry, defaultRole, formatEntry } from '../../../../protocol/service-entries.ts';
@@ -48,7 +48,7 @@ export type Decision =
   | { readonly kind: 'error'; readonly message: string; readonly failed?: string }
   | { readonly kind: 'found'; readonly entries: readonly ServiceEntry[]; readonly reasons: readonly string[] };
 
-/** How many quiet seconds it takes to conclude that a service is no node, by the evidence that it might be one. */
+/** How many seconds without a change to wait for a silent service, by the strength of the evidence that it is a node. */
 const timeouts = { weak: 5, some: 15, strong: 30 };
 
 export function decide(survey: Survey): Decision {
@@ -86,7 +86,7 @@ function isFatal(one: Observation, answering: readonly Observation[], survey: Su
   const candidates = services.filter(({ candidate }) => candidate !== undefined);
   if (isListed && one.candidate !== undefined) return true;
   if (answering.length > 0)
-    return answering.some((other) => other.origin === one.origin || other.dependsOn.includes(one.name));
+    return answering.some((other) => areAlike(one, other, 'image') || other.dependsOn.includes(one.name));
   return quietFor >= timeouts.strong || candidates.every(({ state }) => state === 'failed' || state === 'finished');
 }
 
@@ -102,7 +102,7 @@ function awaitFirstAnswer({ services, quietFor, startWithin }: Survey): Decision
   };
 }
 
-/** Programs that only start, supervise or outlast the one that matters. */
+/** Shells, init processes and idle commands, which do not identify a service. */
 const wrapper =
   /^(?:(?:ba|da|a|z)?sh|sleep|tail|cat|tini|(?:dumb|docker)-init|catatonit|runc|su|runuser|runsv\w*|s6-.*)$/;
 const endlessWait = /^\S*(?:sleep (?:inf|\d{4}|\d+[hd])|tail .*-[fF]|cat$)/;
@@ -115,28 +115,34 @@ const isIdle = (one: Observation): boolean =>
   programsOf(one).length === 0 &&
   (one.processes.some((line) => endlessWait.test(line)) || one.processes.every((line) => !line.includes(' ')));
 
-/** One image may hold several programs, so the image counts only if the processes are unknown. */
-function runsSameProgram(one: Observation, other: Observation): boolean {
+type Trait = 'image' | 'command' | 'program' | 'port';
+
+/** Services with these traits in common have the same role. */
+const roleTraits: readonly Trait[] = ['image', 'program', 'port'];
+
+/** Whether two services have all the given traits in common. One common program or listening port is enough. */
+function areAlike(one: Observation, other: Observation, ...traits: readonly Trait[]): boolean {
   const [own, theirs] = [programsOf(one), programsOf(other)];
-  return own.length === 0 || theirs.length === 0
-    ? one.origin === other.origin
-    : own.some((name) => theirs.includes(name));
+  const image = one.origin === other.origin;
+  const common = {
+    image,
+    command: one.command === other.command,
+    // One image may hold several programs, so the image counts only if the processes are unknown.
+    program: own.length === 0 || theirs.length === 0 ? image : own.some((name) => theirs.includes(name)),
+    port: one.listening.some((port) => other.listening.includes(port)),
+  };
+  return traits.every((trait) => common[trait]);
 }
-
-const isTwin = (one: Observation, other: Observation): boolean =>
-  one.origin === other.origin && one.command === other.command;
-
-const sharesPort = (one: Observation, other: Observation): boolean =>
-  one.listening.some((port) => other.listening.includes(port));
 
 /** Whether the service must be a node, although it is not among `members`. */
 function isReplica(one: Observation, members: readonly Observation[], isListed = false): boolean {
   if (one.state !== 'running' || one.candidate?.isOpen !== true) return false;
-  if (one.listening.length === 0) return isListed || (!isIdle(one) && members.some((other) => isTwin(one, other)));
-  return members.some((other) => one.origin === other.origin && sharesPort(one, other));
+  if (one.listening.length === 0)
+    return isListed || (!isIdle(one) && members.some((other) => areAlike(one, other, 'image', 'command')));
+  return members.some((other) => areAlike(one, other, 'image', 'port'));
 }
 
-/** Returns for how many quiet seconds a service that does not answer is worth waiting for. */
+/** Returns how many seconds without a change to wait for a service that does not answer. */
 function timeoutOf(one: Observation, answering: readonly Observation[], survey: Survey): number {
   const { services, isListed, startWithin } = survey;
   if (one.state === 'waiting') return Infinity;
@@ -144,18 +150,17 @@ function timeoutOf(one: Observation, answering: readonly Observation[], survey: 
   if (isReplica(one, answering, isListed)) return startWithin;
   if (one.hasUntriedPorts) return timeouts.strong;
   if (isIdle(one)) return 0;
-  const sharesImage = answering.some((other) => one.origin === other.origin);
-  const similar = answering.filter((other) => runsSameProgram(one, other));
+  const resemblesNode = (...traits: Trait[]): boolean => answering.some((other) => areAlike(one, other, ...traits));
   // The service may be a job that is about to exit.
   if (one.candidate === undefined) return timeouts.weak;
-  if (one.listening.length === 0 && (sharesImage || one.declaresPorts)) return startWithin;
-  if (one.listening.length === 0) return similar.length > 0 ? timeouts.strong : timeouts.some;
-  if (similar.some((other) => sharesPort(one, other))) return timeouts.strong;
+  if (one.listening.length === 0 && (resemblesNode('image') || one.declaresPorts)) return startWithin;
+  if (one.listening.length === 0) return resemblesNode('program') ? timeouts.strong : timeouts.some;
+  if (resemblesNode('program', 'port')) return timeouts.strong;
   const needed = findNeeded(answering, services);
-  const hasPeer = services.some((other) => other !== one && isTwin(one, other));
+  const hasPeer = services.some((other) => other !== one && areAlike(one, other, 'image', 'command'));
   // Managers such as Sentinel take a few seconds to find each other.
-  if (!needed.includes(one) && (sharesImage || hasPeer)) return hasPeer ? timeouts.some : timeouts.weak;
-  return similar.length > 0 ? timeouts.weak : 0;
+  if (!needed.includes(one) && (resemblesNode('image') || hasPeer)) return hasPeer ? timeouts.some : timeouts.weak;
+  return resemblesNode('program') ? timeouts.weak : 0;
 }
 
 function missingReplicas(missing: readonly Observation[], members: readonly Observation[], survey: Survey): Decision {
@@ -223,7 +228,11 @@ function chooseGroup(answering: readonly Observation[], survey: Survey): Decisio
   if (late.length > 0) return missingReplicas(late, members, survey);
   const rest = others.flat();
   const isRelated = (one: Observation): boolean =>
-    members.some((other) => isTwin(one, other) || (runsSameProgram(one, other) && one.connectsTo.includes(other.name)));
+    members.some(
+      (other) =>
+        areAlike(one, other, 'image', 'command') ||
+        (areAlike(one, other, 'program') && one.connectsTo.includes(other.name)),
+    );
   const isAmbiguous = others.some((group) => group.length > 1 || members.length === 1) || rest.some(isRelated);
   const timeout = isAmbiguous ? longTimeout : Math.min(startWithin, timeouts.some);
   if (rest.length > 0 && quietFor < timeout)
@@ -240,7 +249,7 @@ function chooseGroup(answering: readonly Observation[], survey: Survey): Decisio
 /** A proxy connects to other members, none of which connects to it or runs the same program. */
 function isProxy(one: Observation, group: readonly Observation[]): boolean {
   const targets = group.filter((other) => uses(one, other));
-  return targets.length > 0 && targets.every((other) => !runsSameProgram(one, other) && !uses(other, one));
+  return targets.length > 0 && targets.every((other) => !areAlike(one, other, 'program') && !uses(other, one));
 }
 
 /**
@@ -250,28 +259,22 @@ function isProxy(one: Observation, group: readonly Observation[]): boolean {
 function findNeeded(nodes: readonly Observation[], services: readonly Observation[]): readonly Observation[] {
   const servers = services.filter((one) => one.state === 'running' && one.listening.length > 0 && !nodes.includes(one));
   const arePeers = (one: Observation, other: Observation): boolean =>
-    runsSameProgram(one, other) && (one.connectsTo.includes(other.name) || other.connectsTo.includes(one.name));
+    areAlike(one, other, 'program') && (one.connectsTo.includes(other.name) || other.connectsTo.includes(one.name));
   const isManager = (one: Observation): boolean =>
     nodes.some(({ name }) => one.connectsTo.includes(name)) &&
-    (servers.some((other) => arePeers(one, other)) || nodes.some((node) => isSameSoftware(one, node)));
+    (servers.some((other) => arePeers(one, other)) || nodes.some((node) => areAlike(one, node, 'image', 'program')));
   const needed = new Set([...nodes, ...servers.filter(isManager)]);
   // The loop also visits the services that it adds.
   for (const one of needed)
     for (const other of servers)
-      if (uses(one, other) || (!nodes.includes(one) && (arePeers(one, other) || areAlike(one, other))))
+      if (uses(one, other) || (!nodes.includes(one) && (arePeers(one, other) || areAlike(one, other, ...roleTraits))))
         needed.add(other);
   return servers.filter((one) => needed.has(one));
 }
 
-const isSameSoftware = (one: Observation, other: Observation): boolean =>
-  one.origin === other.origin && runsSameProgram(one, other);
-
-const areAlike = (one: Observation, other: Observation): boolean =>
-  isSameSoftware(one, other) && one.listening[0] === other.listening[0];
-
 /** Gives services that run the same program the same role, which is named after them. */
 function assignRoles(services: readonly Observation[]): readonly ServiceEntry[] {
-  const kinds = groupBy(services, (one) => services.find((other) => areAlike(one, other)) ?? one);
+  const kinds = groupBy(services, (one) => services.find((other) => areAlike(one, other, ...roleTraits)) ?? one);
   const taken = new Set<string>();
   return [...kinds].flatMap(([first, members]) => {
     let prefix = first.name;
