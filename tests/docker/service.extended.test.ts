@@ -90,11 +90,8 @@ describe(
 
     test('speaks its own protocol, and keeps acknowledged writes after a kill', async () => {
       const testCluster = await deploy();
-      expect(await testCluster.inspect(n1)).toEqual({ ok: true, value: { role: 'leader', term: 1 } });
-      expect(await testCluster.request(n1, { type: 'write', key: 'k', value: 7 })).toEqual({
-        type: 'write_ok',
-        value: 7,
-      });
+      expect(await testCluster.inspect(n1)).toEqual({ ok: true, value: { role: 'leader' } });
+      expect(await testCluster.request(n1, { type: 'write', key: 'k', value: 7 })).toEqual({ type: 'write_ok' });
       const { id, result } = await testCluster.inject({ kind: 'kill', nodes: [n1] });
       expect(result).toMatchObject({ ok: true });
       expect(await testCluster.request(n1, { type: 'read', key: 'k' })).toBe('undeliverable before');
@@ -111,7 +108,7 @@ describe(
       const asked = testCluster.request(n1, { type: 'write', key: 'k', value: 1 }, 10_000);
       expect(await testCluster.request(n1, { type: 'read', key: 'k' }, 200)).toBe('silence');
       expect(await testCluster.heal(id)).toEqual({ ok: true, value: 'n1: resumed' });
-      expect(await asked).toEqual({ type: 'write_ok', value: 1 });
+      expect(await asked).toEqual({ type: 'write_ok' });
     });
 
     test('that is stopped through the engine is an environment failure, not a finding', async () => {
@@ -166,7 +163,7 @@ describe(
       });
       const { id, result } = await testCluster.inject({ kind: 'partition', cut });
       expect(result).toMatchObject({ ok: true });
-      expect(await write(2)).toEqual({ type: 'write_ok', value: 2 });
+      expect(await write(2)).toEqual({ type: 'write_ok' });
       await testCluster.sleep(1_000);
       expect(await copied()).toEqual({ ok: true, value: 1 });
       expect(await testCluster.heal(id)).toMatchObject({ ok: true });
