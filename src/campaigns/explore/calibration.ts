@@ -8,9 +8,11 @@
  */
 import { UnsupportedError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { hasLeadership, isLeading } from '../../core/inspection.ts';
-import { type Duration, milliseconds, seconds } from '../../core/time.ts';
+import { type Inspection, hasLeadership, isLeading } from '../../core/inspection.ts';
+import { type Duration, inMilliseconds, milliseconds, seconds } from '../../core/time.ts';
 import type { Cluster, Environment, ObservedMessage } from '../../environments/environment.ts';
+import { roundTime } from '../../protocol/store-timing.ts';
+import { type Failover, FailoverWatch } from '../../run/drive/failover-watch.ts';
 import { measureBestLatency } from '../../run/judge/latency.ts';
 import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
 import type { Test } from '../../run/plan/plan.ts';
@@ -41,11 +43,12 @@ export interface Calibration extends Measurements {
   readonly hasServed: boolean;
 }
 
-/** The bounds of the estimated timeout, in milliseconds. */
+/** The bounds of the estimated timeout, in milliseconds. Only the failover of a store may exceed `max`. */
 export const timeoutLimits: Readonly<Record<'min' | 'max', number>> = { min: 100, max: 10_000 };
 /** How long to wait for the first leader. */
 const maxStartTime = seconds(4);
 const isolations = 3;
+const isSlow = (failover: number): boolean => failover > milliseconds(timeoutLimits.max);
 /** In milliseconds. A slower system may miss the clients' default timeout, so its stalls are not findings. */
 export const maxLatency = 500;
 
@@ -75,8 +78,10 @@ interface Method {
 }
 
 interface Observation extends Pick<Calibration, 'failsOver' | 'findings' | 'restoresState'> {
-  /** The duration of each election, in nanoseconds. */
-  readonly elections: readonly number[];
+  /** The time from the start of the cluster until its first leader, in nanoseconds. Null if there was none. */
+  readonly firstElection: number | null;
+  /** The duration of each failover, in nanoseconds. */
+  readonly failovers: readonly number[];
   readonly history: FinishedRun['history'];
 }
 
@@ -91,7 +96,7 @@ export async function observeElections(
   const { environment, signal } = settings;
   const { messages } = method;
   const done = new AbortController();
-  const deployed: { cluster: Cluster; elections: ElectionTimer }[] = [];
+  const deployed: { cluster: Cluster; isolator: LeaderIsolator }[] = [];
   let restoresState = false;
   const deploy: Environment['deploy'] = async (deployment, own) => {
     const observer = messages && {
@@ -103,7 +108,7 @@ export async function observeElections(
       restoresState = cluster.findings().length === 0 && cluster.restoresSavedState?.() === true;
       done.abort();
     };
-    deployed.push({ cluster, elections: new ElectionTimer(cluster, method, finish) });
+    deployed.push({ cluster, isolator: new LeaderIsolator(cluster, method, finish) });
     return cluster;
   };
   const { folder, history, report } = await run({
@@ -111,34 +116,37 @@ export async function observeElections(
     ...settings,
     environment: { ...environment, deploy },
     signal: AbortSignal.any([signal, done.signal]),
-    onProgress: ({ phase }) => (phase === 'setup' || phase === 'main' ? deployed[0]?.elections.poll(phase) : undefined),
+    onProgress: ({ phase }) => (phase === 'setup' || phase === 'main' ? deployed[0]?.isolator.poll(phase) : undefined),
   });
   const cluster = deployed[0]?.cluster;
   const findings = (cluster?.findings() ?? []).slice(0, 1).map(({ text }) => text);
   const [failure] = cluster?.failures?.() ?? [];
   if (failure !== undefined)
     throw new UnsupportedError(folder === null ? failure : `${failure}\nThe logs and files are in ${folder.path}`);
-  const elections = deployed[0]?.elections.durations ?? [];
-  const failsOver = elections.length > 2 && (report.groups ?? report.fixedRoles) === undefined;
-  return { elections, history, failsOver, findings, restoresState };
+  const { firstElection = null, failovers = [] } = deployed[0]?.isolator ?? {};
+  const failsOver = failovers.length > 1 && (report.groups ?? report.fixedRoles) === undefined;
+  return { firstElection, failovers, history, failsOver, findings, restoresState };
 }
 
 /**
- * Derives the timeout from the elections after the first, which often starts without waiting for a timeout. Without
- * any, uses `fallback`, in nanoseconds. `others` are the histories of further runs.
+ * Derives the timeout from the failovers. Without any, uses `fallback`, in nanoseconds. `others` are the histories of
+ * further runs.
  */
 export function estimate(
-  { elections, history, ...observed }: Observation,
+  { firstElection, failovers, history, ...observed }: Observation,
   fallback: number | null = null,
   others: readonly FinishedRun['history'][] = [],
 ): Calibration {
   const histories = [history, ...others];
   const hasServed = histories.flat().some(({ type, process }) => type === 'ok' && process !== 'nemesis');
   const measured = { ...observed, latency: measureBestLatency(histories) / 1e6, hasServed };
-  const time = median(elections.slice(1)) ?? fallback;
-  if (time === null) return { timeout: defaultTimeout, evidence: 'none', ...measured };
-  const timeout = Math.min(timeoutLimits.max, Math.max(timeoutLimits.min, rounded(time / 1e6)));
-  return { timeout, evidence: elections.length > 0 ? 'elections' : 'timers', ...measured };
+  const { min, max } = timeoutLimits;
+  const failover = failovers.find(isSlow) ?? median(failovers);
+  if (failover !== null)
+    return { timeout: Math.max(min, inMilliseconds(roundTime(failover))), evidence: 'elections', ...measured };
+  if (fallback === null) return { timeout: defaultTimeout, evidence: 'none', ...measured };
+  const timeout = Math.min(max, Math.max(min, rounded(fallback / 1e6)));
+  return { timeout, evidence: firstElection === null ? 'timers' : 'elections', ...measured };
 }
 
 /** A result of the calibration. The long form adds its source and how to change it. */
@@ -152,65 +160,77 @@ export const describeTimeout = ({ timeout, evidence }: Calibration, long: string
   long: long + advice,
 });
 
-/** Isolates each new leader, or the first node if there is none, and measures the time until the next election. */
-class ElectionTimer {
-  /** The measured duration of each election, in nanoseconds. */
-  readonly durations: number[] = [];
+/** Isolates each new leader, or the first node if there is none, and collects the durations of the failovers. */
+class LeaderIsolator {
+  firstElection: number | null = null;
+  readonly failovers: number[] = [];
   readonly #cluster: Cluster;
-  readonly #maxWait: Duration;
+  readonly #method: Method;
   readonly #finish: () => void;
-  readonly #isStore: boolean;
-  /** The nodes of a store that have reported that they are neither leaders nor followers. */
-  readonly #withoutRole = new Set<NodeId>();
-  /** Whether a store has a leader without a term. It may be one of several writers, which the setup finds out. */
-  #mayHaveWriters = false;
+  readonly #watch = new FailoverWatch();
+  /** The last response of each node. */
+  readonly #seen = new Map<NodeId, Inspection>();
+  #failover: Failover | null = null;
   #isolated: NodeId | null = null;
   /** The number of isolations so far, which is also the id of the active fault. */
   #count = 0;
   #since: number;
-  #highestTerm = -Infinity;
   #isFinished = false;
 
-  constructor(cluster: Cluster, { maxWait, isStore = false }: Method, finish: () => void) {
+  constructor(cluster: Cluster, method: Method, finish: () => void) {
     this.#cluster = cluster;
-    this.#maxWait = maxWait;
-    this.#isStore = isStore;
-    this.#since = isStore ? cluster.world.now() : 0;
+    this.#method = method;
+    this.#since = method.isStore === true ? cluster.world.now() : 0;
     this.#finish = finish;
   }
 
   /** Must be called periodically. */
   poll(phase: 'setup' | 'main'): void {
-    const { nodes, world, faults } = this.#cluster;
+    const [{ nodes, world, faults }, { maxWait, isStore = false }] = [this.#cluster, this.#method];
     if (this.#isFinished) return;
-    const waited = world.now() - this.#since;
-    if (waited > this.#maxWait || this.#cluster.findings().length > 0) return this.#end();
-    if (this.#withoutRole.size === nodes.length) return this.#end();
+    const [waited, seen] = [world.now() - this.#since, [...this.#seen.values()]];
+    const isLeaderless = isStore && seen.length === nodes.length && !seen.some(hasLeadership);
+    if (waited > maxWait || isLeaderless || this.#cluster.findings().length > 0) return this.#end();
     if (this.#isolated === null && waited > maxStartTime && !this.#mayHaveWriters)
       return this.#isolate(nodes[0] as NodeId);
+    let pending = nodes.length;
     for (const node of nodes)
       faults.inspect(node, (result) => {
-        if (!result.ok) return;
-        const { value: seen } = result;
-        if (this.#isStore) this.#withoutRole[hasLeadership(seen) ? 'delete' : 'add'](node);
-        this.#mayHaveWriters ||= this.#isStore && isLeading(seen) && seen.term === undefined;
-        if (isLeading(seen) && !(this.#mayHaveWriters && phase === 'setup')) this.#onLeader(node, seen.term);
+        if (result.ok) this.#seen.set(node, result.value);
+        this.#watch.inspected(node, result.ok ? result.value : null);
+        if (--pending === 0 && !this.#isFinished && !(phase === 'setup' && this.#mayHaveWriters)) this.#advance();
       });
   }
 
-  #onLeader(node: NodeId, term: number | undefined): void {
-    if (this.#isFinished || node === this.#isolated || (term !== undefined && term <= this.#highestTerm)) return;
-    const now = this.#cluster.world.now();
-    // Always time the first election from the start of the cluster, even if it was so late that a node has already been
-    // isolated.
-    this.durations.push(this.durations.length === 0 ? now : now - this.#since);
-    this.#highestTerm = term ?? this.#highestTerm;
-    // If the system reports no terms, stop after one failover. A deposed leader that still considers itself the leader
-    // would otherwise count as newly elected.
-    // A slow failover is not repeated either, because that would cost too much CPU time.
-    const isLast = term === undefined || now - this.#since > milliseconds(timeoutLimits.max);
-    if (this.durations.length > (isLast ? 1 : isolations)) return this.#end();
-    this.#isolate(node);
+  /** Whether a store has a leader without a term. It may be one of several writers, which the setup finds out. */
+  get #mayHaveWriters(): boolean {
+    return (
+      this.#method.isStore === true && [...this.#seen.values()].some((one) => isLeading(one) && one.term === undefined)
+    );
+  }
+
+  #advance(): void {
+    const [{ nodes, world }, failover] = [this.#cluster, this.#failover];
+    const now = world.now();
+    if (failover !== null) {
+      if (!this.#watch.isOver(failover)) return;
+      const time = now - failover.since;
+      this.failovers.push(time);
+      this.#failover = null;
+      // Without a new term, a deposed leader cannot be told from a new one. A slow failover costs too much CPU time.
+      const term = failover.lost.find(({ name }) => name === '')?.term ?? Infinity;
+      const hasNewTerm = [...this.#seen.values()].some((one) => isLeading(one) && (one.term ?? term) > term);
+      if (!hasNewTerm || isSlow(time) || this.failovers.length === isolations) return this.#end();
+    }
+    for (const [node, seen] of this.#seen) {
+      if (node === this.#isolated || !isLeading(seen)) continue;
+      this.firstElection ??= now;
+      this.#failover = this.#watch.expect(
+        now,
+        nodes.filter((other) => other !== node),
+      );
+      if (this.#failover !== null) return this.#isolate(node);
+    }
   }
 
   #isolate(node: NodeId): void {

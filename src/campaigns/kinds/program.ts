@@ -78,12 +78,12 @@ async function measure(setup: Setup, test: Test, signal: AbortSignal): Promise<C
   const method = { maxWait: milliseconds(timeoutLimits.max), messages };
   try {
     const observed = await observeElections({ test, environment, signal }, method);
-    const { elections, findings, history } = observed;
+    const { firstElection, findings, history } = observed;
     // The failovers may have delayed every call, so a program that seems slow is also measured without faults.
     const seemsSlow = findings.length === 0 && measureBestLatency([history]) > milliseconds(maxLatency);
     const short = { ...test, plan: { ...test.plan, timeLimit: faultFreeTime } };
     const more = seemsSlow && !signal.aborted ? [await run({ ...unsavedRun, test: short, environment, signal })] : [];
-    const fallback = elections[0] ?? findTimerPeriod(messages, test.plan.nodes);
+    const fallback = firstElection ?? findTimerPeriod(messages, test.plan.nodes);
     return estimate(
       observed,
       fallback,

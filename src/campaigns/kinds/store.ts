@@ -11,7 +11,6 @@ import {
   estimate,
   observeElections,
   planCalibration,
-  timeoutLimits,
 } from '../explore/calibration.ts';
 import { describeRecoveryTime } from '../explore/draw-liveness.ts';
 import type { SearchPolicy } from '../explore/searches.ts';
@@ -55,12 +54,10 @@ async function prepareSearch(setup: Setup, policy: SearchPolicy, signal: AbortSi
     // Repeat the failed run to save its logs.
     return observeElections({ ...savingSettings(setup), ...settings }, method);
   });
-  const estimated = estimate(observed);
-  // The estimate is limited to what suits a node program.
-  const slow = observed.elections.slice(1).find((time) => time > milliseconds(timeoutLimits.max));
-  const failover = given ?? (slow === undefined ? undefined : roundTime(slow));
-  const measured: Calibration =
-    failover === undefined ? estimated : { ...estimated, timeout: inMilliseconds(failover), evidence: 'elections' };
+  const measured: Calibration = {
+    ...estimate(observed),
+    ...(given && { timeout: inMilliseconds(given), evidence: 'elections' }),
+  };
   const timing = {
     ...(measured.latency > 0 && { latency: roundTime(milliseconds(measured.latency)) }),
     ...(measured.evidence === 'elections' && !given && { failover: milliseconds(measured.timeout) }),

@@ -5,7 +5,7 @@
  */
 import { effectsOf } from 'knossos-ts';
 import type { NodeId } from '../../core/ids.ts';
-import { type Inspection, hasLeadership, isLeading } from '../../core/inspection.ts';
+import type { Inspection } from '../../core/inspection.ts';
 import { quantile } from '../../core/quantile.ts';
 import { type Duration, type Instant, instant, nanoseconds, seconds } from '../../core/time.ts';
 import type { FaultId, FaultKind } from '../../environments/faults.ts';
@@ -16,27 +16,23 @@ import { type RunPlan, type Test, faultNemesisNames, nodesByRole } from '../plan
 import { openTimes, withTiming } from '../plan/timing.ts';
 import type { Mark } from '../results/marks.ts';
 import type { Pacing } from '../schedule/scheduler-context.ts';
+import { type Failover, FailoverWatch } from './failover-watch.ts';
 import type { CallTimeouts, EndedOperation } from './operations.ts';
 import { finalLimit, tick } from './phases.ts';
 
 /** The number of calls of each kind from which the latency is estimated. */
 const samples = { min: 3, max: 100 };
-/** After the failover, its fault stays alone for half as long again, so that the old and the new leader both get calls. */
+/** After the failover, its fault lasts this much longer, so that the old and the new leader both get calls. */
 const afterFailover = { fraction: 0.5, min: seconds(1) };
 /** A store whose faults last longer than this gets only a few of them in a run. */
 const slowInterval = seconds(10);
 /** While a nemesis has not had its turn, the main phase may last this many times its time limit. */
 const maxStretch = 3;
 
-interface Failover {
+interface PendingFailover extends Failover {
   readonly fault: FaultId;
-  readonly since: Instant;
-  /** When the fault was seen to have taken effect. */
+  /** When the fault was confirmed. */
   readonly confirmedAt: number;
-  /** The nodes that the fault has left connected. */
-  readonly nodes: readonly NodeId[];
-  /** The groups that have lost their leader. Empty for a store that reports no leaders. */
-  readonly groups: readonly string[];
 }
 
 export class TimingWatch implements Pacing {
@@ -48,8 +44,7 @@ export class TimingWatch implements Pacing {
   #plan: { readonly value: RunPlan; readonly of: StoreTiming['current'] };
   readonly #latencies = new Map<string, number[]>();
   readonly #servedProcesses = new Set<number>();
-  /** The groups that each node led at its last inspection. A store without groups has one, with an empty name. */
-  readonly #led = new Map<NodeId, readonly string[]>();
+  readonly #leaders = new FailoverWatch();
   readonly #active = new Map<FaultId, Extract<Mark, { mark: 'begin' }>['fault']>();
   /** The nemeses that have not injected a fault yet. */
   readonly #waitingNemeses: Set<string>;
@@ -57,11 +52,9 @@ export class TimingWatch implements Pacing {
   #mainAt = instant(Infinity);
   #finalAt: Instant | null = null;
   #hasFaults = false;
-  /** The nodes whose last response had a role, such as leader or follower. */
-  readonly #withRoles = new Set<NodeId>();
   /** When the latest successful write was invoked. */
   #wroteAt = -Infinity;
-  #failover: Failover | null = null;
+  #failover: PendingFailover | null = null;
   #held: { readonly fault: FaultId; readonly until: number } | null = null;
   /** The time that was spent waiting for a failover that did not come. */
   #lost = 0;
@@ -206,26 +199,18 @@ export class TimingWatch implements Pacing {
   }
 
   /** Returns the failover that the active faults call for, if none has been measured and one is possible. */
-  #findFailover(fault: FaultId, since: Instant): Failover | null {
+  #findFailover(fault: FaultId, since: Instant): PendingFailover | null {
     const { nodes: all } = this.#test.plan;
     const faults = [...this.#active.values()];
     if (this.#timing.current.failover !== undefined || this.#lost > 0) return null;
     const nodes = largestConnectedGroup(faults, all);
     if (nodes.length === all.length || !keepsMajorities(faults, all, nodesByRole(this.#test))) return null;
-    const groups = [...this.#led.values()].flat().filter((group) => !this.#isLedWithin(nodes, group));
-    return this.#withRoles.size > 0 && groups.length === 0
-      ? null
-      : { fault, since, confirmedAt: Infinity, nodes, groups };
-  }
-
-  #isLedWithin(nodes: readonly NodeId[], group: string): boolean {
-    return nodes.some((node) => this.#led.get(node)?.includes(group) === true);
+    const failover = this.#leaders.expect(since, nodes);
+    return failover && { ...failover, fault, confirmedAt: Infinity };
   }
 
   inspected(node: NodeId, seen: Inspection | null): void {
-    const groups = seen?.groups?.flatMap(({ name, leads }) => (leads ? name : []));
-    this.#led.set(node, groups ?? (seen !== null && isLeading(seen) ? [''] : []));
-    if (seen !== null) this.#withRoles[hasLeadership(seen) ? 'add' : 'delete'](node);
+    this.#leaders.inspected(node, seen);
   }
 
   ended(
@@ -241,7 +226,7 @@ export class TimingWatch implements Pacing {
     this.#wroteAt = Math.max(this.#wroteAt, invokedAt);
     const failover = this.#failover;
     // Without leaders to watch, a failover is over once the remaining nodes accept a write.
-    if (failover?.groups.length === 0 && failover.nodes.includes(home) && invokedAt > failover.confirmedAt)
+    if (failover?.lost.length === 0 && failover.nodes.includes(home) && invokedAt > failover.confirmedAt)
       this.#endFailover(failover, now);
   }
 
@@ -262,12 +247,7 @@ export class TimingWatch implements Pacing {
   /** Must be called on every tick. `isReady` says whether all nodes respond and agree on their leaders. */
   advance(now: Instant, isReady: () => boolean): void {
     const [failover, healed] = [this.#failover, this.#healed];
-    if (
-      failover !== null &&
-      failover.groups.length > 0 &&
-      failover.groups.every((one) => this.#isLedWithin(failover.nodes, one))
-    )
-      this.#endFailover(failover, now);
+    if (failover !== null && this.#leaders.isOver(failover)) this.#endFailover(failover, now);
     else if (failover !== null && now - failover.since >= this.#bound(maxFailoverWait)) {
       this.#failover = null;
       this.#lost = roundTime(now - failover.since);
@@ -279,7 +259,7 @@ export class TimingWatch implements Pacing {
     this.#timing.record('restart', Math.max(now - healed.at, this.#timing.current.restart ?? 0));
   }
 
-  #endFailover({ fault, since }: Failover, now: Instant): void {
+  #endFailover({ fault, since }: PendingFailover, now: Instant): void {
     this.#failover = null;
     this.#held = { fault, until: now + Math.max(afterFailover.min, Math.ceil(afterFailover.fraction * (now - since))) };
     this.#timing.record('failover', now - since);
