@@ -24,7 +24,7 @@ export class ProgramError extends Error {
 
 const maxQuoteLength = 300;
 const quotedErrorLines = 12;
-const quotedLogLines = 15;
+export const quotedLogLines = 15;
 const quotedFrames = 4;
 
 /** Shortens a line of a program's output, and removes secrets and control characters. */
@@ -67,6 +67,12 @@ export function withOutput(sentence: string, log: string, isExplained = false): 
   ].join('\n');
 }
 
+/** Completes the sentence "n2 ...". */
+export function describeEnd(end: Extract<ProgramEnd, { kind: 'exit' | 'exec' }>): string {
+  if (end.kind === 'exec') return `could not be started (${end.code}). Check that the program runs in a shell`;
+  return end.signal === null ? `exited with code ${end.code}` : `was ended by ${end.signal}`;
+}
+
 /** `alternative` is the environment that can run the program on real time. */
 export function explainEnd(
   node: NodeId,
@@ -85,10 +91,7 @@ export function explainEnd(
       );
     }
     case 'exec':
-      return new ProgramError(
-        'exit',
-        `${node} could not be started (${end.code}). Check that the program runs in a shell.`,
-      );
+      return new ProgramError('exit', `${node} ${describeEnd(end)}.`);
     case 'flood':
       return new ProgramError(
         'protocol',
@@ -102,9 +105,8 @@ export function explainEnd(
     case 'exit':
       break;
   }
-  const how = end.signal === null ? `exited with code ${end.code}` : `was ended by ${end.signal}`;
   const advice = end.code === 0 ? '; a node must keep reading standard input until it is stopped' : '';
   const crash = findCrash(stderr, quotedErrorLines);
   const ending = crash.frame === undefined ? `${advice}.` : `: ${quoteCause(crash)}`;
-  return new ProgramError('exit', `${node} ${how}${ending}${quoteErrors(stderr)}`);
+  return new ProgramError('exit', `${node} ${describeEnd(end)}${ending}${quoteErrors(stderr)}`);
 }

@@ -4,6 +4,7 @@
  * remaining programs after the shell has exited.
  */
 import { UsageError } from '../core/errors.ts';
+import { formatMissingProgram } from '../protocol/service.ts';
 import type { NodeCommand } from './definition.ts';
 
 /** Quotes arguments for a POSIX shell. */
@@ -20,7 +21,7 @@ const shellQuote = (args: readonly unknown[]): string =>
  */
 const supervise = `
 require() {
-  command -v "$1" >/dev/null || { echo "Error: the program $1 was not found." >&2; exit 127; }
+  command -v "$1" >/dev/null || { echo "${formatMissingProgram('$1')}" >&2; exit 127; }
 }
 start() {
   (

@@ -66,6 +66,7 @@ class ContainerIncarnation implements Incarnation {
       async (error: unknown): Promise<Exit> => ({
         code: null,
         how: `could not be started: ${formatError(error)}`,
+        launchError: formatError(error),
         isEnvironmentFailure: true,
         // If the container or its network sidecar no longer exists, it was removed externally, which counts as an
         // interruption.

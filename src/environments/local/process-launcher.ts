@@ -125,6 +125,7 @@ export class ProcessLauncher implements NodeLauncher {
 const notStarted = (why: unknown): Exit => ({
   code: null,
   how: `could not be started: ${clauseOf(why)}`,
+  launchError: clauseOf(why),
   isEnvironmentFailure: true,
 });
 

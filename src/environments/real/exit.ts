@@ -12,6 +12,8 @@ export interface Exit {
   readonly code: number | null;
   /** Completes the sentence "n2 ...": `exited with code 70`. */
   readonly how: string;
+  /** The error of the operating system or the container engine, if the program could not be launched. */
+  readonly launchError?: string;
   /** Set if `how` already states the cause of the exit, so that the node's log need not be searched for a cause. */
   readonly isExplained?: true;
   /** The environment failed, or the cause of the exit is unknown. The exit does not count against the system. */

@@ -24,6 +24,9 @@ export function withLog(sentence: string, folder: string, isExplained = false): 
   }
 }
 
+/** Returns the end of the node's log, or null if it cannot be read. */
+export const readLog = (folder: string): string | null => ignoreErrors(() => readTail(folder, maxCrashLength));
+
 /** Returns the cause of the node's crash as one line, or null if the log does not contain it. */
 export function readCrash(folder: string): string | null {
   return ignoreErrors(() => findLastException(readTail(folder, tailBytes)));

@@ -33,7 +33,7 @@ import {
   queryStore,
   startService,
 } from '../stores/service-start.ts';
-import { answersWithErrors } from '../stores/start-failure.ts';
+import { NodeStartError, type StartFailure, isRefusal } from '../stores/start-failure.ts';
 import { SuspicionWatch } from './suspicion-watch.ts';
 import { poll } from '../os/timeouts.ts';
 
@@ -231,17 +231,25 @@ export class RealCluster implements Cluster {
     const start = async (): Promise<void> => void (await node.settle());
     await (this.#platform.project?.startInOrder(node.name, start) ?? start()).catch((error: unknown) => {
       if (this.#reported.has(node.name) || this.#hasPlatformFailed()) return;
-      throw this.#service === null
-        ? error
-        : explainStartFailure(this.#withUnreachable(error), this.#platform.addressOf(node.name), this.#service);
+      if (this.#service === null || !(error instanceof HarnessError)) throw error;
+      // A store that never starts is usually defined incorrectly, which is neither a finding nor a failure of harness.
+      const message =
+        error instanceof NodeStartError
+          ? explainStartFailure(
+              this.#withUnreachable(error.failure),
+              this.#platform.addressOf(node.name),
+              this.#service,
+            )
+          : error.message;
+      throw new UsageError(message, { cause: error });
     });
   }
 
   /** Names a node that accepts no connections, because it may be why the failed node could not serve. */
-  #withUnreachable(error: unknown): unknown {
-    const [node, why] = [...this.#control.unready].find(([, text]) => text.includes('ECONNREFUSED')) ?? [];
-    if (node === undefined || !(error instanceof HarnessError) || !answersWithErrors(error.message)) return error;
-    return new HarnessError(`${error.message}\nThe cause may be that ${node} accepts no connections: ${why}.`);
+  #withUnreachable(failure: StartFailure): StartFailure {
+    const [node, why] = [...this.#control.unready].find(([, clientError]) => isRefusal(clientError)) ?? [];
+    if (node === undefined || failure.problem.kind !== 'unready') return failure;
+    return { ...failure, notes: [`The cause may be that ${node} accepts no connections: ${why}.`] };
   }
 
   async run(start: (finish: () => void) => void): Promise<void> {

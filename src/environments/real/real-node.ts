@@ -14,11 +14,12 @@ import {
   upRoleText,
   lifecycleTexts,
 } from '../../core/log-lines.ts';
-import { type Instant, inMilliseconds } from '../../core/time.ts';
+import { type Instant, inMilliseconds, milliseconds } from '../../core/time.ts';
 import { type StopPolicy, describeStop } from '../faults.ts';
 import { interruption, type Exit } from './exit.ts';
-import { divertLog, logEvents, withLog } from './node-log.ts';
+import { divertLog, logEvents, readLog, withLog } from './node-log.ts';
 import { withTimeout, poll } from '../os/timeouts.ts';
+import { NodeStartError, classifyExit, classifyTimeout } from '../stores/start-failure.ts';
 
 export type NodeState = 'running' | 'stopped' | 'down';
 
@@ -113,8 +114,8 @@ export class RealNode {
   #dying: Incarnation | null = null;
   #incarnations = 0;
   #state: 'absent' | 'changing' | 'running' | 'stopped' = 'absent';
-  /** Why the node exited, if the exit was unexpected. */
-  #failed: string | null = null;
+  /** The node's exit, if it was unexpected. */
+  #failed: Exit | null = null;
   /** The role that was last logged for a service. */
   #role = upRoleText;
   #closed = false;
@@ -190,7 +191,7 @@ export class RealNode {
     if (this.#closed) throw new HarnessError(`cannot change the state of ${this.name}: the cluster is shutting down`);
     const wanted = this.#options.wanted();
     if (wanted === 'down') return await this.#kill();
-    if (this.#failed !== null) throw new HarnessError(`${this.name} is not running: ${this.#failed}`);
+    if (this.#failed !== null) throw new HarnessError(`${this.name} is not running: it ${this.#failed.how}`);
     const started = this.#current === null ? await this.#start() : null;
     if (wanted === 'stopped') return await this.#stop();
     if (this.#state === 'stopped') return await this.#resume();
@@ -234,14 +235,16 @@ export class RealNode {
       this.#state = 'running';
       return `started (incarnation ${this.#incarnations})${outcome === 'answered' ? ' and responding' : ''}`;
     }
-    let failed = this.#failed ?? 'it was shut down';
+    const problem =
+      outcome === null
+        ? classifyTimeout(milliseconds(this.#timeoutsMs.start), why)
+        : classifyExit(this.#failed ?? { code: null, how: 'was shut down' });
     if (outcome === null) {
-      failed = `it did not respond within ${this.#timeoutsMs.start / 1000} s (${why})`;
       await this.#reportPause(incarnation);
       // Kill the unresponsive process, so that no half-started node is left behind.
       await this.#kill();
     }
-    throw new HarnessError(withLog(`${this.name} did not start: ${failed}`, this.#options.folder));
+    throw new NodeStartError({ node: this.name, problem, log: readLog(this.#options.folder) });
   }
 
   /**
@@ -264,7 +267,7 @@ export class RealNode {
     this.#current = null;
     this.#state = 'absent';
     // Only an unexpected exit gets here, because `#kill` clears the current incarnation before killing it.
-    this.#failed = `it ${how}`;
+    this.#failed = exit;
     const text = withLog(`${this.name} ${how}`, this.#options.folder, isExplained);
     this.#log(this.#closed ? teardownText : how, downRoleText);
     if (!this.#closed) this.#options.onExit(exit, text);
@@ -282,7 +285,7 @@ export class RealNode {
     incarnation?.kill();
     return (
       (await this.#awaitGone(this.#timeoutsMs.change, stopped)) ??
-      (failed === null ? this.#options.launcher.absence : `had already exited (${failed})`)
+      (failed === null ? this.#options.launcher.absence : `had already exited (it ${failed.how})`)
     );
   }
 

@@ -3,17 +3,24 @@
  * explaining a failed start.
  */
 import { HarnessError, UsageError, clauseOf, messageOf } from '../../core/errors.ts';
+import { uncapitalize } from '../../core/format.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Duration, inMilliseconds, inSeconds, milliseconds, seconds } from '../../core/time.ts';
 import { waitingFor } from '../../core/waits.ts';
-import { type AddressMap, type ConnectionContext, type ServiceNode, unknownVersion } from '../../protocol/service.ts';
+import {
+  type AddressMap,
+  type ConnectionContext,
+  type ServiceNode,
+  parseMissingProgram,
+  unknownVersion,
+} from '../../protocol/service.ts';
 import type { ServiceSystem } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
 import type { StoreFacts, World } from '../environment.ts';
 import type { Control } from './control.ts';
 import { requireTcp } from './service-channel.ts';
-import { withLikelyCause } from './start-failure.ts';
+import { NodeStartError, type StartFailure, describeLikelyCause, describeProblem, isTimeout } from './start-failure.ts';
 
 /** The version and the remarks are requested up to this many times, because a busy node may miss the deadline of a single request. */
 const queryAttempts = 3;
@@ -46,6 +53,16 @@ export class SetupError extends UsageError {
   constructor(node: NodeId, message: string, options?: ErrorOptions) {
     super(message, options);
     this.node = node;
+  }
+}
+
+/** The container of the Compose service `service` did not start, or did not meet the condition of a dependency. */
+export class ServiceError extends UsageError {
+  readonly service: string;
+
+  constructor(service: string, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.service = service;
   }
 }
 
@@ -87,16 +104,14 @@ export async function startService(start: ServiceStart, signal: AbortSignal): Pr
 
 const maxReasonLength = 160;
 
-/** Returns null until the node has failed a check. Before that, it may be waiting for a dependency. */
-function describeWait(
-  { project }: ServiceSystem,
-  node: NodeId,
-  goal: string,
-  why: string | null = null,
-): string | null {
+function titleOf({ project }: ServiceSystem, node: string): string {
   const service = project?.services.find((one) => one.node === node);
-  const title = service === undefined ? node : `${node} (${service.name})`;
-  return why && `${title} ${goal}: ${why.replace(/\n.*/s, '').slice(0, maxReasonLength)}`;
+  return service === undefined ? node : `${node} (${service.name})`;
+}
+
+/** Returns null until the node has failed a check. Before that, it may be waiting for a dependency. */
+function describeWait(system: ServiceSystem, node: NodeId, goal: string, why: string | null = null): string | null {
+  return why && `${titleOf(system, node)} ${goal}: ${why.replace(/\n.*/s, '').slice(0, maxReasonLength)}`;
 }
 
 async function setUp({ system, control, hasFailed }: ServiceStart, node: NodeId | undefined): Promise<void> {
@@ -169,48 +184,44 @@ export interface StuckService {
  * because a healthy node may be waiting for them.
  */
 export function addStuckServices(error: Error, stuck: readonly StuckService[]): void {
-  if (stuck.length === 0) return;
-  const texts = stuck.map(({ name, text }) => `${text}\nIts log goes to nodes/service-${name}.`);
-  const isSetup = error instanceof SetupError || error.cause instanceof SetupError;
-  if (!isSetup && !error.message.includes('did not respond')) error.message = [error.message, ...texts].join('\n');
-  else
-    error.message = `The project did not start. ${texts.join('\n')}\nThat may be why ${error.message.replace(/^The /, 'the ')}`;
+  // An error about the service itself already quotes its log.
+  const others = stuck.filter(({ name }) => !(error instanceof ServiceError && error.service === name));
+  if (others.length === 0) return;
+  const texts = others.map(({ name, text }) => `${text}\nIts log goes to nodes/service-${name}.`).join('\n');
+  const mayBeWaiting = [error, error.cause].some(
+    (one) => one instanceof SetupError || (one instanceof NodeStartError && isTimeout(one.failure.problem)),
+  );
+  error.message = mayBeWaiting
+    ? `The project did not start. ${texts}\nThat may be why ${uncapitalize(error.message)}`
+    : `${error.message}\n${texts}`;
 }
 
-/**
- * Turns a failed start into a UsageError with advice. A store that never starts is usually defined incorrectly, which
- * is neither a finding nor a failure of the harness.
- */
+/** Returns the message for a store's node that did not start, with its likely cause or advice. */
 export function explainStartFailure(
-  error: unknown,
+  failure: StartFailure,
   address: Address,
-  { name, packages, project }: ServiceSystem,
+  system: ServiceSystem,
   isSimulated = false,
-): unknown {
-  if (!(error instanceof HarnessError)) return error;
-  const missing = /code 127: Error(: .* was not found)/.exec(error.message)?.[1] ?? '';
-  if (packages !== undefined && /ENOENT|code 127/.test(error.message))
-    return new UsageError(
-      `${name} is not installed here${missing}. On Debian, run: apt-get install ${packages.join(' ')}. Or use --env docker to run it in containers.`,
-      { cause: error },
-    );
-  const place = address.kind === 'tcp' ? `${address.host}:${address.port}` : address.path;
-  const node = /^\S+/.exec(error.message)?.[0] ?? '';
-  const service = project?.services.find((one) => one.node === node);
-  const title = service === undefined ? node : `${node} (${service.name})`;
-  const explained = withLikelyCause(title, error.message, {
+): string {
+  const [{ name, packages, project }, { node, problem, log }] = [system, failure];
+  if (packages !== undefined && problem.kind === 'program-missing') {
+    const program = parseMissingProgram(log ?? '');
+    const missing = program === null ? '' : `: the program ${program} was not found`;
+    return `${name} is not installed here${missing}. On Debian, run: apt-get install ${packages.join(' ')}. Or use --env docker to run it in containers.`;
+  }
+  const endpoint = address.kind === 'tcp' ? `${address.host}:${address.port}` : address.path;
+  const title = titleOf(system, node);
+  const cause = describeLikelyCause(title, failure, {
     isCompose: project !== undefined,
-    address: place,
+    address: endpoint,
     isSimulated,
   });
-  if (explained !== null) return new UsageError(explained, { cause: error });
-  const message = title + error.message.slice(node.length);
+  // The simulation words an exit during the start like any later exit.
+  const isPlainExit = isSimulated && !isTimeout(problem);
+  if (cause !== null) return `${cause}\n${describeProblem(isPlainExit ? node : 'It', failure)}`;
+  const message = describeProblem(isPlainExit ? title : `${title} did not start: it`, failure);
   // Omit the advice if the store is built in, or if the node has exited. In those cases the log shows the cause.
   // A simulated server may also be silent because of the simulation.
-  if (isSimulated || packages !== undefined || !message.includes('did not respond'))
-    return new UsageError(message, { cause: error });
-  return new UsageError(
-    `${message}\nharness expects this node to accept clients at ${place}. Check ${project === undefined ? 'command' : 'services'}, ports and client in the store's definition. A read of a missing key must return null.`,
-    { cause: error },
-  );
+  if (isSimulated || packages !== undefined || !isTimeout(problem)) return message;
+  return `${message}\nharness expects this node to accept clients at ${endpoint}. Check ${project === undefined ? 'command' : 'services'}, ports and client in the store's definition. A read of a missing key must return null.`;
 }

@@ -1,13 +1,32 @@
 import { expect, test } from 'vitest';
-import { withOutput } from '../program-error.ts';
-import { withLikelyCause } from './start-failure.ts';
+import { seconds } from '../../core/time.ts';
+import type { ServiceSystem } from '../../protocol/system.ts';
+import { formatMissingProgram } from '../../protocol/service.ts';
+import { UsageError } from '../../core/errors.ts';
+import { ServiceError, addStuckServices, explainStartFailure } from './service-start.ts';
+import {
+  NodeStartError,
+  type StartFailure,
+  classifyExit,
+  classifyTimeout,
+  describeLikelyCause,
+} from './start-failure.ts';
 
-const explain = (how: string, log: string): string | null =>
-  withLikelyCause('n1', withOutput(`n1 did not start: it ${how}`, log), { isCompose: false, address: 'n1:80' });
+/** `end` is an exit code, or the client's last error. */
+const failureOf = (end: number | string, log: string): StartFailure => ({
+  node: 'n1',
+  problem:
+    typeof end === 'number'
+      ? classifyExit({ code: end, how: `exited with code ${end}` })
+      : classifyTimeout(seconds(30), end),
+  log,
+});
+
+const explain = (end: number | string, log: string, system: Partial<ServiceSystem> = {}): string =>
+  explainStartFailure(failureOf(end, log), { kind: 'tcp', host: 'n1', port: 80 }, system as ServiceSystem);
 
 test('leads with the cause, and keeps the exit code and the log', () => {
-  expect(explain('exited with code 1', "Error: EROFS: read-only file system, open '/srv/db/log'"))
-    .toMatchInlineSnapshot(`
+  expect(explain(1, "Error: EROFS: read-only file system, open '/srv/db/log'")).toMatchInlineSnapshot(`
     "n1 did not start, probably because it writes to /srv/db/log, which is read-only. Add its data folder to the store, as in data: ['/srv/db'].
     It exited with code 1: Error: EROFS: read-only file system, open '/srv/db/log'
     Its log ends with
@@ -17,17 +36,17 @@ test('leads with the cause, and keeps the exit code and the log', () => {
 
 test('recognizes the usual mistakes', () => {
   const causes = [
-    ['exited with code 1', 'mkdir /srv/db: read-only file system'],
-    ['exited with code 1', '/entry.sh: 3: cannot create /srv/db/log: Permission denied'],
-    ['exited with code 1', 'exec /entry.sh: no such file or directory'],
-    ['exited with code 1', 'exec /kv: exec format error'],
-    ['exited with code 126', 'sh: 1: ./kv: Permission denied'],
-    ['exited with code 127', 'kv: error while loading shared libraries: libssl.so.3'],
-    ['exited with code 2', 'flag provided but not defined: -peer\nUsage of kv:'],
-    ['did not respond within 30 s (read failed: 404)', 'up'],
-    ['exited with code 0', 'started in the background'],
-    ['did not respond within 30 s (connect ECONNREFUSED)', 'listening on 127.0.0.1:80'],
-  ].map(([how = '', log = '']) => explain(how, log)?.split('\n')[0]);
+    [1, 'mkdir /srv/db: read-only file system'],
+    [1, '/entry.sh: 3: cannot create /srv/db/log: Permission denied'],
+    [1, 'exec /entry.sh: no such file or directory'],
+    [1, 'exec /kv: exec format error'],
+    [126, 'sh: 1: ./kv: Permission denied'],
+    [127, 'kv: error while loading shared libraries: libssl.so.3'],
+    [2, 'flag provided but not defined: -peer\nUsage of kv:'],
+    ['read failed: 404', 'up'],
+    [0, 'started in the background'],
+    ['connect ECONNREFUSED', 'listening on 127.0.0.1:80'],
+  ].map(([end = '', log]) => explain(end, String(log)).split('\n')[0]);
   expect(causes).toMatchInlineSnapshot(`
     [
       "n1 did not start, probably because it writes to /srv/db, which is read-only. Add its data folder to the store, as in data: ['/srv/db'].",
@@ -45,6 +64,38 @@ test('recognizes the usual mistakes', () => {
 });
 
 test('does not guess from an unknown error, or from the log of a node that answers', () => {
-  expect(explain('exited with code 1', 'Error: boom')).toBeNull();
-  expect(explain('did not respond within 30 s (read failed: 503)', 'lookup n2: no such host')).toBeNull();
+  const failures = [failureOf(1, 'Error: boom'), failureOf('read failed: 503', 'lookup n2: no such host')];
+  expect(failures.map((failure) => describeLikelyCause('n1', failure, { isCompose: false }))).toEqual([null, null]);
+});
+
+test('advises to install a store only if its program is missing', () => {
+  const system = { name: 'kv', packages: ['kv-server'] };
+  expect(explain(127, `${formatMissingProgram('kvd')}\n`, system)).toMatchInlineSnapshot(
+    `"kv is not installed here: the program kvd was not found. On Debian, run: apt-get install kv-server. Or use --env docker to run it in containers."`,
+  );
+  expect(explain(1, 'ENOENT: kv.conf', system)).toMatchInlineSnapshot(`
+    "n1 did not start: it exited with code 1: ENOENT: kv.conf
+    Its log ends with
+        ENOENT: kv.conf"
+  `);
+});
+
+test('puts a stuck service first only if the node may be waiting for it', () => {
+  const errors = [
+    new UsageError('n1 timed out.', { cause: new NodeStartError(failureOf('timeout', '')) }),
+    new UsageError('n1 exited.', { cause: new NodeStartError(failureOf(1, 'n2 did not respond')) }),
+    new ServiceError('init', 'init exited.'),
+  ];
+  for (const error of errors) addStuckServices(error, [{ name: 'init', text: 'The job init has not finished.' }]);
+  expect(errors.map(({ message }) => message)).toMatchInlineSnapshot(`
+    [
+      "The project did not start. The job init has not finished.
+    Its log goes to nodes/service-init.
+    That may be why n1 timed out.",
+      "n1 exited.
+    The job init has not finished.
+    Its log goes to nodes/service-init.",
+      "init exited.",
+    ]
+  `);
 });

@@ -1,5 +1,75 @@
-/** Guesses why a store's node did not start, from its exit code and the end of its log. */
+/** The facts about a node that did not start, their likely cause, and their wording. */
 import { posix } from 'node:path';
+import { HarnessError } from '../../core/errors.ts';
+import { type Duration, inSeconds } from '../../core/time.ts';
+import { findCrash } from '../crash-excerpt.ts';
+import { quoteCause, quoteLine, quotedLogLines, withOutput } from '../program-error.ts';
+
+/** The program has ended, or could not be launched. */
+export interface Ending {
+  readonly kind: 'exited' | 'program-missing';
+  readonly code: number | null;
+  /** Completes the sentence "n2 ...": `exited with code 70`. */
+  readonly how: string;
+  /** The error of the operating system or the container engine, if the program could not be launched. */
+  readonly launchError?: string;
+  /** Set if `how` already states the cause, so that the log's last error is not quoted. */
+  readonly isExplained?: true;
+}
+
+/** The node was running at the deadline, but `refused` connections, or was `unready`: it timed out or returned errors. */
+interface Timeout {
+  readonly kind: 'refused' | 'unready';
+  readonly within: Duration;
+  /** The error of the last readiness check. */
+  readonly clientError: string;
+}
+
+export interface StartFailure {
+  /** The name of the node, or of a Compose service that is not a node. */
+  readonly node: string;
+  readonly problem: Ending | Timeout;
+  /** The end of the log. Null if the program has no log. */
+  readonly log: string | null;
+  /** Further lines for the message, such as the node's listening ports. */
+  readonly notes?: readonly string[];
+}
+
+/** A node did not start. The error that adds the advice for a store has this one as its cause. */
+export class NodeStartError extends HarnessError {
+  readonly failure: StartFailure;
+
+  constructor(failure: StartFailure) {
+    super(describeProblem(`${failure.node} did not start: it`, failure));
+    this.failure = failure;
+  }
+}
+
+/** A shell exits with 127 if it cannot find a command. */
+export const classifyExit = (exit: Omit<Ending, 'kind'>): Ending => ({
+  ...exit,
+  kind: exit.code === 127 || exit.launchError?.includes('ENOENT') === true ? 'program-missing' : 'exited',
+});
+
+export const isRefusal = (clientError: string): boolean => clientError.includes('ECONNREFUSED');
+
+export const classifyTimeout = (within: Duration, clientError: string): Timeout => ({
+  kind: isRefusal(clientError) ? 'refused' : 'unready',
+  within,
+  clientError,
+});
+
+export const isTimeout = (problem: StartFailure['problem']): problem is Timeout =>
+  problem.kind === 'refused' || problem.kind === 'unready';
+
+/** Returns a sentence that starts with `subject`, followed by the end of the log and the notes. */
+export function describeProblem(subject: string, { problem, log, notes = [] }: StartFailure): string {
+  const sentence = isTimeout(problem)
+    ? `${subject} did not respond within ${inSeconds(problem.within)} s (${problem.clientError})`
+    : `${subject} ${problem.how}`;
+  const isExplained = !isTimeout(problem) && problem.isExplained;
+  return [log === null ? `${sentence}.` : withOutput(sentence, log, isExplained), ...notes].join('\n');
+}
 
 interface Context {
   readonly isCompose: boolean;
@@ -11,7 +81,10 @@ interface Context {
 
 /** `cause` gets the matching line. Its result completes "n1 did not start, probably because ...". */
 interface Rule {
+  /** Matches the output of the program, the operating system or the container engine. */
   readonly pattern: RegExp;
+  /** An exit code that has the same meaning. */
+  readonly code?: number;
   readonly cause: (line: string, context: Context) => string;
 }
 
@@ -48,7 +121,8 @@ const rules: readonly Rule[] = [
     cause: () => 'its program or interpreter is not in the image. A script with CRLF line ends fails like this too',
   },
   {
-    pattern: /code 126\b|exec\b.*permission denied/i,
+    pattern: /exec\b.*permission denied/i,
+    code: 126,
     cause: () => 'its program is not executable. Run chmod +x on it',
   },
   {
@@ -75,38 +149,34 @@ const rules: readonly Rule[] = [
     pattern: /(?:unknown|unrecognized|invalid|bad) (?:flag|option|argument|directive)|flag provided but not defined/i,
     cause: () => 'it rejects one of its arguments or settings',
   },
-  {
-    pattern: /^\S+ (?:did not start: it )?exited with code 0\b(?!.*(?:error|fail|terminat))/i,
-    cause: (_, { isCompose }) =>
-      `its command ends at once. A server must stay in the foreground${isCompose ? '. If this service is not a node, list the nodes in services' : ''}`,
-  },
-  {
-    pattern: /did not respond within .*ECONNREFUSED/,
-    cause: (_, { address, isCompose, isSimulated }) =>
-      isSimulated === true
-        ? `nothing accepts connections at ${address}`
-        : `nothing accepts connections at ${address}. Check ports.client, and that the server listens on ${isCompose ? '0.0.0.0' : 'that address'}`,
-  },
 ];
 
-/** Whether the node of a failed start was running, but never passed the readiness check. */
-export const answersWithErrors = (message: string): boolean =>
-  /^.*did not respond within (?!.*ECONNREFUSED)/.test(message);
+const missingKey = /\bread\b[^)]*(?:\b404\b|not found|no such key|end of JSON input)/i;
 
-const missingKey: Rule = {
-  pattern: /\bread\b[^)]*(?:\b404\b|not found|no such key|end of JSON input)/i,
-  cause: () => "the client's read throws for a missing key. It must return null",
-};
-
-/** Puts the likely cause before the message of a failed start. Returns null if no cause is recognized. */
-export function withLikelyCause(title: string, message: string, context: Context): string | null {
-  const [summary = '', ...log] = message.split('\n');
+function findCause({ problem, log }: StartFailure, context: Context): string | null {
   // A node that answered with an error is running, so the errors in its log were not fatal.
-  const isRunning = answersWithErrors(summary);
-  for (const line of isRunning ? [summary] : [summary, ...log.toReversed()]) {
-    const rule = (isRunning ? [missingKey] : rules).find(({ pattern }) => pattern.test(line));
-    if (rule !== undefined)
-      return `${title} did not start, probably because ${rule.cause(line, context)}.\n${message.replace(/^\S+ did not start: it/, 'It')}`;
+  if (problem.kind === 'unready')
+    return missingKey.test(problem.clientError)
+      ? "the client's read throws for a missing key. It must return null"
+      : null;
+  const { address, isCompose, isSimulated } = context;
+  const applyRules = (line: string, code: number | null = null): string | undefined =>
+    rules.find((rule) => rule.pattern.test(line) || rule.code === code)?.cause(line, context);
+  const crash = findCrash(log ?? '', quotedLogLines);
+  const lastError = quoteCause(crash);
+  if (isTimeout(problem)) {
+    const advice = `. Check ports.client, and that the server listens on ${isCompose ? '0.0.0.0' : 'that address'}`;
+    return applyRules(lastError) ?? `nothing accepts connections at ${address}${isSimulated === true ? '' : advice}`;
   }
-  return null;
+  const cause = applyRules(problem.launchError ?? lastError, problem.code);
+  if (cause !== undefined) return cause;
+  if (problem.code === 0 && !/error|fail|terminat/i.test(lastError))
+    return `its command ends at once. A server must stay in the foreground${isCompose ? '. If this service is not a node, list the nodes in services' : ''}`;
+  return crash.lines.flatMap((line) => applyRules(quoteLine(line)) ?? []).at(-1) ?? null;
+}
+
+/** Returns the first line of the message for a failed start, or null if no cause is recognized. */
+export function describeLikelyCause(title: string, failure: StartFailure, context: Context): string | null {
+  const cause = findCause(failure, context);
+  return cause === null ? null : `${title} did not start, probably because ${cause}.`;
 }

@@ -5,7 +5,6 @@
 import { once, setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
-import { UsageError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { inMilliseconds } from '../../../core/time.ts';
 import { waitingFor } from '../../../core/waits.ts';
@@ -17,7 +16,7 @@ import type { NodeLauncher } from '../../real/real-node.ts';
 import { StartOrder } from '../../stores/compose-order.ts';
 import { Restarts } from '../../stores/compose-restarts.ts';
 import { Roster, type ServiceMembers } from '../../stores/service-membership.ts';
-import { addStuckServices, startTimeoutOf } from '../../stores/service-start.ts';
+import { ServiceError, addStuckServices, startTimeoutOf } from '../../stores/service-start.ts';
 import type { ContainerOptions } from '../container-launcher.ts';
 import type { LauncherOptions, NodeContainers, RunContext, SidecarSettings } from '../node-containers.ts';
 import { type DataFolder, listVolumes } from '../save-data.ts';
@@ -70,7 +69,7 @@ export class ComposeContainers implements NodeContainers {
       },
       reach: ({ service: name, condition }) =>
         this.container({ name }).reach(condition, inMilliseconds(startTimeoutOf(system)), signal),
-      toError: (late) => new UsageError(late),
+      toError: (late, { service }) => new ServiceError(service, late),
     });
     const describe = (name: NodeId) => {
       const client = `${serviceAddress(context, project, this.#service(name))}:${this.portsOf(name).clients}`;
@@ -194,8 +193,7 @@ export class ComposeContainers implements NodeContainers {
   explainFailedStart(error: Error): void {
     const stuck = this.#others.flatMap((service) => {
       const text = this.container(service).describeStuck(isJob(service, this.#project.services));
-      // An error about the service itself already quotes its log.
-      return text === null || error.message.startsWith(`${service.name} `) ? [] : [{ name: service.name, text }];
+      return text === null ? [] : [{ name: service.name, text }];
     });
     addStuckServices(error, stuck);
   }

@@ -5,10 +5,11 @@ import { UsageError } from '../../../core/errors.ts';
 import { type Duration, milliseconds } from '../../../core/time.ts';
 import type { ComposeDependency } from '../../../protocol/compose-project.ts';
 import type { Exit } from '../../real/exit.ts';
-import { withLog } from '../../real/node-log.ts';
+import { readLog, withLog } from '../../real/node-log.ts';
 import type { Incarnation, NodeLauncher } from '../../real/real-node.ts';
 import type { Restarts } from '../../stores/compose-restarts.ts';
-import { withLikelyCause } from '../../stores/start-failure.ts';
+import { ServiceError } from '../../stores/service-start.ts';
+import { classifyExit, describeLikelyCause, describeProblem } from '../../stores/start-failure.ts';
 import { ContainerLauncher, type ContainerOptions } from '../container-launcher.ts';
 import { RestartingIncarnation } from './restarting-incarnation.ts';
 
@@ -135,9 +136,11 @@ export class ServiceContainer implements NodeLauncher {
     if (exit !== undefined && exit.code !== 0) throw this.#startError(exit);
   }
 
-  #startError(exit: Exit): UsageError {
-    const text = this.#describe(exit);
-    return new UsageError(withLikelyCause(this.#title, text, { isCompose: true }) ?? text);
+  #startError(exit: Exit): ServiceError {
+    const [node, log] = [this.#title, readLog(this.#options.folder)];
+    const failure = { node, problem: classifyExit({ ...exit, how: describeHow(exit) }), log };
+    const cause = describeLikelyCause(node, failure, { isCompose: true });
+    return new ServiceError(node, (cause === null ? '' : `${cause}\n`) + describeProblem(node, failure));
   }
 
   #isHealthy(state: State): boolean {
@@ -145,7 +148,8 @@ export class ServiceContainer implements NodeLauncher {
     if (!state.Health?.Status)
       throw new UsageError(`A service waits for ${this.#title} to be healthy, but it has no healthcheck. Add one.`);
     if (state.Health.Status !== 'unhealthy') return state.Health.Status === 'healthy';
-    throw new UsageError(
+    throw new ServiceError(
+      this.#title,
       withLog(`${this.#title} is unhealthy${describeHealthCheck(state)}`, this.#options.folder, true),
     );
   }

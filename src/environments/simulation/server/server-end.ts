@@ -1,18 +1,21 @@
 /** Explains why a supervised server has ended. */
 import type { NodeId } from '../../../core/ids.ts';
-import { ProgramError, explainEnd, withOutput } from '../../program-error.ts';
+import { ProgramError, describeEnd, explainEnd } from '../../program-error.ts';
 import { type ProgramEnd, maxOutputBytes } from '../../program-process.ts';
+import { type StartFailure, classifyExit, describeProblem } from '../../stores/start-failure.ts';
+
+/** Returns null if the simulation has stopped the server. */
+export function toFailure(node: NodeId, end: ProgramEnd, log: string, isInImage: boolean): StartFailure | null {
+  if (end.kind === 'exit') return { node, problem: classifyExit({ code: end.code, how: describeEnd(end) }), log };
+  if (end.kind !== 'exec') return null;
+  const why = end.code === 'ENOENT' ? 'or its interpreter is not in the image' : `cannot be executed (${end.code})`;
+  const how = isInImage ? `did not start, because its program ${why}` : describeEnd(end);
+  return { node, problem: classifyExit({ code: null, how, launchError: end.code }), log: null };
+}
 
 export function explainServerEnd(node: NodeId, end: ProgramEnd, output: string, isInImage: boolean): ProgramError {
-  if (end.kind === 'exit') {
-    const how = end.signal === null ? `exited with code ${end.code}` : `was ended by ${end.signal}`;
-    return new ProgramError('exit', withOutput(`${node} ${how}`, output));
-  }
-  if (end.kind === 'exec' && isInImage) {
-    const problem =
-      end.code === 'ENOENT' ? 'or its interpreter is not in the image' : `cannot be executed (${end.code})`;
-    return new ProgramError('exit', `${node} did not start, because its program ${problem}.`);
-  }
+  const failure = toFailure(node, end, output, isInImage);
+  if (failure !== null) return new ProgramError('exit', describeProblem(node, failure));
   // Report too much log output as a limitation of the simulation, and not as a protocol violation.
   const reason = `it wrote more than ${maxOutputBytes / 2 ** 20} MiB of output within a second`;
   return explainEnd(

@@ -3,12 +3,12 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { NodeWarning } from '../../../core/node-warnings.ts';
 import { chosenStream } from '../../../core/choices.ts';
-import { HarnessError, StartupError, messageOf } from '../../../core/errors.ts';
+import { StartupError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import { type Json, sameJson } from '../../../core/json.ts';
 import type { Random } from '../../../core/random.ts';
-import { type Cancel, type Duration, inSeconds, milliseconds, seconds } from '../../../core/time.ts';
+import { type Cancel, type Duration, milliseconds, seconds } from '../../../core/time.ts';
 import type { NodeContext, Protocol, ProtocolTypes } from '../../../protocol/protocol.ts';
 import type { ServiceLaunch, ServiceNode } from '../../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
@@ -38,13 +38,14 @@ import {
   startService,
   startTimeoutOf,
 } from '../../stores/service-start.ts';
+import { NodeStartError, type StartFailure, classifyTimeout } from '../../stores/start-failure.ts';
 import type { NodeStep, StepWatcher } from '../node-step.ts';
 import { type Container, type ServerLaunch, createContainers, toContainerSettings } from './container/container.ts';
 import { isUnchangedCopy } from './container/container-root.ts';
 import { SimulatedProject } from './container/simulated-project.ts';
 import { type StoreImages, imageFolder, listImageFiles } from './container/store-images.ts';
 import { assignAddresses, describeServer } from './server-addresses.ts';
-import { explainServerEnd } from './server-end.ts';
+import { explainServerEnd, toFailure } from './server-end.ts';
 import { ScratchFolder } from './scratch-folder.ts';
 import { listBinaries, scriptName, toProgramLaunch } from './server-command.ts';
 import { StatusPoller } from './status-poller.ts';
@@ -91,8 +92,8 @@ interface Server {
   role: Inspection;
   /** Why the last incarnation exited on its own. */
   exit: string | null;
-  /** Whether the last incarnation exited with code 0, as a server does when it daemonizes. */
-  hasExitedCleanly: boolean;
+  /** The facts about that exit. */
+  failure: StartFailure | null;
   /** Whether the restart policy has covered the last exit. */
   isRestarted: boolean;
   /** Set from a crash or a disk error until the node is ready again. */
@@ -379,7 +380,7 @@ export class Servers {
     const { recovery } = server;
     if (recovery !== null) recovery.exits = hasFaults ? 1 : recovery.exits + 1;
     const exit = {
-      isSuccess: server.hasExitedCleanly,
+      isSuccess: server.failure?.problem.kind === 'exited' && server.failure.problem.code === 0,
       hasFaults: hasFaults || recovery !== null,
       text: server.exit ?? '',
     };
@@ -437,7 +438,7 @@ export class Servers {
       machine: null,
       role: unknownRole,
       exit: null,
-      hasExitedCleanly: false,
+      failure: null,
       isRestarted: false,
       recovery: null,
     };
@@ -463,19 +464,29 @@ export class Servers {
       if (this.#clients.mistake !== null) throw this.#clients.mistake;
     }
     if (why === null && isAlive()) return;
-    const silence = `${node} did not start: it did not respond within ${inSeconds(within)} s (${why})`;
+    const error = new NodeStartError(
+      server.failure ?? {
+        node,
+        problem: classifyTimeout(within, why ?? ''),
+        log: server.log.tail,
+        notes: this.#diagnose(node),
+      },
+    );
     // A server that does not even listen may hang because of the simulation, so do not guess at another cause.
-    if (server.exit === null && this.#streams.listeners(server.host).length === 0)
-      throw new StartupError(this.#describeSilence(node, silence));
-    const error = new HarnessError(server.exit ?? this.#describeSilence(node, silence));
+    const mayHang = server.exit === null && this.#streams.listeners(server.host).length === 0;
     const address = { kind: 'tcp', host: server.host.address, port: portsOf(system, node).clients } as const;
-    throw new StartupError(messageOf(explainStartFailure(error, address, system, true)), { cause: error });
+    const message = mayHang ? error.message : explainStartFailure(error.failure, address, system, true);
+    throw new StartupError(message, { cause: error });
+  }
+
+  /** Returns lines on where a running server listens, and on what it waits for. */
+  #diagnose(node: NodeId): readonly string[] {
+    const { host, machine } = this.#server(node);
+    return [`It listens on ${this.#streams.listeners(host).join(', ') || 'no port'}.`, ...(machine?.diagnose() ?? [])];
   }
 
   #describeSilence(node: NodeId, sentence: string): string {
-    const { host, log, machine } = this.#server(node);
-    const listeners = this.#streams.listeners(host).join(', ') || 'no port';
-    return [withOutput(sentence, log.tail), `It listens on ${listeners}.`, ...(machine?.diagnose() ?? [])].join('\n');
+    return [withOutput(sentence, this.#server(node).log.tail), ...this.#diagnose(node)].join('\n');
   }
 
   /** Adds the exit of a node to a failed setup, or else the state of the node that was called. */
@@ -541,7 +552,8 @@ export class Servers {
         const error = explainServerEnd(self, end, output, container !== undefined);
         error.message = [error.message, ...diagnosis].join('\n');
         server.exit = error.message;
-        server.hasExitedCleanly = end.kind === 'exit' && end.code === 0;
+        const ended = toFailure(self, end, output, container !== undefined);
+        server.failure = ended && { ...ended, notes: diagnosis };
         return error;
       },
     });

@@ -4,7 +4,7 @@ import { existsSync, realpathSync, statSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { tmpdir } from 'node:os';
 import { posix } from 'node:path';
-import { UsageError, clauseOf } from '../../../../core/errors.ts';
+import { clauseOf } from '../../../../core/errors.ts';
 import { inTemporary, isExhausted, machineError } from '../../../../core/machine-error.ts';
 import {
   type ComposeMount,
@@ -15,6 +15,7 @@ import {
 } from '../../../../protocol/compose-project.ts';
 import type { ServiceLaunch } from '../../../../protocol/service.ts';
 import type { ProgramLaunch } from '../../../program-process.ts';
+import { ServiceError } from '../../../stores/service-start.ts';
 import { type RequestEvent, eventKinds } from '../../../supervisor/supervisor-channel.ts';
 import type { UnpackedImage } from '../../../unpacked-images/unpacked-image.ts';
 import type { ScratchFolder } from '../scratch-folder.ts';
@@ -89,7 +90,7 @@ export class Container {
     return new Container({ ...this.#options, folder });
   }
 
-  /** Sets up the mounts before the first start. Throws a UsageError if the container could not start. */
+  /** Sets up the mounts before the first start. Throws a ServiceError if the container could not start. */
   create(settings: ContainerSettings, findUse: (mount: ComposeMount) => MountUse = () => ({ isShared: false })): void {
     try {
       for (const mount of this.#listMounts(settings)) this.#mount(mount, findUse(mount));
@@ -100,7 +101,7 @@ export class Container {
       const { name, image } = this.#options;
       const isDenied = (error as NodeJS.ErrnoException).code === 'EACCES';
       const advice = isDenied ? ` The simulation copies each bind mount as your user. ${uncopiedAdvice}` : '';
-      throw new UsageError(`${name} cannot start in the image ${image.name}: ${clauseOf(error)}.${advice}`, {
+      throw new ServiceError(name, `${name} cannot start in the image ${image.name}: ${clauseOf(error)}.${advice}`, {
         cause: error,
       });
     }

@@ -15,7 +15,7 @@ import type { Executable } from '../../../environment.ts';
 import type { ProgramEnd } from '../../../program-process.ts';
 import { StartOrder } from '../../../stores/compose-order.ts';
 import { Restarts } from '../../../stores/compose-restarts.ts';
-import { addStuckServices } from '../../../stores/service-start.ts';
+import { ServiceError, addStuckServices } from '../../../stores/service-start.ts';
 import type { Timeline } from '../../runtime/timeline.ts';
 import { explainServerEnd } from '../server-end.ts';
 import type { StreamHost } from '../host-links.ts';
@@ -201,12 +201,7 @@ export class SimulatedProject {
     const { streams, timeline, random, logService, onRefusal } = this.#options;
     const { service, host, container } = member;
     await this.#create(member).catch((error: unknown) => {
-      if (
-        !(error instanceof UsageError) ||
-        error instanceof UnsupportedError ||
-        !error.message.startsWith(`${service.name} `)
-      )
-        throw error;
+      if (!(error instanceof ServiceError)) throw error;
       throw new UsageError(`${error.message} ${skipAdvice(service.name)}`, { cause: error });
     });
     const auxiliary: AuxiliaryService = new AuxiliaryService({
