@@ -61,6 +61,7 @@ const wording = {
   tornTail: (bytes: string) => `, truncated a torn tail of ${bytes}`,
   suspicion: (suspect: string, incarnation: string) => `presumed ${suspect} dead (incarnation ${incarnation})`,
   exception: (details: string) => `a step threw: ${details}`,
+  missingProgram: (name: string) => `Error: the program ${name} was not found.`,
 };
 
 export const lifecycleTexts = {
@@ -74,10 +75,11 @@ const roleName = String.raw`("(?:[^"\\]|\\.)*"|[^",\]]+?)`;
 const roleLine = wholeLine(
   `\\[${roleName}(?:${patternOf(wording.term, '([^,\\]]+?)')})?(${patternOf(wording.leads)})?\\]`,
 );
-const startLine = wholeLine(patternOf(wording.start, '\\d+', '.*'));
+const startLine = wholeLine(patternOf(wording.start, '(\\d+)', '.*'));
 const externalStartLine = wholeLine(patternOf(wording.externalStart, '.+', '(\\S+)'));
 const suspicionLine = wholeLine(patternOf(wording.suspicion, '(\\S+)', '(\\d+)'));
 const exceptionLines = new RegExp(patternOf(wording.exception, '(.*)'), 'g');
+const missingProgramLine = new RegExp(patternOf(wording.missingProgram, '(.*)'));
 const recordCount = '([\\d,]+) records?';
 const recovered = `(?:${patternOf(wording.fraction, '([\\d,]+)', recordCount)}|${recordCount})`;
 const recoveryLine = wholeLine(`${patternOf(wording.recovery, recovered)}(${patternOf(wording.tornTail, '.*')})?`);
@@ -162,6 +164,15 @@ export const formatException = (details: string): string => wording.exception(de
 
 /** Returns the summary of the latest exception in a node's log, or null if there is none. */
 export const findLastException = (log: string): string | null => [...log.matchAll(exceptionLines)].at(-1)?.[1] ?? null;
+
+/** The line with which a node's shell reports that a command is not installed. */
+export const formatMissingProgram = (name: string): string => wording.missingProgram(name);
+
+export const findMissingProgram = (log: string): string | null => missingProgramLine.exec(log)?.[1] ?? null;
+
+/** Whether a line of a log, with its time and node, reports the start of an incarnation after the first. */
+export const isRestartLine = (line: string): boolean =>
+  Number(startLine.exec(harnessLine.exec(line)?.[3] ?? '')?.[1]) > 1;
 
 /** The last message in the log of a node that was still running when the run ended. */
 export const teardownText = 'was killed with its cluster';

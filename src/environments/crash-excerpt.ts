@@ -1,5 +1,6 @@
 /** Finds the lines of a program's output that explain why it has ended. */
 import { stripVTControlCharacters } from 'node:util';
+import { isRestartLine } from '../core/log-lines.ts';
 import { findUserFrame, startsTraceback, takeFirstTrace } from '../core/stack-trace.ts';
 
 /** How much output is searched. Go follows the cause of a crash with the stacks of all goroutines. */
@@ -36,14 +37,13 @@ const errorPattern = /(?:error|exception)\b|\b(?:panic(?:ked)?|fatal|abort(?:ed|
 
 /** The lines that harness writes, which start with a time and a node, and those that Node.js adds to an error. */
 const noise = /^ *-?\d+\.\d{6} \S+ |^Node\.js v\d|^Emitted 'error' event/;
-/** Skips the first incarnation's line, because a program that fails at once may print before it. */
-const restart = /^ *-?\d+\.\d{6} \S+ incarnation (?!1\b)\d/;
 
 export function findCrash(output: string, maxLines: number): CrashExcerpt {
   const all = stripVTControlCharacters(output)
     .split(/[\r\n]+/)
     .filter((line) => line.trim() !== '');
-  const lines = all.slice(all.findLastIndex((line) => restart.test(line)) + 1);
+  // The first incarnation's line does not count, because a program that fails at once may print before it.
+  const lines = all.slice(all.findLastIndex(isRestartLine) + 1);
   const [fatal] = findStarts(lines, fatalStarts, (line) => timeOfDay.test(line), maxLaterLines.fatal);
   const start = fatal ?? findStarts(lines, errorStarts, (line) => /^\S/.test(line), maxLaterLines.error).at(-1);
   const isEnd = start === undefined || start >= lines.length - maxLines;

@@ -109,15 +109,3 @@ export interface ServiceConnection {
   readonly isLost?: boolean;
   close(): void;
 }
-
-const missingProgram = { prefix: 'Error: the program ', suffix: ' was not found.' };
-
-/** The log line of a node whose command is not installed. */
-export const formatMissingProgram = (name: string): string => missingProgram.prefix + name + missingProgram.suffix;
-
-/** Returns the name in the last such line of a log, or null. */
-export function parseMissingProgram(log: string): string | null {
-  const { prefix, suffix } = missingProgram;
-  const line = log.split('\n').findLast((one) => one.startsWith(prefix) && one.endsWith(suffix));
-  return line?.slice(prefix.length, -suffix.length) ?? null;
-}

@@ -16,12 +16,6 @@ const exceptions: { readonly [path: string]: string } = {
 
   'src/cli/commands/doctor-system.ts': 'not converted yet',
 
-  'src/environments/crash-excerpt.ts': 'not converted yet',
-
-  'src/environments/stores/service-start.ts': 'not converted yet',
-
-  'src/environments/stores/start-failure.ts': 'not converted yet',
-
   'src/run/drive/final-phase.ts': 'not converted yet',
 
   'src/run/judge/refusals.ts': 'not converted yet',

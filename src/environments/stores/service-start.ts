@@ -5,16 +5,11 @@
 import { HarnessError, UsageError, clauseOf, messageOf } from '../../core/errors.ts';
 import { uncapitalize } from '../../core/format.ts';
 import type { NodeId } from '../../core/ids.ts';
+import { findMissingProgram } from '../../core/log-lines.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Duration, inMilliseconds, inSeconds, milliseconds, seconds } from '../../core/time.ts';
 import { waitingFor } from '../../core/waits.ts';
-import {
-  type AddressMap,
-  type ConnectionContext,
-  type ServiceNode,
-  parseMissingProgram,
-  unknownVersion,
-} from '../../protocol/service.ts';
+import { type AddressMap, type ConnectionContext, type ServiceNode, unknownVersion } from '../../protocol/service.ts';
 import type { ServiceSystem } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
 import type { StoreFacts, World } from '../environment.ts';
@@ -205,7 +200,7 @@ export function explainStartFailure(
 ): string {
   const [{ name, packages, project }, { node, problem, log }] = [system, failure];
   if (packages !== undefined && problem.kind === 'program-missing') {
-    const program = parseMissingProgram(log ?? '');
+    const program = findMissingProgram(log ?? '');
     const missing = program === null ? '' : `: the program ${program} was not found`;
     return `${name} is not installed here${missing}. On Debian, run: apt-get install ${packages.join(' ')}. Or use --env docker to run it in containers.`;
   }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { seconds } from '../../core/time.ts';
 import type { ServiceSystem } from '../../protocol/system.ts';
-import { formatMissingProgram } from '../../protocol/service.ts';
+import { formatMissingProgram } from '../../core/log-lines.ts';
 import { UsageError } from '../../core/errors.ts';
 import { ServiceError, addStuckServices, explainStartFailure } from './service-start.ts';
 import {
