@@ -54,8 +54,12 @@ export class InstantCluster implements Cluster {
     return [];
   }
 
-  trace(): null {
-    return null;
+  observations(): readonly [] {
+    return [];
+  }
+
+  finalObservations(): readonly [] {
+    return [];
   }
 
   async [Symbol.asyncDispose](): Promise<void> {}

@@ -22,7 +22,7 @@ export async function simulatorFigure(): Promise<Figure> {
     const deployment = { system, options: systemOptionsOf(plan), bug, nodes: plan.nodes, seed, directory: null };
     await using cluster = await environment.deploy(deployment, signal);
     await drive({ test, cluster, journal: new Journal(null), signal });
-    return cluster.trace()?.events ?? 0;
+    return cluster.virtualTime?.trace().events ?? 0;
   };
   for (let seed = 1; seed <= 5; seed++) await run(seed);
   return measure('simulator', 'events', async () => {

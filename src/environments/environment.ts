@@ -2,11 +2,11 @@
  * The interface that every environment implements. An environment runs a cluster: in the simulation, as local processes
  * or in containers. It can also attach to a cluster that is already running.
  */
-import type { NodeWarning } from '../core/node-warnings.ts';
 import type { Choices } from '../core/choices.ts';
 import type { DiskCall } from '../core/disk-calls.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { RoleChange } from '../core/inspection.ts';
+import type { Observation, ObservationOf } from '../core/observations.ts';
 import type { Cancel, Duration, Instant } from '../core/time.ts';
 import type { Attempt } from '../protocol/client.ts';
 import type { UpgradeSource } from '../protocol/service.ts';
@@ -37,7 +37,7 @@ export interface Environment {
   readonly serviceLimitations?: () => Limitations;
   /**
    * Starts the nodes. If a node fails to start, rejects with the tail of its log. Crashes and external kills do not
-   * reject; the cluster reports them through `findings` and `failures`.
+   * reject; the cluster reports them through `findings` and `observations`.
    */
   deploy(deployment: Deployment, signal: AbortSignal): Promise<Cluster>;
   /** Starts an undecided Compose project to find its nodes, and removes it again. Only containers support this. */
@@ -54,38 +54,6 @@ export interface Discovery {
   readonly services: readonly string[];
   /** Sentences that say why each service is a node or not. */
   readonly reasons: readonly string[];
-}
-
-/**
- * A system call that works on Linux, but that the simulation refused. Failures after a refusal are not blamed on the
- * system under test.
- */
-export interface Refusal {
-  /** The caller: the name of a node, or `clients`. */
-  readonly node: string;
-  /** Completes "The simulation refused ...", as in `splice`. */
-  readonly call: string;
-  readonly at: number;
-}
-
-/** A node of a store that has not been ready since it crashed or had a disk error. */
-export interface UnstartedNode {
-  readonly node: NodeId;
-  /** How often it has exited. All exits during faults count as one. */
-  readonly exits: number;
-  /** Whether the node listens, but no client has sent it anything. */
-  readonly isClientStuck: boolean;
-  /** Describes the last exit, or else why the node is not ready. */
-  readonly text: string;
-}
-
-/** A running node for which the store's `afterRestart` function has not succeeded yet. */
-export interface PendingRestart {
-  readonly node: string;
-  /** The time of the node's first restart since the function last succeeded. */
-  readonly since: number;
-  /** Why the last attempt failed. */
-  readonly error: string;
 }
 
 export interface Deployment {
@@ -125,9 +93,9 @@ export interface Deployment {
   readonly upgradeFrom?: UpgradeSource | undefined;
   /** The initial offsets of the wall clocks, in nanoseconds. Simulation only. Default: random, up to 50 ms. */
   readonly clockOffsets?: ReadonlyMap<NodeId, number> | undefined;
-  /** Whether the environment must track false suspicions for `Cluster.falseSuspicions`. */
+  /** Whether the environment must observe false suspicions. */
   readonly watchesSuspicions?: boolean;
-  /** Whether a simulation checks the events that a protocol reports. The result is in `Cluster.nodeWarnings`. */
+  /** Whether a simulation checks the events that a protocol reports. A broken rule is a `node-warning`. */
   readonly checksRules?: boolean;
   /** The folder for logs and data, with a subfolder per node. Null if nothing is saved. */
   readonly directory: string | null;
@@ -223,6 +191,10 @@ export interface NetworkProfile {
   readonly echoWithin: Duration;
 }
 
+/**
+ * A running cluster. Every environment implements the required members. It adds `store` if it runs stores, and
+ * `diagnostics` if it can look into its nodes. The other two groups belong to the simulation.
+ */
 export interface Cluster extends AsyncDisposable {
   readonly nodes: readonly NodeId[];
   readonly world: World;
@@ -236,74 +208,64 @@ export interface Cluster extends AsyncDisposable {
   /** Returns the failures of the system under test, such as an exception in a step or an unexpected exit of a node. */
   findings(): readonly Finding[];
   /**
-   * Returns the failures of the environment in whole sentences, for example that the container engine stopped. They do
-   * not count against the system. The first such failure ends the run, which is then inconclusive.
+   * Returns the other events that the environment has noticed so far, including its own failures. The driver polls this
+   * list, so it must be cheap to get, and may only grow at its end.
    */
-  failures?(): readonly string[];
+  observations(): readonly Observation[];
+  /** Returns what holds for the run as a whole, or at its end. Called once, after `run`. */
+  finalObservations(): readonly Observation[];
+  /** Set if the system is a store. */
+  readonly store?: StoreCluster | undefined;
+  readonly diagnostics?: Diagnostics;
+  /** Set if the nodes are on the simulated network, whichever clock they follow. */
+  readonly simulation?: Simulation;
+  /** Set if the run is deterministic. Only then is a missed deadline the system's fault, and not the machine's. */
+  readonly virtualTime?: VirtualTime | undefined;
+}
+
+export interface StoreCluster {
+  /** Queries the nodes for their version and remarks. Null if the store has not started. */
+  facts(signal: AbortSignal): Promise<StoreFacts | null>;
+  /** From now on, inspections show no leader in this group. Undefined stands for a store without groups. */
+  declareLeaderless(group: string | undefined): void;
+  /** Returns the nodes that are not back yet after a crash. */
+  recoveringNodes(): readonly ObservationOf<'unstarted' | 'pending-restart'>[];
+}
+
+export interface Diagnostics {
   /**
-   * Returns the system calls that the simulation has refused so far, in order. Each call is listed only once.
-   * Simulation only.
+   * Makes a node print its stacks, and returns them, or '' if it cannot. The node may exit, so the cluster can only be
+   * disposed of afterward.
    */
-  refusals?(): readonly Refusal[];
-  /**
-   * Returns the false suspicions so far: cases in which a node presumed an incarnation dead that was not known to have
-   * ended. Empty unless the deployment sets `watchesSuspicions`.
-   */
-  falseSuspicions?(): readonly Suspicion[];
-  /** Whether a node program on virtual time reads the files that it has written when it starts again. */
-  restoresSavedState?(): boolean;
-  /** Simulation only: from now on, the network profile neither loses messages nor delays them more than normally. */
-  stabilizeNetwork?(): void;
-  /** Returns the warnings from the messages and logs of node programs and simulated stores. */
-  nodeWarnings?(): readonly NodeWarning[];
-  /** From now on, inspections show no leader in this group of a store. Undefined stands for a store without groups. */
-  declareLeaderless?(group: string | undefined): void;
-  pendingRestarts?(): readonly PendingRestart[];
-  /** Set if one of the `startFaults` has kept the cluster from starting. `run` then handles no events. */
-  readonly hasFailedStart?: boolean;
-  /** Simulation only. */
-  unstartedNodes?(): readonly UnstartedNode[];
-  /** Returns the problems of the environment that do not end the run, in whole sentences. */
-  warnings?(): readonly string[];
-  /** Describes a node that is running but does not respond, with what it waits for. Null if there is none. */
-  describeSilentNode?(): string | null;
-  /**
-   * Makes a node that harness has started print its stacks, and returns them, or '' if it cannot. The node may exit, so
-   * the cluster can only be disposed of afterward.
-   */
-  takeStacks?(node: NodeId): Promise<string>;
-  /** Returns the reasons why the run must not count as a pass, in whole sentences. A violation still counts. */
-  coverageGaps?(): readonly string[];
-  /** Whether the run has fallen far behind the real clock, because the machine is overloaded. */
-  fellBehind?(): boolean;
-  /** Queries the nodes of a store for their version and remarks. Absent or null for a protocol. */
-  storeFacts?(signal: AbortSignal): Promise<StoreFacts | null>;
-  /** Returns the programs and scripts that the nodes of a simulated store have run so far. */
-  executables?(): readonly Executable[] | undefined;
-  /**
-   * Returns the number of simulated events and their hash. The hash is empty if hashing is off. Returns null outside
-   * the simulation.
-   */
-  trace(): { readonly events: number; readonly hash: string } | null;
-  /**
-   * Returns how often the nodes handled each kind of input in each role. Keys have the form `input > role`, as in
-   * `append > follower`. Implemented only by environments in which counting is cheap.
-   */
-  inputs?(): { readonly [pair: string]: number };
-  /** Simulation only: the roles that the nodes took, in order. Empty unless the run records or follows a script. */
-  roleChanges?(): readonly RoleChange[];
-  /**
-   * Returns the counters that the environment keeps on behalf of the nodes. If it keeps none, the nodes report their
-   * own counters.
-   */
-  counters?(): { readonly [name: string]: number } | undefined;
+  takeStacks(node: NodeId): Promise<string>;
   /**
    * Returns the message counts of a protocol system, as kept by the nodes' hosts. Real nodes report their counts only
    * when inspected, so the messages after an incarnation's last inspection are not counted.
    */
-  messages?(): MessageCounters | undefined;
-  /** Schedules the actions of a script. Absent outside the simulation. */
-  readonly sequencer?: Sequencer | undefined;
+  messages(): MessageCounters | undefined;
+}
+
+export interface Simulation {
+  /** Whether one of the `startFaults` has kept the cluster from starting. `run` then handles no events. */
+  readonly hasFailedStart: boolean;
+  /** From now on, the network profile neither loses messages nor delays them more than normally. */
+  stabilizeNetwork(): void;
+  /** Whether a node program on virtual time reads the files that it has written when it starts again. */
+  restoresSavedState(): boolean;
+  /** Returns the programs and scripts that the nodes of a store have run so far. */
+  executables(): readonly Executable[] | undefined;
+  /** Returns how often the nodes handled each kind of input in each role, with keys such as `append > follower`. */
+  inputs(): { readonly [pair: string]: number };
+  /** Returns the roles that the nodes took, in order. Empty unless the run records or follows a script. */
+  roleChanges(): readonly RoleChange[];
+  /** Returns the counters that the simulation keeps for node programs. Other nodes report their own. */
+  counters(): { readonly [name: string]: number } | undefined;
+}
+
+export interface VirtualTime {
+  readonly sequencer: Sequencer;
+  /** Returns the number of simulated events and their hash. The hash is empty if hashing is off. */
+  trace(): { readonly events: number; readonly hash: string };
 }
 
 /** Schedules the actions of a script in an exact order, even among events at the same instant. */
@@ -345,16 +307,6 @@ export interface Finding {
   readonly node: NodeId | '';
   readonly at: Instant;
   readonly text: string;
-}
-
-/** A record that `node` presumed `suspect` dead. `life` is the suspect's incarnation. */
-export interface Suspicion {
-  readonly node: NodeId;
-  readonly suspect: NodeId;
-  readonly life: number;
-  readonly at: Instant;
-  /** Whether the suspected incarnation was running. False if it had not started yet, or may have been dying. */
-  readonly wasAlive: boolean;
 }
 
 /** The control node's clock and connections. Operations are timed only by this monotonic clock. */

@@ -11,10 +11,11 @@ import { type ProgramEnd, maxOutputBytes } from './program-process.ts';
  * - `protocol`: the program violated Maelstrom's protocol or exceeded a limit.
  * - `exit`: the program ended, or could not be started.
  * - `unsupported`: the simulation cannot run the program, which is not the program's fault.
+ * - `spin`: the simulation has stopped the program because it never waits.
  */
 export class ProgramError extends Error {
   override readonly name: string = 'ProgramError';
-  readonly kind: 'protocol' | 'exit' | 'unsupported';
+  readonly kind: 'protocol' | 'exit' | 'unsupported' | 'spin';
 
   constructor(kind: ProgramError['kind'], message: string) {
     super(message);
@@ -86,7 +87,7 @@ export function explainEnd(
       const stack = findAbortedFrames(stderr).slice(0, quotedFrames).map(quoteLine).join(', called from ');
       const fix = stack === '' ? 'Test' : `It spins at ${stack}. Make that loop wait, or test`;
       return new ProgramError(
-        'unsupported',
+        end.spins === true ? 'spin' : 'unsupported',
         `The simulation cannot run the program on ${node}, because ${end.reason}. ${fix} it on real time with harness test --env ${alternative}.`,
       );
     }

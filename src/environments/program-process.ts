@@ -85,9 +85,9 @@ export type ProgramEnd =
   | { readonly kind: 'unread' }
   /**
    * The supervisor cannot run the program, which is not the program's fault. `reason` completes the sentence "The
-   * simulation cannot run the program on n0, because ...".
+   * simulation cannot run the program on n0, because ...". `spins` is set if the program never waits.
    */
-  | { readonly kind: 'unsupported'; readonly reason: string };
+  | { readonly kind: 'unsupported'; readonly reason: string; readonly spins?: true };
 
 /** The most output that a program may write within one second, on standard output and standard error together. */
 export const maxOutputBytes: number = 64 * 2 ** 20;

@@ -2,7 +2,6 @@
 import { join } from 'node:path';
 import { printable } from 'knossos-ts';
 import { type Row, statusMark, formatVersion, shrinkageRow, explanationRows } from '../../reports/index.ts';
-import { isNondeterministic } from '../campaigns/explore/determinism.ts';
 import type { Exploration } from '../campaigns/explore/exploration.ts';
 import type { BatchReport } from '../campaigns/seeds/batch.ts';
 import type { SavedRun } from '../campaigns/seeds/campaign.ts';
@@ -14,7 +13,6 @@ import type { RunReport } from '../report/run-report.ts';
 import type { ShrunkSummary } from '../report/run-summary.ts';
 import type { FinishedRun } from '../run/finish.ts';
 import { withoutDrawnAdvice } from '../campaigns/explore/drawn-advice.ts';
-import { isRerunAdvice } from '../run/judge/timing-report.ts';
 
 const maxReasons = 5;
 const maxSymptoms = 20;
@@ -342,18 +340,17 @@ export const savedFailures = (
       if (run?.folder == null) return [];
       const { report, warnings, folder } = run;
       const isStall = ['liveness', 'no-restart'].includes(report.findings[0]?.kind ?? '');
-      const details = isFailing(result)
-        ? isStall
-          ? warnings
-          : []
-        : [...listProblems(report).slice(0, 2).map(withoutDrawnAdvice), ...warnings];
+      const details = isFailing(result) ? (isStall ? warnings : []) : [...listProblems(report), ...warnings];
       const shown = (index === 0 ? shrunkReport : undefined) ?? report;
       // A seed also fails if it does not repeat, and its saved run then does not show why.
-      const showsFailure = shown.outcome.exitCode === 1 && !isNondeterministic(result);
+      const showsFailure = shown.outcome.exitCode === 1 && result.isNondeterministic !== true;
       const explanation = showsFailure ? explainFailure(report, shown) : undefined;
       return [[result.seed, { path: folder.path, cause: null, explanation, ...(index === 0 && { details, shrunk }) }]];
     }),
   );
 
-const listProblems = ({ outcome }: RunReport): readonly string[] =>
-  outcome.reasons.filter((reason) => !isRerunAdvice(reason));
+const listProblems = ({ reasonData = [] }: RunReport): readonly string[] =>
+  reasonData
+    .filter(({ kind }) => kind !== 'rerun')
+    .slice(0, 2)
+    .map(withoutDrawnAdvice);

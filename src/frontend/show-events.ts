@@ -3,7 +3,7 @@ import { describeBugDefaults } from '../../reports/index.ts';
 import type { CampaignEvent } from '../campaigns/events.ts';
 import type { SeedResult } from '../campaigns/seeds/seed-result.ts';
 import { formatLogLine } from '../core/log-lines.ts';
-import { noClaimReason } from '../run/judge/outcome.ts';
+import { describeReason } from '../report/reasons.ts';
 import { bugDefaults } from '../run/plan/command.ts';
 import { type Test, claimsNothing } from '../run/plan/plan.ts';
 import { logProgress, progressView, shrinkProgressView } from './progress.ts';
@@ -63,5 +63,5 @@ export async function showEvents(
  */
 export const campaignRemarks = (test: Test): readonly string[] => [
   ...describeBugDefaults({ bug: test.plan.bug, bugDefaults: bugDefaults(test) }),
-  ...(claimsNothing(test) ? [noClaimReason] : []),
+  ...(claimsNothing(test) ? [describeReason({ kind: 'no-claim' })] : []),
 ];

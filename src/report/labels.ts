@@ -1,6 +1,5 @@
 /** Display names for identifiers that are stored in reports. */
 import { formatElapsed } from '../core/time-format.ts';
-import type { RunReport } from './run-report.ts';
 
 const modelNouns: ReadonlyMap<string, string> = new Map([
   ['sequential', 'sequential consistency'],
@@ -41,7 +40,7 @@ const coverageLabels: ReadonlyMap<string, string> = new Map([
 export const coverageLabel = (name: string): string => coverageLabels.get(name) ?? name;
 
 /** Describes a store's times, as in `start 12 s, failover 31 s`. */
-export const describeTiming = (timing: NonNullable<RunReport['timing']>): string =>
+export const describeTiming = (timing: { readonly [name: string]: number | null }): string =>
   Object.entries(timing)
     .map(([name, time]) => (time === null ? `no ${name}` : `${name} ${formatElapsed(time * 1e9)}`))
     .join(', ');

@@ -18,6 +18,7 @@ import type { Json } from '../core/json.ts';
 import type { ClockOffset, FalseSuspicion, Incident, RoleChange } from './incident.ts';
 import type { MessageTrace } from './message-trace.ts';
 import type { NodeStacks } from './node-stacks.ts';
+import type { VerdictReason } from './reasons.ts';
 import type { Shrinkage } from './shrinkage.ts';
 import type { FaultEffect } from '../core/fault-effects.ts';
 
@@ -60,6 +61,8 @@ export interface RunReport {
   /** Missing in older reports. */
   readonly identity?: PlanIdentity;
   readonly outcome: RunOutcome;
+  /** `outcome.reasons` as data, in the same order. Missing in older reports. */
+  readonly reasonData?: readonly VerdictReason[];
   /** The failures of the run: violated claims first, then by time. Missing in older reports. */
   readonly incidents?: readonly Incident[];
   /** The messages that led to the first incident, or an example from a pass. Set only for saved simulations. */

@@ -15,6 +15,7 @@ import {
 } from './explain/trace/message-trace.ts';
 import { collectGarbage } from './gc.ts';
 import type { CheckLimits } from './judge/model-reports.ts';
+import { listWarnings } from './judge/observation-effects.ts';
 import type { Recording } from './judge/recording.ts';
 import { analyze } from './judge/run-analysis.ts';
 import { marksOf } from './results/marks.ts';
@@ -72,6 +73,7 @@ export async function finish(
     script === undefined ? runFiles : [{ path: scriptFile, summary: 'the script that repeats this run' }, ...runFiles];
   const logs = createLogReader(folder?.path ?? null, nodes, recording.startedAt, (text) => warnings.push(text));
   const analyzed = await analyze(recording, limits, logs);
+  warnings.push(...listWarnings(marksOf(events), analyzed, recording.test.plan));
   const messageTrace =
     folder &&
     (await buildMessageTrace(analyzed, recording, logs, messages, (text) => warnings.push(text)).catch(

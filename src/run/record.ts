@@ -80,8 +80,6 @@ interface Recorded {
   readonly inputs: FinishedRun['inputs'];
   readonly warnings: readonly string[];
   readonly saveError: string | null;
-  /** The description of a node that does not respond, if any. */
-  readonly silentNode: readonly string[];
 }
 
 /** Deploys the cluster, drives it, and stops it again. Without `files`, nothing is saved or logged. */
@@ -105,7 +103,7 @@ export async function record(settings: RunSettings, files?: RunFiles): Promise<R
   let latest: Progress | undefined;
   using _ = waitingFor(() => (latest === undefined ? null : describeProgress(latest)), 'run');
   try {
-    const found = (await cluster.storeFacts?.(signal)) ?? null;
+    const found = (await cluster.store?.facts(signal)) ?? null;
     if (found !== null) files?.addVersions({ store: found.version });
     warnings.push(...(found?.warnings ?? []));
     const setup = (performance.now() - startTime) / 1000;
@@ -126,22 +124,19 @@ export async function record(settings: RunSettings, files?: RunFiles): Promise<R
         settings.onProgress?.(progress);
       },
     });
-    warnings.push(...(cluster.warnings?.() ?? []));
-    const executables = folder === null || journal.failure !== null ? undefined : cluster.executables?.();
+    const executables = folder === null || journal.failure !== null ? undefined : cluster.simulation?.executables();
     const definition = plan.source === null || plan.source.client !== undefined ? [] : [plan.source.path];
     if (executables !== undefined)
       files?.addVersions({ binaries: await hashBinaries([...executables, ...definition]) });
-    const silentNode = [cluster.describeSilentNode?.() ?? []].flat();
     if (folder !== null && !signal.aborted) warnings.push(...(await saveStacks(cluster, journal.events, folder)));
     return {
       test: asMeasured(test, marksOf(journal.events)),
       events: journal.events,
       setup,
-      messages: cluster.messages?.(),
-      inputs: cluster.inputs?.() ?? null,
+      messages: cluster.diagnostics?.messages(),
+      inputs: cluster.simulation?.inputs() ?? null,
       warnings,
       saveError: journal.failure,
-      silentNode,
     };
   } finally {
     // A failed cleanup is only a warning, because the run has already been recorded.

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { describeObservation } from '../core/observation-text.ts';
 import type { Fault } from '../environments/faults.ts';
 import type { RunReport } from '../report/run-report.ts';
 import type { PlanRequest } from './plan/expand.ts';
@@ -168,6 +169,18 @@ describe('a run with problems', () => {
     expect(report.outcome.reasons).toContain('The environment failed: The engine does not answer any more.');
     expect(report.findings).toEqual([]);
     expect(history.at(-1)?.time).toBeLessThan(1.7e9);
+  });
+
+  it.each([
+    [{ kind: 'store-remark', text: 'Writes are not synced.' }, 'valid', 1, 0],
+    [{ kind: 'unused-volumes', use: 'unwritten' }, 'inconclusive', 1, 0],
+    [{ kind: 'skipped-services', services: ['ui'] }, 'valid', 0, 1],
+  ] as const)('stores the observation %j, and gives it its effect', async (observation, kind, reasons, warnings) => {
+    const live = await runFake({ finalObservations: [observation] });
+    const rechecked = await finish(readRecording(live.folder!.path, fakeCatalogue, 'harness').recording, limits, null);
+    const count = (texts: readonly string[]) => texts.filter((one) => one === describeObservation(observation)).length;
+    for (const { report, warnings: printed } of [live, rechecked])
+      expect([report.outcome.kind, count(report.outcome.reasons), count(printed)]).toEqual([kind, reasons, warnings]);
   });
 
   it('is inconclusive, not a violation, when the faults exceeded the assumptions of the claim', async () => {

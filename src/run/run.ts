@@ -8,7 +8,6 @@ import { captureMessages, observeOpening } from './explain/trace/capture.ts';
 import type { MessageSource } from './explain/trace/message-trace.ts';
 import { type FinishedRun, finish } from './finish.ts';
 import { describeUnrepeatable, realTimeCommand } from './plan/command.ts';
-import type { Test } from './plan/plan.ts';
 import { requireSecrets } from './plan/secret-options.ts';
 import { record } from './record.ts';
 import { listLogFiles } from './results/node-logs.ts';
@@ -23,7 +22,7 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
     const { observed, messageSource } = observeMessages(settings);
 
     // Deploy the cluster, and drive it through its phases.
-    const { inputs, warnings, saveError, silentNode, ...recorded } = await record(observed, files);
+    const { inputs, warnings, saveError, ...recorded } = await record(observed, files);
     files.update(recorded.test);
 
     // Check the history, explain its failures, and save the results.
@@ -33,12 +32,11 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
 
     // Clean up.
     const undeleted = files.applyKeepData(isCleanPass(finished.report));
-    const silence = isSilenceRelevant(finished.report, settings.test) ? silentNode : [];
     files.log.write(finished.report.outcome.headline);
     return {
       ...finished,
       inputs,
-      warnings: [...warnings, ...finished.warnings, ...undeleted, ...silence],
+      warnings: [...warnings, ...finished.warnings, ...undeleted],
       saveError: saveError ?? finished.saveError,
     };
   } catch (error) {
@@ -95,8 +93,3 @@ function repeating(
   const advice = describeUnrepeatable(test, program);
   return (focus, roles) => captureMessages({ ...settings, events, advice, opening, repeat }, focus, roles);
 }
-
-/** A silent node may explain an undecided run, a failed restart or a stall, unless the liveness phase has kept that node down. */
-const isSilenceRelevant = ({ outcome, findings }: RunReport, { plan }: Test): boolean =>
-  outcome.exitCode === 2 ||
-  findings.some(({ kind }) => kind === 'no-restart' || (kind === 'liveness' && !plan.liveness));

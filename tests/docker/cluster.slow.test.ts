@@ -17,6 +17,7 @@ import { needs } from '../../src/environments/testing/needs.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { ledgerNode } from '../local/programs.ts';
 import { engine as possibleEngine, ledgers, whyNoEngine } from './engine.ts';
+import { failuresOf } from '../../src/environments/testing/failures.ts';
 
 const engine = possibleEngine as Engine;
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
@@ -90,8 +91,8 @@ describe('in containers', needs(whyNoEngine), () => {
     const cluster = await deploy();
     await container(cluster, 'n3').kill();
     await container(cluster, 'n2').remove({ force: true });
-    await expect.poll(() => cluster.failures()).toHaveLength(2);
-    const [removed, killed] = cluster.failures().toSorted();
+    await expect.poll(() => failuresOf(cluster)).toHaveLength(2);
+    const [removed, killed] = failuresOf(cluster).toSorted();
     expect(removed).toMatch(/^n2 (?:exited|was|could no longer be monitored)/);
     expect(killed).toMatch(/^n3 exited with code 137 after an external SIGKILL sent through the engine \(/);
     expect(cluster.findings()).toEqual([]);
@@ -114,7 +115,7 @@ describe('in containers', needs(whyNoEngine), () => {
     await expect.poll(output).toContain('taken');
     expect(await heal(cluster, 1)).toMatchObject({ ok: false });
     expect(cluster.findings()).toEqual([]);
-    expect(cluster.failures()).toEqual([
+    expect(failuresOf(cluster)).toEqual([
       expect.stringMatching(/^Harness could not start n2, through no fault of the system: [^]*EADDRINUSE[^]*7001/),
     ]);
   });
@@ -122,12 +123,14 @@ describe('in containers', needs(whyNoEngine), () => {
   test('a sidecar that is killed externally is an environment failure, not a finding', async () => {
     const cluster = await deploy({ directory: null });
     await container(cluster, 'n2-net').kill();
-    await expect.poll(() => cluster.failures()).toHaveLength(1);
-    expect(cluster.failures()).toEqual(['The network sidecar of n2 has exited: its container was stopped externally.']);
+    await expect.poll(() => failuresOf(cluster)).toHaveLength(1);
+    expect(failuresOf(cluster)).toEqual([
+      'The network sidecar of n2 has exited: its container was stopped externally.',
+    ]);
     expect(await inject(cluster, 1, { kind: 'kill', nodes: [n2] })).toMatchObject({ ok: true });
     expect(await heal(cluster, 1)).toMatchObject({ ok: false });
-    expect(cluster.failures()).toHaveLength(2);
-    expect(cluster.failures()[0]).toMatch(
+    expect(failuresOf(cluster)).toHaveLength(2);
+    expect(failuresOf(cluster)[0]).toMatch(
       /^n2 could not be started: The network sidecar \S+ has exited \(\d+\.\d s into the run\)\.$/,
     );
     expect(cluster.findings()).toEqual([]);

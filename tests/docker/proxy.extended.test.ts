@@ -9,6 +9,7 @@ import { clusterFixture } from '../contract/test-cluster.ts';
 import { splittingProxy } from '../fixtures/splitting-proxy.ts';
 import { ledgerNode } from '../local/programs.ts';
 import { engine, whyNoEngine } from './engine.ts';
+import { failuresOf } from '../../src/environments/testing/failures.ts';
 
 let environment: Environment;
 const { deploy, run } = clusterFixture(() => environment);
@@ -24,7 +25,7 @@ describe('an engine that hijacks the connection after the headers', needs(whyNoE
       const { id } = await testCluster.inject({ kind: 'kill', nodes: [n1] });
       expect(await testCluster.heal(id)).toEqual({ ok: true, value: 'n1: started (incarnation 2) and responding' });
     });
-    expect({ findings: cluster.findings(), failures: cluster.failures?.() }).toEqual({ findings: [], failures: [] });
+    expect({ findings: cluster.findings(), failures: failuresOf(cluster) }).toEqual({ findings: [], failures: [] });
     expect(new Set(proxy.bodiesOfUpgrades)).toEqual(new Set(['']));
   });
 });

@@ -13,6 +13,7 @@ import { type TestCluster, clusterFixture } from '../contract/test-cluster.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { ledgerNode } from '../local/programs.ts';
 import { engine as possibleEngine, whyNoEngine } from './engine.ts';
+import { failuresOf } from '../../src/environments/testing/failures.ts';
 
 const engine = possibleEngine as Engine;
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
@@ -91,8 +92,8 @@ describe('clients connect to the nodes', needs(whyNoEngine), () => {
         await run(cluster, everythingWorks);
         relay.close();
         for (const socket of sockets) socket.destroy();
-        await expect.poll(() => cluster.failures?.()).toHaveLength(3);
-        expect(cluster.failures?.().toSorted()[0]).toBe(
+        await expect.poll(() => failuresOf(cluster)).toHaveLength(3);
+        expect(failuresOf(cluster).toSorted()[0]).toBe(
           `The engine at tcp://127.0.0.1:${port} stopped responding, and the connection to the network sidecar of n1 was lost.`,
         );
         expect(cluster.findings()).toEqual([]);

@@ -21,6 +21,7 @@ import { redisIn } from '../fixtures/redis.ts';
 import { TestCluster } from '../contract/test-cluster.ts';
 import { ledgerNode } from '../local/programs.ts';
 import { engine as possibleEngine, ledgers, whyNoEngine } from './engine.ts';
+import { failuresOf } from '../../src/environments/testing/failures.ts';
 
 const engine = possibleEngine as Engine;
 const redisServer = await findProgram('redis-server');
@@ -115,8 +116,8 @@ describe(
       await deploy();
       const { runName } = cluster as DockerCluster;
       await engine.docker.getContainer(`harness-${runName}-n1`).stop();
-      await expect.poll(() => cluster?.failures?.()).toHaveLength(1);
-      expect(cluster?.failures?.()[0]).toMatch(
+      await expect.poll(() => failuresOf(cluster)).toHaveLength(1);
+      expect(failuresOf(cluster)[0]).toMatch(
         /^n1 exited with code 0 after an external SIGTERM sent through the engine \(/,
       );
       expect(cluster?.findings()).toEqual([]);
@@ -129,8 +130,8 @@ describe(
       const isHere = readCommandLine(state.Pid).includes('redis-server');
       skip(!isHere, "the engine's processes do not run on this machine");
       process.kill(state.Pid, 'SIGTERM');
-      await expect.poll(() => cluster?.failures?.()).toHaveLength(1);
-      expect(cluster?.failures?.()[0]).toMatch(/^n1 exited with code 0, probably because it was stopped externally \(/);
+      await expect.poll(() => failuresOf(cluster)).toHaveLength(1);
+      expect(failuresOf(cluster)[0]).toMatch(/^n1 exited with code 0, probably because it was stopped externally \(/);
       expect(cluster?.findings()).toEqual([]);
     });
 
@@ -143,7 +144,7 @@ describe(
       expect(cluster?.findings()[0]?.text).toMatch(
         /^n1 was killed because it used more memory than --node-memory allows \(64 MiB\)\./,
       );
-      expect(cluster?.failures?.()).toEqual([]);
+      expect(failuresOf(cluster)).toEqual([]);
     });
 
     test('is partitioned even on established connections, and recovers after healing', async () => {

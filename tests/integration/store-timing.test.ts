@@ -134,7 +134,11 @@ it('a store that stays down after losing most nodes gets a command that kills on
   const operations = operationsIn(history);
   expect(advise(operations)).toEqual([]);
   expect(advise(operations.filter(({ invokedAt }) => invokedAt < lostAt))).toEqual([
-    expect.stringMatching(/need an operator.* --nemesis kill:one,kill:minority /),
+    {
+      kind: 'rerun',
+      change: 'minority-kills',
+      command: expect.stringContaining(' --nemesis kill:one,kill:minority ') as string,
+    },
   ]);
 });
 

@@ -7,22 +7,6 @@ const exceptions: { readonly [path: string]: string } = {
   'reports/rows/older-identity.ts': 'reads the repeat commands of stored runs',
   'src/cli/commands/list-claims.ts': 'recognizes the pages that earlier versions have generated',
   'src/run/results/old-wording.ts': 'derives facts from the wording of stored runs',
-
-  'src/campaigns/explore/determinism.ts': 'not converted yet',
-
-  'src/campaigns/seeds/batch.ts': 'not converted yet',
-
-  'src/campaigns/sweep/results.ts': 'not converted yet',
-
-  'src/cli/commands/doctor-system.ts': 'not converted yet',
-
-  'src/run/drive/final-phase.ts': 'not converted yet',
-
-  'src/run/judge/refusals.ts': 'not converted yet',
-
-  'src/run/judge/refused-starts.ts': 'not converted yet',
-
-  'src/run/judge/timing-report.ts': 'not converted yet',
 };
 
 describe("harness's own sentences", () => {

@@ -21,6 +21,7 @@ import { identify } from '../../src/environments/real/process-table.ts';
 import { raft } from '../../systems/raft/system.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { bundle, ledgerNode } from './programs.ts';
+import { failuresOf } from '../../src/environments/testing/failures.ts';
 
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
 
@@ -175,8 +176,8 @@ describe('a local node', () => {
     const cluster = await deploy();
     const signals = ['SIGTERM', 'SIGHUP', 'SIGKILL'] as const;
     for (const [index, pid] of [...cluster.pids().values()].entries()) process.kill(pid, signals[index]);
-    await expect.poll(() => cluster.failures()).toHaveLength(3);
-    const texts = cluster.failures().map((text) => text.replace(/\d+\.\d/, 'T'));
+    await expect.poll(() => failuresOf(cluster)).toHaveLength(3);
+    const texts = failuresOf(cluster).map((text) => text.replace(/\d+\.\d/, 'T'));
     expect(texts.toSorted()).toEqual(
       signals.map(
         (signal, index) => `n${index + 1} was killed by ${signal}, which harness did not send (T s into the run).`,
@@ -199,8 +200,8 @@ describe('a local node', () => {
       { ok: false },
       { ok: false },
     ]);
-    await expect.poll(() => cluster.failures()).toHaveLength(1);
-    expect(cluster.failures()[0]).toMatch(
+    await expect.poll(() => failuresOf(cluster)).toHaveLength(1);
+    expect(failuresOf(cluster)[0]).toMatch(
       /^n2 was paused by something other than harness \(\d+\.\d s into the run\)\.$/,
     );
     expect(await heal(cluster, 1)).toMatchObject({ ok: true });
@@ -211,7 +212,7 @@ describe('a local node', () => {
     const cluster = await deploy({ directory: join(temporary, 'kept') });
     const signals = ['SIGSEGV', 'SIGABRT', 'SIGTERM'] as const;
     for (const [index, pid] of [...cluster.pids().values()].entries()) process.kill(pid, signals[index]);
-    await expect.poll(() => [...cluster.findings(), ...cluster.failures()]).toHaveLength(3);
+    await expect.poll(() => [...cluster.findings(), ...failuresOf(cluster)]).toHaveLength(3);
     const findings = cluster.findings().toSorted((one, other) => (one.node < other.node ? -1 : 1));
     expect(findings).toMatchObject([
       {
@@ -232,7 +233,7 @@ describe('a local node', () => {
     mkdirSync(join(address, 'taken'), { recursive: true });
     expect(await heal(cluster, 1)).toMatchObject({ ok: false });
     expect(cluster.findings()).toEqual([]);
-    expect(cluster.failures()).toEqual([
+    expect(failuresOf(cluster)).toEqual([
       expect.stringMatching(
         /^Harness could not start n1, through no fault of the system: n1 exited with code 64\.\nIts log ends with\n[^]* exit 64: .*n1\.clients/,
       ),
@@ -250,7 +251,7 @@ describe('a local node', () => {
       /n1 did not start: it exited with code 71[^]*does not match its checksum/,
     );
     expect(cluster.findings()).toEqual([]);
-    expect(cluster.failures()).toEqual([
+    expect(failuresOf(cluster)).toEqual([
       expect.stringMatching(
         /^The disk failed: n1 exited with code 71\.\nIts log ends with\n[^]*does not match its checksum/,
       ),

@@ -16,6 +16,7 @@ import { exitCodes } from '../../src/environments/real/node/exit-codes.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { SmallDisk, whyNoSmallDisk } from '../integration/small-disk.ts';
 import { ledgerNode } from './programs.ts';
+import { failuresOf } from '../../src/environments/testing/failures.ts';
 
 const [n1] = nodeNames(1) as [NodeId];
 let temporary = '';
@@ -52,7 +53,7 @@ test('a killed node does not restart if its data was deleted in the meantime', a
   const ended = await new Promise<Result<string>>((resolve) => cluster.faults.heal(1, resolve));
   expect(ended.ok).toBe(false);
   expect(cluster.findings()).toEqual([]);
-  expect(withoutTime(cluster.failures?.())).toEqual([
+  expect(withoutTime(failuresOf(cluster))).toEqual([
     `n1 could not be started: The folder ${directory}/n1/data was deleted during the run. Keep it until the run has ended`,
   ]);
   expect(existsSync(directory)).toBe(false);
@@ -66,18 +67,18 @@ test('a node that runs out of disk space reports the disk, with advice', async (
   disk.fill(0);
   const connection = cluster.world.connect(clientId(0), { reply: () => {}, undeliverable: () => {} });
   connection.request(1, n1, { type: 'enter', key: 'k', value: 'x'.repeat(10_000) });
-  await expect.poll(() => cluster.failures?.()).toHaveLength(1);
+  await expect.poll(() => failuresOf(cluster)).toHaveLength(1);
   expect(cluster.findings()).toEqual([]);
-  expect(withoutTime(cluster.failures?.())).toEqual([
+  expect(withoutTime(failuresOf(cluster))).toEqual([
     `n1 could not write to its disk: No space left on ${disk.path}. Free some space, or choose another folder with --store DIR`,
   ]);
 });
 
 test('deleting the socket folder is reported as a failure', async () => {
   await using cluster = await deploy(null);
-  expect(cluster.failures?.()).toEqual([]);
+  expect(failuresOf(cluster)).toEqual([]);
   rmSync(temporary, { recursive: true });
-  expect(cluster.failures?.()).toEqual([
+  expect(failuresOf(cluster)).toEqual([
     expect.stringMatching(
       /^The folder .*\/harness-run-\w+ was deleted during the run\. Keep it until the run has ended\.$/,
     ),

@@ -6,6 +6,8 @@
  * - Otherwise, for a node program, it is the typical period of the messages that timers send, such as retries and
  *   gossip. The messages of a store are opaque, so it gets a default instead.
  */
+import { describeObservation } from '../../core/observation-text.ts';
+import { withEffect } from '../../run/judge/observation-effects.ts';
 import { UnsupportedError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Inspection, hasLeadership, isLeading } from '../../core/inspection.ts';
@@ -105,7 +107,7 @@ export async function observeElections(
     };
     const cluster = await environment.deploy({ ...deployment, ...observer }, own);
     const finish = (): void => {
-      restoresState = cluster.findings().length === 0 && cluster.restoresSavedState?.() === true;
+      restoresState = cluster.findings().length === 0 && cluster.simulation?.restoresSavedState() === true;
       done.abort();
     };
     deployed.push({ cluster, isolator: new LeaderIsolator(cluster, method, finish) });
@@ -120,7 +122,7 @@ export async function observeElections(
   });
   const cluster = deployed[0]?.cluster;
   const findings = (cluster?.findings() ?? []).slice(0, 1).map(({ text }) => text);
-  const [failure] = cluster?.failures?.() ?? [];
+  const [failure] = withEffect(cluster?.observations() ?? [], 'failure').map(describeObservation);
   if (failure !== undefined)
     throw new UnsupportedError(folder === null ? failure : `${failure}\nThe logs and files are in ${folder.path}`);
   const { firstElection = null, failovers = [] } = deployed[0]?.isolator ?? {};

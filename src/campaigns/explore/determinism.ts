@@ -61,8 +61,8 @@ export const runTwice =
       const difference = await describeDivergence(seed, first, second);
       const limit = check.describeLimit?.(seed) ?? null;
       return limit === null
-        ? reportDivergence(compared, other, difference)
-        : reportLimit(compared, other, limit, difference);
+        ? { ...reportDivergence(compared, other, difference), isNondeterministic: true }
+        : { ...reportLimit(compared, other, limit, difference), isNondeterministic: true };
     } catch (error) {
       if (failed === null) throw error;
       return failed;
@@ -71,15 +71,11 @@ export const runTwice =
 
 const nondeterminism = 'The run is not deterministic';
 
-/** Whether the two runs of the seed took different steps. */
-export const isNondeterministic = ({ headline, reasons }: SeedResult): boolean =>
-  [headline, ...reasons].some((text) => text.startsWith(nondeterminism));
-
 function reportDivergence(one: SeedResult, other: SeedResult, difference: string): SeedResult {
   const headline = `${nondeterminism}: it produced the traces ${one.trace?.hash} and ${other.trace?.hash}.`;
   if (one.kind === 'violated') return { ...one, reasons: [headline, difference, ...one.reasons] };
   const before = isFailing(one) ? [one.headline, ...one.reasons] : [];
-  return { ...one, kind: 'finding', headline, reasons: [difference, ...before] };
+  return { ...one, kind: 'finding', headline, reasons: [difference, ...before], cause: undefined };
 }
 
 /**

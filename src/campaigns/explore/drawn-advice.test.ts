@@ -1,14 +1,15 @@
 import { expect, it } from 'vitest';
+import { describeReason, runLonger } from '../../report/reasons.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
 import { toTotals } from '../seeds/seed-totals.ts';
 import { judgeExploration } from './exploration.ts';
 
-it.each([
-  ['cas was never invoked.', ' Run longer, or raise --rate.'],
-  ['read succeeded 1.5 times, but only during faults.', ' Leave more time between faults (--nemesis-interval).'],
-  ['No write succeeded during quorum churn.', ' Raise the changes of --fault-pattern, or check the node logs.'],
-  ['write never succeeded. Check the node logs.', ''],
-])('a search reports "%s" without advice on the options that it draws', (kept, dropped) => {
-  const totals = toTotals(fakeSeedResult(1, { kind: 'inconclusive', reasons: [kept + dropped] }));
-  expect(judgeExploration(totals, 1).outcome.reasons.at(-1)).toBe(`Seed 1: ${kept}`);
+it('a search leaves out only the advice on options that it draws', () => {
+  const advice = [runLonger('raise --rate'), { text: 'Check the node logs.' }];
+  const cause = { kind: 'coverage', name: 'cas ok', text: 'cas was never invoked.', advice } as const;
+  const totals = toTotals(fakeSeedResult(1, { kind: 'inconclusive', reasons: [describeReason(cause)], cause }));
+  expect(totals.doubts[0]?.reason).toBe('cas was never invoked. Run longer, or raise --rate. Check the node logs.');
+  expect(judgeExploration(totals, 1).outcome.reasons.at(-1)).toBe(
+    'Seed 1: cas was never invoked. Check the node logs.',
+  );
 });

@@ -28,7 +28,11 @@ export interface Exploration extends BatchReport {
  */
 export function judgeExploration(totals: SeedTotals, requested: number): Exploration {
   const { nemeses, failures, provenVariants, compared } = totals;
-  const doubts = totals.doubts.map((doubt) => ({ ...doubt, reason: withoutDrawnAdvice(doubt.reason) }));
+  const doubts = totals.doubts.map((doubt) =>
+    doubt.cause?.kind === 'coverage' || doubt.cause?.kind === 'remark'
+      ? { ...doubt, reason: withoutDrawnAdvice(doubt.cause) }
+      : doubt,
+  );
   const inputs = sorted(totals.inputs);
   return {
     ...batchReport({ ...totals, doubts }, requested, nemeses.toSorted()),

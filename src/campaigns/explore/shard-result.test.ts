@@ -1,7 +1,17 @@
-import { expect, it } from 'vitest';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
 import { addUp } from '../testing/add-up.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
-import { type ShardResult, mergeShardResults, countRemainingSeeds } from './shard-result.ts';
+import { judgeExploration } from './exploration.ts';
+import {
+  type ShardResult,
+  mergeShardResults,
+  countRemainingSeeds,
+  readShardResult,
+  writeShardResult,
+} from './shard-result.ts';
 
 /** Returns the result of shard `index` of 3. Each shard has ten seeds. */
 function part(index: number, failing: readonly number[], more: Partial<ShardResult> = {}): ShardResult {
@@ -38,4 +48,25 @@ it('counts the remaining seeds of an interrupted shard', () => {
   expect(countRemainingSeeds(part(2, []), shard)).toBe(0);
   expect(countRemainingSeeds(part(2, [], some), shard)).toBe(8);
   expect(countRemainingSeeds(part(2, [], { ...some, keepGoing: false }), shard)).toBe(0);
+});
+
+it.each([
+  [
+    'The environment failed: The simulation cannot run the program on n1, because it made 9 system calls without ever waiting.',
+    'Seed 3: n1 spins, in an endless loop or a busy wait.',
+  ],
+  [
+    'The failure may be due to the simulation, which does not support splice. Test on real time with --env local.',
+    '1 of 10 seeds failed after a refused system call.',
+  ],
+  ['No cas swapped a value.', '9 of 10 seeds passed; the rest were inconclusive.'],
+])('judges a shard of an older version by the wording "%s"', (reason, headline) => {
+  const store = mkdtempSync(join(tmpdir(), 'shards-'));
+  onTestFinished(() => rmSync(store, { recursive: true }));
+  mkdirSync(join(store, 'parts'));
+  const results = Array.from({ length: 10 }, (_, seed) =>
+    fakeSeedResult(seed, seed === 3 ? { kind: 'inconclusive', reasons: [reason] } : {}),
+  );
+  writeShardResult(store, 'old', part(1, [], { totals: addUp(results) }));
+  expect(judgeExploration(readShardResult(store, 'old')!.totals, 10).outcome.headline).toBe(headline);
 });

@@ -8,6 +8,7 @@ import { upgradeFlags } from '../../core/aliases.ts';
 import { seedRange } from '../../run/plan/shard.ts';
 import { type SeedTotals, mergeTotals, emptyTotals } from '../seeds/seed-totals.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
+import { readSeedFinding, readSeedReason } from '../../run/results/old-wording.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
 import type { SweepResults } from '../sweep/results.ts';
@@ -43,8 +44,18 @@ export function readShardResult(store: string, record: string): ShardResult | nu
   const path = resultPath(store, record);
   if (!existsSync(path)) return null;
   const part = JSON.parse(readFileSync(path, 'utf8')) as ShardResult | null;
-  return part?.schema === 1 ? { ...part, asked: upgradeFlags(part.asked) } : null;
+  return part?.schema === 1 ? { ...part, asked: upgradeFlags(part.asked), totals: withCauses(part.totals) } : null;
 }
+
+/** Older results have their reasons only as text. */
+const withCauses = (totals: SeedTotals): SeedTotals => ({
+  ...totals,
+  doubts: totals.doubts.map((doubt) => ({ cause: readSeedReason(doubt.reason), ...doubt })),
+  failures: totals.failures.map((failure) => {
+    const [[finding], [reason = '']] = [failure.findings, failure.reasons];
+    return finding === undefined ? failure : { cause: readSeedFinding(finding, reason), ...failure };
+  }),
+});
 
 /** Returns how many seeds the shard has yet to run. A shard that stopped at a failure, or at the end of its time, has none left. */
 export function countRemainingSeeds(part: ShardResult, shard: Shard): number {

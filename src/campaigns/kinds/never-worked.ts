@@ -1,4 +1,5 @@
 /** Finds out whether a node program works at all, before a search spends seeds on it. */
+import { toOutcome } from '../../run/judge/outcome.ts';
 import { printable } from 'knossos-ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { FinishedRun } from '../../run/finish.ts';
@@ -55,11 +56,15 @@ export async function checkNeverWorked(
   const saved = await runTest(setup, test, signal);
   await setup.observer.writeReports(saved, 'never-worked');
   const [error] = report.operationErrors ?? [];
-  const reasons = [
-    // The reason may be a limit of the simulation.
-    ...(report.outcome.exitCode === 2 ? report.outcome.reasons.slice(0, 1) : []),
+  const remarks = [
     `No fault was injected, and no seed was run.${error === undefined ? '' : ` Most frequent error: ${printable(error.text)}`}`,
     ...(saved.folder === null ? [] : [`The logs and the report are in ${saved.folder.path}`]),
   ];
-  return { ...saved, report: { ...saved.report, outcome: { ...report.outcome, reasons } } };
+  const reasons = [
+    // The reason may be a limit of the simulation.
+    ...(report.outcome.exitCode === 2 ? (report.reasonData?.slice(0, 1) ?? []) : []),
+    ...remarks.map((text) => ({ kind: 'remark', text }) as const),
+  ];
+  const outcome = toOutcome({ ...report.outcome, reasons });
+  return { ...saved, report: { ...saved.report, outcome, reasonData: reasons } };
 }

@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { Observation } from '../../core/observations.ts';
 import type { SeedResult } from './seed-result.ts';
 import { batchReport, checkRerun } from './batch.ts';
-import { noClaimReason } from '../../run/judge/outcome.ts';
-import { refusalReason } from '../../run/judge/refusals.ts';
 import { addUp } from '../testing/add-up.ts';
 
 const result = (seed: number, more: Partial<SeedResult> = {}): SeedResult => ({
@@ -38,21 +37,21 @@ describe('batchReport', () => {
     });
   });
 
+  const judgeStopped = (observation: Observation) => {
+    const cause = { kind: 'coverage', name: 'every phase', text: 'Stopped.', observations: [observation] } as const;
+    const totals = addUp(
+      seeds(9, (seed) => (seed === 3 ? { kind: 'inconclusive', reasons: ['Stopped.'], cause } : {})),
+    );
+    return batchReport(totals, 9, []).outcome;
+  };
+
   it('names a seed that was stopped in a message loop', () => {
-    const reasons = ['Look for a message that is rejected and resent without end.'];
-    const totals = addUp(seeds(9, (seed) => (seed === 3 ? { kind: 'inconclusive', reasons } : {})));
-    expect(batchReport(totals, 9, []).outcome.reasons).toEqual([`Seed 3: ${reasons[0]}`]);
+    expect(judgeStopped({ kind: 'message-loop', steps: 9, elapsed: 1 }).reasons).toEqual(['Seed 3: Stopped.']);
+    expect(judgeStopped({ kind: 'late-healing' }).reasons).toEqual([]);
   });
 
   it('names a node that spins in one of many seeds', () => {
-    const reasons = [
-      'The simulation cannot run the program on n1, because it made 9 system calls without ever waiting.',
-    ];
-    const { outcome } = batchReport(
-      addUp(seeds(9, (seed) => (seed === 3 ? { kind: 'inconclusive', reasons } : {}))),
-      9,
-      [],
-    );
+    const outcome = judgeStopped({ kind: 'spin', node: 'n1', message: '' });
     expect(outcome).toMatchObject({ exitCode: 2, headline: 'Seed 3: n1 spins, in an endless loop or a busy wait.' });
   });
 
@@ -73,18 +72,18 @@ describe('batchReport', () => {
   });
 
   it('says so if no seed had a claim to check', () => {
-    const unclaimed = seeds(3, () => ({ kind: 'inconclusive', reasons: [noClaimReason] }));
+    const unclaimed = seeds(3, () => ({ kind: 'inconclusive', reasons: ['No claim.'], cause: { kind: 'no-claim' } }));
     expect(batchReport(addUp(unclaimed), 3, ['kill']).outcome).toEqual({
       kind: 'inconclusive',
       exitCode: 2,
       headline: 'No crashes in 3 seeds, but there was no claim to check.',
-      reasons: [noClaimReason],
+      reasons: ['No claim.'],
     });
   });
 
   it('does not pass if a seed failed after a refused call', () => {
-    const reason = refusalReason(['a UDP send']);
-    const mixed = seeds(10, (seed) => (seed === 9 ? { kind: 'inconclusive', reasons: [reason] } : {}));
+    const [reason, cause] = ['Refused.', { kind: 'refused-calls', calls: ['splice'], environment: 'local' }] as const;
+    const mixed = seeds(10, (seed) => (seed === 9 ? { kind: 'inconclusive', reasons: [reason], cause } : {}));
     expect(batchReport(addUp(mixed), 10, ['kill']).outcome).toEqual({
       kind: 'inconclusive',
       exitCode: 2,

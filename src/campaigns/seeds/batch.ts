@@ -4,13 +4,11 @@
  * be conclusive. A violation takes precedence over an unknown outcome.
  */
 import { formatPercentFloor, pluralize } from '../../core/format.ts';
+import { type Observation, ofKind } from '../../core/observations.ts';
 import { coverageLabel } from '../../report/labels.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
-import { messageLoopHint } from '../../run/drive/step-budget.ts';
-import { noClaimReason } from '../../run/judge/outcome.ts';
-import { isRefusalReason } from '../../run/judge/refusals.ts';
 import { type SeedResult, areRunaways, isFailing } from './seed-result.ts';
-import type { SeedTotals } from './seed-totals.ts';
+import type { InconclusiveReason, SeedTotals } from './seed-totals.ts';
 
 export interface BatchReport {
   readonly schema: 1;
@@ -40,11 +38,11 @@ export const representativeSeed = (
 
 export const minConclusiveFraction = 0.8;
 
-/**
- * Matches the supervisor's report of a node that never waits. That is no finding, because on Linux another thread might
- * end the loop, but it must not pass as one of a few inconclusive seeds.
- */
-const spinReason = /the program on (\S+), because (?:it never waits|.* without (?:ever )?waiting)/;
+/** A confirmed fault of each nemesis is required instead of these coverage goals. */
+const faultGoals = new Set(['faults happened', 'faults proven', 'faults healed']);
+
+const observationsOf = ({ cause }: InconclusiveReason): readonly Observation[] =>
+  cause?.kind === 'coverage' ? (cause.observations ?? []) : [];
 
 /**
  * Judges a batch. `requested` is the requested number of seeds; an interrupted batch has fewer. `nemeses` lists the
@@ -87,19 +85,21 @@ function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
     const reasons = undecided.map(({ seed, reason }) => `Seed ${seed}: ${reason}`);
     return { kind: 'unknown', exitCode: 2, headline, reasons };
   }
-  const refused = doubts.find(({ reason }) => isRefusalReason(reason));
+  const refused = doubts.find(({ cause }) => cause?.kind === 'refused-calls');
   if (refused !== undefined) {
     const headline = `${refused.seeds} of ${pluralize(count, 'seed')} failed after a refused system call.`;
     return { kind: 'inconclusive', exitCode: 2, headline, reasons: [`Seed ${refused.first}: ${refused.reason}`] };
   }
-  const spin = doubts.find(({ reason }) => spinReason.test(reason));
-  if (spin !== undefined) {
-    const headline = `Seed ${spin.first}: ${spinReason.exec(spin.reason)?.[1]} spins, in an endless loop or a busy wait.`;
-    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [spin.reason] };
-  }
-  if (doubts.some(({ reason, seeds }) => reason === noClaimReason && seeds === count)) {
+  // A spin is no finding, but it must not pass as one of a few inconclusive seeds.
+  for (const doubt of doubts)
+    for (const { node } of ofKind(observationsOf(doubt), 'spin')) {
+      const headline = `Seed ${doubt.first}: ${node} spins, in an endless loop or a busy wait.`;
+      return { kind: 'inconclusive', exitCode: 2, headline, reasons: [doubt.reason] };
+    }
+  const unclaimed = doubts.find(({ cause, seeds }) => cause?.kind === 'no-claim' && seeds === count);
+  if (unclaimed !== undefined) {
     const headline = `No crashes in ${pluralize(count, 'seed')}, but there was no claim to check.`;
-    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [noClaimReason] };
+    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [unclaimed.reason] };
   }
   const gaps = findCoverageGaps(totals, gate);
   if (undecidable.length > 0) {
@@ -116,7 +116,7 @@ function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
         ? 'The seed passed.'
         : `All ${count} seeds passed.`
       : `${kinds.valid} of ${count} seeds passed; the rest were inconclusive.`;
-  const loop = doubts.find(({ reason }) => reason.includes(messageLoopHint));
+  const loop = doubts.find((doubt) => observationsOf(doubt).some(({ kind }) => kind === 'message-loop'));
   const reasons = [
     ...(loop === undefined ? [] : [`Seed ${loop.first}: ${loop.reason}`]),
     ...(warning === undefined
@@ -135,7 +135,7 @@ function findCoverageGaps(
   for (const [nemesis, faults] of Object.entries(proven))
     if (faults === 0) gaps.push(`No ${nemesis} fault was confirmed in any seed.`);
   for (const [name, met] of Object.entries(coverage))
-    if (!met && !name.startsWith('faults ')) gaps.push(`No seed met the coverage goal "${coverageLabel(name)}".`);
+    if (!met && !faultGoals.has(name)) gaps.push(`No seed met the coverage goal "${coverageLabel(name)}".`);
   if (conclusiveShare < minConclusiveFraction) {
     gaps.push(
       `Only ${formatPercentFloor(conclusiveShare)} of the seeds were conclusive; the minimum is ${formatPercentFloor(minConclusiveFraction)}.`,

@@ -6,11 +6,12 @@ import { fakeSeedResult } from '../testing/seed-results.ts';
 
 const group = (...failures: readonly Partial<SeedResult>[]) =>
   groupFailures(failures.map((one, seed) => fakeSeedResult(seed, one))).map((all) => all.map(({ seed }) => seed));
-const finding = (kind: string, reason: string) => ({
+const finding = (kind: string, reason: string, error = reason) => ({
   kind: 'finding' as const,
   headline: reason,
   findings: [kind],
   reasons: [reason],
+  cause: { kind: 'finding' as const, finding: kind, nodes: [], count: 1, error },
 });
 const warned = (...kinds: readonly NodeWarning['kind'][]) => ({
   warnings: kinds.map((kind) => ({ kind, at: 0, nodes: [], term: 1, text: '' })),
@@ -30,7 +31,11 @@ it('separates crashes by message and line, but not by node, count or value', () 
     'exit on n1: index -1 (raft.go:300)',
     'exit on n1: nil map (raft.go:241)',
   ];
-  expect(group(...reasons.map((reason) => finding('exit', reason)))).toEqual([[0, 1], [2], [3]]);
+  expect(group(...reasons.map((reason) => finding('exit', reason, reason.slice(reason.indexOf(': ')))))).toEqual([
+    [0, 1],
+    [2],
+    [3],
+  ]);
 });
 
 it('selects another anomaly before another warning of the same anomaly', () => {

@@ -22,13 +22,14 @@ export function selectExamples(failures: readonly SeedResult[], count: number): 
   return [...new Set([...distinct, ...firsts])].slice(0, count);
 }
 
+/** The descriptions of these findings list nodes, keys or faults, which differ in every seed. */
+const varyingFindings = new Set(['liveness', 'unreadable', 'unsettled', 'availability']);
+
 /** Returns a key that is equal for failures with the same anomaly or error, and the same broken rule. */
 export function identifySymptom(failure: SeedResult): string {
-  const { kind, findings, reasons } = failure;
-  // The description of a stall lists nodes and faults, which differ in every seed.
-  const [reason = ''] = kind === 'finding' && findings[0] !== 'liveness' ? reasons : [];
-  // A reason has the form `crash on n1, n2 (3 times): error`.
-  const error = /: (.*)/.exec(reason)?.[1] ?? '';
+  const { kind, cause } = failure;
+  const hasError = kind === 'finding' && cause?.kind === 'finding' && !varyingFindings.has(cause.finding);
+  const error = hasError ? cause.error : '';
   return [maskHeadline(failure), maskNumbers(error), findMainWarning(failure)?.kind].join('\n');
 }
 

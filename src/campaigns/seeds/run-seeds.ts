@@ -1,7 +1,6 @@
 /** Runs many seeds in parallel and sums their results. */
 import { type SeedResult, isFailing } from './seed-result.ts';
 import { type SeedTotals, mergeTotals, emptyTotals, toTotals } from './seed-totals.ts';
-import { noClaimReason } from '../../run/judge/outcome.ts';
 
 export type RunSeed = (seed: number) => Promise<SeedResult>;
 
@@ -42,7 +41,7 @@ export const isFutile = ({ count, kinds, doubts }: SeedTotals): boolean =>
   count === futileSeeds &&
   kinds.inconclusive === count &&
   doubts[0]?.seeds === count &&
-  doubts[0].reason !== noClaimReason;
+  doubts[0].cause?.kind !== 'no-claim';
 
 const withFirstExitLast = ({ failures, ...totals }: SeedTotals): SeedTotals => ({
   ...totals,

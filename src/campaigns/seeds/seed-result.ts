@@ -1,6 +1,7 @@
 /** The part of a run's report that a campaign keeps. It is plain data because it is sent between threads. */
 import type { NodeWarning } from '../../core/node-warnings.ts';
 import { computeFigures } from '../../report/figures.ts';
+import type { VerdictReason } from '../../report/reasons.ts';
 import type { RunOutcome, RunReport } from '../../report/run-report.ts';
 import type { Figures } from '../../report/run-summary.ts';
 import { memoryItem } from '../../run/judge/outcome.ts';
@@ -12,6 +13,8 @@ export interface SeedResult {
   readonly kind: RunOutcome['kind'];
   readonly headline: string;
   readonly reasons: readonly string[];
+  /** The first finding of a failed run, or else the first reason, as data. */
+  readonly cause?: VerdictReason | undefined;
   readonly counts: { readonly ok: number; readonly fail: number; readonly info: number };
   readonly figures: Figures;
   readonly leaderChanges: number;
@@ -38,6 +41,10 @@ export interface SeedResult {
   };
   /** Set if a node refused to start after a disk error. */
   readonly refusedToStart?: true;
+  /** The first finding that does not count against the system, such as that refusal. */
+  readonly excusedError?: string;
+  /** Set if the two runs of the seed took different steps. */
+  readonly isNondeterministic?: true;
   readonly trace: RunReport['trace'];
   /** Whether the seed was run twice, in different threads, to compare trace hashes. */
   readonly compared: boolean;
@@ -96,6 +103,8 @@ export function seedResult(
   const undecided =
     outcome.kind === 'inconclusive' ? models.filter(({ judged, valid }) => judged && valid === 'unknown') : [];
   const atCall = faults.findLast(({ affectsCall }) => affectsCall);
+  const { reasonData = [] } = report;
+  const excused = reasonData.find((reason) => reason.kind === 'excused-finding');
   return {
     seed: plan.seed,
     kind: outcome.kind,
@@ -103,6 +112,7 @@ export function seedResult(
     // For a failed run, keep only the leading reasons, which describe its findings. The remaining reasons are coverage
     // notes, which did not cause the failure.
     reasons: outcome.exitCode === 1 ? outcome.reasons.slice(0, findings.length) : outcome.reasons,
+    cause: outcome.exitCode === 1 && findings.length === 0 ? undefined : reasonData[0],
     counts: { ok, fail, info },
     figures: computeFigures(report),
     leaderChanges: leaderChanges ?? 0,
@@ -118,6 +128,7 @@ export function seedResult(
       affectedCall: { evidence: atCall.proof.text, reaction: atCall.healed.text, effects: atCall.effects ?? [] },
     }),
     ...(report.refusedToStart !== undefined && { refusedToStart: true }),
+    ...(excused && { excusedError: excused.error }),
     trace,
     compared: false,
   };

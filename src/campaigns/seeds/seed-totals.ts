@@ -3,6 +3,7 @@
  * merged, so several machines can share a campaign.
  */
 import { combineFigures } from '../../report/figures.ts';
+import type { VerdictReason } from '../../report/reasons.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { Figures } from '../../report/run-summary.ts';
 import { type SeedResult, isConclusive, isFailing } from './seed-result.ts';
@@ -15,6 +16,8 @@ export interface Counts {
 export interface InconclusiveReason {
   /** The reason as worded for the first affected seed. The numbers in it may differ for other seeds. */
   readonly reason: string;
+  /** That reason as data. */
+  readonly cause?: VerdictReason | undefined;
   readonly seeds: number;
   readonly first: number;
 }
@@ -102,7 +105,7 @@ export function toTotals(result: SeedResult): SeedTotals {
     coverage: Object.fromEntries(coverage.map(({ name, met }) => [name, met])),
     undecidable,
     undecided: kind === 'unknown' ? [{ seed, reason: reason ?? '' }] : [],
-    doubts: conclusive || reason === undefined ? [] : [{ reason, seeds: 1, first: seed }],
+    doubts: conclusive || reason === undefined ? [] : [{ reason, cause: result.cause, seeds: 1, first: seed }],
     warning: warning && { seed, text: warning.text },
     failures: isFailing(result) ? [result] : [],
   };

@@ -4,7 +4,6 @@ import { messageOf } from '../../core/errors.ts';
 import type { ShrunkSummary } from '../../report/run-summary.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { note } from '../events.ts';
-import { isNondeterministic } from '../explore/determinism.ts';
 import { type Setup, formatRunCommand } from '../run-test.ts';
 import { type SeedResult, isRepeatedBy } from '../seeds/seed-result.ts';
 import { findFailure } from './failure.ts';
@@ -32,7 +31,7 @@ export async function shrinkFailure(
 ): Promise<ShrunkFailure | null> {
   const { catalogue, store, observer, keepData } = setup;
   const failure = findFailure(report);
-  const isRepeatable = isRepeatedBy(result, report) && !isNondeterministic(result);
+  const isRepeatable = isRepeatedBy(result, report) && result.isNondeterministic !== true;
   if (signal.aborted || failure === null || folder === null || !isRepeatable) return null;
   const giveUp = (reason: string): null => {
     note(observer, `Could not shrink ${name}. ${reason}`);

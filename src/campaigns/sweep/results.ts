@@ -44,11 +44,7 @@ export function toCaseResult({ siteId, problem, scope }: SweepCase, result: Seed
   const { evidence: fault = null, reaction = '', effects = [] } = affectedCall ?? {};
   const [outcome, text] = ((): readonly [CaseOutcome, string] => {
     if (isFailing(result)) return ['failed', headline];
-    if (result.refusedToStart === true)
-      return [
-        'refused',
-        (reasons.find((one) => one.startsWith('Not a finding')) ?? headline).replace(/^Not a finding.*?: /, ''),
-      ];
+    if (result.refusedToStart === true) return ['refused', result.excusedError ?? headline];
     if (fault === null) return ['missed', reasons[0] ?? ''];
     if (!isConclusive(result)) return ['undecided', reasons[0] ?? headline];
     const ending = (['crashed', 'exited'] as const).find((one) => effects.some((found) => found.kind === one));

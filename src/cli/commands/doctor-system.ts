@@ -1,4 +1,6 @@
 /** `harness doctor --system`: runs a store twice in simulation, and reports whether the runs are identical. */
+import { describeObservation } from '../../core/observation-text.ts';
+import { withEffect } from '../../run/judge/observation-effects.ts';
 import { outputLines } from '../../../reports/index.ts';
 import { type Step, describeFirstDifference } from '../../campaigns/explore/determinism.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
@@ -182,8 +184,10 @@ async function runTrial(plan: () => Test, signal: AbortSignal): Promise<Trial> {
   return { facts, steps, hasPassed, discard, failure };
 }
 
-const findEnvironmentFailure = ({ coverage }: RunReport): string | null =>
-  coverage.map(({ text }) => /The environment failed: (.*)/s.exec(text)?.[1]).find(Boolean) ?? null;
+function findEnvironmentFailure({ reasonData = [] }: RunReport): string | null {
+  const observations = reasonData.flatMap((reason) => (reason.kind === 'coverage' ? (reason.observations ?? []) : []));
+  return withEffect(observations, 'failure').map(describeObservation).join(' ') || null;
+}
 
 function formatDiagnosis({ exitCode, headline, reason, run: facts }: Diagnosis): string {
   const reasons = reason === null ? [] : reason.split('\n').map((line) => `  ${line}`);

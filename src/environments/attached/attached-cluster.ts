@@ -1,4 +1,5 @@
 /** A cluster that is already running. The harness connects to its nodes and heals all faults before it disconnects. */
+import type { Observation } from '../../core/observations.ts';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { HarnessError, UsageError, clauseOf, messageOf } from '../../core/errors.ts';
@@ -7,13 +8,14 @@ import { inMilliseconds } from '../../core/time.ts';
 import { type ServiceSystem, portsOf } from '../../protocol/system.ts';
 import type { ClientId } from '../../protocol/wire.ts';
 import { realClock } from '../os/clock.ts';
-import type { Cluster, Deployment, Finding, PendingRestart, StoreFacts } from '../environment.ts';
+import type { Cluster, Deployment, Finding, StoreCluster } from '../environment.ts';
 import { Control } from '../stores/control.ts';
 import { bypassProxy } from '../real/proxy-bypass.ts';
 import { RealWorld } from '../stores/real-world.ts';
 import { RestartHook } from '../stores/restart-hook.ts';
 import { serviceChannels } from '../stores/service-channel.ts';
-import { queryStore, startService, startTimeoutOf } from '../stores/service-start.ts';
+import { createStore } from '../stores/store-cluster.ts';
+import { startService, startTimeoutOf } from '../stores/service-start.ts';
 import { poll } from '../os/timeouts.ts';
 import { AttachedFaults } from './attached-faults.ts';
 import { ScriptedFaults, type FaultScript, type ScriptedKind } from './fault-script.ts';
@@ -28,6 +30,7 @@ export class AttachedCluster implements Cluster {
   readonly nodes: readonly NodeId[];
   readonly world: RealWorld;
   readonly faults: AttachedFaults;
+  readonly store: StoreCluster;
   readonly #system: ServiceSystem;
   readonly #addresses: ReadonlyMap<NodeId, NodeAddress>;
   readonly #run: string;
@@ -72,6 +75,7 @@ export class AttachedCluster implements Cluster {
     );
     this.#control = new Control(this.world);
     this.#restartHook = new RestartHook(this.world, (node) => this.faults.isAlive(node));
+    this.store = createStore(system, this.nodes, this.#control, this.#restartHook);
     this.#restoreProxy = bypassProxy(
       addresses.map(({ host }) => host),
       process.env,
@@ -118,10 +122,6 @@ export class AttachedCluster implements Cluster {
     this.#ready.add(node);
   }
 
-  async storeFacts(signal: AbortSignal): Promise<StoreFacts> {
-    return await queryStore(this.#system, this.#control, this.nodes, signal);
-  }
-
   async run(start: (finish: () => void) => void): Promise<void> {
     await new Promise<void>((resolve) => start(resolve));
   }
@@ -131,16 +131,12 @@ export class AttachedCluster implements Cluster {
     return [];
   }
 
-  declareLeaderless(group: string | undefined): void {
-    this.#control.leaderless.add(group);
+  observations(): readonly Observation[] {
+    return [];
   }
 
-  pendingRestarts(): readonly PendingRestart[] {
-    return this.#restartHook.pending();
-  }
-
-  trace(): null {
-    return null;
+  finalObservations(): readonly Observation[] {
+    return [];
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -160,7 +156,7 @@ export class AttachedCluster implements Cluster {
     try {
       await this.faults.close();
       // The cluster outlives the run, so prepare the nodes that an interrupted run has just restarted.
-      await poll(lastRestartMs, () => this.pendingRestarts().length === 0 || null);
+      await poll(lastRestartMs, () => this.#restartHook.pending().length === 0 || null);
     } catch (error) {
       throw new HarnessError(`Some faults could not be healed. Undo them manually: ${messageOf(error)}`, {
         cause: error,

@@ -2,6 +2,7 @@
  * A cluster of containers on its own network. Each node has a network sidecar that owns the network namespace, a
  * container that joins the namespace but cannot change it, and a volume. Every resource is labeled with its owner.
  */
+import type { Observation } from '../../core/observations.ts';
 import { randomBytes } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { rmSync } from 'node:fs';
@@ -147,8 +148,8 @@ export class ContainerPlatform implements NodePlatform {
     return [...this.#failures, ...(this.#containers.failures?.() ?? [])];
   }
 
-  warnings(): readonly string[] {
-    return this.#containers.warnings?.() ?? [];
+  finalObservations(): readonly Observation[] {
+    return this.#containers.finalObservations?.() ?? [];
   }
 
   createLauncher(node: NodeId, folder: string): NodeLauncher {

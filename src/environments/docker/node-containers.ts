@@ -45,7 +45,9 @@ export interface LauncherOptions extends Omit<ContainerOptions, 'container' | 'p
 }
 
 export interface NodeContainers
-  extends Pick<Launch, 'portsOf' | 'members' | 'linkPorts' | 'isData'>, Pick<NodePlatform, 'failures' | 'warnings'> {
+  extends
+    Pick<Launch, 'portsOf' | 'members' | 'linkPorts' | 'isData'>,
+    Pick<NodePlatform, 'failures' | 'finalObservations'> {
   /** Ensures that the images exist, and returns the network that the nodes need. */
   prepare(signal: AbortSignal): Promise<Pick<NetworkOptions, 'internal' | 'subnet'>>;
   prepareSidecar(node: NodeId): Promise<SidecarSettings>;

@@ -1,12 +1,12 @@
 /** Detects a client that ignores the address that it is given, and so tests only one node, or another cluster. */
 import type { NodeId } from '../../core/ids.ts';
+import { connectionAdvice } from '../../core/observation-text.ts';
+import type { Observation } from '../../core/observations.ts';
 import type { Endpoint } from '../../protocol/service.ts';
 import type { NodeLocations } from '../stores/service-start.ts';
 
 /** Identifies the server of an endpoint. A container has an address of its own, except behind ports on loopback. */
 const serverOf = ({ host, port }: Endpoint): string => (/^(?:127\.|localhost$)/.test(host) ? `${host}:${port}` : host);
-
-const advice = 'Connect to the address that the client function receives.';
 
 export class ClientConnections {
   /** Empty if the client's connections cannot be observed. */
@@ -19,13 +19,12 @@ export class ClientConnections {
   /** Describes the connections if none of them went to the cluster. */
   findOutside({ addresses }: NodeLocations): string | null {
     if (this.#servers.size === 0 || Object.values(addresses).some((endpoint) => this.#has(endpoint))) return null;
-    return `The client connects only to ${[...this.#servers].join(', ')}, which is not part of the test. ${advice}`;
+    return `The client connects only to ${[...this.#servers].join(', ')}, which is not part of the test. ${connectionAdvice}`;
   }
 
-  warnings({ nodes }: NodeLocations, servesClients: (node: NodeId) => boolean): readonly string[] {
+  findUnconnected({ nodes }: NodeLocations, servesClients: (node: NodeId) => boolean): readonly Observation[] {
     const missed = nodes.filter((node) => servesClients(node.name) && !this.#has(node)).map(({ name }) => name);
-    if (this.#servers.size === 0 || missed.length === 0) return [];
-    return [`No client connected to ${missed.join(', ')}, so stale reads there may have been missed. ${advice}`];
+    return this.#servers.size === 0 || missed.length === 0 ? [] : [{ kind: 'unconnected-nodes', nodes: missed }];
   }
 
   #has(endpoint: Endpoint): boolean {

@@ -9,6 +9,7 @@ import { type Result, type Fault, defaultStop } from '../faults.ts';
 import type { Exit } from './exit.ts';
 import { type NodePlatform, RealCluster, startCluster } from './real-cluster.ts';
 import type { Incarnation } from './real-node.ts';
+import { failuresOf } from '../testing/failures.ts';
 
 const folder = join(tmpdir(), 'real-cluster-that-writes-nothing');
 
@@ -57,7 +58,7 @@ it('reports a platform failure during startup as an environment failure instead 
   await expect(start({})).rejects.toThrow(/^n1 did not start: it could not be started/);
   const lost = 'The network sidecar of n1 was stopped.';
   await using cluster = await start({ failures: () => [lost] });
-  expect(cluster.failures()).toEqual([
+  expect(failuresOf(cluster)).toEqual([
     expect.stringMatching(/^n1 could not be started \(\d+\.\d s into the run\)\.$/),
     lost,
   ]);

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { HarnessError, UsageError, messageOf, clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
+import type { Observation } from '../../core/observations.ts';
 import { inMilliseconds, inSeconds } from '../../core/time.ts';
 import type { AddressMap } from '../../protocol/service.ts';
 import type { ServiceSystem, System } from '../../protocol/system.ts';
-import type { MessageCounters } from '../../protocol/wire.ts';
 import type { Address } from '../os/address.ts';
 import { realClock } from '../os/clock.ts';
 import { exitCodes } from './node/exit-codes.ts';
-import type { Cluster, Deployment, Finding, PendingRestart, StoreFacts, Suspicion } from '../environment.ts';
+import type { Cluster, Deployment, Diagnostics, Finding, StoreCluster } from '../environment.ts';
 import type { Corruption, FaultKind, Link } from '../faults.ts';
 import { Membership } from '../membership.ts';
 import { AdminCalls } from '../stores/admin-calls.ts';
@@ -26,14 +26,9 @@ import { frameChannels } from './client-channel.ts';
 import { RestartHook } from '../stores/restart-hook.ts';
 import { serviceChannels } from '../stores/service-channel.ts';
 import { type ServiceMembers, ServiceMembership } from '../stores/service-membership.ts';
-import {
-  type NodeLocations,
-  explainStartFailure,
-  locateNodes,
-  queryStore,
-  startService,
-} from '../stores/service-start.ts';
+import { type NodeLocations, explainStartFailure, locateNodes, startService } from '../stores/service-start.ts';
 import { NodeStartError, type StartFailure, isRefusal } from '../stores/start-failure.ts';
+import { createStore } from '../stores/store-cluster.ts';
 import { SuspicionWatch } from './suspicion-watch.ts';
 import { poll } from '../os/timeouts.ts';
 
@@ -59,9 +54,9 @@ export interface NodePlatform {
   addressOf(node: NodeId): Address;
   /** Further addresses that clients may use, such as the names of Compose services. */
   aliases?(): AddressMap;
-  /** Problems that do not end the run, in whole sentences. */
-  warnings?(): readonly string[];
-  /** Failures of the platform itself, in whole sentences. */
+  /** See `Cluster.finalObservations`. */
+  finalObservations?(): readonly Observation[];
+  /** The messages of the errors with which the platform itself has failed. */
   failures?(): readonly string[];
   /** `folder` is where the node's log is written. */
   createLauncher(node: NodeId, folder: string): NodeLauncher;
@@ -96,6 +91,11 @@ export class RealCluster implements Cluster {
   readonly nodes: readonly NodeId[];
   readonly world: RealWorld;
   readonly faults: RealFaults;
+  readonly store: StoreCluster | undefined;
+  readonly diagnostics: Diagnostics = {
+    takeStacks: async (node) => (this.#service === null ? '' : ((await this.#nodes.get(node)?.takeStacks()) ?? '')),
+    messages: () => this.#control.messages(),
+  };
   readonly #platform: NodePlatform;
   /** The system under test, if it is a service. Null for protocol systems. */
   readonly #service: ServiceSystem | null;
@@ -106,7 +106,9 @@ export class RealCluster implements Cluster {
   readonly #members: ServiceMembership | null;
   readonly #nodes: ReadonlyMap<NodeId, RealNode>;
   readonly #findings: Finding[] = [];
-  readonly #failures: string[] = [];
+  readonly #observations: Observation[] = [];
+  /** The failures of the platform that `#observations` already has. */
+  readonly #platformFailures = new Set<string>();
   readonly #suspicions: SuspicionWatch | null;
   /**
    * Nodes whose exit has already been reported as a finding or an environment failure. `start` must not also reject
@@ -152,6 +154,8 @@ export class RealCluster implements Cluster {
     this.#control = new Control(this.world, { inspected: (node, seen) => this.#nodes.get(node)?.logRole(seen) });
     this.#admin = new AdminCalls(this.world);
     this.#restartHook = new RestartHook(this.world, (node) => this.#nodes.get(node)?.isAlive === true);
+    this.store =
+      system.kind === 'service' ? createStore(system, this.nodes, this.#control, this.#restartHook) : undefined;
     const folders = new Map(this.nodes.map((name) => [name, join(deployment.directory ?? platform.folder, name)]));
     this.#suspicions = deployment.watchesSuspicions === true ? this.#watchSuspicions(folders) : null;
     this.#nodes = new Map([...folders].map(([name, folder]) => [name, this.#node(name, folder, system)]));
@@ -177,7 +181,7 @@ export class RealCluster implements Cluster {
 
   /**
    * Starts all nodes. If a node fails to start, rejects with the tail of its log. Crashes, external kills and platform
-   * failures do not reject; they are reported through `findings` and `failures`, as during a run.
+   * failures do not reject; they are reported through `findings` and `observations`, as during a run.
    */
   async start(signal: AbortSignal): Promise<void> {
     await this.#platform.prepare(signal);
@@ -187,7 +191,7 @@ export class RealCluster implements Cluster {
     if (system === null) await Promise.all(nodes.map(startNode));
     else {
       await this.#locateNodes(signal);
-      const hasFailed = (): boolean => this.failures().length + this.#findings.length > 0;
+      const hasFailed = (): boolean => this.observations().length + this.#findings.length > 0;
       const first = system.startFirst ?? [];
       const start = { system, nodes, first, world, control: this.#control, startNode, hasFailed };
       await startService(start, signal).catch((error: unknown) => {
@@ -214,14 +218,11 @@ export class RealCluster implements Cluster {
     this.#restoreProxy = bypassProxy(hosts, process.env);
   }
 
-  async storeFacts(signal: AbortSignal): Promise<StoreFacts | null> {
-    return this.#service === null ? null : await queryStore(this.#service, this.#control, this.nodes, signal);
-  }
-
   #watchSuspicions(folders: ReadonlyMap<NodeId, string>): SuspicionWatch {
     return new SuspicionWatch(folders, {
       now: () => this.world.now(),
       incarnationOf: (node) => this.#nodes.get(node)?.incarnation ?? null,
+      observe: (observation) => void this.#observations.push(observation),
     });
   }
 
@@ -261,42 +262,23 @@ export class RealCluster implements Cluster {
     return this.#findings;
   }
 
-  failures(): readonly string[] {
-    const unread = this.#suspicions?.failure ?? null;
-    return [...this.#failures, ...(this.#platform.failures?.() ?? []), ...(unread === null ? [] : [unread])];
+  observations(): readonly Observation[] {
+    this.#suspicions?.readLogs();
+    for (const message of this.#platform.failures?.() ?? []) {
+      if (!this.#platformFailures.has(message)) this.#observations.push({ kind: 'environment-error', message });
+      this.#platformFailures.add(message);
+    }
+    return this.#observations;
   }
 
-  warnings(): readonly string[] {
+  finalObservations(): readonly Observation[] {
     const servesClients = (node: NodeId): boolean => this.#service?.servesClients?.(node) !== false;
-    return [...(this.#platform.warnings?.() ?? []), ...this.#connections.warnings(this.#locations, servesClients)];
-  }
-
-  async takeStacks(node: NodeId): Promise<string> {
-    return this.#service === null ? '' : ((await this.#nodes.get(node)?.takeStacks()) ?? '');
-  }
-
-  declareLeaderless(group: string | undefined): void {
-    this.#control.leaderless.add(group);
-  }
-
-  pendingRestarts(): readonly PendingRestart[] {
-    return this.#restartHook.pending();
-  }
-
-  falseSuspicions(): readonly Suspicion[] {
-    return this.#suspicions?.falseSuspicions() ?? [];
+    const unconnected = this.#connections.findUnconnected(this.#locations, servesClients);
+    return [...(this.#platform.finalObservations?.() ?? []), ...unconnected];
   }
 
   #hasPlatformFailed(): boolean {
     return (this.#platform.failures?.() ?? []).length > 0;
-  }
-
-  messages(): MessageCounters | undefined {
-    return this.#control.messages();
-  }
-
-  trace(): null {
-    return null;
   }
 
   /** Idempotent. Each step has its own deadline, and all steps run even if some fail. */
@@ -351,8 +333,7 @@ export class RealCluster implements Cluster {
     const seen = await node.observe().catch(() => null);
     if (seen !== 'stopped' || !node.isHealthy || this.#reported.has(name)) return;
     this.#reported.add(name);
-    const at = inSeconds(this.world.now()).toFixed(1);
-    this.#failures.push(`${name} was paused by something other than harness (${at} s into the run).`);
+    this.#observations.push({ kind: 'external-pause', node: name, at: this.world.now() });
   }
 
   #node(name: NodeId, folder: string, system: System): RealNode {
@@ -388,7 +369,7 @@ export class RealCluster implements Cluster {
         if (kind === 'crash' || exit.isInterruption === true) this.#reported.add(name);
         const crash = kind === 'crash' ? readCrash(folder) : null;
         if (explanation === null) this.#findings.push({ kind, node: name, at, text: crash ?? text });
-        else this.#failures.push(explanation);
+        else this.#observations.push({ kind: 'environment-error', message: explanation });
       },
     });
   }

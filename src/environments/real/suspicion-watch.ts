@@ -7,14 +7,15 @@
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { logReader, parseSuspicion } from '../../core/log-lines.ts';
+import type { Observation } from '../../core/observations.ts';
 import { type Instant, instant } from '../../core/time.ts';
-import type { Suspicion } from '../environment.ts';
 import { LogFollower } from './node-log.ts';
 
 export interface WatchedCluster {
   now(): Instant;
   /** Returns the number of the node's running incarnation, or null. See `RealNode.incarnation`. */
   incarnationOf(node: NodeId): number | null;
+  observe(observation: Observation): void;
 }
 
 export class SuspicionWatch {
@@ -22,8 +23,7 @@ export class SuspicionWatch {
   readonly #logs: ReadonlyMap<NodeId, LogFollower>;
   /** When each incarnation was seen to end. A key is a node and an incarnation number, as in `n1 2`. */
   readonly #ends = new Map<string, Instant>();
-  readonly #false: Suspicion[] = [];
-  #failure: string | null = null;
+  #hasFailed = false;
 
   /** `folders` maps each node to the folder that holds its log. */
   constructor(folders: ReadonlyMap<NodeId, string>, cluster: WatchedCluster) {
@@ -31,25 +31,16 @@ export class SuspicionWatch {
     this.#logs = new Map([...folders].map(([node, folder]) => [node, new LogFollower(folder)]));
   }
 
-  /** Explains why suspicions may have been missed. Null if no suspicion was missed. */
-  get failure(): string | null {
-    return this.#failure;
-  }
-
   /** Must be called as soon as an incarnation is known to have ended. */
   ended(node: NodeId, life: number): void {
     // Read the logs before recording the end. A suspicion that is already in a log may have preceded the end, whatever
     // its timestamp says.
-    this.#readLogs();
+    this.readLogs();
     this.#ends.set(`${node} ${life}`, this.#cluster.now());
   }
 
-  falseSuspicions(): readonly Suspicion[] {
-    this.#readLogs();
-    return this.#false;
-  }
-
-  #readLogs(): void {
+  /** Reports the false suspicions that were logged since the last call. */
+  readLogs(): void {
     for (const [node, log] of this.#logs) {
       const parse = logReader(node, 0);
       for (const line of this.#readLines(node, log)) {
@@ -57,7 +48,8 @@ export class SuspicionWatch {
         const presumed = parseSuspicion(text);
         if (presumed === null || at > (this.#ends.get(`${presumed.suspect} ${presumed.life}`) ?? Infinity)) continue;
         const wasAlive = this.#cluster.incarnationOf(presumed.suspect) === presumed.life;
-        this.#false.push({ node, ...presumed, at: instant(Math.min(at, this.#cluster.now())), wasAlive });
+        const seenAt = instant(Math.min(at, this.#cluster.now()));
+        this.#cluster.observe({ kind: 'false-suspicion', node, ...presumed, at: seenAt, wasAlive });
       }
     }
   }
@@ -66,7 +58,8 @@ export class SuspicionWatch {
     try {
       return log.readLines();
     } catch (error) {
-      this.#failure ??= `The log of ${node}, which records the nodes that it presumes dead, could not be read: ${messageOf(error)}.`;
+      if (!this.#hasFailed) this.#cluster.observe({ kind: 'unreadable-log', node, error: messageOf(error) });
+      this.#hasFailed = true;
       return [];
     }
   }

@@ -1,4 +1,3 @@
-import type { NodeWarning } from '../../core/node-warnings.ts';
 import { chosenStream } from '../../core/choices.ts';
 import {
   HarnessError,
@@ -11,6 +10,8 @@ import {
 import type { NodeId } from '../../core/ids.ts';
 import type { RoleChange } from '../../core/inspection.ts';
 import { merge } from '../../core/merge.ts';
+import { describeObservation } from '../../core/observation-text.ts';
+import { type Observation, type ObservationOf, ofKind } from '../../core/observations.ts';
 import { type Random, seeded } from '../../core/random.ts';
 import { type Duration, type Instant, milliseconds } from '../../core/time.ts';
 import { type Encoded, type Encoder, encodeAsCopy, encodeAsText } from '../../protocol/encoding.ts';
@@ -32,15 +33,14 @@ import { type StepObserver, Timeline } from './runtime/timeline.ts';
 import type {
   Cluster,
   Deployment,
+  Diagnostics,
   Executable,
   Finding,
   NetworkProfile,
-  PendingRestart,
-  Refusal,
-  Sequencer,
+  Simulation,
+  StoreCluster,
   StoreFacts,
-  Suspicion,
-  UnstartedNode,
+  VirtualTime,
   World,
 } from '../environment.ts';
 import { Membership } from '../membership.ts';
@@ -76,11 +76,14 @@ interface VirtualLoop {
 }
 
 /** A cluster on the simulated network. Its event loop runs on virtual time or, for node programs, also on real time. */
-export class SimulatedCluster implements Cluster {
+export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
   readonly nodes: readonly NodeId[];
   readonly world: World;
   readonly faults: SimulatedFaults;
-  readonly sequencer: Sequencer | undefined;
+  readonly store: StoreCluster | undefined;
+  readonly diagnostics: Diagnostics = this;
+  readonly simulation: Simulation = this;
+  readonly virtualTime: VirtualTime | undefined;
   hasFailedStart = false;
   readonly #loop: RealTime | (VirtualLoop & { readonly storm: StormDetector });
   /**
@@ -98,9 +101,9 @@ export class SimulatedCluster implements Cluster {
   readonly #roles: RoleLog;
   readonly #sent: MessageCounters = { serverMessages: 0, clientMessages: 0 };
   readonly #findings: Finding[] = [];
-  readonly #failures: string[] = [];
-  readonly #refusals: Refusal[] = [];
-  readonly #falseSuspicions: Suspicion[] = [];
+  readonly #observations: Observation[] = [];
+  /** The first failure of the simulation itself. */
+  #failure: Observation | undefined;
   /** Undefined unless the deployment sets `checksRules`. */
   readonly #rules: ProtocolRules | undefined;
   readonly #triggers: TriggerDetector;
@@ -126,7 +129,11 @@ export class SimulatedCluster implements Cluster {
       return cluster;
     } catch (error) {
       await cluster[Symbol.asyncDispose]();
-      throw explainRefusedStart(error, cluster.#refusals, images.size > 0 ? 'docker' : 'local');
+      throw explainRefusedStart(
+        error,
+        ofKind(cluster.#observations, 'refused-call'),
+        images.size > 0 ? 'docker' : 'local',
+      );
     }
   }
 
@@ -140,7 +147,8 @@ export class SimulatedCluster implements Cluster {
       options.kind === 'real'
         ? new RealTime(timeline)
         : merge(options, { storm: new StormDetector(options.stormLimit) });
-    this.sequencer = options.kind === 'virtual' ? timeline : undefined;
+    const trace: VirtualTime['trace'] = () => ({ events: timeline.events, hash: timeline.hash() });
+    this.virtualTime = options.kind === 'virtual' ? { sequencer: timeline, trace } : undefined;
     this.#runaways = createRunawayDetector(deployment, options, timeline);
     const random = seeded(deployment.seed);
     const { system, nodes, directory, choices, homeOf, onMessage } = deployment;
@@ -166,7 +174,7 @@ export class SimulatedCluster implements Cluster {
     const watchers = [this.#inputs, inputWaiter, triggers, ...networkWatchers, ...(choices ? [this.#roles] : [])];
     const world = createWorld(timeline, clients);
     const servers = this.#createServers(deployment, { random, watchers, images, clock: world });
-    this.#servers = servers;
+    [this.#servers, this.store] = [servers, servers && this.#asStore(servers)];
     this.#nodes = new Map(nodes.map((self) => [self, this.#createNode(self, deployment, random, watchers)]));
     this.world = servers?.world ?? world;
     // Exempt membership requests from client delays. A late request could revert a newer change, and the system would
@@ -202,20 +210,21 @@ export class SimulatedCluster implements Cluster {
     return this.#findings;
   }
 
-  failures(): readonly string[] {
-    return this.#failures;
+  observations(): readonly Observation[] {
+    return this.#observations;
   }
 
-  refusals(): readonly Refusal[] {
-    return this.#refusals;
-  }
-
-  falseSuspicions(): readonly Suspicion[] {
-    return this.#falseSuspicions;
-  }
-
-  describeSilentNode(): string | null {
-    return this.#servers?.describeSilentNode() ?? null;
+  finalObservations(): readonly Observation[] {
+    // If the whole node has died, its finding already quotes the error.
+    const warnings = ((this.#programs ?? this.#servers)?.nodeWarnings() ?? this.#rules?.warnings ?? []).filter(
+      ({ kind, nodes }) => kind !== 'dead-thread' || !this.#findings.some(({ node }) => nodes.includes(node)),
+    );
+    return [
+      ...warnings.map((warning) => ({ kind: 'node-warning', warning }) as const),
+      ...(this.#hasFailed ? [] : (this.#programs?.finalObservations() ?? [])),
+      ...(this.#servers?.finalObservations() ?? []),
+      ...(this.#loop instanceof RealTime ? this.#loop.finalObservations() : []),
+    ];
   }
 
   async takeStacks(node: NodeId): Promise<string> {
@@ -226,56 +235,12 @@ export class SimulatedCluster implements Cluster {
     return this.#programs?.restoresSavedState() ?? false;
   }
 
-  warnings(): readonly string[] {
-    const ignored = this.#findings.length + this.#failures.length > 0 ? [] : (this.#programs?.warnings() ?? []);
-    return [
-      ...ignored,
-      ...(this.#servers?.warnings() ?? []),
-      ...(this.#loop instanceof RealTime ? this.#loop.warnings() : []),
-    ];
-  }
-
-  async storeFacts(): Promise<StoreFacts | null> {
-    return this.#storeFacts;
-  }
-
   executables(): readonly Executable[] | undefined {
     return this.#servers?.executables();
   }
 
-  nodeWarnings(): readonly NodeWarning[] {
-    // If the whole node has died, its finding already quotes the error.
-    return ((this.#programs ?? this.#servers)?.nodeWarnings() ?? this.#rules?.warnings ?? []).filter(
-      ({ kind, nodes }) => kind !== 'dead-thread' || !this.#findings.some(({ node }) => nodes.includes(node)),
-    );
-  }
-
   stabilizeNetwork(): void {
     this.#network.stabilize();
-  }
-
-  declareLeaderless(group: string | undefined): void {
-    this.#servers?.control.leaderless.add(group);
-  }
-
-  pendingRestarts(): readonly PendingRestart[] {
-    return this.#servers?.pendingRestarts() ?? [];
-  }
-
-  unstartedNodes(): readonly UnstartedNode[] {
-    return this.#servers?.unstartedNodes() ?? [];
-  }
-
-  coverageGaps(): readonly string[] {
-    return this.#servers?.coverageGaps() ?? [];
-  }
-
-  fellBehind(): boolean {
-    return this.#loop instanceof RealTime && this.#loop.fellBehind();
-  }
-
-  trace(): { readonly events: number; readonly hash: string } | null {
-    return this.#loop instanceof RealTime ? null : { events: this.#timeline.events, hash: this.#timeline.hash() };
   }
 
   inputs(): { readonly [pair: string]: number } {
@@ -300,6 +265,23 @@ export class SimulatedCluster implements Cluster {
     this.#logs?.flush();
     this.#servers?.close();
     await this.#programs?.close();
+  }
+
+  get #hasFailed(): boolean {
+    return this.#findings.length > 0 || this.#failure !== undefined;
+  }
+
+  #asStore(servers: Servers): StoreCluster {
+    return {
+      facts: async () => this.#storeFacts,
+      declareLeaderless: (group) => void servers.control.leaderless.add(group),
+      recoveringNodes: () => [...servers.pendingRestarts(), ...servers.unstartedNodes()],
+    };
+  }
+
+  #fail(failure: Observation): void {
+    this.#failure ??= failure;
+    this.#observations.push(failure);
   }
 
   async #runUntil(isDone: () => boolean): Promise<void> {
@@ -367,11 +349,9 @@ export class SimulatedCluster implements Cluster {
   }
 
   async #awaitSetup(programs: Programs, { networkProfile }: Deployment, signal: AbortSignal): Promise<void> {
-    const hasFailed = (): boolean => this.#findings.length + this.#failures.length > 0;
-    await this.#runUntil(() => programs.readyCount === this.nodes.length || hasFailed() || signal.aborted);
-    const [[finding], [failure]] = [this.#findings, this.#failures];
-    if (signal.aborted) throw new Interruption('Interrupted while the nodes were starting.');
-    if (failure !== undefined) throw new UnsupportedError(failure);
+    await this.#runUntil(() => programs.readyCount === this.nodes.length || this.#hasFailed || signal.aborted);
+    this.#requireRunning(signal);
+    const [finding] = this.#findings;
     if (finding === undefined) return;
     if (this.faults.affectedAtStart.length > 0) {
       this.#isAborted = this.hasFailedStart = true;
@@ -390,19 +370,23 @@ export class SimulatedCluster implements Cluster {
     const settle = (): void => void (state.isSettled = true);
     started.then(settle, settle);
     await new Promise((resume) => setImmediate(resume));
-    await this.#runUntil(() => state.isSettled || this.#failures.length > 0 || signal.aborted);
-    if (signal.aborted) throw new Interruption('Interrupted while the nodes were starting.');
-    if (this.#failures[0] !== undefined) throw new UnsupportedError(this.#failures[0]);
+    await this.#runUntil(() => state.isSettled || this.#failure !== undefined || signal.aborted);
+    this.#requireRunning(signal);
     this.#storeFacts = await started.catch((error: unknown) => this.#judgeFailedStart(error));
+  }
+
+  #requireRunning(signal: AbortSignal): void {
+    if (signal.aborted) throw new Interruption('Interrupted while the nodes were starting.');
+    if (this.#failure !== undefined) throw new UnsupportedError(describeObservation(this.#failure));
   }
 
   /** Rethrows the error, unless a fault has disturbed the start. That failure is the result of the run. */
   #judgeFailedStart(error: unknown): null {
     const { affectedAtStart } = this.faults;
-    const node = this.unstartedNodes().find(({ exits }) => exits > 0)?.node ?? affectedAtStart[0];
+    const node = this.#servers?.unstartedNodes().find(({ exits }) => exits > 0)?.node ?? affectedAtStart[0];
     if (node === undefined || !(error instanceof StartupError)) throw error;
     // The setup is the definition's code, which need not survive a fault.
-    if (error.cause instanceof SetupError) this.#failures.push(error.message);
+    if (error.cause instanceof SetupError) this.#fail({ kind: 'environment-error', message: error.message });
     else this.#findings.push({ kind: 'no-restart', node, at: this.#timeline.now(), text: error.message });
     this.#isAborted = this.hasFailedStart = true;
     return null;
@@ -425,7 +409,7 @@ export class SimulatedCluster implements Cluster {
       logService: logs === null ? undefined : (name, line) => logs.add(`service-${name}` as NodeId, line),
       logClient: logs === null ? undefined : (line) => logs.addClientLine(line),
       onRefusal: (node, call) => this.#refused(node, call),
-      onFailure: (text) => void this.#failures.push(text),
+      onFailure: (failure) => this.#fail(failure),
     });
   }
 
@@ -471,7 +455,7 @@ export class SimulatedCluster implements Cluster {
     const { incarnation, running } = this.#nodes.get(suspect) as SimulatedNode;
     const wasAlive = life === incarnation && running;
     if (wasAlive || life > incarnation)
-      this.#falseSuspicions.push({ node, suspect, life, at: this.#timeline.now(), wasAlive });
+      this.#observations.push({ kind: 'false-suspicion', node, suspect, life, at: this.#timeline.now(), wasAlive });
   }
 
   /**
@@ -492,7 +476,8 @@ export class SimulatedCluster implements Cluster {
   }
 
   #refused(node: string, call: string): void {
-    if (this.#refusals.every((one) => one.call !== call)) this.#refusals.push({ node, call, at: this.#timeline.now() });
+    if (ofKind(this.#observations, 'refused-call').every((one) => one.call !== call))
+      this.#observations.push({ kind: 'refused-call', node, call, at: this.#timeline.now() });
   }
 
   #crashed(node: NodeId, { finding, error }: Crash): void {
@@ -500,16 +485,22 @@ export class SimulatedCluster implements Cluster {
     const at = this.#timeline.now();
     if (error instanceof ProgramError) {
       if (error.kind === 'exit' && this.faults.excuseExit(node, error.message)) return;
-      if (error.kind !== 'unsupported') this.#findings.push({ kind: error.kind, node, at, text: error.message });
-      else if (this.#failures.length === 0) this.#failures.push(error.message);
+      const { kind, message } = error;
+      if (kind !== 'unsupported' && kind !== 'spin') this.#findings.push({ kind, node, at, text: message });
+      else if (this.#failure === undefined)
+        this.#fail(kind === 'spin' ? { kind, node, message } : { kind: 'environment-error', message });
     } else if ((this.#programs ?? this.#servers) !== undefined)
-      this.#failures.push(`harness could not run ${node}: ${messageOf(error)}`);
+      this.#fail({ kind: 'environment-error', message: `harness could not run ${node}: ${messageOf(error)}` });
     else if (finding) this.#findings.push({ kind: 'crash', node, at, text: crashDetails(error) });
   }
 }
 
 /** Turns a failed start into an UnsupportedError if the simulation had refused a system call. */
-function explainRefusedStart(error: unknown, refusals: readonly Refusal[], alternative: string): unknown {
+function explainRefusedStart(
+  error: unknown,
+  refusals: readonly ObservationOf<'refused-call'>[],
+  alternative: string,
+): unknown {
   if (refusals.length === 0 || !(error instanceof UsageError) || error instanceof UnsupportedError) return error;
   const calls = refusals.map(({ node, call }) => `${call} on ${node}`).join(' and ');
   return new UnsupportedError(

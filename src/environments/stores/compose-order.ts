@@ -1,4 +1,5 @@
 /** Starts the services of a Compose project in the order of `depends_on`. */
+import type { Observation } from '../../core/observations.ts';
 import { waitingFor } from '../../core/waits.ts';
 import { type ComposeDependency, type ComposeService, isJob } from '../../protocol/compose-project.ts';
 
@@ -18,8 +19,8 @@ const goals = {
 } as const;
 
 export class StartOrder {
-  /** The warnings about jobs that were still running when the test started. */
-  readonly unfinished: string[] = [];
+  /** The jobs that were still running when the test started. */
+  readonly unfinished: Observation[] = [];
   readonly #services: readonly ComposeService[];
   readonly #runner: ServiceRunner;
   #others: Promise<unknown> | undefined;
@@ -41,7 +42,7 @@ export class StartOrder {
     if (!isJob(service, this.#services)) return;
     // Some jobs idle after their work. That is an error only for a service that waits for their completion.
     const late = await this.#reach({ service: service.name, condition: 'service_completed_successfully' });
-    if (late !== null) this.unfinished.push(late.replace(/\n.*/s, ''));
+    if (late !== null) this.unfinished.push({ kind: 'unfinished-job', state: late.replace(/\n.*/s, '') });
   }
 
   async #reach(dependency: ComposeDependency): Promise<string | null> {

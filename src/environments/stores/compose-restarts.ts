@@ -2,7 +2,7 @@
  * The restart policy of a Compose service. Some stores exit by design, for example when a peer is not up yet, and rely
  * on being restarted. The engine cannot do this during a run, because the harness must see every exit.
  */
-import { pluralize } from '../../core/format.ts';
+import type { Observation } from '../../core/observations.ts';
 import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import type { RestartPolicy } from '../../protocol/compose-project.ts';
 
@@ -67,11 +67,10 @@ export class Restarts {
     return !this.isCrashLoop && !this.hasRecovered(now) && this.#unexplained.length > 1;
   }
 
-  /** Returns a warning about the restarts since a time, if there were any. */
-  describe(name: string, since: number): readonly string[] {
+  /** Reports the restarts since a time, if there were any. */
+  observe(service: string, since: number): readonly Observation[] {
     const exits = this.#exits.filter(({ at }) => at >= since);
-    const count = pluralize(exits.length, 'time');
-    return exits.slice(0, 1).map(({ text }) => `The restart policy restarted ${name} ${count}. ${text}`);
+    return exits.slice(0, 1).map(({ text }) => ({ kind: 'policy-restarts', service, count: exits.length, exit: text }));
   }
 
   get #unexplained(): readonly ServiceExit[] {

@@ -2,11 +2,12 @@
  * Runs a store's `afterRestart` function, in every environment. The function is retried for as long as the incarnation
  * lives, because the node may not listen yet, or may be paused or cut off from its peers.
  */
+import type { ObservationOf } from '../../core/observations.ts';
 import { clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Instant, milliseconds } from '../../core/time.ts';
 import type { ServiceSystem } from '../../protocol/system.ts';
-import type { PendingRestart, World } from '../environment.ts';
+import type { World } from '../environment.ts';
 import { Control } from './control.ts';
 
 const retryInterval = milliseconds(200);
@@ -46,9 +47,9 @@ export class RestartHook {
     void this.#run(node, restart);
   }
 
-  pending(): readonly PendingRestart[] {
+  pending(): readonly ObservationOf<'pending-restart'>[] {
     return [...this.#pending].flatMap(([node, { since, error }]) =>
-      this.#isAlive(node) ? { node, since, error } : [],
+      this.#isAlive(node) ? { kind: 'pending-restart', node, since, error } : [],
     );
   }
 

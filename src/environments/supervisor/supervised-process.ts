@@ -273,6 +273,9 @@ function decodeDiagnosis(events: readonly ResponseEvent[]): ProcessDiagnosis {
   return { declinedCalls: list(0), hiddenPaths: list(1), missingPaths: list(2), threads, pids: list(4).map(Number) };
 }
 
+/** `UNSUPPORTED_SPIN` in the supervisor. */
+const spinCode = 1;
+
 function decodeEnd({ kind, number, bytes }: ResponseEvent): ProgramEnd {
   switch (kind) {
     case eventKinds.exit:
@@ -286,6 +289,6 @@ function decodeEnd({ kind, number, bytes }: ResponseEvent): ProgramEnd {
     case eventKinds.flood:
       return { kind: number === standardStreams.stdin ? 'unread' : 'flood' };
     default:
-      return { kind: 'unsupported', reason: bytes.toString() };
+      return { kind: 'unsupported', reason: bytes.toString(), ...(number === spinCode && { spins: true }) };
   }
 }

@@ -3,8 +3,8 @@
  * nodes, until they agree or the deadline passes. Divergence is a finding if a claim guarantees agreement; otherwise it
  * is only a statistic in the report.
  */
+import type { Observation } from '../../core/observations.ts';
 import { CatchingUp } from 'knossos-ts';
-import { pluralize } from '../../core/format.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Json, sameJson } from '../../core/json.ts';
 import {
@@ -67,10 +67,9 @@ export class ConvergenceCheck {
    * Returns a message that some keys could not be compared because every node abstained for them. Null if there are no
    * such keys.
    */
-  get abstention(): string | null {
+  get abstention(): Observation | null {
     const keys = this.#poller.unowned();
-    if (keys.length === 0) return null;
-    return `peek threw Redirect on every node for ${pluralize(keys.length, 'key')}, such as ${keys[0]}, so convergence is undecided. On the nodes that own a key, return its value, or null if it is absent.`;
+    return keys.length === 0 ? null : { kind: 'unowned-keys', count: keys.length, example: String(keys[0]) };
   }
 
   /** Extends the deadline by the time for which the harness was stalled. */

@@ -5,6 +5,7 @@
  * The driver uses only callbacks and the cluster's clock, so the same code drives simulations and real processes. Every
  * wait has a deadline; a missed deadline adds a note to the history.
  */
+import { type Observation, type ObservationOf, ofKind } from '../../core/observations.ts';
 import { operationsIn } from 'knossos-ts';
 import type { Choices } from '../../core/choices.ts';
 import { UsageError } from '../../core/errors.ts';
@@ -13,7 +14,7 @@ import { isLeading } from '../../core/inspection.ts';
 import { assertSimulation } from '../../core/errors.ts';
 import { formatElapsed } from '../../core/time-format.ts';
 import { type Cancel, type Duration, type Instant, inSeconds, instant, plus, seconds, since } from '../../core/time.ts';
-import type { Cluster, PendingRestart, World } from '../../environments/environment.ts';
+import type { Cluster, World } from '../../environments/environment.ts';
 import type { Faults } from '../../environments/faults.ts';
 import { renamePrimary } from '../../nemesis/target-label.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
@@ -183,7 +184,7 @@ class Driver {
   }
 
   start(): void {
-    if (this.#cluster.hasFailedStart === true) return this.#recordStartFaults();
+    if (this.#cluster.simulation?.hasFailedStart === true) return this.#recordStartFaults();
     this.#player?.start();
     this.#tick();
   }
@@ -195,27 +196,29 @@ class Driver {
     // An interrupted simulation may stop before its next tick, so check for an interruption here too.
     if (this.#phase !== 'end') this.#interrupted ||= this.#events.reportInterruption(this.#signal);
     this.#events.report();
-    for (const restart of this.#cluster.pendingRestarts?.() ?? [])
-      if (this.#hasLateRestart || this.#injector.corrupted.has(restart.node))
-        this.#mark({ mark: 'failed-restart', ...restart });
-    const warnings = [...this.#terms.warnings, ...(this.#cluster.nodeWarnings?.() ?? [])];
-    for (const warning of warnings.toSorted((one, other) => one.at - other.at))
-      this.#mark({ mark: 'warning', warning });
-    for (const text of remarks) this.#mark({ mark: 'remark', text });
+    const { simulation, virtualTime } = this.#cluster;
+    const trace = virtualTime?.trace() ?? null;
+    const final = this.#cluster.finalObservations();
+    const warnings = [...this.#terms.warnings, ...ofKind(final, 'node-warning').map(({ warning }) => warning)];
+    this.#events.record([
+      ...this.#pendingRestarts().filter(({ node }) => this.#hasLateRestart || this.#injector.corrupted.has(node)),
+      ...warnings
+        .toSorted((one, other) => one.at - other.at)
+        .map((warning) => ({ kind: 'node-warning', warning }) as const),
+      ...remarks.map((text) => ({ kind: 'store-remark', text }) as const),
+      ...final.filter(({ kind }) => kind !== 'node-warning'),
+    ]);
     for (const member of this.#members.values()) this.#mark(member);
     if (this.#timing !== undefined) this.#mark(this.#timing.toMark());
-    const counters = this.#cluster.counters?.() ?? this.#watch.counters;
+    const counters = simulation?.counters() ?? this.#watch.counters;
     if (counters !== null) this.#mark({ mark: 'counters', counters });
-    const lag = this.#cluster.fellBehind?.() === true ? { fellBehind: true } : {};
-    const roles = this.#cluster.roleChanges?.() ?? [];
+    const roles = simulation?.roleChanges() ?? [];
     if (this.#recorder !== undefined) this.#recorder.roles = roles;
     const failover = checkFailovers(scriptIn(this.#test.plan), roles);
-    const ending = { interrupted: this.#interrupted, trace: this.#cluster.trace(), ...lag, ...failover };
-    const coverageGaps = this.#cluster.coverageGaps?.() ?? [];
-    this.#mark({ mark: 'phase', phase: 'end', ...ending, ...(coverageGaps.length === 0 ? {} : { coverageGaps }) });
+    const ending = { interrupted: this.#interrupted, trace, ...failover, ...this.#events.summarize() };
+    this.#mark({ mark: 'phase', phase: 'end', ...ending });
     this.#journal.flush();
-    if (this.#journal.failure !== null)
-      this.#mark({ mark: 'note', text: `The saved history is incomplete. ${this.#journal.failure}` });
+    if (this.#journal.failure !== null) this.#observe({ kind: 'unsaved-history', error: this.#journal.failure });
   }
 
   /** How long the cluster may take to become ready, unless it claims a time. */
@@ -263,7 +266,7 @@ class Driver {
     const { leaderless } = this.#watch;
     if (leaderless.has(group)) return;
     leaderless.add(group);
-    this.#cluster.declareLeaderless?.(group);
+    this.#cluster.store?.declareLeaderless(group);
     this.#mark({ mark: 'leaderless', writers, ...(group === undefined ? {} : { group }) });
     const [target] = this.#writers?.isBeforeFaults === true ? primaryTargets(this.#test) : [];
     if (target !== undefined && this.#groups.names.every((name) => leaderless.has(name)))
@@ -281,7 +284,7 @@ class Driver {
       startMain: safe(() => void (this.#phase === 'setup' && this.#main())),
       endMain: safe(() => this.#startLiveness()),
     };
-    return new ScriptPlayer(script, this.#cluster.sequencer, targets, this.#recorder?.adapter);
+    return new ScriptPlayer(script, this.#cluster.virtualTime?.sequencer, targets, this.#recorder?.adapter);
   }
 
   #makeOperations(choices: Choices | undefined): Operations {
@@ -303,7 +306,7 @@ class Driver {
   }
 
   #position(): Position {
-    const order = this.#cluster.sequencer?.order ?? 0;
+    const order = this.#cluster.virtualTime?.sequencer.order ?? 0;
     return { at: this.#world.now(), ...(order === 0 ? {} : { order }) };
   }
 
@@ -325,7 +328,8 @@ class Driver {
       () => `the phase ${phase} follows ${this.#phase}`,
     );
     // The system cannot recover without its repair messages.
-    if (this.#phase === 'main' && this.#test.plan.network.repairLoss !== undefined) this.#cluster.stabilizeNetwork?.();
+    if (this.#phase === 'main' && this.#test.plan.network.repairLoss !== undefined)
+      this.#cluster.simulation?.stabilizeNetwork();
     this.#phase = phase;
     this.#enteredAt = this.#world.now();
     this.#deadline = plus(this.#world.now(), limit);
@@ -367,6 +371,10 @@ class Driver {
     this.#liveness?.extend(pause);
   }
 
+  #observe(observation: Observation): void {
+    this.#events.record([observation]);
+  }
+
   #addFinding(kind: string, node: string, at: Instant, text: string): void {
     this.#mark({ mark: 'finding', kind, node, at, text });
   }
@@ -393,7 +401,7 @@ class Driver {
     switch (this.#phase) {
       case 'setup':
         if (this.#interrupted) return this.#end();
-        if (this.#isReady(late, 'The cluster was not ready when the run started')) this.#main();
+        if (this.#isReady(late, 'setup')) this.#main();
         return;
       case 'main':
         if (this.#interrupted) return this.#heal();
@@ -404,12 +412,12 @@ class Driver {
       case 'liveness':
         return this.#checkLiveness();
       case 'heal':
-        if (late) this.#giveUp('The faults were not healed in time');
+        if (late) this.#giveUp({ kind: 'late-healing' });
         return;
       case 'quiesce':
         if (this.#interrupted) return this.#end();
         if (this.#awaitsStart(late) || this.#awaitsRestart(late)) return;
-        if (this.#isReady(late, 'The cluster did not recover in time', this.#mustRecover)) this.#startFinalReads();
+        if (this.#isReady(late, 'quiesce')) this.#startFinalReads();
         return;
       case 'final':
         if (this.#interrupted || late) this.#stopFinal(late);
@@ -422,8 +430,8 @@ class Driver {
     }
   }
 
-  #pendingRestarts(): readonly PendingRestart[] {
-    return (this.#cluster.pendingRestarts?.() ?? []).filter(({ node }) => !this.#injector.corrupted.has(node));
+  #pendingRestarts(): readonly ObservationOf<'pending-restart'>[] {
+    return ofKind(this.#cluster.store?.recoveringNodes() ?? [], 'pending-restart');
   }
 
   #awaitsStart(late: boolean): boolean {
@@ -435,32 +443,32 @@ class Driver {
   }
 
   #awaitsRestart(late: boolean): boolean {
-    const isPending = this.#pendingRestarts().length > 0;
+    const isPending = this.#pendingRestarts().some(({ node }) => !this.#injector.corrupted.has(node));
     this.#hasLateRestart = isPending && late;
     return isPending && !late;
   }
 
-  #isReady(late: boolean, message: string, isFinding = false): boolean {
+  #isReady(late: boolean, phase: 'setup' | 'quiesce'): boolean {
     const state = this.#watch.atRest(this.#test, this.#injector.corrupted);
     this.#hasRecovered = state.ready;
     if (state.ready || !late) return state.ready;
     const { unsettled } = state;
     const { reportsRoles, advice } = capabilitiesOf(this.#test.system);
     const unshared = this.#writers?.isChecking === true ? " They were not seen to read each other's writes." : '';
-    const hint = this.#phase === 'setup' ? unshared + (this.#watch.hasUngroupedLeaders ? advice.groups : '') : '';
-    if (unsettled?.ring !== undefined && this.#phase === 'quiesce')
+    const hint = phase === 'setup' ? unshared + (this.#watch.hasUngroupedLeaders ? advice.groups : '') : '';
+    if (unsettled?.ring !== undefined && phase === 'quiesce')
       this.#mark({ mark: 'broken-ring', summary: unsettled.summary, nodes: unsettled.ring });
     if (unsettled !== undefined && this.#settlesWithin !== null) {
       const text = `The cluster did not stabilize within ${formatElapsed(this.#settlesWithin)} in the final phase: ${state.why}.`;
       this.#addFinding('unsettled', '', this.#world.now(), text);
-    } else if (isFinding) this.#addFinding('liveness', '', this.#world.now(), `${message}: ${state.why}.`);
-    else if (reportsRoles)
-      this.#mark({ mark: 'note', text: `${message}${this.#describeLimit()}: ${state.why}.${hint}` });
+    } else if (this.#mustRecover)
+      this.#addFinding('liveness', '', this.#world.now(), `The cluster did not recover in time: ${state.why}.`);
+    else if (reportsRoles) this.#observe({ kind: 'not-ready', phase, ...this.#measuredLimit(), why: state.why, hint });
     return true;
   }
 
-  #describeLimit(): string {
-    return this.#timing === undefined ? '' : ` (${formatElapsed(this.#deadline - this.#enteredAt)})`;
+  #measuredLimit(): { readonly limit?: number } {
+    return this.#timing === undefined ? {} : { limit: this.#deadline - this.#enteredAt };
   }
 
   #main(): void {
@@ -503,7 +511,7 @@ class Driver {
   #checkLiveness(): void {
     const state = this.#liveness?.state(this.#interrupted);
     if (state === 'done') this.#heal();
-    if (state === 'stuck') this.#giveUp('The faults were not healed in time');
+    if (state === 'stuck') this.#giveUp({ kind: 'late-healing' });
   }
 
   /** Enters the heal phase. `violated` is set if a violation ended the main phase early. */
@@ -521,7 +529,8 @@ class Driver {
     const { plan } = this.#test;
     // Waiting for a stalled program or store once more would cost much CPU time.
     const isOver = scriptIn(plan)?.ending.kind === 'stop' || (this.#hasStalled && plan.recoveryTime !== undefined);
-    if (isOver && this.#cluster.unstartedNodes?.().some(({ exits }) => exits > 0) !== true) this.#end();
+    const unstarted = ofKind(this.#cluster.store?.recoveringNodes() ?? [], 'unstarted');
+    if (isOver && !unstarted.some(({ exits }) => exits > 0)) this.#end();
     else this.#quiesce();
   }
 
@@ -589,8 +598,8 @@ class Driver {
   }
 
   #stopConvergence(): void {
-    const text = this.#convergence?.abstention ?? null;
-    if (text !== null) this.#mark({ mark: 'note', text });
+    const abstention = this.#convergence?.abstention ?? null;
+    if (abstention !== null) this.#observe(abstention);
     this.#fail('divergence', this.#convergence?.divergence ?? null);
   }
 
@@ -599,8 +608,7 @@ class Driver {
     const violation = late ? this.#final.describeViolation() : null;
     if (violation !== null) return this.#fail('liveness', violation);
     // If only retries were left at the timeout, add no note: the coverage check reports the reads that never succeeded.
-    if (late && !this.#final.isRetrying)
-      this.#mark({ mark: 'note', text: `The final reads did not finish in time${this.#describeLimit()}.` });
+    if (late && !this.#final.isRetrying) this.#observe({ kind: 'late-final-reads', ...this.#measuredLimit() });
     this.#deadline = plus(this.#world.now(), finalLimit);
     this.#final.stop();
   }
@@ -611,8 +619,8 @@ class Driver {
     this.#end();
   }
 
-  #giveUp(message: string): void {
-    this.#mark({ mark: 'note', text: `${message}.` });
+  #giveUp(why: Observation): void {
+    this.#observe(why);
     this.#end();
   }
 

@@ -3,12 +3,13 @@
  * must be readable. A store claims no recovery time, so both get a deadline far beyond its measured timing. Only the
  * simulation is judged, because a real machine may simply be slow.
  */
+import { type ObservationOf, ofKind } from '../../core/observations.ts';
 import { type Operation, effectsOf, operationsIn } from 'knossos-ts';
 import { groupBy } from '../../core/group-by.ts';
 import { pluralize } from '../../core/format.ts';
 import { formatElapsed } from '../../core/time-format.ts';
 import { type Cancel, type Instant, nanoseconds, seconds } from '../../core/time.ts';
-import type { Cluster, UnstartedNode, World } from '../../environments/environment.ts';
+import type { Cluster, World } from '../../environments/environment.ts';
 import type { Fault } from '../../environments/faults.ts';
 import { readAt } from '../../generators/final-reads.ts';
 import type { Call } from '../../protocol/client.ts';
@@ -24,7 +25,7 @@ import { isUnobstructed } from './recovery.ts';
 
 export interface DurabilityOptions {
   readonly test: Test;
-  readonly cluster: Pick<Cluster, 'unstartedNodes' | 'pendingRestarts' | 'findings' | 'trace'>;
+  readonly cluster: Pick<Cluster, 'store' | 'findings' | 'virtualTime'>;
   readonly world: Pick<World, 'now' | 'after'>;
   readonly operations: Pick<Operations, 'runGenerator' | 'close'>;
   readonly injector: Pick<FaultInjector, 'isHealed' | 'corrupted'>;
@@ -63,9 +64,9 @@ export class DurabilityCheck {
    * early, and from then on treated as corrupted.
    */
   checkStarts(late: boolean): 'proceed' | 'wait' | 'failed' {
-    const { cluster, injector, world, startWithin } = this.#options;
+    const { injector, world, startWithin } = this.#options;
     const waited = world.now() - this.#healedAt;
-    const unstarted = cluster.unstartedNodes?.() ?? [];
+    const unstarted = this.#recovering('unstarted');
     const allowed = unstarted.filter(({ node }) => this.#mayStayDown(node));
     for (const one of allowed.filter(({ node }) => !injector.corrupted.has(node)))
       if (late || (one.exits >= refusal.exits && waited >= refusal.time))
@@ -86,9 +87,9 @@ export class DurabilityCheck {
 
   /** Retries the acknowledged keys that no node has served since `since`, the start of the final reads. */
   checkReads(since: Instant, isReady: boolean, done: (hasFailed: boolean) => void): void {
-    const { test, cluster, injector, world, operations, journal, report } = this.#options;
+    const { test, injector, world, operations, journal, report } = this.#options;
     const isExcused =
-      injector.corrupted.size + (cluster.unstartedNodes?.().length ?? 0) > 0 ||
+      injector.corrupted.size + this.#recovering('unstarted').length > 0 ||
       (!isReady && test.plan.nodes.some((node) => this.#mayStayDown(node)));
     if (isExcused || !this.#isUndisturbed || !this.#mustServe) return done(false);
     const unread = findUnreadKeys(operationsIn(journal.events), since);
@@ -121,23 +122,29 @@ export class DurabilityCheck {
 
   get #isUndisturbed(): boolean {
     const { test, cluster, injector } = this.#options;
-    return cluster.trace() !== null && injector.isHealed && cluster.findings().length === 0 && isUnobstructed(test);
+    return (
+      cluster.virtualTime !== undefined && injector.isHealed && cluster.findings().length === 0 && isUnobstructed(test)
+    );
   }
 
   get #mustServe(): boolean {
-    const { test, cluster } = this.#options;
+    const { test } = this.#options;
     const isLasting = this.#faults.some(({ kind }) => lastingKinds.includes(kind));
-    return !isLasting && !exceedsSurvival(test, this.#faults) && cluster.pendingRestarts?.().length === 0;
+    return !isLasting && !exceedsSurvival(test, this.#faults) && this.#recovering('pending-restart').length === 0;
+  }
+
+  #recovering<Kind extends 'unstarted' | 'pending-restart'>(kind: Kind): readonly ObservationOf<Kind>[] {
+    return ofKind(this.#options.cluster.store?.recoveringNodes() ?? [], kind);
   }
 
   #mayStayDown(node: string): boolean {
     return whyMayStayDown(this.#options.test, this.#faults, node) !== null;
   }
 
-  #reportStart({ node, exits, text }: UnstartedNode): string {
+  #reportStart({ node, exits, state }: ObservationOf<'unstarted'>): string {
     const waited = formatElapsed(this.#options.world.now() - this.#healedAt);
     const attempts = exits === 0 ? '' : `, in ${pluralize(exits, 'attempt')}`;
-    this.#options.report('no-restart', node, `${node} did not start again within ${waited}${attempts}. ${text}`);
+    this.#options.report('no-restart', node, `${node} did not start again within ${waited}${attempts}. ${state}`);
     return node;
   }
 }

@@ -1,7 +1,10 @@
 /** Copies what the cluster has noticed into the history. */
 import { Interruption } from '../../core/errors.ts';
+import { describeObservation } from '../../core/observation-text.ts';
+import type { Observation } from '../../core/observations.ts';
 import type { Cluster } from '../../environments/environment.ts';
-import type { Mark } from '../results/marks.ts';
+import { effectOf, withEffect } from '../judge/observation-effects.ts';
+import type { Mark, MarkOf } from '../results/marks.ts';
 
 /**
  * The maximum number of false suspicions to record. The first one decides the verdict, and the others only help to
@@ -9,44 +12,71 @@ import type { Mark } from '../results/marks.ts';
  */
 const maxFalseSuspicions = 10_000;
 
-/** Records events from outside the driver: findings, false suspicions, environment failures and interruptions. */
+/** Returns the mark that stores an observation. Four kinds have marks of their own. */
+export function toMark(observation: Observation): Mark {
+  if (observation.kind === 'refused-call') return { mark: 'refusal', ...withoutKind(observation) };
+  if (observation.kind === 'false-suspicion') return { mark: 'false-suspicion', ...withoutKind(observation) };
+  if (observation.kind === 'pending-restart') return { mark: 'failed-restart', ...withoutKind(observation) };
+  if (observation.kind === 'node-warning') return { mark: 'warning', ...withoutKind(observation) };
+  const effect = effectOf(observation);
+  if (effect !== 'incomplete' && effect !== 'remark') return { mark: 'observation', observation };
+  const text = describeObservation(observation);
+  return { mark: effect === 'remark' ? 'remark' : 'note', text, observations: [observation] };
+}
+
+const withoutKind = <T extends Observation>({ kind: _kind, ...fields }: T): Omit<T, 'kind'> => fields;
+
+/** Records events from outside the driver: findings, observations and interruptions. */
 export class EventRecorder {
+  /** Whether the environment has failed. From then on, errors cannot be attributed to the system. */
+  environmentFailed = false;
   readonly #cluster: Cluster;
   readonly #mark: (mark: Mark) => void;
+  readonly #recorded: Observation[] = [];
   #findings = 0;
-  #failures = 0;
+  #polled = 0;
   #suspicions = 0;
-  #refusals = 0;
 
   constructor(cluster: Cluster, mark: (mark: Mark) => void) {
     this.#cluster = cluster;
     this.#mark = mark;
   }
 
-  /** Whether the environment has failed. From then on, errors cannot be attributed to the system. */
-  get environmentFailed(): boolean {
-    return this.#failures > 0;
-  }
-
   /** Returns whether the run was interrupted, and records the reason unless it was Ctrl-C. */
   reportInterruption({ aborted, reason }: AbortSignal): boolean {
-    if (aborted && reason instanceof Interruption) this.#mark({ mark: 'note', text: reason.message });
+    if (aborted && reason instanceof Interruption) this.record([{ kind: 'interruption', message: reason.message }]);
     return aborted;
   }
 
-  /** Records the refused system calls, findings, false suspicions and environment failures since the last call. */
+  /** Records the observations and findings since the last call. */
   report(): void {
-    const refusals = (this.#cluster.refusals?.() ?? []).slice(this.#refusals);
-    for (const refusal of refusals) this.#mark({ mark: 'refusal', ...refusal });
-    this.#refusals += refusals.length;
-    for (const { kind, node, at, text } of this.#cluster.findings().slice(this.#findings))
+    const [observations, findings] = [this.#cluster.observations().slice(this.#polled), this.#cluster.findings()];
+    this.#polled += observations.length;
+    this.record(observations);
+    for (const { kind, node, at, text } of findings.slice(this.#findings))
       this.#mark({ mark: 'finding', kind, node, at, text });
-    this.#findings = this.#cluster.findings().length;
-    const suspicions = (this.#cluster.falseSuspicions?.() ?? []).slice(this.#suspicions, maxFalseSuspicions);
-    for (const suspicion of suspicions) this.#mark({ mark: 'false-suspicion', ...suspicion });
-    this.#suspicions += suspicions.length;
-    const failures = (this.#cluster.failures?.() ?? []).slice(this.#failures);
-    if (failures.length > 0) this.#mark({ mark: 'note', text: `The environment failed: ${failures.join(' ')}` });
-    this.#failures += failures.length;
+    this.#findings = findings.length;
+  }
+
+  record(observations: readonly Observation[]): void {
+    const failures = withEffect(observations, 'failure');
+    for (const observation of observations) {
+      if (observation.kind === 'false-suspicion' && ++this.#suspicions > maxFalseSuspicions) continue;
+      this.#recorded.push(observation);
+      if (!failures.includes(observation)) this.#mark(toMark(observation));
+    }
+    if (failures.length === 0) return;
+    this.environmentFailed = true;
+    const text = `The environment failed: ${failures.map(describeObservation).join(' ')}`;
+    this.#mark({ mark: 'note', text, observations: failures });
+  }
+
+  /** Returns the fields of the end mark that follow from the observations. */
+  summarize(): Pick<MarkOf<'phase'>, 'fellBehind' | 'coverageGaps'> {
+    const coverageGaps = withEffect(this.#recorded, 'gap').map(describeObservation);
+    return {
+      ...(this.#recorded.some(({ kind }) => kind === 'fell-behind') && { fellBehind: true }),
+      ...(coverageGaps.length > 0 && { coverageGaps }),
+    };
   }
 }

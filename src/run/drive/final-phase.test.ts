@@ -39,7 +39,9 @@ const locked = (): FakeBehaviour => {
 
 it('a key that stays unreadable is a finding if recovery is guaranteed', async () => {
   const [finding, ...others] = await runForFindings(withClaim({ recoversWithin: within }), locked());
-  expect(finding).toMatch(/^liveness: For \d+ s after the final reads started, no read of k succeeded\. Last error: /);
+  expect(finding).toMatch(
+    /^liveness: For \d+ s after the final reads started, no read of k succeeded\. The error was: /,
+  );
   expect(others).toEqual([]);
   expect(await runForFindings(withClaim({}), locked())).toEqual([]);
 });
@@ -77,20 +79,6 @@ it('a run with many keys has more time to read them all', () => {
     );
   };
   expect([limitFor(1_000), limitFor(101_000)]).toEqual([30, 2_030]);
-});
-
-it('a finding says "last error" only once', () => {
-  const options = {
-    test: fakeTest(),
-    cluster: new FakeCluster({}),
-    operations: { keys: ['k'] },
-    requirement: 'healed',
-  };
-  const phase = new FinalPhase(options as unknown as FinalPhaseOptions);
-  const error = { code: 11, text: 'No result; last error: No leader' };
-  const home = options.test.plan.nodes[0]!;
-  phase.ended({ home, node: home, call: { f: 'read', key: 'k', value: null }, outcome: { type: 'fail', error } });
-  expect(phase.describeViolation()).toContain('Last error: No result (No leader).');
 });
 
 it('the leader of a program serves the final reads that only followers were asked for', async () => {

@@ -19,7 +19,7 @@ import { type ServiceRequirement, recoversWithin } from './recovery.ts';
 
 export interface FinalPhaseOptions {
   readonly test: Test;
-  readonly cluster: Pick<Cluster, 'trace'>;
+  readonly cluster: Pick<Cluster, 'virtualTime'>;
   readonly world: Pick<World, 'after'>;
   readonly operations: Pick<Operations, 'final' | 'runGenerator' | 'stop' | 'keys'>;
   readonly requirement: ServiceRequirement;
@@ -113,9 +113,8 @@ export class FinalPhase {
         ? 'the final reads started'
         : 'all nodes were up and connected (the system had failed to restore its membership)';
     const time = `For ${inSeconds(this.limit)} s after ${after}`;
-    // A client that retries appends its own last error to the timeout.
-    const reason = error.replace(/\.$/, '').replace(/; last error: (.*)/, ' ($1)');
-    return `${time}, no read of ${names} succeeded. Last error: ${reason}.`;
+    const reason = error.replace(/\.$/, '');
+    return `${time}, no read of ${names} succeeded. The error was: ${reason}.`;
   }
 
   /** Stops issuing reads. `done` is called when the reads in flight have completed. */

@@ -116,7 +116,7 @@ function startPhase(test: Test) {
     nodes: names,
     faults,
     injector: breaking,
-    cluster: { findings: () => [], trace: () => null },
+    cluster: { findings: () => [] },
     clients: { pauseClients: () => {} },
     events: [],
     world,

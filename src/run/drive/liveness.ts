@@ -39,6 +39,7 @@ import { type RunPlan, type Test, claimsOf, paceIn, scriptIn } from '../plan/pla
 import { type Mark, marksOf } from '../results/marks.ts';
 import type { Ending, LivenessPlan } from '../script/script.ts';
 import { isLivenessClaimed } from '../script/script-progress.ts';
+import { toMark } from './event-recorder.ts';
 import type { FaultInjector } from './fault-injector.ts';
 import type { EndedOperation, Operations } from './operations.ts';
 import type { LivenessProgress } from './step-budget.ts';
@@ -58,7 +59,7 @@ export interface LivenessOptions {
   readonly faults: Pick<Faults, 'inject' | 'heal'>;
   readonly injector: Pick<FaultInjector, 'active' | 'stop' | 'unhealed'>;
   readonly world: Pick<World, 'now' | 'after'>;
-  readonly cluster: Pick<Cluster, 'findings' | 'pendingRestarts' | 'unstartedNodes' | 'stabilizeNetwork' | 'trace'>;
+  readonly cluster: Pick<Cluster, 'findings' | 'store' | 'simulation' | 'virtualTime'>;
   readonly clients: Pick<Operations, 'pauseClients'>;
   /** The history before the phase. */
   readonly events: readonly HistoryEvent[];
@@ -142,7 +143,7 @@ export class Liveness {
     const healthy = pickHealthySet(candidates, random);
     if (healthy === null && isSupervised) return null;
     if (healthy === null) {
-      options.mark({ mark: 'note', text: 'The liveness phase was skipped because no claim guarantees progress.' });
+      options.mark(toMark({ kind: 'skipped-liveness', because: 'no-claim' }));
       return null;
     }
     // Clients keep their home node only if they divide evenly among the nodes. In that case every healthy node must
@@ -163,7 +164,7 @@ export class Liveness {
     this.plan = { healthy, required, faults };
     this.#healthy = healthy;
     this.#startedAt = options.world.now();
-    this.#stepsBefore = options.cluster.trace()?.events ?? 0;
+    this.#stepsBefore = options.cluster.virtualTime?.trace().events ?? 0;
     this.#isSupervised = test.plan.recoveryTime !== undefined;
     const isHonest = !byzantineNodes(test).some((node) => healthy.includes(node));
     this.#recovery =
@@ -183,7 +184,7 @@ export class Liveness {
    */
   start(): void {
     const { injector, test, cluster } = this.#options;
-    if (this.#isSupervised) cluster.stabilizeNetwork?.();
+    if (this.#isSupervised) cluster.simulation?.stabilizeNetwork();
     const isLimited = claimsOf(test).some(({ assumes }) => assumes.maxDown !== undefined);
     const settled = (): void => {
       this.#settledAt = this.#options.world.now();
@@ -238,12 +239,9 @@ export class Liveness {
     if (this.#isSupervised) this.#relieve(this.#settledAt);
     if (!late) return 'running';
     // The failed restart is reported instead.
-    const { cluster } = this.#options;
-    const exiting = cluster.unstartedNodes?.().filter(({ exits }) => exits > 0) ?? [];
-    if (
-      [...(cluster.pendingRestarts?.() ?? []), ...exiting].some(({ node }) => this.#healthy.some((one) => one === node))
-    )
-      return 'done';
+    const recovering = this.#options.cluster.store?.recoveringNodes() ?? [];
+    const failing = recovering.filter((one) => one.kind === 'pending-restart' || one.exits > 0);
+    if (failing.some(({ node }) => this.#healthy.some((one) => one === node))) return 'done';
     if (this.#needsMoreTries()) {
       this.#periods++;
       this.extend(this.#extension);
@@ -319,8 +317,7 @@ export class Liveness {
 
   /** Skips the check, because a fault that did not heal may affect a healthy node. */
   #skip(): 'done' {
-    const text = 'Not every fault was healed, so the healthy nodes were not required to make progress.';
-    this.#options.mark({ mark: 'note', text });
+    this.#options.mark(toMark({ kind: 'skipped-liveness', because: 'unhealed-fault' }));
     return 'done';
   }
 
@@ -348,13 +345,14 @@ export class Liveness {
       const nodes = this.#healthy.filter((node) => failed.some((one) => one.node === node));
       if (recovery.kind === 'guaranteed')
         mark({ mark: 'finding', kind: 'liveness', node: '', at: world.now(), text, nodes });
-      else mark({ mark: 'note', text });
+      else mark(toMark({ kind: 'undecided-liveness', text }));
     }
     if (this.#isSupervised && failed.length > 0) return;
     const rarely = `tried these operations fewer than ${minTries} times${this.#isSupervised ? ' on some node' : ''}`;
     const byClients = neededTries === 1 ? 'no client tried these operations' : `the clients ${rarely}`;
     const problem = isScript ? `the script ${rarely} after the recovery time` : byClients;
-    if (untried.length > 0) mark({ mark: 'note', text: `${prefix}, ${problem}: ${formatRequirements(untried)}.` });
+    if (untried.length > 0)
+      mark(toMark({ kind: 'undecided-liveness', text: `${prefix}, ${problem}: ${formatRequirements(untried)}.` }));
   }
 }
 

@@ -2,9 +2,10 @@ import { expect, test } from 'vitest';
 import { milliseconds, seconds } from '../../core/time.ts';
 import { serviceRequirement, recoversWithin, recoveryGuarantee } from './recovery.ts';
 import { fakeTest } from '../testing/fake-test.ts';
+import { FakeCluster } from '../testing/fake-cluster.ts';
 
-const simulated = { trace: () => ({ events: 0, hash: '' }) };
-const real = { trace: () => null };
+const simulated = new FakeCluster({ trace: { events: 0, hash: '' } });
+const real = new FakeCluster();
 
 test('a claimed recovery time applies only in simulation, and only if the network allows progress', () => {
   const unclaimed = fakeTest({});

@@ -70,9 +70,10 @@ export function recoveryGuarantee(test: Test): Recovery {
  * time is guaranteed. Also null outside the simulation, because a real machine may simply be slow, and under
  * `--recovery-time`, which only the liveness phase enforces.
  */
-export function recoversWithin(test: Test, cluster: Pick<Cluster, 'trace'>): Duration | null {
+export function recoversWithin(test: Test, cluster: Pick<Cluster, 'virtualTime'>): Duration | null {
   const recovery = recoveryGuarantee(test);
-  if (cluster.trace() === null || recovery.kind === 'none' || test.plan.recoveryTime !== undefined) return null;
+  if (cluster.virtualTime === undefined || recovery.kind === 'none' || test.plan.recoveryTime !== undefined)
+    return null;
   return Math.max(recovery.within, minRecoveryLimit) as Duration;
 }
 
@@ -80,9 +81,9 @@ export function recoversWithin(test: Test, cluster: Pick<Cluster, 'trace'>): Dur
  * The time within which `System.atRest` must hold after all faults have healed. Null in the same cases as
  * `recoversWithin`.
  */
-export function settlesWithin(test: Test, cluster: Pick<Cluster, 'trace'>): Duration | null {
+export function settlesWithin(test: Test, cluster: Pick<Cluster, 'virtualTime'>): Duration | null {
   const claimed = claimsOf(test).flatMap((claim) => claim.settlesWithin ?? []);
-  if (claimed.length === 0 || cluster.trace() === null || explainObstruction(test) !== null) return null;
+  if (claimed.length === 0 || cluster.virtualTime === undefined || explainObstruction(test) !== null) return null;
   return Math.max(minRecoveryLimit, ...claimed) as Duration;
 }
 
@@ -103,7 +104,7 @@ const maxMembershipRecovery = seconds(10);
 
 export function serviceRequirement(
   test: Test,
-  cluster: Pick<Cluster, 'trace'>,
+  cluster: Pick<Cluster, 'virtualTime'>,
   faults: { readonly isHealed: boolean; readonly isHealedExceptMembership: boolean },
 ): ServiceRequirement {
   const within = recoversWithin(test, cluster);

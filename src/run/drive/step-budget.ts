@@ -1,6 +1,5 @@
 /** Limits the steps of a simulated run with quorum churn. */
-import { formatCount } from '../../core/format.ts';
-import { formatElapsed } from '../../core/time-format.ts';
+import type { Observation } from '../../core/observations.ts';
 import type { Duration } from '../../core/time.ts';
 import type { Cluster } from '../../environments/environment.ts';
 import type { RunPlan } from '../plan/plan.ts';
@@ -15,8 +14,6 @@ const steps = { base: 100_000, perTransition: 1000, perOperation: 50 };
 
 /** The steps of a liveness phase after which its total is extrapolated. A recovery usually takes a few hundred. */
 const minStalledSteps = 25_000;
-
-export const messageLoopHint = 'Look for a message that is rejected and resent without end';
 
 /** The time that has passed in the liveness phase, and the number of steps before it. */
 export interface LivenessProgress {
@@ -37,20 +34,19 @@ export function checkStepBudget(
   { pattern, nodes, recoveryTime }: RunPlan,
   phase: Phase,
   { ok, fail, info }: Progress['counts'],
-  cluster: Pick<Cluster, 'trace'>,
+  cluster: Pick<Cluster, 'virtualTime'>,
   liveness?: LivenessProgress,
-): string | null {
+): Observation | null {
   // Replicas get their full time to converge. Stopping early could report a false divergence.
   if (pattern.kind !== 'churn' || phase === 'converge') return null;
   const budget =
     steps.base + nodes.length * (steps.perTransition * pattern.changes + steps.perOperation * (ok + fail + info));
-  const taken = cluster.trace()?.events ?? 0;
+  const taken = cluster.virtualTime?.trace().events ?? 0;
   if (phase === 'liveness' && recoveryTime !== undefined && liveness !== undefined) {
     const stalled = taken - liveness.stepsBefore;
     const expected = liveness.stepsBefore + stalled * Math.max(1, recoveryTime / liveness.elapsed);
     if (stalled > minStalledSteps && expected > budget)
-      return `The healthy nodes took ${formatCount(stalled)} steps in ${formatElapsed(liveness.elapsed)} without recovering, so the run was stopped. ${messageLoopHint}`;
+      return { kind: 'message-loop', steps: stalled, elapsed: liveness.elapsed };
   }
-  if (taken <= budget) return null;
-  return `The run was stopped after more than ${budget.toLocaleString('en')} steps, far more than its quorum changes and operations should need. If this many messages are expected, raise the changes of --fault-pattern`;
+  return taken <= budget ? null : { kind: 'step-budget', steps: budget };
 }

@@ -4,6 +4,7 @@
  */
 import { pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
+import { type Statement, runLonger } from '../../report/reasons.ts';
 import type { CoverageItem } from '../../report/run-report.ts';
 import type { LoggedFault } from './fault-log.ts';
 
@@ -51,15 +52,15 @@ export function adminRemarks(
   faults: readonly LoggedFault[],
   functions: readonly string[],
   named: readonly string[],
-): readonly string[] {
+): readonly Statement[] {
   if (checkAdminCoverage(faults, named)[0]?.met !== true) return [];
   const calls = faults.filter(isAdminCall);
   const uncalled = functions.filter((name) => calls.every(({ begin }) => begin.variant !== name));
   return [
-    ...describeFailingFunctions(calls),
+    ...describeFailingFunctions(calls).map((text) => ({ text })),
     ...(uncalled.length === 0
       ? []
-      : [`No ${uncalled.join(' or ')} call was made. Run longer, or lower --nemesis-interval.`]),
+      : [{ text: `No ${uncalled.join(' or ')} call was made.`, advice: [runLonger('lower --nemesis-interval')] }]),
   ];
 }
 

@@ -5,9 +5,11 @@
  */
 import { type Operation, effectsOf } from 'knossos-ts';
 import { isMinorityOfEach } from '../../nemesis/bounds.ts';
+import { runLonger } from '../../report/reasons.ts';
 import type { FindingReport, RunReport } from '../../report/run-report.ts';
 import { type Test, nodesByRole, hasFixedFaults } from '../plan/plan.ts';
 import { corruptsData } from '../schedule/selection.ts';
+import { type Coverage, unmet } from './coverage-item.ts';
 import type { FaultCoverageInput } from './fault-coverage.ts';
 import { type LoggedFault, corruptedIn } from './fault-log.ts';
 import { firstLine } from './findings.ts';
@@ -23,14 +25,18 @@ export function judgeCorruption(
   test: Test,
   run: Run,
   { models, findings }: Pick<RunReport, 'models' | 'findings'>,
-): Pick<RunReport, 'models' | 'findings' | 'coverage'> & { readonly notes: readonly string[] } {
+): Pick<RunReport, 'models' | 'findings'> & {
+  readonly coverage: readonly Coverage[];
+  readonly notes: readonly string[];
+} {
   const corruptions = run.faults.filter(({ begin }) => begin.fault.kind === 'corrupt');
   const [first] = corruptions;
   if (first === undefined) {
     const isRequired = test.selections.some(corruptsData) && !hasFixedFaults(test.plan);
     const text =
-      'No file was corrupted. That needs a node that is a minority of its role and groups, and a successful write while the node is down. Run longer, or raise --nemesis-interval or --node-count.';
-    return { models, findings, notes: [], coverage: isRequired ? [{ name: 'data corrupted', met: false, text }] : [] };
+      'No file was corrupted. That needs a node that is a minority of its role and groups, and a successful write while the node is down.';
+    const advice = runLonger('raise --nemesis-interval or --node-count');
+    return { models, findings, notes: [], coverage: isRequired ? [unmet('data corrupted', text, advice)] : [] };
   }
   const problem = findIntolerable(test, run, corruptions);
   if (problem !== null) {

@@ -2,10 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { type HistoryEvent, pairOperations } from 'knossos-ts';
 import { nodeNames } from '../../core/ids.ts';
 import { instant } from '../../core/time.ts';
-import { type CoverageInput, checkCoverage, idleGroupRemarks } from './coverage.ts';
+import { type CoverageInput, checkCoverage as check, idleGroupRemarks } from './coverage.ts';
 import { faultLog } from './fault-log.ts';
 import { type Mark, markEvent, marksOf } from '../results/marks.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import { toCoverageItem } from './coverage-item.ts';
+
+const checkCoverage = (input: CoverageInput) => check(input).map(toCoverageItem);
 
 type Step = Mark | readonly [process: number, type: HistoryEvent['type'], f: string, value: HistoryEvent['value']];
 
@@ -286,8 +289,12 @@ describe('coverage', () => {
         "The run ended before the final reads. Run it again.",
       ]
     `);
-    expect(unmet({ ...given([...fault, ...work]), missedDeadlines: ['The final reads did not finish in time.'] }))
-      .toMatchInlineSnapshot(`
+    expect(
+      unmet({
+        ...given([...fault, ...work]),
+        missedDeadlines: [{ mark: 'note', text: 'The final reads did not finish in time.' }],
+      }),
+    ).toMatchInlineSnapshot(`
       [
         "The final reads did not finish in time.",
       ]

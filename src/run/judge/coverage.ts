@@ -6,11 +6,13 @@ import { type HistoryEvent, type Operation, type Value, operationsByKey, effects
 import { formatCount } from '../../core/format.ts';
 import { noKey, processId } from '../../core/ids.ts';
 import { inSeconds } from '../../core/time.ts';
+import { type Advice, runLonger, toAdvice } from '../../report/reasons.ts';
 import { homeOf } from '../../generators/interpreter.ts';
 import type { ProgramWorkload } from '../../generators/workload.ts';
 import { codes } from '../../protocol/outcomes.ts';
-import type { CoverageItem } from '../../report/run-report.ts';
 import type { RunPlan } from '../plan/plan.ts';
+import type { MarkOf } from '../results/marks.ts';
+import { type Coverage, unmet } from './coverage-item.ts';
 import { type FaultCoverageInput, checkFaultCoverage } from './fault-coverage.ts';
 import { overlapsAnyFault } from './fault-log.ts';
 import { GroupHistory } from './group-history.ts';
@@ -42,8 +44,8 @@ export interface CoverageInput extends FaultCoverageInput {
   /** Whether the history has its end mark. */
   readonly ended: boolean;
   readonly interrupted: boolean;
-  /** One sentence for each deadline that the run missed. */
-  readonly missedDeadlines: readonly string[];
+  /** The run's missed deadlines, and the failures of its environment. */
+  readonly missedDeadlines: readonly MarkOf<'note'>[];
   /** The history index at which the final reads started. */
   readonly finalFrom: number;
   /** The history index from which calls probe whether the cluster has recovered. Default: `finalFrom`. */
@@ -83,7 +85,7 @@ type OperationsInput = Pick<
 >;
 
 /** Checks that each function succeeded often enough, and that its results were not trivial. */
-export function checkOperationCoverage(input: OperationsInput): readonly CoverageItem[] {
+export function checkOperationCoverage(input: OperationsInput): readonly Coverage[] {
   const { functions } = input;
   const tallyFor = tallyOperations(input);
   const hasEnough =
@@ -94,7 +96,7 @@ export function checkOperationCoverage(input: OperationsInput): readonly Coverag
   ];
 }
 
-export function checkCoverage(input: CoverageInput): readonly CoverageItem[] {
+export function checkCoverage(input: CoverageInput): readonly Coverage[] {
   const { operations, finalFrom } = input;
   const results = checkOperationCoverage({ ...input, functions: input.imported?.functions ?? input.functions });
   if (input.imported !== undefined)
@@ -117,20 +119,23 @@ export function checkCoverage(input: CoverageInput): readonly CoverageItem[] {
 export function checkByzantineCoverage(
   byzantine: readonly string[],
   { withheld = 0, altered = 0, contradicted = 0 }: { readonly [name: string]: number } = {},
-): readonly CoverageItem[] {
+): readonly Coverage[] {
   if (byzantine.length === 0) return [];
   const met = withheld + altered + contradicted > 0;
-  const text = met
-    ? `Messages of ${byzantine.join(', ')}: ${formatCount(withheld)} withheld, ${formatCount(altered)} altered, ${formatCount(contradicted)} contradicted.`
-    : 'No Byzantine node withheld, altered or contradicted a message. Run longer, or try another seed.';
-  return [{ name: 'Byzantine behavior', met, text }];
+  const name = 'Byzantine behavior';
+  if (!met)
+    return [
+      unmet(name, 'No Byzantine node withheld, altered or contradicted a message.', runLonger('try another seed')),
+    ];
+  const text = `Messages of ${byzantine.join(', ')}: ${formatCount(withheld)} withheld, ${formatCount(altered)} altered, ${formatCount(contradicted)} contradicted.`;
+  return [{ name, met, text }];
 }
 
 /**
  * Requires nontrivial results, such as reads that observe writes. Without them, a consistency model would hold
  * vacuously.
  */
-function checkResults(input: OperationsInput, tallyFor: (f: string) => FunctionTally): readonly CoverageItem[] {
+function checkResults(input: OperationsInput, tallyFor: (f: string) => FunctionTally): readonly Coverage[] {
   const { functions, operations } = input;
   return [
     ...(functions.includes('cas') ? [casSwapped(tallyFor('cas'))] : []),
@@ -143,7 +148,7 @@ function checkResults(input: OperationsInput, tallyFor: (f: string) => FunctionT
   ];
 }
 
-function runCompleted({ ended, interrupted, missedDeadlines: shortcomings }: CoverageInput): CoverageItem {
+function runCompleted({ ended, interrupted, missedDeadlines: shortcomings }: CoverageInput): Coverage {
   const name = 'whole run';
   if (!ended) return { name, met: false, text: 'The run was cut short: its history has no end mark. Run it again.' };
   if (interrupted && shortcomings.length > 0)
@@ -152,41 +157,46 @@ function runCompleted({ ended, interrupted, missedDeadlines: shortcomings }: Cov
   return { name, met: true, text: 'The run completed.' };
 }
 
-function phasesOnTime({ missedDeadlines: shortcomings }: CoverageInput): CoverageItem {
+const raiseChanges: Advice = {
+  flag: 'fault-pattern',
+  text: 'If this many messages are expected, raise the changes of --fault-pattern.',
+};
+
+function phasesOnTime({ missedDeadlines: shortcomings }: CoverageInput): Coverage {
   const name = 'every phase';
-  if (shortcomings.length > 0) return { name, met: false, text: shortcomings.join(' ') };
-  return { name, met: true, text: 'Setup, recovery and final reads finished in time.' };
+  if (shortcomings.length === 0) return { name, met: true, text: 'Setup, recovery and final reads finished in time.' };
+  const observations = shortcomings.flatMap((note) => note.observations ?? []);
+  const advice = observations.some(({ kind }) => kind === 'step-budget') ? [raiseChanges] : [];
+  return { ...unmet(name, shortcomings.map(({ text }) => text).join(' '), ...advice), observations };
 }
+
+const checkLogs: Advice = { text: 'Check the node logs.' };
 
 function succeededOutsideFaults(
   f: string,
   tally: FunctionTally,
   hasEnough: boolean,
   { schedule, faults, mayFailOften, advice }: OperationsInput,
-): CoverageItem {
+): Coverage {
   const { outside, okOutside: ok, ok: total } = tally;
   const name = `${f} ok`;
   // A node answers an echo by itself, so in a run without faults, every echo must succeed.
   const required = f === 'echo' && faults.length === 0 ? outside : minOkFraction * outside;
   if (ok > 0 && (hasEnough || ok >= required))
     return { name, met: true, text: `${f} succeeded ${times(ok)} while no fault was active.` };
-  if (tally.invoked === 0) return { name, met: false, text: `${f} was never invoked. Run longer, or raise --rate.` };
+  if (tally.invoked === 0) return unmet(name, `${f} was never invoked.`, runLonger('raise --rate'));
   if (ok > 0) {
     const ratio = `${formatCount(ok)} of ${formatCount(outside)}`;
-    const redirect = tally.refusedOutside > ok ? (advice?.redirect ?? '') : '';
-    return {
-      name,
-      met: false,
-      text: `${f} succeeded only ${ratio} times while no fault was active. ${mayFailOften === true ? 'Run longer, or check' : 'Check'} the node logs.${redirect}`,
-    };
+    const redirect = tally.refusedOutside > ok ? toAdvice(advice?.redirect) : [];
+    const remedy = mayFailOften === true ? runLonger('check the node logs') : checkLogs;
+    return unmet(name, `${f} succeeded only ${ratio} times while no fault was active.`, remedy, ...redirect);
   }
-  const moreTime =
+  if (total === 0) return unmet(name, `${f} never succeeded.`, checkLogs);
+  const moreTime: Advice =
     schedule === undefined
-      ? 'Leave more time between faults (--nemesis-interval).'
-      : 'Leave a gap without faults in the schedule, or raise --time-limit.';
-  const remedy = total > 0 ? moreTime : 'Check the node logs.';
-  const found = total > 0 ? `${f} succeeded ${times(total)}, but only during faults.` : `${f} never succeeded.`;
-  return { name, met: false, text: `${found} ${remedy}` };
+      ? { flag: 'nemesis-interval', text: 'Leave more time between faults (--nemesis-interval).' }
+      : { flag: 'time-limit', text: 'Leave a gap without faults in the schedule, or raise --time-limit.' };
+  return unmet(name, `${f} succeeded ${times(total)}, but only during faults.`, moreTime);
 }
 
 /**
@@ -196,7 +206,7 @@ function succeededOutsideFaults(
 export function wroteDuringChurn(
   { operations, faults: [first] }: Pick<CoverageInput, 'operations' | 'faults'>,
   until: number,
-): CoverageItem {
+): Coverage {
   const name = 'writes during shifts';
   const from = first?.active.from ?? until;
   let ok = 0;
@@ -205,24 +215,21 @@ export function wroteDuringChurn(
     if (type === 'ok' && completedAt > from && completedAt < until && !effectsOf(operation).readOnly) ok++;
   }
   if (ok > 0) return { name, met: true, text: `Writes succeeded ${times(ok)} during quorum churn.` };
-  return {
-    name,
-    met: false,
-    text: 'No write succeeded during quorum churn. Raise the changes of --fault-pattern, or check the node logs.',
-  };
+  const text = 'Raise the changes of --fault-pattern, or check the node logs.';
+  return unmet(name, 'No write succeeded during quorum churn.', { flag: 'fault-pattern', text });
 }
 
-function casSwapped({ accepted: swapped }: FunctionTally): CoverageItem {
+function casSwapped({ accepted: swapped }: FunctionTally): Coverage {
   const name = 'cas swapped';
   if (swapped > 0) return { name, met: true, text: `cas swapped ${times(swapped)}.` };
-  return { name, met: false, text: 'No cas swapped a value, so cas was not tested. Run longer, or use fewer keys.' };
+  return unmet(name, 'No cas swapped a value, so cas was not tested.', runLonger('use fewer keys'));
 }
 
 /**
  * Requires both a successful and a rejected insert. With only one kind, an insert is indistinguishable from a write or
  * a read.
  */
-function insertsConflicted({ ok, accepted: added }: FunctionTally): CoverageItem {
+function insertsConflicted({ ok, accepted: added }: FunctionTally): Coverage {
   const name = 'inserts met';
   const refused = ok - added;
   if (added > 0 && refused > 0)
@@ -232,14 +239,14 @@ function insertsConflicted({ ok, accepted: added }: FunctionTally): CoverageItem
       text: `insert added a key ${times(added)} and found an existing value ${times(refused)}.`,
     };
   const never = added === 0 ? 'No insert added a key' : 'No insert found an existing value';
-  return { name, met: false, text: `${never}, so insert was not fully tested. Run longer, or use fewer keys.` };
+  return unmet(name, `${never}, so insert was not fully tested.`, runLonger('use fewer keys'));
 }
 
 /**
  * Requires two committed transactions that write the same key. Otherwise, conflicts between transactions were not
  * tested.
  */
-function transactionsCommitted(operations: readonly Operation[]): CoverageItem {
+function transactionsCommitted(operations: readonly Operation[]): Coverage {
   const name = 'transactions committed';
   const written = new Set<string>();
   let [committed, refused, overwrites] = [0, 0, 0];
@@ -259,9 +266,9 @@ function transactionsCommitted(operations: readonly Operation[]): CoverageItem {
     };
   const text =
     committed === 0
-      ? 'No write transaction committed, so transactions were not tested. Run longer.'
-      : 'No two committed transactions wrote the same key, so conflicts were not tested. Run longer.';
-  return { name, met: false, text };
+      ? 'No write transaction committed, so transactions were not tested.'
+      : 'No two committed transactions wrote the same key, so conflicts were not tested.';
+  return unmet(name, text, runLonger());
 }
 
 function readsOtherWrite(operation: Operation): boolean {
@@ -272,7 +279,7 @@ function readsOtherWrite(operation: Operation): boolean {
 /**
  * Requires a transaction that read another transaction's write. Otherwise, the weak isolation levels hold trivially.
  */
-function readsFoundValues(operations: readonly Operation[]): CoverageItem {
+function readsFoundValues(operations: readonly Operation[]): Coverage {
   const name = 'reads observed writes';
   if (operations.some(readsOtherWrite))
     return { name, met: true, text: "A transaction read another transaction's write." };
@@ -281,7 +288,7 @@ function readsFoundValues(operations: readonly Operation[]): CoverageItem {
   return { name, met: false, text };
 }
 
-function readsObservedWrites({ functions, operations }: OperationsInput): CoverageItem {
+function readsObservedWrites({ functions, operations }: OperationsInput): Coverage {
   const name = 'reads observed writes';
   let observed = 0;
   // A transaction spans several keys. Other workloads can be scanned one key at a time.
@@ -290,7 +297,7 @@ function readsObservedWrites({ functions, operations }: OperationsInput): Covera
   if (observed > 0) return { name, met: true, text: `Reads saw another process's write ${times(observed)}.` };
   if (functions.every((f) => f === 'read'))
     return { name, met: false, text: 'Nothing was written. Check that the client has a function named "write".' };
-  return { name, met: false, text: "No read saw another process's write. Run longer, or use fewer keys." };
+  return unmet(name, "No read saw another process's write.", runLonger('use fewer keys'));
 }
 
 /** Marks a key-value pair that more than one process wrote. */
@@ -321,17 +328,17 @@ function countObservedWrites(operations: readonly Operation[]): number {
   return observed;
 }
 
-function incrementsObserved({ aboveZero: grown }: FunctionTally): CoverageItem {
+function incrementsObserved({ aboveZero: grown }: FunctionTally): Coverage {
   const name = 'counts grew';
   if (grown > 0) return { name, met: true, text: `Reads saw increments ${times(grown)}.` };
-  return { name, met: false, text: 'No read saw an increment. Run longer, or use fewer keys.' };
+  return unmet(name, 'No read saw an increment.', runLonger('use fewer keys'));
 }
 
 /**
  * Requires that locks were acquired and released, and that some acquire was refused. Without a refusal, no two clients
  * ever contended for a lock.
  */
-function locksChanged(acquire: FunctionTally, release: FunctionTally): CoverageItem {
+function locksChanged(acquire: FunctionTally, release: FunctionTally): Coverage {
   const name = 'locks changed owners';
   const [acquired, refused, released] = [acquire.accepted, acquire.ok - acquire.accepted, release.accepted];
   if (acquired > 0 && refused > 0 && released > 0) {
@@ -339,7 +346,7 @@ function locksChanged(acquire: FunctionTally, release: FunctionTally): CoverageI
     return { name, met: true, text };
   }
   const never = acquired === 0 ? 'lock was acquired' : released === 0 ? 'lock was released' : 'acquire was refused';
-  return { name, met: false, text: `No ${never}, so locks were not fully tested. Run longer, or use fewer keys.` };
+  return unmet(name, `No ${never}, so locks were not fully tested.`, runLonger('use fewer keys'));
 }
 
 /** Returns a map key for a key-value pair, with a fast path for string keys and numeric values. */
@@ -518,7 +525,7 @@ function findStarvedRead({ operations, finalFrom, clients }: FinalReadsInput): O
  * Requires every planned final read to succeed. For workloads with `mayFailOften`, it is enough that one node serves
  * its final reads.
  */
-function finalReadsServed(input: FinalReadsInput): CoverageItem {
+function finalReadsServed(input: FinalReadsInput): Coverage {
   const name = 'served after healing';
   const { planned, ok, nodes } = tallyFinalReads(input);
   if (planned === 0) return { name, met: false, text: 'The run ended before the final reads. Run it again.' };
@@ -563,7 +570,7 @@ export function idleGroupRemarks(
 }
 
 /** Checks that each process that took part in Maelstrom's final phase got a result. */
-function importedFinalReadsServed(operations: readonly Operation[], finalFrom: number): CoverageItem {
+function importedFinalReadsServed(operations: readonly Operation[], finalFrom: number): Coverage {
   const name = 'served after healing';
   const served = new Map<number, boolean>();
   for (const { called, process, type } of operations)

@@ -3,7 +3,7 @@
  * without a step that the store requires. Crashes still count: they may be the reason why the function failed.
  */
 import type { Operation } from 'knossos-ts';
-import { formatElapsed } from '../../core/time-format.ts';
+import { describeObservation } from '../../core/observation-text.ts';
 import { modelNoun } from '../../report/labels.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { MarkEvent } from '../results/marks.ts';
@@ -29,8 +29,7 @@ export function excuseFailedRestarts(
   if (first === undefined) return { models, findings, coverage: [] };
   const violated = violatedSince(models, first.since);
   const text = [
-    `${first.node} restarted at ${formatElapsed(first.since)}, and afterRestart has not succeeded since: ${first.error}.`,
-    `Check the function and the log of ${first.node}.`,
+    describeObservation({ ...first, kind: 'pending-restart' }),
     ...violated.map(({ model }) => `Not counted: the history violates ${modelNoun(model)}.`),
   ].join(' ');
   return {

@@ -4,6 +4,7 @@ import type { Fault } from '../../environments/faults.ts';
 import type { Mark, MarkEvent } from '../results/marks.ts';
 import { failoverRemark } from './fault-coverage.ts';
 import { faultLog } from './fault-log.ts';
+import { describeStatement } from '../../report/reasons.ts';
 
 const nodes = nodeNames(3);
 const [n1, n2, n3] = nodes as [(typeof nodes)[0], (typeof nodes)[0], (typeof nodes)[0]];
@@ -14,7 +15,8 @@ const leader = (node: string): Mark => ({ mark: 'leader', node, term: null });
 /** Returns the remark for a list of marks, each paired with its time in seconds. */
 function remark(...marks: readonly (readonly [second: number, mark: Mark])[]): string | null {
   const events = marks.map(([second, mark], index): MarkEvent => ({ index, at: second * 1e9, mark }));
-  return failoverRemark(faultLog(events), events, nodes);
+  const found = failoverRemark(faultLog(events), events, nodes);
+  return found && describeStatement(found);
 }
 
 function during(fault: Fault, from: number, to: number): readonly (readonly [number, Mark])[] {
@@ -52,7 +54,7 @@ it('ignores short faults, faults on followers, and systems that report no leader
 it('advises a longer timeout for short faults', () => {
   const marks = [[0, leader('n1')] as const, ...during(pause, 1, 5)];
   const events = marks.map(([second, mark], index) => ({ index, at: second * 1e9, mark }));
-  expect(failoverRemark(faultLog(events), events, nodes, { pattern: 'churn', pace: 1e9 })).toContain(
+  expect(failoverRemark(faultLog(events), events, nodes, { pattern: 'churn', pace: 1e9 })?.advice?.[0]?.text).toContain(
     '(--fault-pattern churn,timeout=TIME, with a TIME above 1 s)',
   );
 });

@@ -5,11 +5,12 @@ import type { Operation } from 'knossos-ts';
 import { formatElapsed } from '../../core/time-format.ts';
 import { pluralize } from '../../core/format.ts';
 import { instant } from '../../core/time.ts';
+import { type Statement, runLonger, toAdvice } from '../../report/reasons.ts';
 import type { Fault } from '../../environments/faults.ts';
-import type { CoverageItem } from '../../report/run-report.ts';
 import type { PlannedSchedule } from '../plan/plan.ts';
 import { scheduledFaults, timeLimitFor } from '../plan/scheduled-faults.ts';
 import { type MarkEvent, mainPhaseStart } from '../results/marks.ts';
+import { type Coverage, unmet } from './coverage-item.ts';
 import { checkAdminCoverage, isAdminCall, wasHitAtSite } from './admin-coverage.ts';
 import { type LoggedFault, affectsCall, withinAnyFault } from './fault-log.ts';
 import { GroupHistory } from './group-history.ts';
@@ -35,7 +36,7 @@ export interface FaultCoverageInput {
   readonly advice?: SystemCapabilities['advice'];
 }
 
-export function checkFaultCoverage(input: FaultCoverageInput): readonly CoverageItem[] {
+export function checkFaultCoverage(input: FaultCoverageInput): readonly Coverage[] {
   const gaps = input.marks
     .flatMap(({ mark }) => (mark.mark === 'phase' ? (mark.coverageGaps ?? []) : []))
     .map((text) => ({ name: 'environment', met: false, text }));
@@ -53,7 +54,7 @@ export function checkFaultCoverage(input: FaultCoverageInput): readonly Coverage
   ];
 }
 
-function scheduleFollowed({ faults, marks }: FaultCoverageInput, schedule: PlannedSchedule): CoverageItem {
+function scheduleFollowed({ faults, marks }: FaultCoverageInput, schedule: PlannedSchedule): Coverage {
   const name = 'schedule followed';
   const mainAt = mainPhaseStart(marks) ?? instant(0);
   const planned = scheduledFaults(schedule, mainAt);
@@ -62,7 +63,7 @@ function scheduleFollowed({ faults, marks }: FaultCoverageInput, schedule: Plann
   if (injected < planned.length) {
     const advice = `The schedule needs an uninterrupted run with --time-limit ${timeLimitFor(schedule)}.`;
     const found = injected === 0 ? `None of the faults in ${schedule.file} was injected` : `Only ${count}`;
-    return { name, met: false, text: `${found}. ${advice}` };
+    return unmet(name, `${found}.`, { flag: 'time-limit', text: advice });
   }
   // Faults cannot start before the main phase, so a slow setup shortens faults that are timed from the start of the
   // run.
@@ -74,7 +75,7 @@ function scheduleFollowed({ faults, marks }: FaultCoverageInput, schedule: Plann
   return { name, met: false, text };
 }
 
-function faultsInjected({ nemeses, faults, marks, schedule, primaryTargets = [] }: FaultCoverageInput): CoverageItem {
+function faultsInjected({ nemeses, faults, marks, schedule, primaryTargets = [] }: FaultCoverageInput): Coverage {
   const name = 'faults happened';
   const missing = nemeses.filter(
     (nemesis) =>
@@ -95,29 +96,30 @@ function faultsInjected({ nemeses, faults, marks, schedule, primaryTargets = [] 
   }
   const text = `No ${missing.join(' or ') || waiting} fault was confirmed.`;
   if (waiting !== undefined) {
-    const advice = `${waiting} waits until a node reports that it is the leader. Check that the nodes report their role, or run longer.`;
-    return { name, met: false, text: `${text} ${advice}` };
+    const advice = { flag: 'time-limit', text: 'Check that the nodes report their role, or run longer.' } as const;
+    return unmet(name, `${text} ${waiting} waits until a node reports that it is the leader.`, advice);
   }
   // Give no advice if the faults were attempted but failed, or belong to a schedule. Other coverage items explain those
   // cases.
   const isTried = missing.every((nemesis) => faults.some(({ begin }) => begin.nemesis === nemesis));
-  const advice = isTried || schedule !== undefined ? '' : ' Run longer, or lower --nemesis-interval.';
-  return { name, met: false, text: `${text}${advice}` };
+  return isTried || schedule !== undefined
+    ? unmet(name, text)
+    : unmet(name, text, runLonger('lower --nemesis-interval'));
 }
 
-function targetsHit({ faults, namedTargets = [] }: FaultCoverageInput): readonly CoverageItem[] {
+function targetsHit({ faults, namedTargets = [] }: FaultCoverageInput): readonly Coverage[] {
   if (namedTargets.length === 0) return [];
   const missed = namedTargets.filter(
-    (name) => !faults.some(({ begin }) => `${begin.nemesis}:${begin.variant}` === name),
+    (target) => !faults.some(({ begin }) => `${begin.nemesis}:${begin.variant}` === target),
   );
-  const met = missed.length === 0;
-  const text = met
-    ? `Every named target got a fault (${namedTargets.join(', ')}).`
-    : `No ${missed.join(' or ')} fault was injected. Run longer, lower --nemesis-interval, or name fewer targets.`;
-  return [{ name: 'targets hit', met, text }];
+  const name = 'targets hit';
+  if (missed.length === 0)
+    return [{ name, met: true, text: `Every named target got a fault (${namedTargets.join(', ')}).` }];
+  const advice = runLonger('lower --nemesis-interval', 'name fewer targets');
+  return [unmet(name, `No ${missed.join(' or ')} fault was injected.`, advice)];
 }
 
-function faultsConfirmed(faults: readonly LoggedFault[]): CoverageItem {
+function faultsConfirmed(faults: readonly LoggedFault[]): Coverage {
   const name = 'faults proven';
   const bad = faults.find(({ proof }) => !proof.held);
   if (bad === undefined)
@@ -129,7 +131,7 @@ function faultsConfirmed(faults: readonly LoggedFault[]): CoverageItem {
   };
 }
 
-function faultsHealed({ faults }: FaultCoverageInput): CoverageItem {
+function faultsHealed({ faults }: FaultCoverageInput): Coverage {
   const name = 'faults healed';
   const bad = faults.find(({ healed }) => !healed.held);
   if (bad === undefined)
@@ -146,7 +148,7 @@ function faultsHealed({ faults }: FaultCoverageInput): CoverageItem {
  * leave no majority. But if a majority had a leader for long enough and still no operation succeeded, the clients
  * probably never reached that leader, so failover was not tested.
  */
-function servedDuringFaults(input: FaultCoverageInput): CoverageItem {
+function servedDuringFaults(input: FaultCoverageInput): Coverage {
   const name = 'served during faults';
   if (isServed(input)) return { name, met: true, text: 'Operations succeeded during faults.' };
   const [missed] = missedLeaders(input);
@@ -156,21 +158,24 @@ function servedDuringFaults(input: FaultCoverageInput): CoverageItem {
       met: true,
       text: 'Not required: during the faults, no node was seen leading a connected majority for two operation timeouts.',
     };
-  const text =
-    `No operation succeeded during any fault, although ${missed.node} led a connected majority for at least ` +
-    `${formatElapsed(missed.length)}. Clients may give up before they find the leader: raise --attempt-timeout, or check how they fail over.${input.advice?.failover ?? ''}`;
-  return { name, met: false, text };
+  const text = 'Clients may give up before they find the leader: raise --attempt-timeout, or check how they fail over.';
+  return unmet(
+    name,
+    `No operation succeeded during any fault, although ${missed.node} led a connected majority for at least ${formatElapsed(missed.length)}.`,
+    { flag: 'attempt-timeout', text },
+    ...toAdvice(input.advice?.failover),
+  );
 }
 
 /** Returns a remark if no operation succeeded during any fault, but the coverage check did not require it. */
-export function unservedRemarks(input: FaultCoverageInput): readonly string[] {
+export function unservedRemarks(input: FaultCoverageInput): readonly Statement[] {
   const hadFault = input.faults.some((fault) => fault.proof.held && !isAdminCall(fault));
   // A fault at a disk call is meant to test recovery.
   if (input.faults.some(affectsCall)) return [];
   if (!hadFault || isServed(input) || missedLeaders(input).length > 0) return [];
-  return [
-    `No operation succeeded during any fault, so only recovery was tested. If the system should stay available during faults, make the faults longer.${input.advice?.failover ?? ''}`,
-  ];
+  const text = 'If the system should stay available during faults, make the faults longer.';
+  const advice = [{ flag: 'nemesis-interval', text } as const, ...toAdvice(input.advice?.failover)];
+  return [{ text: 'No operation succeeded during any fault, so only recovery was tested.', advice }];
 }
 
 function isServed({ operations, faults }: FaultCoverageInput): boolean {
@@ -195,14 +200,16 @@ const missedLeaders = ({
   });
 
 /** Returns a remark if faults were injected, but some replication group was not affected by any of them. */
-export function unreachedRemarks({ faults, marks }: FaultCoverageInput, nodes: readonly string[]): readonly string[] {
+export function unreachedRemarks(
+  { faults, marks }: FaultCoverageInput,
+  nodes: readonly string[],
+): readonly Statement[] {
   const missed = new GroupHistory(marks)
     .report(nodes, faults)
     .flatMap((group) => (group.faults.length === 0 ? [group.name] : []));
   if (faults.length === 0 || missed.length === 0) return [];
-  return [
-    `No fault reached the ${missed.length === 1 ? 'group' : 'groups'} ${joinNames(missed)}. To test every group, run longer or choose other targets.`,
-  ];
+  const text = `No fault reached the ${missed.length === 1 ? 'group' : 'groups'} ${joinNames(missed)}.`;
+  return [{ text, advice: [{ flag: 'time-limit', text: 'To test every group, run longer or choose other targets.' }] }];
 }
 
 export const describeWriters = (writers: readonly string[]): string =>
@@ -234,7 +241,7 @@ export function failoverRemark(
   marks: readonly MarkEvent[],
   nodes: readonly string[],
   shortFaults?: { readonly pattern: string; readonly pace: number },
-): string | null {
+): Statement | null {
   const history = new GroupHistory(marks);
   const groups = new Set(marks.flatMap(({ mark }) => (mark.mark === 'leader' ? [mark.group] : [])));
   const untested = [...groups].flatMap((group) => {
@@ -252,7 +259,15 @@ export function failoverRemark(
     shortFaults === undefined
       ? '--nemesis-interval, or endAt in a schedule'
       : `--fault-pattern ${shortFaults.pattern},timeout=TIME, with a TIME above ${formatElapsed(shortFaults.pace)}`;
-  return `Failover was not tested${where}: ${hit} ${(Math.max(...lengths) / 1e9).toFixed(1)} s, but no other node took over. If you expect a failover, make the faults longer (${flags}).`;
+  return {
+    text: `Failover was not tested${where}: ${hit} ${(Math.max(...lengths) / 1e9).toFixed(1)} s, but no other node took over.`,
+    advice: [
+      {
+        flag: shortFaults === undefined ? 'nemesis-interval' : 'fault-pattern',
+        text: `If you expect a failover, make the faults longer (${flags}).`,
+      },
+    ],
+  };
 }
 
 /** Returns the lengths of the long faults on a group's leader, in nanoseconds. Empty if any fault caused a failover. */

@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { ModelReport } from '../../report/run-report.ts';
-import { type OutcomeInput, judge, noClaimReason } from './outcome.ts';
+import { type OutcomeInput, judge as decide, toOutcome } from './outcome.ts';
+import { describeReason } from '../../report/reasons.ts';
+
+const judge = (input: OutcomeInput) => toOutcome(decide(input));
 
 const model = (valid: ModelReport['valid'], more: Partial<ModelReport> = {}): ModelReport => ({
   model: 'linearizable',
@@ -131,7 +134,7 @@ describe('the outcome', () => {
       kind: 'inconclusive',
       exitCode: 2,
       headline: 'Inconclusive: Raft has no claim to check.',
-      reasons: [noClaimReason],
+      reasons: [describeReason({ kind: 'no-claim' })],
     });
     expect(judge({ ...nothing, findings: [finding] }).kind).toBe('finding');
   });

@@ -2,13 +2,29 @@
  * Combines all results of a run into its outcome. The order of precedence is: violated, finding, unknown, inconclusive,
  * valid.
  */
-import { capitalize, formatCount, pluralize } from '../../core/format.ts';
-import { modelNoun } from '../../report/labels.ts';
-import type { CoverageItem, FindingReport, ModelReport, RunOutcome } from '../../report/run-report.ts';
+import { formatCount, pluralize } from '../../core/format.ts';
+import { type Statement, type VerdictReason, describeReason, listModels, midSentence } from '../../report/reasons.ts';
+import type { FindingReport, ModelReport, RunOutcome } from '../../report/run-report.ts';
+import type { Coverage } from './coverage-item.ts';
 import { toleranceItem } from './corruption.ts';
 import { restartItem } from './failed-restarts.ts';
-import { type Repeats, failedNodes, firstLine, groupFindings, isDurabilityKind } from './findings.ts';
-import { refusalReason } from './refusals.ts';
+import { type Repeats, failedNodes, firstLine, groupFindings } from './findings.ts';
+
+/** An outcome whose reasons are not worded yet. */
+export interface Verdict extends Omit<RunOutcome, 'reasons'> {
+  readonly reasons: readonly VerdictReason[];
+}
+
+export const toOutcome = (verdict: Verdict): RunOutcome => ({
+  ...verdict,
+  reasons: verdict.reasons.map(describeReason),
+});
+
+/** Something that does not affect the verdict. A string is a remark without advice. */
+export type Note = string | Statement | VerdictReason;
+
+const toReason = (note: Note): VerdictReason =>
+  typeof note === 'string' ? { kind: 'remark', text: note } : 'kind' in note ? note : { kind: 'remark', ...note };
 
 export interface OutcomeInput {
   /** The system's name, including any planted bug: `Raft with the bug stale-read`. */
@@ -19,8 +35,8 @@ export interface OutcomeInput {
   /** The name of the anomaly that violates the claims, such as `stale read`. */
   readonly anomaly?: string | undefined;
   readonly findings: readonly FindingReport[];
-  readonly coverage: readonly CoverageItem[];
-  readonly notes: readonly string[];
+  readonly coverage: readonly Coverage[];
+  readonly notes: readonly Note[];
   /** The models that the workload can check. */
   readonly decidable: readonly string[];
   /** The workload's functions that no claim covers. */
@@ -46,50 +62,28 @@ export interface OutcomeInput {
   readonly needsDocker?: boolean;
 }
 
-/**
- * The first entry in `reasons` if the system claims nothing with the run's options. Batches recognize such runs by this
- * text.
- */
-export const noClaimReason =
-  'The system claims nothing with these options, so no consistency model is enforced. Add --claim MODEL to enforce one.';
-
 /** The name of the coverage item that is unmet if the run was stopped for lack of memory. */
 export const memoryItem = 'enough memory';
 
-export function judge({
-  subject,
-  bug = null,
-  models,
-  anomaly,
-  findings,
-  coverage,
-  notes,
-  decidable,
-  unclaimed = [],
-  claimsNothing = false,
-  isScript = false,
-  hasResults = true,
-  unserved,
-  refusedCalls,
-  refusedToStart = [],
-  hasFailedFirstStart = false,
-  needsDocker,
-}: OutcomeInput): RunOutcome {
+export function judge(input: OutcomeInput): Verdict {
+  const { subject, models, anomaly, findings, coverage, decidable, refusedCalls } = input;
   const judged = models.filter((model) => model.judged);
   const violated = judged.filter(({ valid }) => valid === false);
   const undecided = judged.filter(({ valid }) => valid === 'unknown');
-  const unmet = coverage.filter(({ met }) => !met).map(({ text }) => text);
+  const unmet = coverage.flatMap(({ met, ...item }): readonly VerdictReason[] =>
+    met ? [] : [{ kind: 'coverage', ...item }],
+  );
+  const notes = input.notes.map(toReason);
   const groups = groupFindings(findings);
-  const findingTexts = groups.map(describeRepeats);
+  const reasons = [...groups.map(toFindingReason), ...unmet, ...notes];
   if (violated.length > 0) {
-    const headline = `${subject} violated ${listModels(violated)}${anomaly === undefined ? '' : `: ${anomaly}`}.`;
-    return { kind: 'violated', exitCode: 1, headline, reasons: [...findingTexts, ...unmet, ...notes] };
+    const headline = `${subject} violated ${listModels(namesOf(violated))}${anomaly === undefined ? '' : `: ${anomaly}`}.`;
+    return { kind: 'violated', exitCode: 1, headline, reasons };
   }
-  const neverWorked = unserved && `never worked: it completed 0 of ${pluralize(unserved, 'operation')}.`;
   if (findings.length > 0) {
     const isOnlyStall = findings.every(({ kind }) => kind === 'liveness');
-    const headline = `${subject} ${(isOnlyStall && neverWorked) || `${summarizeFindings(groups)}.`}`;
-    return { kind: 'finding', exitCode: 1, headline, reasons: [...findingTexts, ...unmet, ...notes] };
+    const headline = `${subject} ${(isOnlyStall ? describeUnserved(input) : null) ?? `${summarizeFindings(groups)}.`}`;
+    return { kind: 'finding', exitCode: 1, headline, reasons };
   }
   // Report this as undecided, not as inconclusive. A batch tolerates some inconclusive seeds, but names every undecided
   // seed.
@@ -99,54 +93,64 @@ export function judge({
   }
   if (refusedCalls !== undefined) {
     const why = `${midSentence(subject)} failed after the simulation had refused ${refusedCalls.join(' and ')}.`;
-    return inconclusive(why, [refusalReason(refusedCalls, needsDocker), ...notes]);
+    const environment = input.needsDocker === true ? 'docker' : 'local';
+    return inconclusive(why, [{ kind: 'refused-calls', calls: refusedCalls, environment }, ...notes]);
   }
   const excuse = findExcuse(subject, coverage);
-  if (excuse !== null) return inconclusive(excuse, [...unmet, ...notes]);
+  if (excuse !== null) return inconclusive(excuse, reasons);
   if (undecided.some(({ model }) => decidable.includes(model))) {
-    const headline = `Undecided: the checker could not determine whether ${midSentence(subject)} satisfies ${listModels(undecided)}.`;
-    const reasons = [...undecided.map(({ model, summary }) => `${model}: ${summary}.`), ...unmet, ...notes];
-    return { kind: 'unknown', exitCode: 2, headline, reasons };
+    const headline = `Undecided: the checker could not determine whether ${midSentence(subject)} satisfies ${listModels(namesOf(undecided))}.`;
+    const open = undecided.map(({ model, summary }) => ({ kind: 'undecided-model', model, summary }) as const);
+    return { kind: 'unknown', exitCode: 2, headline, reasons: [...open, ...reasons] };
   }
   if (judged.length === 0 && models.some(({ exceeded }) => exceeded !== undefined))
     return exceededOutcome(subject, models, [...notes, ...unmet]);
-  const gaps = [...undecided.map(({ model, summary }) => `Could not check ${modelNoun(model)}: ${summary}.`), ...unmet];
-  if (claimsNothing && !isScript)
-    return inconclusive(`${midSentence(subject)} has no claim to check.`, [noClaimReason, ...gaps, ...notes]);
-  if (judged.length === 0 && !isScript && (hasResults || gaps.length === 0))
-    gaps.unshift(
-      unclaimed.length === 0
-        ? `No claim of ${midSentence(subject)} applies to this run. Use --claim MODEL to enforce a model regardless of its assumptions.`
-        : `${subject} makes no claim about ${unclaimed.join(', ')}, so there was nothing to check. Name a model with --claim.`,
-    );
-  if ((gaps.length > 0 || hasFailedFirstStart) && refusedToStart.length > 0)
-    return inconclusive(`${refusedToStart.join(', ')} refused to start again.`, [...notes, ...gaps]);
-  if (gaps.length === 0) return passedOutcome({ subject, bug, isScript, notes }, judged);
-  const untested = `this run did not test ${midSentence(subject)} thoroughly enough.`;
-  return inconclusive(neverWorked ? `${midSentence(subject)} ${neverWorked}` : untested, [...gaps, ...notes]);
+  const unchecked = undecided.map(({ model, summary }) => ({ kind: 'unchecked-model', model, summary }) as const);
+  return judgeCoverage(input, judged, [...unchecked, ...unmet], notes);
 }
 
-const inconclusive = (why: string, reasons: readonly string[]): RunOutcome => ({
+/** Decides whether a run without a failure has tested enough to pass. */
+function judgeCoverage(
+  input: OutcomeInput,
+  judged: readonly ModelReport[],
+  gaps: VerdictReason[],
+  notes: readonly VerdictReason[],
+): Verdict {
+  const { subject, unclaimed = [], isScript = false, hasResults = true, refusedToStart = [] } = input;
+  if (input.claimsNothing === true && !isScript)
+    return inconclusive(`${midSentence(subject)} has no claim to check.`, [{ kind: 'no-claim' }, ...gaps, ...notes]);
+  if (judged.length === 0 && !isScript && (hasResults || gaps.length === 0))
+    gaps.unshift({ kind: 'unclaimed', subject, functions: unclaimed });
+  if ((gaps.length > 0 || input.hasFailedFirstStart === true) && refusedToStart.length > 0)
+    return inconclusive(`${refusedToStart.join(', ')} refused to start again.`, [...notes, ...gaps]);
+  if (gaps.length === 0) return passedOutcome(input, judged, notes);
+  const unserved = describeUnserved(input);
+  const untested = `this run did not test ${midSentence(subject)} thoroughly enough.`;
+  return inconclusive(unserved === null ? untested : `${midSentence(subject)} ${unserved}`, [...gaps, ...notes]);
+}
+
+const describeUnserved = ({ unserved = 0 }: OutcomeInput): string | null =>
+  unserved === 0 ? null : `never worked: it completed 0 of ${pluralize(unserved, 'operation')}.`;
+
+const inconclusive = (why: string, reasons: readonly VerdictReason[]): Verdict => ({
   kind: 'inconclusive',
   exitCode: 2,
   headline: `Inconclusive: ${why}`,
   reasons,
 });
 
-/** Lowercases the article of a title such as "The solution". */
-const midSentence = (subject: string): string => subject.replace(/^The /, 'the ');
-
 /** Returns the reason why the run's failures cannot count against the store, or null if they do. */
-function findExcuse(subject: string, coverage: readonly CoverageItem[]): string | null {
+function findExcuse(subject: string, coverage: readonly Coverage[]): string | null {
   const has = (item: string): boolean => coverage.some(({ name }) => name === item);
   if (has(restartItem)) return `the afterRestart function of ${midSentence(subject)} kept failing.`;
   return has(toleranceItem) ? `${midSentence(subject)} need not tolerate this corruption.` : null;
 }
 
 function passedOutcome(
-  { subject, bug, isScript, notes }: Required<Pick<OutcomeInput, 'subject' | 'bug' | 'isScript' | 'notes'>>,
+  { subject, bug = null, isScript = false }: OutcomeInput,
   judged: readonly ModelReport[],
-): RunOutcome {
+  notes: readonly VerdictReason[],
+): Verdict {
   const passed =
     judged.length === 0
       ? `${subject} passed the script without a crash or a stall. Consistency was not checked.`
@@ -154,33 +158,25 @@ function passedOutcome(
   if (bug === null) return { kind: 'valid', exitCode: 0, headline: passed, reasons: notes };
   const missed = `The planted bug ${bug} was not found.`;
   const [headline, reason] = isScript ? [passed, missed] : [missed, passed];
-  return { kind: 'valid', exitCode: 0, headline, reasons: [reason, ...notes] };
+  return { kind: 'valid', exitCode: 0, headline, reasons: [toReason(reason), ...notes] };
 }
 
 /** Returns the outcome of a run that exceeded the assumptions of all claims, so that none is enforced. */
-function exceededOutcome(subject: string, models: readonly ModelReport[], remarks: readonly string[]): RunOutcome {
+function exceededOutcome(subject: string, models: readonly ModelReport[], remarks: readonly VerdictReason[]): Verdict {
   const excused = models.filter(({ exceeded }) => exceeded !== undefined);
-  const broken = excused.filter(({ valid }) => valid === false);
-  const [shown] = [...broken, ...excused];
-  const advice = `Use --claim ${shown?.model} to enforce the model regardless of its assumptions.`;
+  const violated = namesOf(excused.filter(({ valid }) => valid === false));
+  const [model = ''] = [...violated, ...namesOf(excused)];
+  const clauses = new Set(excused.map(({ exceeded = '' }) => exceeded));
   return inconclusive(`this run exceeded an assumption of ${midSentence(subject)}.`, [
-    ...new Set(excused.map(({ exceeded = '' }) => `${capitalize(exceeded)}.`)),
-    broken.length === 0
-      ? `No claim applies to such a run. ${advice}`
-      : `The history violates ${listModels(broken)}, which is not claimed for such a run. ${advice}`,
+    ...Array.from(clauses, (clause) => ({ kind: 'exceeded-assumption', clause }) as const),
+    { kind: 'unenforced', model, violated },
     ...remarks,
   ]);
 }
 
-/** Returns a reason such as `crash on n1, n2 (12 times): an entry is missing`. */
-function describeRepeats(repeats: Repeats): string {
-  const [{ kind, text }] = repeats;
-  // These findings are described in full sentences.
-  if (kind === 'liveness' || kind === 'availability' || kind === 'unsettled') return firstLine(text);
-  if (isDurabilityKind(kind) && repeats.length === 1) return firstLine(text);
-  const nodes = failedNodes(repeats).join(', ');
-  const times = repeats.length === 1 ? '' : ` (${pluralize(repeats.length, 'time')})`;
-  return `${kind}${nodes === '' ? '' : ` on ${nodes}`}${times}: ${firstLine(text)}`;
+function toFindingReason(repeats: Repeats): VerdictReason {
+  const [{ kind: finding, text }] = repeats;
+  return { kind: 'finding', finding, nodes: failedNodes(repeats), count: repeats.length, error: firstLine(text) };
 }
 
 const findingVerbs: ReadonlyMap<string, string> = new Map([
@@ -212,11 +208,10 @@ function summarizeFindings(groups: readonly Repeats[]): string {
   }).join(' and ');
 }
 
-const listModels = (models: readonly ModelReport[]): string =>
-  models.map(({ model }) => modelNoun(model)).join(' and ');
+const namesOf = (models: readonly ModelReport[]): readonly string[] => models.map(({ model }) => model);
 
 /** Returns `is linearizable` if the model names are adjectives, and otherwise `satisfies sequential consistency`. */
 const describePass = (models: readonly ModelReport[]): string =>
   models.every(({ model }) => model.endsWith('izable'))
     ? `is ${models.map(({ model }) => model.replaceAll('-', ' ')).join(' and ')}`
-    : `satisfies ${listModels(models)}`;
+    : `satisfies ${listModels(namesOf(models))}`;

@@ -70,8 +70,8 @@ export function countLeaderChanges(marks: readonly MarkEvent[]): number | null {
   return groups.length === 0 ? null : groups.length - new Set(groups).size;
 }
 
-export const missedDeadlines = (marks: readonly MarkEvent[]): readonly string[] =>
-  marks.flatMap(({ mark }) => (mark.mark === 'note' ? [mark.text] : []));
+export const missedDeadlines = (marks: readonly MarkEvent[]): readonly MarkOf<'note'>[] =>
+  marks.flatMap(({ mark }) => (mark.mark === 'note' ? [mark] : []));
 
 /** Returns the explanation if the run was stopped for lack of memory. */
 export const findMemoryStop = (marks: readonly MarkEvent[]): string | undefined =>

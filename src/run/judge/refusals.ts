@@ -3,21 +3,11 @@
  * counts if all of its evidence precedes the first refusal.
  */
 import type { Operation } from 'knossos-ts';
-import { formatElapsed } from '../../core/time-format.ts';
+import { describeObservation } from '../../core/observation-text.ts';
 import { modelNoun } from '../../report/labels.ts';
 import type { FindingReport, ModelReport } from '../../report/run-report.ts';
 import type { MarkEvent } from '../results/marks.ts';
 import { firstLine } from './findings.ts';
-
-const reasonStart = 'The failure may be due to the simulation';
-
-/**
- * Returns the leading entry of `reasons` for a run whose failures were excused because of these refused system calls.
- */
-export const refusalReason = (calls: readonly string[], needsDocker = false): string =>
-  `${reasonStart}, which does not support ${calls.join(' or ')}. Test on real time with --env ${needsDocker ? 'docker' : 'local'}.`;
-
-export const isRefusalReason = (reason: string): boolean => reason.startsWith(reasonStart);
 
 export interface AfterRefusals {
   readonly models: readonly ModelReport[];
@@ -44,9 +34,7 @@ export function excuseAfterRefusals(
     findings: findings.filter((one) => !excused.includes(one)),
     ...(violated.length + excused.length === 0 ? {} : { refusedCalls: refusals.map(({ call }) => call) }),
     notes: [
-      ...refusals.map(
-        ({ node, call, at }) => `The simulation refused ${call}, first on ${node} at ${formatElapsed(at)}.`,
-      ),
+      ...refusals.map((refusal) => describeObservation({ ...refusal, kind: 'refused-call' })),
       ...violated.map(({ model }) => `Not counted: the history violates ${modelNoun(model)}.`),
       ...excused.slice(0, 1).map(({ text }) => `Not counted: ${firstLine(text)}`),
     ],

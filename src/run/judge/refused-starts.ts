@@ -5,6 +5,7 @@
 import { type Fault, affectedNodes, crashOf, failsDiskCalls, isGraceful } from '../../environments/faults.ts';
 import { explainExcess } from '../../nemesis/bounds.ts';
 import { survivalAssumptions } from '../../protocol/system.ts';
+import type { VerdictReason } from '../../report/reasons.ts';
 import type { FindingReport } from '../../report/run-report.ts';
 import { type Test, survivalOf } from '../plan/plan.ts';
 import { isStartFault, listStartFaults } from '../plan/scheduled-faults.ts';
@@ -16,60 +17,73 @@ import { findUpgrade, refusesNewerFormat } from './upgrades.ts';
 export const exceedsSurvival = (test: Test, faults: readonly Fault[]): boolean =>
   explainExcess(strictestAssumptions([{ assumes: survivalAssumptions[survivalOf(test)] }]), faults, []) !== null;
 
-const firstStart = 'a fault interrupted the first start, before anything was acknowledged';
+const excuseTexts = {
+  'first-start': 'a fault interrupted the first start, before anything was acknowledged',
+  'disk-error': 'a store may refuse to start after a disk error',
+  'repair-after-crash': 'the store may need a manual repair after a crash',
+  'repair-after-stop': 'the store may need a manual repair after a stop',
+  'loss-after-crash': 'the data need not survive such a crash',
+  'loss-after-stop': 'the data need not survive such a stop',
+  'newer-format': 'an old version may refuse a newer format',
+} as const;
+
+type Excuse = keyof typeof excuseTexts;
 
 /** Returns the reason why the node need not start again after these faults, or null if it must. */
-export function whyMayStayDown(test: Test, faults: readonly Fault[], node: string): string | null {
+export function whyMayStayDown(test: Test, faults: readonly Fault[], node: string): Excuse | null {
   const own = faults.filter((fault) => affectedNodes(fault).some((one) => one === node));
-  if (test.system.kind !== 'protocol' && own.some(failsDiskCalls))
-    return 'a store may refuse to start after a disk error';
+  if (test.system.kind !== 'protocol' && own.some(failsDiskCalls)) return 'disk-error';
   const crashes = own.filter((fault) => crashOf(fault) !== null);
   if (crashes.length === 0) return null;
-  if (crashes.every(isStartFault)) return firstStart;
+  if (crashes.every(isStartFault)) return 'first-start';
   if (test.system.kind !== 'service') return null;
   const event = crashes.every(isGraceful) ? 'stop' : 'crash';
-  if (test.system.mayNeedRepair === true) return `the store may need a manual repair after a ${event}`;
-  return exceedsSurvival(test, own) ? `the data need not survive such a ${event}` : null;
+  if (test.system.mayNeedRepair === true) return `repair-after-${event}`;
+  return exceedsSurvival(test, own) ? `loss-after-${event}` : null;
 }
-
-const newerFormat = 'an old version may refuse a newer format';
 
 export function excuseRefusedStarts(
   test: Test,
   { faults, operations }: Pick<FaultCoverageInput, 'faults' | 'operations'>,
   recorded: readonly FindingReport[],
-): { readonly [list in 'refusedToStart' | 'notes']: readonly string[] } & {
+): {
+  readonly refusedToStart: readonly string[];
+  readonly notes: readonly VerdictReason[];
   readonly findings: readonly FindingReport[];
   readonly hasFailedFirstStart: boolean;
 } {
   const startFaults = listStartFaults(test.plan);
-  const excuses = recorded.map(({ kind, node, at, text }) => {
+  const excuses = recorded.map(({ kind, node, at, text }): Excuse | null => {
     if ((kind === 'exit' || kind === 'no-restart') && refusesNewerFormat(faults, { node, at, text }))
-      return newerFormat;
+      return 'newer-format';
     const healed = faults.filter(({ active }) => active.to <= at);
-    const why = (one: string, early = startFaults, later = healed): string | null =>
+    const why = (one: string, early = startFaults, later = healed): Excuse | null =>
       whyMayStayDown(test, [...early, ...later.map(({ begin }) => begin.fault)], one);
     // A node that has recovered from its first start explains no stall.
-    const explainsStall = (one: string): boolean => why(one) !== firstStart || recorded.some((it) => it.node === one);
+    const explainsStall = (one: string): boolean =>
+      why(one) !== 'first-start' || recorded.some((it) => it.node === one);
     if (kind === 'liveness') return test.plan.nodes.filter(explainsStall).flatMap((one) => why(one) ?? [])[0] ?? null;
     if (kind !== 'exit' && kind !== 'no-restart') return null;
     const served = operations.filter((one) => one.type === 'ok' && one.completedAt <= at);
     // A node may also fail because of a peer's unfinished start.
     const hasOnlyStartFaults = startFaults.length > 0 && healed.every(({ begin }) => isStartFault(begin.fault));
-    if (served.length === 0 && hasOnlyStartFaults) return why(node) ?? firstStart;
+    if (served.length === 0 && hasOnlyStartFaults) return why(node) ?? 'first-start';
     // An exit is a refusal to start only if the node has served no call since the fault.
     const last = served.findLast((one) => one.node === node);
     if (kind === 'no-restart' || last === undefined) return why(node);
     const since = healed.filter(({ active }) => active.to >= last.invokedAt);
     return why(node, [], since);
   });
-  const excused = recorded.flatMap((one, index) => (excuses[index] === null ? [] : { ...one, why: excuses[index] }));
+  const excused = excuses.flatMap((why, index) => (why === null ? [] : { ...(recorded[index] as FindingReport), why }));
+  const notes = excused.map(
+    ({ why, text }) => ({ kind: 'excused-finding', why: excuseTexts[why], error: firstLine(text) }) as const,
+  );
   // A node that refused a newer format must work again after its own upgrade.
-  const down = excused.filter(({ node, why }) => why !== newerFormat || findUpgrade(faults, node) === undefined);
+  const down = excused.filter(({ node, why }) => why !== 'newer-format' || findUpgrade(faults, node) === undefined);
   return {
     findings: recorded.filter((_, index) => excuses[index] === null),
-    hasFailedFirstStart: excuses.includes(firstStart),
+    hasFailedFirstStart: excuses.includes('first-start'),
     refusedToStart: test.plan.nodes.filter((node) => down.some((one) => one.node === node)),
-    notes: [...new Set(excused.map(({ why, text }) => `Not a finding, because ${why}: ${firstLine(text)}`))],
+    notes: [...new Map(notes.map((note) => [note.why + note.error, note])).values()],
   };
 }

@@ -24,13 +24,14 @@ import { checkAvailability } from './availability-target.ts';
 import { readClocks, withClockOffsets } from './clock-error.ts';
 import { hasTraceableReads, keyType, reportDataType } from './consistency.ts';
 import { judgeCorruption } from './corruption.ts';
+import { type Coverage, toCoverageItem } from './coverage-item.ts';
 import { excuseFailedRestarts } from './failed-restarts.ts';
 import { findFalseSuspicions } from './false-suspicions.ts';
 import { corruptedIn, faultLog } from './fault-log.ts';
 import { faultReports } from './fault-reports.ts';
 import { type CheckLimits, claimedProperty, modelReports, unclaimedFunctions } from './model-reports.ts';
 import { operationErrors } from './operation-errors.ts';
-import { type OutcomeInput, judge } from './outcome.ts';
+import { type OutcomeInput, type Verdict, judge, toOutcome } from './outcome.ts';
 import { checkProperty, checkSettlement } from './property.ts';
 import {
   type Ending,
@@ -113,11 +114,12 @@ export async function analyze(
   const notes = [...new Set(models.flatMap(({ note }) => note ?? [])), ...counted.notes, ...excused, ...remarks];
   const subject = describeTest(test, operations, replicas !== null, isComplete || findings.length > 0);
   const facts = { ...subject, models, anomaly: findAnomaly(incidents), findings, coverage, notes, refusedCalls };
+  const verdict = adviseMoreTime(judge({ ...excuses, ...facts }), { ...recording, coverage, operations, marks });
   return {
     schema: 1,
     ...identifyRun(recording),
     ...describeRepeat(recording),
-    outcome: adviseMoreTime(judge({ ...excuses, ...facts }), { ...recording, coverage, operations, marks }),
+    ...reportVerdict(verdict, coverage),
     incidents,
     roles,
     ...describeCluster(test, conditions, marks),
@@ -131,7 +133,6 @@ export async function analyze(
     ...figures,
     ...countOperations(operations, faults),
     operationErrors: operationErrors(events, plan.nodes),
-    coverage,
     faults: labelFaults(faultReports(faults, operations, plan.nodes), test.system.vocabulary),
     findings,
     ...(excuses.refusedToStart.length > 0 && { refusedToStart: excuses.refusedToStart }),
@@ -142,6 +143,16 @@ export async function analyze(
     files: [],
   };
 }
+
+/** Words the verdict and the coverage. */
+const reportVerdict = (
+  verdict: Verdict,
+  coverage: readonly Coverage[],
+): Pick<RunReport, 'outcome' | 'reasonData' | 'coverage'> => ({
+  outcome: toOutcome(verdict),
+  reasonData: verdict.reasons,
+  coverage: coverage.map(toCoverageItem),
+});
 
 /** Finds the incidents. They mention clocks only if the violated claim can depend on them, or shrinking kept the fault. */
 async function explainFailures(
@@ -181,7 +192,7 @@ function countFailures(
   run: InjectedRun,
   { models, findings }: Pick<RunReport, 'models' | 'findings'>,
   isComplete: boolean,
-): AfterRefusals & Pick<RunReport, 'coverage'> {
+): AfterRefusals & { readonly coverage: readonly Coverage[] } {
   // Check availability only if there is no other finding. A finding may end the run early and abort the calls in
   // progress. Corrupted nodes need not be available.
   const corruption = judgeCorruption(test, run, { models, findings });

@@ -5,6 +5,7 @@ import type { RunReport } from '../../report/run-report.ts';
 import { byzantineNodes } from '../plan/byzantine.ts';
 import { primaryTargets } from '../plan/plan.ts';
 import type { MarkOf } from '../results/marks.ts';
+import type { Coverage } from './coverage-item.ts';
 import { checkByzantineCoverage, checkCoverage } from './coverage.ts';
 import { checkOutages } from './outage-coverage.ts';
 import { memoryItem } from './outcome.ts';
@@ -28,7 +29,7 @@ export function findCoverage(
   end: MarkOf<'phase'> | undefined,
   finalFrom: number,
   { models, findings }: Pick<RunReport, 'models' | 'findings'>,
-): RunReport['coverage'] {
+): readonly Coverage[] {
   const { plan, system, workload } = test;
   const { operations, faults, marks, damaged } = injected;
   const ended = end !== undefined;

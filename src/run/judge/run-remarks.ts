@@ -3,6 +3,7 @@ import { repeatableReadNote } from 'knossos-ts';
 import { capitalize, formatCount } from '../../core/format.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import type { Incident } from '../../report/incident.ts';
+import { runLonger } from '../../report/reasons.ts';
 import type { FindingReport } from '../../report/run-report.ts';
 import { optionsWithByzantine } from '../plan/byzantine.ts';
 import { estimatePace } from '../plan/fault-pattern.ts';
@@ -29,6 +30,7 @@ import {
   unservedRemarks,
 } from './fault-coverage.ts';
 import type { LoggedFault } from './fault-log.ts';
+import type { Note } from './outcome.ts';
 import {
   type Ending,
   type Recording,
@@ -50,7 +52,7 @@ export function collectNotes(
   { test, torn, imported }: Recording,
   injected: FaultCoverageInput,
   { finalFrom, refusal }: Ending,
-): readonly string[] {
+): readonly Note[] {
   const { operations, marks, faults } = injected;
   const { system, workload, plan } = test;
   const { pattern } = plan;
@@ -69,7 +71,10 @@ export function collectNotes(
     ...marks.flatMap(({ mark }) => (mark.mark === 'remark' ? mark.text : [])),
     ...(pattern.kind === 'churn' && reachedTimeLimit(plan, marks)
       ? [
-          `The time limit ended quorum churn before all ${pattern.changes} quorum changes were made. Raise --time-limit.`,
+          {
+            text: `The time limit ended quorum churn before all ${pattern.changes} quorum changes were made.`,
+            advice: [{ flag: 'time-limit', text: 'Raise --time-limit.' } as const],
+          },
         ]
       : []),
     ...adminRemarks(faults, adminVariants(test), namedTargets(test)),
@@ -86,7 +91,7 @@ export function collectNotes(
     ...(isLeaderless ? randomPrimaryRemarks(system.name, random) : []),
     ...(missing.length === 0
       ? []
-      : [`No ${missing.join(' or ')} fault was injected. Run longer, or select fewer nemeses.`]),
+      : [{ text: `No ${missing.join(' or ')} fault was injected.`, advice: [runLonger('select fewer nemeses')] }]),
     ...(imported?.hasFinalFlags === false && finalFrom !== Infinity
       ? ['No operation is marked as final, so the final phase was inferred from the pause before it.']
       : []),
@@ -103,7 +108,10 @@ export function collectNotes(
     // Omit the workload's remarks for a script. They assume that the workload's own generator made the calls.
     ...(plan.pattern.kind !== 'script'
       ? (workload.remarks?.(operations, plan.workloadOptions, finalFrom) ?? [])
-      : scriptRemarks(test, missedDeadlines(marks))),
+      : scriptRemarks(
+          test,
+          missedDeadlines(marks).map(({ text }) => text),
+        )),
   ];
 }
 
@@ -137,10 +145,10 @@ export function assumptionNotes(
   { faults, falseSuspicions }: RunConditions,
   [incident]: readonly Incident[],
   excused: readonly FindingReport[],
-): readonly string[] {
+): readonly Note[] {
   const suspicion = incident?.falseSuspicion ?? falseSuspicions[0];
   if (plan.claim === undefined || suspicion === undefined)
-    return excused.map(({ text }) => `Not a finding, because an assumption was exceeded: ${text}`);
+    return excused.map(({ text }) => ({ kind: 'excused-finding', why: 'an assumption was exceeded', error: text }));
   const count = formatCount(falseSuspicions.length);
   return [
     `${capitalize(describeSuspicion(suspicion, faults))}. ${systemTitle(system)} assumes no false suspicion, and this run had ${count}.`,

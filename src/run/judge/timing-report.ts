@@ -9,12 +9,13 @@ import {
   maxRecovery,
   roundTime,
 } from '../../protocol/store-timing.ts';
-import type { CoverageItem, RunOutcome, RunReport } from '../../report/run-report.ts';
+import type { CoverageItem, RunReport } from '../../report/run-report.ts';
 import { repeatCommand } from '../plan/command.ts';
 import { type RunPlan, type Test, durationLimits } from '../plan/plan.ts';
 import { givenTiming, isSlow, withTiming } from '../plan/timing.ts';
 import type { MarkEvent, MarkOf } from '../results/marks.ts';
 import { type LoggedFault, faultLog } from './fault-log.ts';
+import type { Verdict } from './outcome.ts';
 
 const findMark = (marks: readonly MarkEvent[]): MarkOf<'timing'> | undefined =>
   marks.findLast(({ mark }) => mark.mark === 'timing')?.mark as MarkOf<'timing'> | undefined;
@@ -53,15 +54,8 @@ interface Inconclusive {
   readonly marks: readonly MarkEvent[];
 }
 
-const advice = {
-  time: 'To give the store more time:',
-  majority: 'The store may need an operator after it has lost most nodes. To kill only minorities:',
-};
-
-export const isRerunAdvice = (reason: string): boolean => Object.values(advice).some((text) => reason.startsWith(text));
-
 /** Adds to an inconclusive outcome of a store a command that avoids the cause, usually by giving it more time. */
-export function adviseMoreTime(outcome: RunOutcome, run: Inconclusive): RunOutcome {
+export function adviseMoreTime(outcome: Verdict, run: Inconclusive): Verdict {
   const { test, program, customResultsFolder, coverage, marks } = run;
   const unmet = coverage.filter(({ met }) => !met);
   const isCutShort = unmet.some(({ name }) => name === 'whole run');
@@ -71,9 +65,12 @@ export function adviseMoreTime(outcome: RunOutcome, run: Inconclusive): RunOutco
   const plan = sparing ?? planMoreTime(run, unmet);
   if (plan === null) return outcome;
   const command = repeatCommand({ ...test, plan }, program, customResultsFolder);
-  const text = `${sparing === null ? advice.time : advice.majority} ${command}`;
+  const rerun = { kind: 'rerun', change: sparing === null ? 'more-time' : 'minority-kills', command } as const;
   const { reasons } = outcome;
-  return { ...outcome, reasons: reasons.toSpliced(reasons.indexOf(unmet.at(-1)?.text ?? '') + 1, 0, text) };
+  return {
+    ...outcome,
+    reasons: reasons.toSpliced(reasons.findLastIndex(({ kind }) => kind === 'coverage') + 1, 0, rerun),
+  };
 }
 
 /** Returns null unless the store has served nothing for long after a kill of most nodes had ended. */
@@ -90,15 +87,16 @@ function planWithMajority({ test: { plan }, operations, marks }: Inconclusive): 
 }
 
 /** The coverage items that a slow recovery leaves unmet, and those that only need a longer run. */
-const recoveryItems = /^(?:every phase|served after healing|kept serving|served during faults)$/;
-const lengthItems = / ok$|^(?:faults happened|targets hit|cas swapped|reads observed writes|writes during shifts)$/;
+const recoveryItems = ['every phase', 'served after healing', 'kept serving', 'served during faults'];
+const lengthItems = ['faults happened', 'targets hit', 'cas swapped', 'reads observed writes', 'writes during shifts'];
 
 /** Returns null if time is not what the run lacked. */
 function planMoreTime({ test, operations, marks }: Inconclusive, unmet: readonly CoverageItem[]): RunPlan | null {
   const timing = findTiming(test, marks);
   const [used, { recovery }] = [withTiming(test, timing), deadlinesOf(timing)];
-  const lacks = (items: RegExp): boolean => unmet.some(({ name }) => items.test(name));
-  if (!lacks(recoveryItems) && !lacks(lengthItems)) return null;
+  const lacksRecovery = unmet.some(({ name }) => recoveryItems.includes(name));
+  const lacksLength = unmet.some(({ name }) => lengthItems.includes(name) || name.endsWith(' ok'));
+  if (!lacksRecovery && !lacksLength) return null;
   const firstFault = marks.find(({ mark }) => mark.mark === 'begin')?.at ?? Infinity;
   const opening = operations.filter(({ invokedAt }) => invokedAt + used.attemptTimeout < firstFault);
   const timeouts = opening.filter(({ invokedAt, completedAt }) => completedAt - invokedAt >= used.attemptTimeout);
@@ -107,10 +105,10 @@ function planMoreTime({ test, operations, marks }: Inconclusive, unmet: readonly
     return { ...used, attemptTimeout, operationTimeout: nanoseconds(Math.max(attemptTimeout, used.operationTimeout)) };
   }
   if (!operations.some(({ type }) => type === 'ok')) return null;
-  if (lacks(recoveryItems) && firstFault < Infinity)
+  if (lacksRecovery && firstFault < Infinity)
     return recovery < maxRecovery ? withTiming(test, { ...timing, restart: roundTime(recovery) }) : null;
   const timeLimit = 2 * Math.max(used.timeLimit, findMark(marks)?.timeLimit ?? 0);
-  return lacks(lengthItems) && inSeconds(nanoseconds(timeLimit)) <= durationLimits['time-limit'][1]
+  return lacksLength && inSeconds(nanoseconds(timeLimit)) <= durationLimits['time-limit'][1]
     ? { ...used, timeLimit: roundTime(timeLimit) }
     : null;
 }

@@ -1,4 +1,5 @@
 /** Judges an upgrade by the versions that the nodes reported. */
+import { type Statement, runLonger } from '../../report/reasons.ts';
 import type { CoverageItem, NodeVersion, RunReport } from '../../report/run-report.ts';
 import { upgradedNodes } from '../../environments/faults.ts';
 import { joinNames } from '../explain/incidents/circumstances.ts';
@@ -53,10 +54,12 @@ export function listLeftBehind(faults: readonly LoggedFault[], nodes: readonly s
 }
 
 /** Returns a remark if the run ended before every node was upgraded. */
-export function upgradeRemarks({ faults }: Recorded, nodes: readonly string[]): readonly string[] {
+export function upgradeRemarks({ faults }: Recorded, nodes: readonly string[]): readonly Statement[] {
   const old = listLeftBehind(faults, nodes);
   if (old.length === 0) return [];
-  return [`The run ended before the upgrade of ${joinNames(old)}. Run longer, or lower --nemesis-interval.`];
+  return [
+    { text: `The run ended before the upgrade of ${joinNames(old)}.`, advice: [runLonger('lower --nemesis-interval')] },
+  ];
 }
 
 /** Returns a clause that quotes an old node's refusal of a newer format. The node may have kept running. */

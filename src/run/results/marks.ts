@@ -17,7 +17,8 @@
  * - `broken-ring`: the successor pointers of a ring that did not stabilize after the last fault.
  * - `note`: a missed deadline or another problem that makes the run at best inconclusive.
  * - `warning`: several leaders in one term, or a term that went back. Written just before the end.
- * - `remark`: a remark of the store's client, which does not affect the verdict. Written just before the end.
+ * - `remark`: an observation that is shown with the verdict, but does not affect it.
+ * - `observation`: any observation that has no mark of its own.
  * - `member`: the id by which a store's logs refer to a node. Written just before the end.
  * - `timing`: what is known of a store's speed, and the length of the main phase that followed. Written just before the end.
  * - `counters`: the sums of the nodes' counters, written just before the end.
@@ -30,8 +31,9 @@ import * as v from 'valibot';
 import { type NodeWarning, warningKinds } from '../../core/node-warnings.ts';
 import type { GroupStatus } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
+import { isObservationKind } from '../../core/observation-text.ts';
+import type { Observation, ObservationOf } from '../../core/observations.ts';
 import type { Duration, Instant } from '../../core/time.ts';
-import type { PendingRestart, Refusal } from '../../environments/environment.ts';
 import type { Fault } from '../../environments/faults.ts';
 import type { BrokenRing } from '../../report/run-report.ts';
 import type { Timing } from '../../protocol/store-timing.ts';
@@ -97,15 +99,16 @@ export type Mark =
       readonly at: number;
       readonly wasAlive: boolean;
     }
-  | ({ readonly mark: 'refusal' } & Refusal)
-  | ({ readonly mark: 'failed-restart' } & PendingRestart)
+  | ({ readonly mark: 'refusal' } & Omit<ObservationOf<'refused-call'>, 'kind'>)
+  | ({ readonly mark: 'failed-restart' } & Omit<ObservationOf<'pending-restart'>, 'kind'>)
   | ({ readonly mark: 'broken-ring' } & Omit<BrokenRing, 'at'>)
   | { readonly mark: 'warning'; readonly warning: NodeWarning }
   | { readonly mark: 'version'; readonly node: string; readonly version: string }
   | { readonly mark: 'member'; readonly node: string; readonly id: string }
   | ({ readonly mark: 'timing'; readonly timeLimit: Duration } & Timing)
-  | { readonly mark: 'note'; readonly text: string }
-  | { readonly mark: 'remark'; readonly text: string }
+  | ({ readonly mark: 'note' } & Worded)
+  | ({ readonly mark: 'remark' } & Worded)
+  | { readonly mark: 'observation'; readonly observation: Observation }
   | { readonly mark: 'counters'; readonly counters: { readonly [name: string]: number } }
   | {
       readonly mark: 'peek';
@@ -114,6 +117,12 @@ export type Mark =
       readonly node: string;
       readonly values: { readonly [key: string]: Json };
     };
+
+/** `text` is the wording of `observations`, which older runs lack. */
+interface Worded {
+  readonly text: string;
+  readonly observations?: readonly Observation[];
+}
 
 export type MarkOf<M extends Mark['mark']> = Extract<Mark, { mark: M }>;
 
@@ -191,6 +200,7 @@ const faultSchema = v.variant('kind', [
 ]);
 
 export const fault: v.GenericSchema<unknown, Fault> = v.custom<Fault>((value) => v.is(faultSchema, value));
+const observation = v.custom<Observation>((value) => v.is(v.object({ kind: v.custom(isObservationKind) }), value));
 const effect = v.variant('kind', [
   v.object({ kind: v.picklist(['affected-call', 'crashed', 'exited']), node: text }),
   v.object({
@@ -265,8 +275,8 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
   v.object({ mark: v.literal('refusal'), node: text, call: text, at: number }),
   v.object({ mark: v.literal('failed-restart'), node: text, since: number, error: text }),
   v.object({ mark: v.literal('timing'), timeLimit: duration, ...timingFields }),
-  v.object({ mark: v.literal('note'), text }),
-  v.object({ mark: v.literal('remark'), text }),
+  v.object({ mark: v.picklist(['note', 'remark']), text, observations: v.exactOptional(v.array(observation)) }),
+  v.object({ mark: v.literal('observation'), observation }),
   v.object({ mark: v.literal('counters'), counters: v.record(text, number) }),
   v.object({ mark: v.literal('peek'), round: number, node: text, values: v.record(text, json) }),
 ]);

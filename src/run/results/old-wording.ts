@@ -3,6 +3,7 @@
  * versions wrote, so they stay the same when a message is reworded.
  */
 import type { DataLoss, FaultEffect } from '../../core/fault-effects.ts';
+import type { VerdictReason } from '../../report/reasons.ts';
 
 interface Confirmation {
   readonly kind: string;
@@ -51,3 +52,31 @@ export function readStalledNodes(text: string, all: readonly string[]): readonly
     .split(/[^\w.:-]+|[.,:]+(?=\s|$)/);
   return all.filter((node) => words.includes(node));
 }
+
+/** Returns the reason of an inconclusive seed in a stored shard, if it affects the verdict on the merged shards. */
+export function readSeedReason(text: string): VerdictReason | undefined {
+  if (text.startsWith('The system claims nothing with these options')) return { kind: 'no-claim' };
+  const [, calls, environment] = refusedCalls.exec(text) ?? [];
+  if (calls !== undefined)
+    return { kind: 'refused-calls', calls: calls.split(' or '), environment: environment as 'local' | 'docker' };
+  const stopped = { kind: 'coverage', name: 'every phase', text } as const;
+  const node = /the program on (\S+), because (?:it never waits|.* without (?:ever )?waiting)/.exec(text)?.[1];
+  if (node !== undefined) return { ...stopped, observations: [{ kind: 'spin', node, message: text }] };
+  const [, steps, seconds] = /took ([\d,]+) steps in (\S+) .* rejected and resent without end/.exec(text) ?? [];
+  if (steps === undefined) return undefined;
+  return {
+    ...stopped,
+    observations: [{ kind: 'message-loop', steps: readCount(steps), elapsed: Number(seconds) * 1e9 }],
+  };
+}
+
+const refusedCalls = /^The failure may be due to the simulation, which does not support (.*)\. .* --env (\w+)\.$/;
+
+/** Returns the first finding of a failed seed in a stored shard. Its reason has the form `crash on n1 (3 times): error`. */
+export const readSeedFinding = (finding: string, text: string): VerdictReason => ({
+  kind: 'finding',
+  finding,
+  nodes: [],
+  count: 1,
+  error: /: (.*)/.exec(text)?.[1] ?? '',
+});

@@ -1,11 +1,20 @@
 /** A fake cluster on virtual time, backed by a single map. It is correct unless a test overrides its behavior. */
+import type { Observation } from '../../core/observations.ts';
 import { Heap } from '../../core/heap.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { nodeNames } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import type { Cancel, Duration, Instant } from '../../core/time.ts';
-import { instant, milliseconds, plus } from '../../core/time.ts';
-import type { ClientReceiver, Cluster, Environment, Finding, World } from '../../environments/environment.ts';
+import { instant, milliseconds, plus, since } from '../../core/time.ts';
+import type {
+  ClientReceiver,
+  Cluster,
+  Environment,
+  Finding,
+  Sequencer,
+  VirtualTime,
+  World,
+} from '../../environments/environment.ts';
 import type { Result, Fault, FaultId, FaultKind, Faults } from '../../environments/faults.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { RequestBody } from '../../protocol/wire.ts';
@@ -22,8 +31,9 @@ export interface FakeBehaviour {
   readonly heal?: (id: FaultId) => Result<string>;
   readonly findings?: readonly Finding[];
   /** The trace of a simulation. Defaults to none, as on real machines. */
-  readonly trace?: NonNullable<ReturnType<Cluster['trace']>>;
+  readonly trace?: ReturnType<VirtualTime['trace']>;
   readonly failures?: (now: Instant) => readonly string[];
+  readonly finalObservations?: readonly Observation[];
   /** Simulates a stall: every event that is due in this interval fires at its end. */
   readonly stall?: { readonly from: Instant; readonly to: Instant };
 }
@@ -118,12 +128,18 @@ export class FakeCluster implements Cluster {
     return this.#behaviour.findings ?? [];
   }
 
-  failures(): readonly string[] {
-    return this.#behaviour.failures?.(this.#now) ?? [];
+  observations(): readonly Observation[] {
+    return (this.#behaviour.failures?.(this.#now) ?? []).map((message) => ({ kind: 'environment-error', message }));
   }
 
-  trace(): ReturnType<Cluster['trace']> {
-    return this.#behaviour.trace ?? null;
+  finalObservations(): readonly Observation[] {
+    return this.#behaviour.finalObservations ?? [];
+  }
+
+  get virtualTime(): VirtualTime | undefined {
+    const { trace } = this.#behaviour;
+    const place: Sequencer['place'] = (at, _order, fire) => this.#after(since(this.#now, at), fire);
+    return trace && { trace: () => trace, sequencer: { order: 0, place } };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {}

@@ -2,6 +2,7 @@
  * The containers of a Compose project. Compose creates them, and the harness starts them, so that it sees all their
  * output and every exit.
  */
+import type { Observation } from '../../../core/observations.ts';
 import { once, setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
@@ -200,7 +201,7 @@ export class ComposeContainers implements NodeContainers {
 
   async awaitRestarts(node: NodeId): Promise<void> {
     const container = this.container(this.#service(node));
-    if (container.describeRestarts(this.#readyAt).length > 0) await container.awaitRestarts();
+    if (container.observeRestarts(this.#readyAt).length > 0) await container.awaitRestarts();
   }
 
   /** The store cannot be judged without a service that a node depends on. */
@@ -210,14 +211,16 @@ export class ComposeContainers implements NodeContainers {
       : this.#failuresOf(this.#others.filter((service) => this.#isNeeded(service)));
   }
 
-  warnings(): readonly string[] {
+  finalObservations(): readonly Observation[] {
     return [
       ...this.#others
         .filter((service) => this.#isNeeded(service) && !isJob(service, this.#project.services))
-        .map(({ name }) => `The nodes depend on ${name}, which gets no faults. To test it too, list it in services.`),
+        .map(({ name }) => ({ kind: 'spared-dependency', service: name }) as const),
       ...this.#order.unfinished,
-      ...this.#failuresOf(this.#others.filter((service) => !this.#isNeeded(service))),
-      ...[...this.#containers.values()].flatMap((container) => container.describeRestarts(this.#readyAt)),
+      ...this.#failuresOf(this.#others.filter((service) => !this.#isNeeded(service))).map(
+        (exit) => ({ kind: 'failed-service', exit }) as const,
+      ),
+      ...[...this.#containers.values()].flatMap((container) => container.observeRestarts(this.#readyAt)),
     ];
   }
 

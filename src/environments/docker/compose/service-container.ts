@@ -1,4 +1,5 @@
 /** The container of one Compose service: starts it, and waits for the conditions of `depends_on`. */
+import type { Observation } from '../../../core/observations.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { UsageError } from '../../../core/errors.ts';
@@ -92,8 +93,8 @@ export class ServiceContainer implements NodeLauncher {
     return withLog(sentence, this.#options.folder, true);
   }
 
-  describeRestarts(since: number): readonly string[] {
-    return this.#restarts.describe(this.#title, since);
+  observeRestarts(since: number): readonly Observation[] {
+    return this.#restarts.observe(this.#title, since);
   }
 
   /** Waits until the container has recovered or stays down. */

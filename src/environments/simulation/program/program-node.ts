@@ -2,6 +2,7 @@
  * Presents a node program as a state machine. Each step writes the step's input to the program, and turns the program's
  * output lines into messages. The machine's one timer wakes the program.
  */
+import type { Observation } from '../../../core/observations.ts';
 import { formatCount } from '../../../core/format.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
@@ -149,13 +150,10 @@ export class ProgramNode implements Machine<ProtocolTypes> {
   }
 
   /** If the program has received requests but sent nothing, returns the likely cause. Otherwise returns null. */
-  explainIgnoredRequests(): string | null {
+  findIgnoredRequests(): Observation | null {
     if (this.#hasReacted !== false || this.#setup.length > 0) return null;
-    const silence = `${this.#context.self} sent no message after its first request`;
-    if (this.#partial !== '')
-      return `${silence}; end each message with a newline. The line was: ${quoteLine(this.#partial)}`;
-    if (this.#options.stderr.isFull) return `${silence}, and flooded standard error; look for an endless loop.`;
-    return `${silence}; check that it handles this workload's requests, and flushes standard output after each message.`;
+    const [node, isFlooding] = [this.#context.self, this.#options.stderr.isFull];
+    return { kind: 'ignored-requests', node, partialLine: quoteLine(this.#partial), isFlooding };
   }
 
   #format(envelope: Envelope): string {

@@ -1,4 +1,5 @@
 /** Runs the nodes of a simulated cluster as node programs, and provides the services that they may use. */
+import type { Observation } from '../../../core/observations.ts';
 import { invariant } from '../../../core/errors.ts';
 import type { NodeWarning } from '../../../core/node-warnings.ts';
 import type { NodeId } from '../../../core/ids.ts';
@@ -121,13 +122,10 @@ export class Programs implements NodeDisks {
     return this.#ready.size;
   }
 
-  /**
-   * Returns a warning about the first node that has ignored all its requests. Returns no warning if any node has
-   * answered a request.
-   */
-  warnings(): readonly string[] {
-    const reasons = [...this.#machines.values()].flatMap((machine) => machine.explainIgnoredRequests() ?? []);
-    return this.#requests.hasAnswer ? [] : reasons.slice(0, 1);
+  /** Reports the first node that has ignored all its requests, unless any node has answered a request. */
+  finalObservations(): readonly Observation[] {
+    const ignoring = [...this.#machines.values()].flatMap((machine) => machine.findIgnoredRequests() ?? []);
+    return this.#requests.hasAnswer ? [] : ignoring.slice(0, 1);
   }
 
   /** Restarts a copy of the first node, outside the cluster. */

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { milliseconds } from '../../../core/time.ts';
 import { RealTime } from './real-time.ts';
 import { Timeline } from './timeline.ts';
+import { describeObservation } from '../../../core/observation-text.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setImmediate', 'performance'] }));
 afterEach(() => void vi.useRealTimers());
@@ -26,7 +27,7 @@ test('events wait for the clock, and a posted event gets the time of its arrival
   await vi.advanceTimersByTimeAsync(200);
   await done;
   expect(seen).toHaveLength(3);
-  expect(time.warnings()).toEqual([]);
+  expect(time.finalObservations()).toEqual([]);
 });
 
 test('a stall of the harness does not make a waiting reply miss its timeout', async () => {
@@ -37,5 +38,7 @@ test('a stall of the harness does not make a waiting reply miss its timeout', as
   await vi.advanceTimersByTimeAsync(1000);
   await done;
   expect(seen).toEqual(['tick at 10', 'reply at 110', 'timeout at 1000']);
-  expect(time.warnings()).toEqual([expect.stringContaining('fell 5 s behind the real clock')]);
+  expect(time.finalObservations().map(describeObservation)).toEqual([
+    expect.stringContaining('fell 5 s behind the real clock'),
+  ]);
 });

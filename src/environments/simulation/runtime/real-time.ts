@@ -2,16 +2,8 @@
  * Runs a timeline at the pace of the real clock, so that processes on real time can use the simulated network and its
  * faults. Events keep their scheduled times and their order.
  */
-import { formatCount } from '../../../core/format.ts';
-import {
-  type Duration,
-  type Instant,
-  inSeconds,
-  instant,
-  microseconds,
-  milliseconds,
-  seconds,
-} from '../../../core/time.ts';
+import type { Observation } from '../../../core/observations.ts';
+import { type Duration, type Instant, instant, microseconds, milliseconds, seconds } from '../../../core/time.ts';
 import type { Timeline } from './timeline.ts';
 
 /**
@@ -55,20 +47,13 @@ export class RealTime {
     }
   }
 
-  fellBehind(): boolean {
-    return this.#stalled >= Math.max(notableStall.duration, notableStall.fraction * this.#timeline.now());
-  }
-
   /**
-   * Warns if the timeline was suspended for long. The clocks of the processes keep running during that time, which can
+   * Reports if the timeline was suspended for long. The clocks of the processes keep running during that time, which can
    * distort the run's measurements.
    */
-  warnings(): readonly string[] {
-    if (!this.fellBehind()) return [];
-    const lag = formatCount(Math.round(inSeconds(this.#stalled as Duration)));
-    return [
-      `The harness fell ${lag} s behind the real clock, so the nodes saw longer delays than the history shows. Latencies and message counts may be distorted. Use a less busy machine, a lower --rate, or --env sim.`,
-    ];
+  finalObservations(): readonly Observation[] {
+    const notable = Math.max(notableStall.duration, notableStall.fraction * this.#timeline.now());
+    return this.#stalled >= notable ? [{ kind: 'fell-behind', lag: this.#stalled }] : [];
   }
 
   #now(): Instant {

@@ -6,6 +6,7 @@ import { whyNoServers } from '../../supervisor/testing/facilities.ts';
 import { needs } from '../../testing/needs.ts';
 import { type PowerLossStyle, describePowerLosses } from './power-loss.ts';
 import { type ProbedDisk, useProbedDisks } from './testing/probed-disk.ts';
+import { describeObservation } from '../../../core/observation-text.ts';
 
 const { ENOSPC, EIO } = constants.errno;
 
@@ -182,7 +183,7 @@ describe('the disk of a server', needs(whyNoServers), () => {
     const probed = create(1);
     probed.run('open 0 f, write 0 b 9000000, write 0 b 9000000, mmap 0, store a');
     probed.losePower();
-    expect([probed.files()['f']?.slice(0, 2), [...probed.disk.warnings().values()]]).toEqual([
+    expect([probed.files()['f']?.slice(0, 2), probed.disk.finalObservations().map(describeObservation)]).toEqual([
       'ab',
       [
         'Power losses kept all writes to large memory-mapped files, such as f, because the simulation cannot track them.',
@@ -310,9 +311,11 @@ describe('the disk of a server', needs(whyNoServers), () => {
     onTestFinished(() => [own, shared].forEach((folder) => rmSync(folder, { recursive: true })));
     const probed = create(1);
     probed.run(`open 0 f, write 0 a 1, fsync 0, open 1 /dev/null, write 1 a 1, open 2 ${own}/f, write 2 a 1`);
-    expect(probed.disk.warnings().size).toBe(0);
+    expect(probed.disk.finalObservations()).toEqual([]);
     probed.run('fsync 2');
-    expect([...probed.disk.warnings().values()]).toEqual([expect.stringContaining(`n1 synced "${own}/f"`)]);
+    expect(probed.disk.finalObservations().map(describeObservation)).toEqual([
+      expect.stringContaining(`n1 synced "${own}/f"`),
+    ]);
     probed.run(`open 3 ${shared}/f, write 3 a 1`);
     expect(probed.end).toMatchObject({ kind: 'unsupported', reason: expect.stringContaining(`${shared}/f`) as string });
   });

@@ -2,6 +2,7 @@
  * The disk of a supervised server or node program: a real folder that outlives the server's incarnations. This class
  * decides how long writes and syncs take, and whether they fail. A write takes effect once its latency has elapsed.
  */
+import type { Observation } from '../../../core/observations.ts';
 import { constants } from 'node:os';
 import type { DiskCall } from '../../../core/disk-calls.ts';
 import { assertSimulation } from '../../../core/errors.ts';
@@ -99,8 +100,8 @@ export class ServerDisk {
   /** The path of the first mapped file whose writes the supervisor could not track. */
   #untrackedPath: string | null = null;
   #hasMappings = false;
-  /** The first warning of each kind. */
-  readonly #warnings = new Map<string, string>();
+  /** The first observation of each kind. */
+  readonly #observed = new Map<Observation['kind'], Observation>();
   readonly #dropped: string[] = [];
   #hasFailed = false;
   #isServing = false;
@@ -153,7 +154,7 @@ export class ServerDisk {
     if (event.kind === 'halt') return this.#calls.halted();
     if (event.kind === 'no-space') return this.#reportFailure('write');
     if ('thread' in event) return this.#serve(event);
-    if (event.kind === 'outside') return this.#warnOutside(event);
+    if (event.kind === 'outside') return this.#recordOutside(event);
     if (event.kind === 'inode') {
       this.#maxInodeNumber = Math.max(this.#maxInodeNumber, event.number);
       return this.#changes.updateStatus(event);
@@ -182,11 +183,11 @@ export class ServerDisk {
     this.#changes.flush();
   }
 
-  /** Returns warnings about the limits of the change tracking, as whole sentences keyed by kind. */
-  warnings(): ReadonlyMap<string, string> {
+  /** Returns the files whose changes could not be tracked, at most one of each kind. */
+  finalObservations(): readonly Observation[] {
     const { outsidePath } = this.use.workload;
-    if (!this.use.hadFault || outsidePath === null) return this.#warnings;
-    return new Map([['outside', this.#describeOutside('wrote', outsidePath)], ...this.#warnings]);
+    const isNew = this.use.hadFault && outsidePath !== null && !this.#observed.has('outside-file');
+    return [...(isNew ? [this.#outsideFile(outsidePath, false)] : []), ...this.#observed.values()];
   }
 
   /** Discards unsynced changes. The server must be down. */
@@ -199,11 +200,7 @@ export class ServerDisk {
     const dropped = this.dropCache();
     const loss = losePower(folder, this.#changes, random, style);
     timeline.trace(node, 'power', JSON.stringify(loss));
-    if (this.#untrackedPath !== null)
-      this.#warn(
-        'mapped',
-        `Power losses kept all writes to large memory-mapped files, such as ${displayPath(this.#untrackedPath)}, because the simulation cannot track them.`,
-      );
+    if (this.#untrackedPath !== null) this.#observe({ kind: 'untracked-file', path: displayPath(this.#untrackedPath) });
     return { node, dropped, ...loss };
   }
 
@@ -276,21 +273,19 @@ export class ServerDisk {
     for (const onFailure of this.#failures[call]) onFailure();
   }
 
-  #warn(kind: string, text: string): void {
-    if (!this.#warnings.has(kind)) this.#warnings.set(kind, text);
+  #observe(observation: Observation): void {
+    if (!this.#observed.has(observation.kind)) this.#observed.set(observation.kind, observation);
   }
 
-  #warnOutside({ path, isSync }: OutsideUse): void {
+  #recordOutside({ path, isSync }: OutsideUse): void {
     if (isSync || this.use.outsidePath === null) this.use.outsidePath = path;
     if (this.#isServing) this.use.workload.outsidePath ??= path;
-    if (isSync) this.#warn('outside', this.#describeOutside('synced', path));
+    if (isSync) this.#observe(this.#outsideFile(path, true));
   }
 
-  #describeOutside(verb: string, path: string): string {
+  #outsideFile(path: string, wasSynced: boolean): Observation {
     const { node, volumes } = this.#options;
-    const quoted = volumes?.().map((volume) => JSON.stringify(volume));
-    const disk = quoted === undefined ? 'me.folder' : `its volumes (${quoted.join(', ') || 'it has none'})`;
-    return `${node} ${verb} ${JSON.stringify(path)}, which is outside ${disk}. Power losses and disk faults do not affect that file.`;
+    return { kind: 'outside-file', node, path, wasSynced, volumes: volumes?.() ?? null };
   }
 
   #perform(call: TimedCall, isClean: boolean, done: (hasFailed: boolean) => void): Cancel {
@@ -334,29 +329,17 @@ export class ServerDisk {
   }
 }
 
-/** Explains why the faults of these disks tested nothing, if the store keeps its data outside its volumes. */
-export function findDiskGaps(disks: readonly ServerDisk[]): readonly string[] {
-  const uses = disks.map(({ use }) => use);
-  const reason = uses.some(({ hadFault }) => hadFault) ? findGapReason(uses) : null;
-  if (reason === null) return [];
-  return [
-    `Disk faults and power losses may have tested nothing, because ${reason}. Put the data in a volume or list its folder in data, or choose other faults with --nemesis.`,
-  ];
-}
-
-function findGapReason(uses: readonly DiskUse[]): string | null {
-  const findOtherFiles = (some: readonly DiskUse['workload'][], clause: string): string | null => {
-    const path = some.find(({ outsidePath }) => outsidePath !== null)?.outsidePath;
-    return path === undefined ? null : `${clause}, and wrote other files, such as ${JSON.stringify(path)}`;
-  };
-  if (!uses.some(({ wasWritten, wasSynced }) => wasWritten && wasSynced))
-    return (
-      findOtherFiles(uses, 'the nodes synced no data in their volumes') ??
-      (uses.some(({ wasWritten }) => wasWritten) ? null : 'no node wrote to a volume')
-    );
-  const workloads = uses.map(({ workload }) => workload);
-  if (workloads.some(({ wasWritten }) => wasWritten)) return null;
-  return findOtherFiles(workloads, 'the nodes wrote to their volumes only at startup');
+/** Reports that the faults of these disks tested nothing, if the store keeps its data outside its volumes. */
+export function findUnusedVolumes(disks: readonly ServerDisk[]): readonly Observation[] {
+  const [kind, uses] = ['unused-volumes' as const, disks.map(({ use }) => use)];
+  if (!uses.some(({ hadFault }) => hadFault)) return [];
+  const isSynced = uses.some(({ wasWritten, wasSynced }) => wasWritten && wasSynced);
+  const writes = isSynced ? uses.map(({ workload }) => workload) : uses;
+  const isWritten = writes.some(({ wasWritten }) => wasWritten);
+  if (isSynced && isWritten) return [];
+  const [path] = writes.flatMap(({ outsidePath }) => outsidePath ?? []);
+  if (path !== undefined) return [{ kind, use: isSynced ? 'startup-only' : 'unsynced', path }];
+  return isSynced || isWritten ? [] : [{ kind, use: 'unwritten' }];
 }
 
 const answer = (thread: number, data: string): RequestEvent => ({ kind: eventKinds.disk, number: thread, data });

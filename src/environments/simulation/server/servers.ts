@@ -1,4 +1,5 @@
 /** Runs the nodes of a simulated cluster as the supervised servers of a store, together with its clients. */
+import type { Observation, ObservationOf } from '../../../core/observations.ts';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { NodeWarning } from '../../../core/node-warnings.ts';
@@ -17,7 +18,7 @@ import { wakeTimer } from '../program/program-node.ts';
 import { supervise } from '../../supervisor/supervised-process.ts';
 import { eventKinds } from '../../supervisor/supervisor-channel.ts';
 import { unlockDirectories } from './power-loss.ts';
-import { ServerDisk, findDiskGaps } from './server-disk.ts';
+import { ServerDisk, findUnusedVolumes } from './server-disk.ts';
 import { ServerNode } from './server-node.ts';
 import type { StreamHost } from './host-links.ts';
 import { Streams } from './streams.ts';
@@ -25,7 +26,7 @@ import type { MessageObserver } from '../runtime/message-observer.ts';
 import type { SimulatedNetwork } from '../runtime/network.ts';
 import type { NodeState, SimulatedNode } from '../runtime/node.ts';
 import type { Timeline } from '../runtime/timeline.ts';
-import type { Deployment, Executable, PendingRestart, StoreFacts, UnstartedNode, World } from '../../environment.ts';
+import type { Deployment, Executable, StoreFacts, World } from '../../environment.ts';
 import { type Corruption, type Done, type Result, defaultStop, describeStop, failure, success } from '../../faults.ts';
 import { corruptFolder } from '../../corruption.ts';
 import { Control } from '../../stores/control.ts';
@@ -69,7 +70,7 @@ export interface ServersOptions {
   readonly logService: ((name: string, line: string) => void) | undefined;
   readonly onRefusal: (node: string, call: string) => void;
   /** Called with a whole sentence if the clients or such a service can no longer run. */
-  readonly onFailure: (text: string) => void;
+  readonly onFailure: (failure: Observation) => void;
 }
 
 interface Server {
@@ -130,7 +131,7 @@ export class Servers {
   readonly #poller: StatusPoller;
   readonly #project: SimulatedProject | undefined;
   /** A warning for each node that has exited during a recovery, and has started after all. */
-  readonly #lateStarts = new Map<NodeId, string>();
+  readonly #lateStarts = new Map<NodeId, Observation>();
   readonly #upgraded = new Set<NodeId>();
   #hasStarted = false;
 
@@ -319,18 +320,26 @@ export class Servers {
     ];
   }
 
-  warnings(): readonly string[] {
-    // Warnings of the same kind differ only in their example, so keep only the first node's.
-    const all = this.#disks.toReversed().flatMap((disk) => [...disk.warnings()]);
-    return [...new Map(all).values(), ...this.#lateStarts.values(), ...(this.#project?.warnings() ?? [])];
+  finalObservations(): readonly Observation[] {
+    // Observations of the same kind differ only in their example, so keep only the first node's.
+    const untracked = this.#disks.toReversed().flatMap((disk) => disk.finalObservations());
+    return [
+      ...new Map(untracked.map((one) => [one.kind, one])).values(),
+      ...findUnusedVolumes(this.#options.images.size === 0 ? [] : this.#disks),
+      ...this.#lateStarts.values(),
+      ...(this.#project?.finalObservations() ?? []),
+      ...this.#findSilentNode(),
+    ];
   }
 
-  /** Describes the first node that is running, but does not listen for clients or has failed its last status poll. */
-  describeSilentNode(): string | null {
+  /** Reports the first node that is running, but does not listen for clients or has failed its last status poll. */
+  #findSilentNode(): readonly Observation[] {
     for (const [node, { machine }] of this.#servers)
-      if (machine !== null && !(this.status(node).ok && this.#listensForClients(node)))
-        return this.#describeSilence(node, `${node} did not respond at the end of the run`);
-    return null;
+      if (machine !== null && !(this.status(node).ok && this.#listensForClients(node))) {
+        const state = this.#describeSilence(node, `${node} did not respond at the end of the run`);
+        return [{ kind: 'silent-node', node, state }];
+      }
+    return [];
   }
 
   takeStacks(node: NodeId): Promise<string> | undefined {
@@ -344,13 +353,13 @@ export class Servers {
     server.isRestarted = true;
   }
 
-  unstartedNodes(): readonly UnstartedNode[] {
+  unstartedNodes(): readonly ObservationOf<'unstarted'>[] {
     return [...this.#servers].flatMap(([node, { recovery, exit, log }]) => {
       const status = this.status(node);
       if (recovery === null || status.ok) return [];
       const { exits, isReached } = recovery;
-      const text = exits > 0 ? (exit ?? '') : withOutput(`It is not ready (${status.error})`, log.tail, true);
-      return { node, exits, text, isClientStuck: !isReached && this.#listensForClients(node) };
+      const state = exits > 0 ? (exit ?? '') : withOutput(`It is not ready (${status.error})`, log.tail, true);
+      return { kind: 'unstarted', node, exits, state, isClientStuck: !isReached && this.#listensForClients(node) };
     });
   }
 
@@ -358,12 +367,8 @@ export class Servers {
     return [...this.#servers].flatMap(([node, { log }]) => log.findDeadThread(node) ?? []);
   }
 
-  pendingRestarts(): readonly PendingRestart[] {
+  pendingRestarts(): readonly ObservationOf<'pending-restart'>[] {
     return this.#restartHook.pending();
-  }
-
-  coverageGaps(): readonly string[] {
-    return findDiskGaps(this.#options.images.size === 0 ? [] : this.#disks);
   }
 
   /** Whether a service keeps exiting, and may still recover. */
@@ -567,10 +572,7 @@ export class Servers {
   #onStatus(node: NodeId): void {
     const [server, status] = [this.#server(node), this.status(node)];
     if (status.ok && (server.recovery?.exits ?? 0) > 0)
-      this.#lateStarts.set(
-        node,
-        `${node} had to be started more than once after a crash. ${server.exit?.split('\n')[0]}`,
-      );
+      this.#lateStarts.set(node, { kind: 'late-start', node, exit: server.exit?.split('\n')[0] ?? '' });
     if (status.ok) server.recovery = null;
     const before = server.role;
     server.role = status.ok && status.value.role !== 'node' ? status.value : unknownRole;

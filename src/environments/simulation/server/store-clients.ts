@@ -4,6 +4,7 @@
  * definition that generates a password or reads the clock is therefore deterministic, and its nodes and clients see the
  * same values.
  */
+import type { Observation } from '../../../core/observations.ts';
 import { StringDecoder } from 'node:string_decoder';
 import { UnsupportedError, UsageError } from '../../../core/errors.ts';
 import { type Cancel, instant, nanoseconds, seconds } from '../../../core/time.ts';
@@ -45,7 +46,7 @@ export interface StoreClientsOptions {
   readonly onOperations: (operations: readonly string[]) => void;
   readonly onRefusal: (call: string) => void;
   /** Called if the process ends, with a whole sentence. */
-  readonly onFailure: (text: string) => void;
+  readonly onFailure: (failure: Observation) => void;
 }
 
 /**
@@ -197,7 +198,10 @@ export class StoreClients {
       else this.#log.add(this.#decoders[1].write(event.bytes), this.#options.log);
     }
     if (end === null) return this.#schedule();
-    if (this.#failure === null) this.#options.onFailure((this.#failure = explainClientEnd(end, this.#log.tail)));
+    if (this.#failure === null) {
+      this.#failure = explainClientEnd(end, this.#log.tail);
+      this.#options.onFailure({ kind: 'environment-error', message: this.#failure });
+    }
   }
 
   #readLines(text: string): void {

@@ -185,14 +185,15 @@ export function describeProcesses({ probe, run }: Runner): void {
       ['server', 'it uses the system call listen, which the supervisor does not emulate'],
       ['many_processes', 'it runs more than 128 processes at once'],
     ])('is unsupported in the scenario %s', (scenario, reason) => {
-      expect(run([probe(), scenario], { cpuLimitMs: 100 }).end).toEqual({ kind: 'unsupported', reason });
+      const spins = ['compute', 'never_wait'].includes(scenario) || undefined;
+      expect(run([probe(), scenario], { cpuLimitMs: 100 }).end).toEqual({ kind: 'unsupported', reason, spins });
     });
 
     it.each(['poll_clock', 'sleep_zero', 'poll_input', 'ignore_abort'])(
       'is stopped if it keeps polling, as in %s',
       (scenario) => {
         const reason = 'its thread "probe" polled for 1 s of virtual time without waiting';
-        expect(run([probe(), scenario]).end).toEqual({ kind: 'unsupported', reason });
+        expect(run([probe(), scenario]).end).toEqual({ kind: 'unsupported', reason, spins: true });
       },
     );
 

@@ -14,6 +14,6 @@ test.each([
 ])('a note %s', async (_, history, signals) => {
   const takeStacks = vi.fn<() => Promise<string>>(() => Promise.resolve(''));
   const events = history.map((event, index) => ({ ...event, index, time: index, key: null })) as HistoryEvent[];
-  await saveStacks({ nodes: ['n0'], takeStacks } as unknown as Cluster, events, {} as RunFolder);
+  await saveStacks({ nodes: ['n0'], diagnostics: { takeStacks } } as unknown as Cluster, events, {} as RunFolder);
   expect(takeStacks).toHaveBeenCalledTimes(signals);
 });

@@ -38,9 +38,9 @@ export async function saveStacks(
   events: readonly HistoryEvent[],
   folder: RunFolder,
 ): Promise<readonly string[]> {
-  if (cluster.takeStacks === undefined || !hasStalled(events)) return [];
+  if (cluster.diagnostics === undefined || !hasStalled(events)) return [];
   const save = async (node: Cluster['nodes'][number]): Promise<void> => {
-    const text = (await cluster.takeStacks?.(node)) ?? '';
+    const text = (await cluster.diagnostics?.takeStacks(node)) ?? '';
     if (text !== '') folder.write(stacksPath(node), text);
   };
   // Signal all nodes at once, so that none has time to react to the exit of another.

@@ -1,4 +1,5 @@
 /** Creates the simulated containers of a Compose project, and runs the services that are not nodes. */
+import type { Observation } from '../../../../core/observations.ts';
 import { posix } from 'node:path';
 import { StartupError, UnsupportedError, UsageError } from '../../../../core/errors.ts';
 import type { NodeId } from '../../../../core/ids.ts';
@@ -34,7 +35,7 @@ export interface ProjectOptions {
   readonly startTimeout: Duration;
   readonly logService: ((name: string, line: string) => void) | undefined;
   readonly onRefusal: (name: string, call: string) => void;
-  readonly onFailure: (text: string) => void;
+  readonly onFailure: (failure: Observation) => void;
 }
 
 interface Member {
@@ -146,12 +147,12 @@ export class SimulatedProject {
     });
   }
 
-  warnings(): readonly string[] {
-    const skipped = this.#options.project.skipped.map(({ name }) => name).join(', ');
+  finalObservations(): readonly Observation[] {
+    const services = this.#options.project.skipped.map(({ name }) => name);
     return [
-      ...(skipped === '' ? [] : [`The simulation left out ${skipped} (skipServices).`]),
+      ...(services.length === 0 ? [] : [{ kind: 'skipped-services', services } as const]),
       ...this.#order.unfinished,
-      ...this.#members.flatMap(({ host, restarts }) => restarts.describe(host.name, this.#readyAt)),
+      ...this.#members.flatMap(({ host, restarts }) => restarts.observe(host.name, this.#readyAt)),
     ];
   }
 
@@ -221,17 +222,18 @@ export class SimulatedProject {
   /** A service that fails for good makes the run inconclusive, because the nodes or the clients may need it. */
   #onEnd(member: Member, auxiliary: AuxiliaryService, end: ProgramEnd, output: string): void {
     const [{ service, restarts }, { timeline, onFailure }] = [member, this.#options];
-    const { message: text } = explainServerEnd(service.name as NodeId, end, output, true);
+    const { kind, message: text } = explainServerEnd(service.name as NodeId, end, output, true);
     const isSuccess = end.kind === 'exit' && end.code === 0;
     const mayRestart = end.kind === 'exit' && !(isSuccess && this.#isJob(member));
     const exit = { at: timeline.now(), isSuccess, isExpected: isSuccess, text: firstSentence(text) };
     const delay = mayRestart ? restarts.decide(exit) : null;
     if (delay !== null) timeline.after(delay, () => auxiliary.start(service));
     else if (isSuccess) this.#finished.push(member);
-    else
-      onFailure(
-        [text, ...this.#describeCopies(member), ...this.#describeUnchecked(), skipAdvice(service.name)].join('\n'),
-      );
+    else {
+      const lines = [text, ...this.#describeCopies(member), ...this.#describeUnchecked(), skipAdvice(service.name)];
+      const message = lines.join('\n');
+      onFailure(kind === 'spin' ? { kind, node: service.name, message } : { kind: 'environment-error', message });
+    }
   }
 
   /** Returns null if the service has finished or seems to work. */

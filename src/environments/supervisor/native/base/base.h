@@ -42,7 +42,7 @@ typedef enum {
                      // With a real pid in the bytes, harness sends any signal to that process alone.
   EVENT_EXEC_ERROR,  // The number is an errno.
   EVENT_FLOOD,       // The number is the stream to which the program wrote too much, or of which it read too little.
-  EVENT_UNSUPPORTED, // The bytes are the reason.
+  EVENT_UNSUPPORTED, // The bytes are the reason. The number is UNSUPPORTED_SPIN or 0.
 
   // The remaining kinds are for servers and their clients. Sockets are numbered like streams. Numbers that the
   // supervisor chooses are odd and start at 5, and numbers that harness chooses are even and start at 4. Addresses are
@@ -148,7 +148,9 @@ void session_before_end(void (*stop)(void));
 _Noreturn void session_end(EventKind kind, uint32_t number, const char *text);
 // Ends the session with a reason that completes "The simulation cannot run the program on n0, because ...".
 _Noreturn void unsupported(const char *format, ...) __attribute__((format(printf, 1, 2)));
-// Like unsupported, but lets the program run on. However the session ends later, it reports this reason.
+// The number of EVENT_UNSUPPORTED if the program never waits.
+enum { UNSUPPORTED_SPIN = 1 };
+// Records why the program counts as spinning, but lets it run on. However the session ends later, it reports that.
 void session_set_reason(const char *reason);
 bool session_has_reason(void);
 // Tells harness that a call fails although it works on Linux, so that a later failure is not blamed on the program.

@@ -17,7 +17,7 @@ void session_set_reason(const char *reason) { snprintf(final_reason, sizeof fina
 bool session_has_reason(void) { return final_reason[0] != '\0'; }
 
 void session_end(EventKind kind, uint32_t number, const char *text) {
-  if (session_has_reason()) kind = EVENT_UNSUPPORTED, text = final_reason;
+  if (session_has_reason()) kind = EVENT_UNSUPPORTED, number = UNSUPPORTED_SPIN, text = final_reason;
   stop_program();
   memcpy(channel_add_event(kind, number, strlen(text)), text, strlen(text));
   channel_respond(NEVER);

@@ -74,7 +74,7 @@ void watchdog_stop_spin(const Thread *thread, const char *format, ...) {
   va_start(values, format);
   vsnprintf(reason, sizeof reason, format, values);
   va_end(values);
-  if (network_is_enabled() || session_has_reason()) unsupported("%s", reason);
+  if (network_is_enabled() || session_has_reason()) session_end(EVENT_UNSUPPORTED, UNSUPPORTED_SPIN, reason);
   session_set_reason(reason);
   // A limit of one byte also stops a core that Linux would pipe to a crash reporter.
   prlimit(thread->process->pid, RLIMIT_CORE, &(struct rlimit){1, 1}, NULL);

@@ -1,0 +1,109 @@
+/** The reasons for a verdict as data, and their wording. `RunOutcome.reasons` is derived from them. */
+import { capitalize, pluralize } from '../core/format.ts';
+import type { Observation } from '../core/observations.ts';
+import { modelNoun } from './labels.ts';
+
+export interface Advice {
+  /** A whole sentence. */
+  readonly text: string;
+  /** The flag of the load or the timing that the advice would change, without its dashes. */
+  readonly flag?: 'time-limit' | 'rate' | 'nemesis-interval' | 'attempt-timeout' | 'fault-pattern';
+}
+
+/** What a check has found, in whole sentences, and what to do about it. */
+export interface Statement {
+  readonly text: string;
+  readonly advice?: readonly Advice[];
+}
+
+export type VerdictReason =
+  /** The repeats of one finding. `error` is the first line of its text. */
+  | {
+      readonly kind: 'finding';
+      readonly finding: string;
+      readonly nodes: readonly string[];
+      readonly count: number;
+      readonly error: string;
+    }
+  /** A finding that does not count against the system. `why` is a clause. */
+  | { readonly kind: 'excused-finding'; readonly why: string; readonly error: string }
+  /** An unmet `CoverageItem`, with the observations that caused it. */
+  | ({ readonly kind: 'coverage'; readonly name: string; readonly observations?: readonly Observation[] } & Statement)
+  /** Does not affect the verdict. */
+  | ({ readonly kind: 'remark' } & Statement)
+  /** The system failed after the simulation had refused these calls. `environment` can run it on real time. */
+  | { readonly kind: 'refused-calls'; readonly calls: readonly string[]; readonly environment: 'local' | 'docker' }
+  /** The system claims nothing with the run's options. */
+  | { readonly kind: 'no-claim' }
+  /** The system's claims do not cover these functions of the workload, or, if there are none, the run's faults. */
+  | { readonly kind: 'unclaimed'; readonly subject: string; readonly functions: readonly string[] }
+  /** The checker gave up on a model, or no checker can decide it on this workload. */
+  | { readonly kind: 'undecided-model' | 'unchecked-model'; readonly model: string; readonly summary: string }
+  | { readonly kind: 'exceeded-assumption'; readonly clause: string }
+  /** `model` is not enforced after an exceeded assumption. `violated` are the models that the history violates. */
+  | { readonly kind: 'unenforced'; readonly model: string; readonly violated: readonly string[] }
+  /** A command that avoids the cause of an inconclusive run. */
+  | { readonly kind: 'rerun'; readonly change: 'more-time' | 'minority-kills'; readonly command: string };
+
+/** Returns the advice to run longer, followed by its alternatives, such as `use fewer keys`. */
+export const runLonger = (...alternatives: readonly string[]): Advice => ({
+  flag: 'time-limit',
+  text: `${['Run longer', ...alternatives.map((one, index) => (index === alternatives.length - 1 ? `or ${one}` : one))].join(', ')}.`,
+});
+
+/** Converts a system's hint, which may be empty. */
+export const toAdvice = (hint: string = ''): readonly Advice[] => (hint === '' ? [] : [{ text: hint.trim() }]);
+
+export const describeStatement = ({ text, advice = [] }: Statement): string =>
+  [text, ...advice.map((one) => one.text)].join(' ');
+
+export const listModels = (models: readonly string[]): string => models.map(modelNoun).join(' and ');
+
+/** Lowercases the article of a title such as "The solution". */
+export const midSentence = (subject: string): string => subject.replace(/^The /, 'the ');
+
+export function describeReason(reason: VerdictReason): string {
+  switch (reason.kind) {
+    case 'finding':
+      return describeFinding(reason);
+    case 'excused-finding':
+      return `Not a finding, because ${reason.why}: ${reason.error}`;
+    case 'refused-calls':
+      return `The failure may be due to the simulation, which does not support ${reason.calls.join(' or ')}. Test on real time with --env ${reason.environment}.`;
+    case 'no-claim':
+      return 'The system claims nothing with these options, so no consistency model is enforced. Add --claim MODEL to enforce one.';
+    case 'unclaimed':
+      return reason.functions.length === 0
+        ? `No claim of ${midSentence(reason.subject)} applies to this run. Use --claim MODEL to enforce a model regardless of its assumptions.`
+        : `${reason.subject} makes no claim about ${reason.functions.join(', ')}, so there was nothing to check. Name a model with --claim.`;
+    case 'undecided-model':
+      return `${reason.model}: ${reason.summary}.`;
+    case 'unchecked-model':
+      return `Could not check ${modelNoun(reason.model)}: ${reason.summary}.`;
+    case 'exceeded-assumption':
+      return `${capitalize(reason.clause)}.`;
+    case 'unenforced': {
+      const advice = `Use --claim ${reason.model} to enforce the model regardless of its assumptions.`;
+      return reason.violated.length === 0
+        ? `No claim applies to such a run. ${advice}`
+        : `The history violates ${listModels(reason.violated)}, which is not claimed for such a run. ${advice}`;
+    }
+    case 'rerun':
+      return reason.change === 'more-time'
+        ? `To give the store more time: ${reason.command}`
+        : `The store may need an operator after it has lost most nodes. To kill only minorities: ${reason.command}`;
+    case 'coverage':
+    case 'remark':
+      break;
+  }
+  return describeStatement(reason);
+}
+
+/** Returns a reason such as `crash on n1, n2 (12 times): an entry is missing`. */
+function describeFinding({ finding, nodes, count, error }: Extract<VerdictReason, { kind: 'finding' }>): string {
+  // These findings are described in full sentences.
+  if (['liveness', 'availability', 'unsettled'].includes(finding)) return error;
+  if (['no-restart', 'unreadable'].includes(finding) && count === 1) return error;
+  const times = count === 1 ? '' : ` (${pluralize(count, 'time')})`;
+  return `${finding}${nodes.length === 0 ? '' : ` on ${nodes.join(', ')}`}${times}: ${error}`;
+}

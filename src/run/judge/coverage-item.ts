@@ -1,0 +1,22 @@
+/** The result of a coverage check, before its advice is worded. */
+import type { Observation } from '../../core/observations.ts';
+import { type Advice, type Statement, describeStatement } from '../../report/reasons.ts';
+import type { CoverageItem } from '../../report/run-report.ts';
+
+export interface Coverage extends Statement, Pick<CoverageItem, 'name' | 'met'> {
+  /** The observations because of which the item is unmet. */
+  readonly observations?: readonly Observation[];
+}
+
+export const unmet = (name: string, text: string, ...advice: readonly Advice[]): Coverage => ({
+  name,
+  met: false,
+  text,
+  advice,
+});
+
+export const toCoverageItem = (item: Coverage): CoverageItem => ({
+  name: item.name,
+  met: item.met,
+  text: describeStatement(item),
+});

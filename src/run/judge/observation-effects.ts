@@ -1,0 +1,75 @@
+/** Decides what each kind of observation means for a run. */
+import { describeObservation } from '../../core/observation-text.ts';
+import type { Observation } from '../../core/observations.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import type { RunPlan } from '../plan/plan.ts';
+import type { MarkEvent } from '../results/marks.ts';
+
+/**
+ * None of these counts against the system.
+ *
+ * - `failure`: the run ends at once, and is inconclusive.
+ * - `incomplete`: a phase was not completed, so the run is at best inconclusive.
+ * - `gap`: the run tested too little to pass. A violation still counts.
+ * - `remark`: shown with the verdict, in the console, on the page and in results.json.
+ * - `warning`: printed in the console, after the run.
+ * - `evidence`: shown only by the check that needs it, such as refusals.ts.
+ */
+type Effect = 'failure' | 'incomplete' | 'gap' | 'remark' | 'warning' | 'evidence';
+
+const effects: { readonly [Kind in Observation['kind']]: Effect } = {
+  'environment-error': 'failure',
+  spin: 'failure',
+  'external-pause': 'failure',
+  'unreadable-log': 'failure',
+
+  interruption: 'incomplete',
+  'unsaved-history': 'incomplete',
+  'not-ready': 'incomplete',
+  'late-healing': 'incomplete',
+  'late-final-reads': 'incomplete',
+  'unowned-keys': 'incomplete',
+  'step-budget': 'incomplete',
+  'message-loop': 'incomplete',
+  'skipped-liveness': 'incomplete',
+  'undecided-liveness': 'incomplete',
+
+  'unused-volumes': 'gap',
+
+  'store-remark': 'remark',
+
+  'late-start': 'warning',
+  'ignored-requests': 'warning',
+  'policy-restarts': 'warning',
+  'failed-service': 'warning',
+  'fell-behind': 'warning',
+  'unconnected-nodes': 'warning',
+  'skipped-services': 'warning',
+  'spared-dependency': 'warning',
+  'unfinished-job': 'warning',
+  'outside-file': 'warning',
+  'untracked-file': 'warning',
+
+  'refused-call': 'evidence',
+  'false-suspicion': 'evidence',
+  'node-warning': 'evidence',
+  unstarted: 'evidence',
+  'pending-restart': 'evidence',
+  'silent-node': 'evidence',
+};
+
+export const effectOf = ({ kind }: Observation): Effect => effects[kind];
+
+export const withEffect = (all: readonly Observation[], effect: Effect): readonly Observation[] =>
+  all.filter((one) => effectOf(one) === effect);
+
+export function listWarnings(marks: readonly MarkEvent[], report: RunReport, plan: RunPlan): readonly string[] {
+  const all = marks.flatMap(({ mark }) => (mark.mark === 'observation' ? mark.observation : []));
+  const silent = all.filter(({ kind }) => kind === 'silent-node' && isSilenceRelevant(report, plan));
+  return [...withEffect(all, 'warning'), ...silent].map(describeObservation);
+}
+
+/** A silent node may explain an undecided run, a failed restart or a stall, unless the liveness phase has kept that node down. */
+const isSilenceRelevant = ({ outcome, findings }: RunReport, plan: RunPlan): boolean =>
+  outcome.exitCode === 2 ||
+  findings.some(({ kind }) => kind === 'no-restart' || (kind === 'liveness' && !plan.liveness));
