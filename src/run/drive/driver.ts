@@ -461,8 +461,7 @@ class Driver {
     if (unsettled !== undefined && this.#settlesWithin !== null) {
       const text = `The cluster did not stabilize within ${formatElapsed(this.#settlesWithin)} in the final phase: ${state.why}.`;
       this.#addFinding('unsettled', '', this.#world.now(), text);
-    } else if (this.#mustRecover)
-      this.#addFinding('liveness', '', this.#world.now(), `The cluster did not recover in time: ${state.why}.`);
+    } else if (this.#mustRecover) this.#addStall(`The cluster did not recover in time: ${state.why}.`, state.nodes);
     else if (reportsRoles) this.#observe({ kind: 'not-ready', phase, ...this.#measuredLimit(), why: state.why, hint });
     return true;
   }
@@ -600,23 +599,26 @@ class Driver {
   #stopConvergence(): void {
     const abstention = this.#convergence?.abstention ?? null;
     if (abstention !== null) this.#observe(abstention);
-    this.#fail('divergence', this.#convergence?.divergence ?? null);
+    const divergence = this.#convergence?.divergence ?? null;
+    if (divergence !== null) this.#addFinding('divergence', '', this.#world.now(), divergence);
+    this.#end();
   }
 
   #stopFinal(late: boolean): void {
     if (this.#final === null) return this.#end();
     const violation = late ? this.#final.describeViolation() : null;
-    if (violation !== null) return this.#fail('liveness', violation);
+    if (violation !== null) {
+      this.#addStall(violation);
+      return this.#end();
+    }
     // If only retries were left at the timeout, add no note: the coverage check reports the reads that never succeeded.
     if (late && !this.#final.isRetrying) this.#observe({ kind: 'late-final-reads', ...this.#measuredLimit() });
     this.#deadline = plus(this.#world.now(), finalLimit);
     this.#final.stop();
   }
 
-  /** Records a finding, unless `text` is null, and ends the run. */
-  #fail(kind: string, text: string | null): void {
-    if (text !== null) this.#addFinding(kind, '', this.#world.now(), text);
-    this.#end();
+  #addStall(text: string, nodes: readonly string[] = []): void {
+    this.#mark({ mark: 'finding', kind: 'liveness', node: '', at: this.#world.now(), text, nodes });
   }
 
   #giveUp(why: Observation): void {

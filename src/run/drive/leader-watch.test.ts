@@ -42,6 +42,7 @@ describe('cluster readiness', () => {
     expect(watching(inactive('head'), inactive('tail')).watch.ready()).toEqual({
       ready: false,
       why: 'the configuration of term 2 is not active (n1 is head, n2 is tail)',
+      nodes: ['n1', 'n2'],
     });
   });
 
@@ -53,7 +54,7 @@ describe('cluster readiness', () => {
         "why": "not all nodes have reached term 2",
       }
     `);
-    expect(why(leader(2), null)).toEqual({ ready: false, why: 'n2 did not respond' });
+    expect(why(leader(2), null)).toEqual({ ready: false, why: 'n2 did not respond', nodes: ['n2'] });
     expect(why(leader(2), follower(3))).toMatchInlineSnapshot(`
       {
         "ready": false,
@@ -67,6 +68,7 @@ describe('cluster readiness', () => {
     expect(watching(without, without).watch.ready()).toEqual({
       ready: false,
       why: 'n1 and n2 each claim to be the leader',
+      nodes: ['n1', 'n2'],
     });
   });
 
@@ -75,13 +77,14 @@ describe('cluster readiness', () => {
     expect(watching(without, without, without).watch.ready()).toEqual({
       ready: false,
       why: 'n1, n2 and n3 each claim to be the leader',
+      nodes: ['n1', 'n2', 'n3'],
     });
   });
 
   it('ignores responses from before a reset', () => {
     const { watch } = watching(leader(1), follower(1));
     watch.reset();
-    expect(watch.ready()).toEqual({ ready: false, why: 'n1, n2 did not respond' });
+    expect(watch.ready()).toEqual({ ready: false, why: 'n1, n2 did not respond', nodes: ['n1', 'n2'] });
   });
 });
 

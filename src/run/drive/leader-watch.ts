@@ -21,9 +21,13 @@ export interface Leader {
   readonly group?: string;
 }
 
-type Readiness =
-  | { readonly ready: true }
-  | { readonly ready: false; readonly why: string; readonly unsettled?: Unsettled };
+/** `why` is a clause, and `nodes` are the nodes that it is about, if any. */
+interface Unready {
+  readonly why: string;
+  readonly nodes?: readonly NodeId[];
+}
+
+type Readiness = { readonly ready: true } | ({ readonly ready: false; readonly unsettled?: Unsettled } & Unready);
 
 export class LeaderWatch {
   /** The groups that need no leader, because they have several writers. Undefined in a cluster without groups. */
@@ -102,12 +106,12 @@ export class LeaderWatch {
     const inspections = new Map(nodes.map((node) => [node, this.#inspections.get(node) as Inspection]));
     const groups = splitByGroup(inspections);
     for (const [name, members] of groups) {
-      const why = explainUnready(members, !this.leaderless.has(name));
-      if (why !== null) return { ready: false, why: `in group ${name}, ${why}` };
+      const unready = explainUnready(members, !this.leaderless.has(name));
+      if (unready !== null) return { ready: false, ...unready, why: `in group ${name}, ${unready.why}` };
     }
-    const why =
+    const unready =
       groups.size > 0 ? null : explainUnready(inspections, this.#leaders.size > 0 && this.leaderless.size === 0);
-    return why === null ? { ready: true } : { ready: false, why };
+    return unready === null ? { ready: true } : { ready: false, ...unready };
   }
 
   /**
@@ -135,7 +139,9 @@ export class LeaderWatch {
 
   #haveResponded(nodes: readonly NodeId[]): Readiness {
     const silent = nodes.filter((node) => !this.#inspections.has(node));
-    return silent.length === 0 ? { ready: true } : { ready: false, why: `${silent.join(', ')} did not respond` };
+    return silent.length === 0
+      ? { ready: true }
+      : { ready: false, why: `${silent.join(', ')} did not respond`, nodes: silent };
   }
 
   #observe(node: NodeId, inspection: Inspection): void {
@@ -163,20 +169,21 @@ export class LeaderWatch {
 }
 
 /** Explains why the nodes of one group do not agree on a leader and a term. Returns null if they do. */
-function explainUnready(members: ReadonlyMap<NodeId, Inspection>, needsLeader: boolean): string | null {
+function explainUnready(members: ReadonlyMap<NodeId, Inspection>, needsLeader: boolean): Unready | null {
   const terms = [...members.values()].flatMap(({ term }) => term ?? []);
   if (terms.length === 0) {
     const leaders = [...members].flatMap(([node, one]) => (isLeading(one) ? [node] : []));
-    if (leaders.length === 0 && needsLeader) return 'there is no leader';
-    return leaders.length < 2 ? null : `${joinNames(leaders)} each claim to be the leader`;
+    if (leaders.length === 0 && needsLeader) return { why: 'there is no leader' };
+    return leaders.length < 2 ? null : { why: `${joinNames(leaders)} each claim to be the leader`, nodes: leaders };
   }
   const highest = Math.max(...terms);
   const current = [...members].filter(([, { term }]) => term === highest);
   if (current.some(([, one]) => isLeading(one)))
-    return current.length === terms.length ? null : `not all nodes have reached term ${highest}`;
-  if (current.some(([, { active }]) => active !== false)) return `term ${highest} has no leader`;
+    return current.length === terms.length ? null : { why: `not all nodes have reached term ${highest}` };
+  if (current.some(([, { active }]) => active !== false)) return { why: `term ${highest} has no leader` };
   const roles = current.map(([node, { role }]) => `${node} is ${role}`);
-  return `the configuration of term ${highest} is not active (${roles.join(', ')})`;
+  const why = `the configuration of term ${highest} is not active (${roles.join(', ')})`;
+  return { why, nodes: current.map(([node]) => node) };
 }
 
 export type Counters = { readonly [name: string]: number };
