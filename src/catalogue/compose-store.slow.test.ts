@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { messageOf } from '../core/errors.ts';
 import { nodeNames } from '../core/ids.ts';
+import { findSystem } from '../run/plan/catalogue.ts';
 import { defineClientStore, describeServices, withProject } from './compose-store.ts';
 
 /** Returns the line that names the nodes, or the error. */
@@ -19,7 +20,10 @@ async function describe(text: string, fields: object = {}, selection: readonly s
       defineClientStore({ files: [file], client: 'client.mjs', name: 'kv' }, store),
       selection,
     );
-    system.claims({ bug: null, values: {} }, nodeNames(system.nodeCount ?? 1));
+    findSystem('kv', { systems: { kv: system }, workloads: {}, nemeses: {} }).claims(
+      { bug: null, values: {} },
+      nodeNames(system.nodeCount ?? 1),
+    );
     return describeServices(system).join() || 'undecided';
   } catch (error) {
     return messageOf(error).replaceAll(/\S*\/compose\.yaml/g, 'compose.yaml');

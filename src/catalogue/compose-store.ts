@@ -72,7 +72,7 @@ export const isComposeStore = (system: System | undefined): boolean =>
   system?.kind === 'service' && system.compose !== undefined;
 
 /**
- * Has Compose read the system's files, if it has any. If that fails, only planning a run of this system throws.
+ * Has Compose read the system's files, if it has any. A failure is kept in `compose.error`, so that other systems still run.
  * `selection` is that of `ComposeProject`.
  */
 export async function withProject(system: System, selection: readonly string[] | null = []): Promise<System> {
@@ -85,12 +85,7 @@ export async function withProject(system: System, selection: readonly string[] |
     return bound;
   } catch (error) {
     if (!isUsageError(error)) throw error;
-    return {
-      ...system,
-      claims: () => {
-        throw error;
-      },
-    };
+    return { ...system, compose: { ...system.compose, error } };
   }
 }
 

@@ -407,6 +407,8 @@ export interface ServiceSystem extends SystemBase {
     bind(project: ComposeProject): ServiceSystem;
     /** Whether the store defines `ready`. Without it and `read`, `isReady` accepts any open port. */
     readonly hasReady: boolean;
+    /** Why the files could not be read or were rejected. Planning a run throws it. */
+    readonly error?: Error;
   };
   /** Answers a control request in place of a node that gets only faults. Returns undefined for any other request. */
   answerWithoutClient?(node: NodeId, type: string, endpoint: Endpoint): Promise<ResponseBody> | undefined;

@@ -22,6 +22,13 @@ export function find<T>(kind: string, name: string, entries: Named<T>): T {
   return found;
 }
 
+/** Looks up a system to plan a run. Also throws if its Compose files are unusable. */
+export function findSystem(name: string, { systems }: Catalogue): System {
+  const system = find('system', name, systems);
+  if (system.kind === 'service' && system.compose?.error !== undefined) throw system.compose.error;
+  return system;
+}
+
 /** Returns the system as this workload uses it. The client and the claim of a node program depend on the workload. */
 export const systemFor = (system: System, workload: Workload | ProgramWorkload): System =>
   system.kind === 'program' && 'api' in workload ? system.withApi(workload.api) : system;

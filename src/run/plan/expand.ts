@@ -20,7 +20,7 @@ import {
 } from '../../protocol/system.ts';
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { currentOptionName, renameKeys } from '../../core/aliases.ts';
-import { type Catalogue, find, systemFor } from './catalogue.ts';
+import { type Catalogue, find, findSystem, systemFor } from './catalogue.ts';
 import { type PatternRequest, choosePattern } from './fault-pattern.ts';
 import { readUpgrade } from './upgrade.ts';
 import { type EnvironmentFaults, faultSupport, optInFaults } from './fault-support.ts';
@@ -226,7 +226,7 @@ function findName<Name extends string>(noun: string, given: string | undefined, 
 }
 
 function findParts(request: PlanRequest, catalogue: Catalogue): Pick<Test, 'system' | 'bug' | 'workload'> {
-  const system = find('system', request.system, catalogue.systems);
+  const system = findSystem(request.system, catalogue);
   const bug = request.bug === undefined ? null : findBug(system, request.bug);
   const set = parseOwnSettings(request.set ?? {}, { owner: 'system', name: system.name, definitions: system.options });
   const values = withFallbacks(system.options, bug?.options ?? {}, set);
@@ -293,7 +293,7 @@ function select(
 
 /** Looks up the names in a stored plan. Throws a UsageError if one is unknown to this version. */
 export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
-  const system = find('system', plan.system, catalogue.systems);
+  const system = findSystem(plan.system, catalogue);
   const nemeses = nemesesFor(system, catalogue);
   const workload = find('workload', plan.workload, catalogue.workloads);
   return {
