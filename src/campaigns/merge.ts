@@ -1,0 +1,144 @@
+/** Reads the shards of a command from results folders, and judges them as if one machine had run them all. */
+import { UsageError } from '../core/errors.ts';
+import { pluralize } from '../core/format.ts';
+import type { CommandRecord, RunSummary } from '../report/run-summary.ts';
+import { formatShard } from '../run/plan/shard.ts';
+import { readRecords } from '../run/results/records.ts';
+import { type Exploration, judgeExploration } from './explore/exploration.ts';
+import {
+  type MergedResults,
+  type ShardResult,
+  countRemainingSeeds,
+  mergeShardResults,
+  readShardResult,
+} from './explore/shard-result.ts';
+import { judgeWithinBudget } from './explore/time-budget.ts';
+import { Progress } from './matrix/progress.ts';
+import { type ShardGroup, type StoredShard, describeMissing, describeUnfinished } from './matrix/shards.ts';
+import { mergeSweeps } from './sweep/results.ts';
+
+const isShard = (record: CommandRecord): record is StoredShard['record'] => record.shard !== undefined;
+
+export const readShards = (store: string): readonly StoredShard[] =>
+  readRecords(store)
+    .filter(isShard)
+    .map((record) => {
+      const { command, matrix, shard } = record;
+      const { asked, left } = matrix === undefined ? explorationWork(store, record) : matrixWork(matrix);
+      const sorted = Object.entries(asked).toSorted(([one], [other]) => (one < other ? -1 : 1));
+      return { store, record, groupKey: JSON.stringify([command, shard.count, sorted, matrix?.cells]), left };
+    });
+
+type Work = Pick<ShardResult, 'asked'> & Pick<StoredShard, 'left'>;
+
+const matrixWork = ({ asked, left }: NonNullable<CommandRecord['matrix']>): Work => ({
+  asked,
+  left: left.length === 0 ? null : pluralize(left.length, 'cell'),
+});
+
+const hasTimeBudget = ({ asked }: ShardResult): boolean => asked['for'] !== undefined;
+
+function explorationWork(store: string, { id, shard }: StoredShard['record']): Work {
+  const part = readShardResult(store, id);
+  if (part === null)
+    throw new UsageError(
+      `${store} is missing parts/${id}.json, the result of shard ${formatShard(shard)}. Copy the whole results folder, or ` +
+        'rerun the shard.',
+    );
+  if (part.sweep !== undefined) {
+    const { cases, planned, isOutOfTime } = part.sweep;
+    return {
+      asked: part.asked,
+      left: isOutOfTime || cases.length === planned ? null : pluralize(planned - cases.length, 'case'),
+    };
+  }
+  const left = countRemainingSeeds(part, shard);
+  return { asked: part.asked, left: left === 0 ? null : hasTimeBudget(part) ? 'some time' : pluralize(left, 'seed') };
+}
+
+/** `repeat` is the command that runs the remaining cells. */
+export function judgeMatrixShards(group: ShardGroup, failOnSkip: boolean, repeat: string): Progress {
+  const { asked: own, cells = [] } = group.shards[0]?.record.matrix ?? {};
+  const asked = { ...own, ...(failOnSkip && { 'fail-on-skip': true }) };
+  const plan = { asked, failsOnSkip: asked['fail-on-skip'] === true, cells, own: [...cells.keys()], shard: null };
+  const progress = new Progress({ ...plan, whyLeft: (cell) => ({ sentence: whyLeft(cell, group), repeat }) }, null);
+  for (const { record } of group.shards) {
+    for (const [index, cell] of record.matrix?.rows.entries() ?? []) {
+      const row = record.rows[index];
+      if (row !== undefined) progress.add(cell, row);
+    }
+    for (const [index, cell] of record.matrix?.skipped.entries() ?? [])
+      progress.skip(cell, record.skipped[index]?.reason ?? '');
+  }
+  return progress;
+}
+
+/** Explains why a cell was not run. If no shard lists the cell, it belongs to a missing shard. */
+function whyLeft(cell: number, group: ShardGroup): string {
+  const shard = group.shards.find(({ record }) => record.matrix?.left.includes(cell) === true);
+  return shard === undefined ? describeMissing(group) : describeUnfinished(shard);
+}
+
+export interface JudgedSweep extends ReturnType<typeof mergeSweeps>, Pick<ShardResult, 'asked'> {
+  readonly kind: 'sweep';
+  /** The row of the shard that decides the verdict. */
+  readonly row: RunSummary;
+}
+
+export interface JudgedExploration extends MergedResults, Pick<ShardResult, 'asked' | 'checksDeterminism' | 'wanted'> {
+  readonly kind: 'exploration';
+  readonly exploration: Exploration;
+  /** The row of the shard that decides the verdict. */
+  readonly row: RunSummary;
+  /** Whether `row` describes a saved run. */
+  readonly hasRun: boolean;
+  /** Null if the shards are complete, or had a time budget. */
+  readonly gap: ReturnType<typeof findGap>;
+}
+
+/** Judges the shards of `explore`. Returns null if they have no result. */
+export function judgeExploreShards(group: ShardGroup): JudgedSweep | JudgedExploration | null {
+  const { shards } = group;
+  const [part] = readResults(group);
+  if (part === undefined) return null;
+  const { asked, checksDeterminism } = part;
+  const gap = findGap(group);
+  if (part.sweep !== undefined) {
+    const rows = shards.flatMap(({ record }) => record.rows);
+    const row = rows.find(({ exitCode }) => exitCode === 1) ?? rows[0];
+    return row === undefined ? null : { kind: 'sweep', ...mergeSweeps([...readResults(group)], gap?.why), asked, row };
+  }
+  const merged = mergeShardResults(readResults(group));
+  const { totals } = merged;
+  const neverWorked = totals.count === 0 ? part.neverWorked : undefined;
+  const deciding = neverWorked
+    ? shards[0]
+    : shards.find(({ record }) => record.rows.some(({ seeds }) => seeds.failed > 0));
+  const undecided = shards.find(({ record }) => record.exitCode === 2);
+  const row = (deciding ?? undecided ?? shards[0])?.record.rows[0];
+  if (row === undefined) return null;
+  const isTimed = hasTimeBudget(part);
+  const wanted = isTimed ? totals.count : part.wanted;
+  const judged = isTimed ? judgeWithinBudget(totals, gap?.why ?? null) : judgeExploration(totals, wanted);
+  const exploration = { ...judged, outcome: neverWorked ?? judged.outcome };
+  const verdict = { exploration, row, hasRun: deciding !== undefined, gap: isTimed ? null : gap };
+  return { kind: 'exploration', ...merged, asked, checksDeterminism, wanted, ...verdict };
+}
+
+/** Describes the missing and unfinished shards, and names the first of them. */
+function findGap(group: ShardGroup): { readonly why: string; readonly shard: string } | null {
+  const { shards, missing } = group;
+  const unfinished = shards.filter(({ left }) => left !== null);
+  const index = missing[0] ?? unfinished[0]?.record.shard.index;
+  const count = shards[0]?.record.shard.count;
+  if (index === undefined || count === undefined) return null;
+  const reasons = [...(missing.length === 0 ? [] : [describeMissing(group)]), ...unfinished.map(describeUnfinished)];
+  return { why: reasons.join(' '), shard: formatShard({ index, count }) };
+}
+
+function* readResults({ shards }: ShardGroup): Generator<ShardResult, undefined> {
+  for (const { store, record } of shards) {
+    const part = readShardResult(store, record.id);
+    if (part !== null) yield part;
+  }
+}
