@@ -5,10 +5,10 @@ import { requireClaim } from '../campaigns/request.ts';
 import { kindOf } from '../campaigns/kinds/kind-of.ts';
 import { formatRunCommand, planTest } from '../campaigns/run-test.ts';
 import type { SeedTotals } from '../campaigns/seeds/seed-totals.ts';
+import { checkSweepOptions } from '../campaigns/sweep/sweep.ts';
 import { catalogue as builtIn } from '../catalogue/built-in.ts';
 import { describeServices } from '../catalogue/compose-store.ts';
 import { type Definitions, loadDefinitions } from '../catalogue/configuration.ts';
-import { UsageError } from '../core/errors.ts';
 import { pluralize } from '../core/format.ts';
 import { formatSettings } from '../core/settings.ts';
 import { type Test, faultNemesisNames, primaryTargets, randomPrimaryRemarks } from '../run/plan/plan.ts';
@@ -41,8 +41,7 @@ export async function showExplore(given: ExploreArguments, terminal: Terminal, {
   const loaded = await loadDefinitions(given, builtIn);
   const options = withDefaults(given, loaded, (flag) => isConfigurable(flag, loaded));
   requireSharedSeed(options);
-  if (options.sweep !== true && (options.site ?? options.skipSite) !== undefined)
-    throw new UsageError('--site and --skip-site select the call sites of a sweep. Add --sweep.');
+  checkSweepOptions(options);
   requireClaim(options, loaded);
   const definitions = await withNodes(loaded, { ...options, env: options.env ?? 'sim' }, terminal);
   await placeSystems(options, definitions, [definitions.system]);

@@ -143,13 +143,11 @@ function formatResult(result: SweepResult, outcome: RunOutcome): string {
     const report = baseline.folder === null ? [] : [field('report', `${baseline.folder.path}/index.html`)];
     return [formatVerdict({ outcome, failures: [] }), ...report].join('\n');
   }
-  const failures = savedFailures(
-    [...saved.values()],
-    locateShrunkRun(setup.store, shrunk?.summary),
-    shrunk?.run.report,
-  );
+  const [firstSite] = saved.keys();
   const details = ({ siteId }: CaseResult): readonly string[] => {
-    const failure = failures.get(saved.get(siteId)?.result.seed ?? -1);
+    const own = siteId === firstSite ? shrunk : null;
+    const runs = [saved.get(siteId) ?? []].flat();
+    const [failure] = savedFailures(runs, locateShrunkRun(setup.store, own?.summary), own?.run.report).values();
     if (failure === undefined) return [];
     const explanation = failure.explanation?.filter(([label]) => label !== 'fault');
     return formatSavedFailure({ ...failure, explanation }, runCommand);

@@ -1,4 +1,5 @@
 /** Runs many seeds in parallel and sums their results. */
+import { runInOrder } from './run-in-order.ts';
 import { type SeedResult, isFailing } from './seed-result.ts';
 import { type SeedTotals, mergeTotals, emptyTotals, toTotals } from './seed-totals.ts';
 
@@ -48,77 +49,27 @@ const withFirstExitLast = ({ failures, ...totals }: SeedTotals): SeedTotals => (
   failures: [...failures.filter((one) => !isOnlyExit(one)), ...failures.filter(isOnlyExit).slice(0, 1)],
 });
 
-/** The maximum number of seeds that may start ahead of the slowest one. This bounds the number of buffered results. */
-const maxAhead = 1_000;
-
 /**
- * Distributes the seeds, in order, over `workers` until a seed fails or the signal aborts. The totals include no seed
- * above the lowest failing one, so they do not depend on worker speed. `onResult` receives the results that count
- * toward the totals, in seed order. If a seed throws, no more seeds start. The error is passed to `onError` if some
- * seed has failed, and is rethrown otherwise.
+ * Runs the seeds until one fails or the signal aborts. The totals include no seed above the lowest failing one, so they
+ * do not depend on worker speed. See `runInOrder` for the other parameters.
  */
 export async function runSeeds(
   seeds: Seeds,
   workers: readonly RunSeed[],
   onResult: (result: SeedResult) => void,
   signal: AbortSignal,
-  onError: (error: unknown) => void = () => {},
+  onError?: (error: unknown) => void,
 ): Promise<SeedTotals> {
-  /** Results that wait for a lower seed to finish. Null marks a run that ended without a result. */
-  const waiting = new Map<number, SeedResult | null>();
   let totals = emptyTotals;
-  let next = seeds.first;
-  /** The lowest seed that has not been added to the totals. */
-  let due = seeds.first;
-  let end = seeds.first + seeds.count;
-  /**
-   * Set once a seed has ended without a result. From then on only failing seeds are added to the totals, so that a pass
-   * never covers a range with a missing seed.
-   */
-  let hasGap = false;
-  const errors: unknown[] = [];
-  let wake: (() => void) | undefined;
-  const waitForProgress = (): Promise<void> => new Promise((resolve) => (wake = resolve));
-  let progress = waitForProgress();
   const looksPastExits = seeds.looksPastExits === true && seeds.keepGoing !== true;
   const isLast = (result: SeedResult): boolean =>
     isFailing(result) && seeds.keepGoing !== true && !(looksPastExits && isOnlyExit(result));
-
-  const flush = (): void => {
-    const before = due;
-    for (let result = waiting.get(due); due < end && result !== undefined; result = waiting.get(due)) {
-      waiting.delete(due++);
-      hasGap ||= result === null;
-      if (result === null || (hasGap && !isFailing(result))) continue;
-      totals = mergeTotals(totals, toTotals(result));
-      onResult(result);
-      if ((looksPastExits && hasLookedPastExits(totals)) || (seeds.stopsIfFutile === true && isFutile(totals)))
-        end = due;
-    }
-    if (due === before) return;
-    wake?.();
-    progress = waitForProgress();
+  const isComplete = (): boolean =>
+    (looksPastExits && hasLookedPastExits(totals)) || (seeds.stopsIfFutile === true && isFutile(totals));
+  const add = (result: SeedResult): void => {
+    totals = mergeTotals(totals, toTotals(result));
+    onResult(result);
   };
-
-  const work = async (run: RunSeed): Promise<void> => {
-    while (next < end && !signal.aborted && errors.length === 0) {
-      if (next > seeds.first && seeds.isOutOfTime?.() === true) return;
-      if (next - due >= maxAhead) {
-        await progress;
-        continue;
-      }
-      const seed = next++;
-      const result = await run(seed).catch((error: unknown) => {
-        if (!signal.aborted) errors.push(error);
-        return null;
-      });
-      waiting.set(seed, result);
-      if (result !== null && isLast(result)) end = Math.min(end, seed + 1);
-      flush();
-    }
-  };
-  await Promise.all(workers.map(work));
-  if (errors.length > 0 && totals.failures.length === 0) throw errors[0];
-  if (errors.length > 0) onError(errors[0]);
+  await runInOrder({ ...seeds, isLast, isComplete, onResult: add, onError }, workers, signal);
   return looksPastExits ? withFirstExitLast(totals) : totals;
 }

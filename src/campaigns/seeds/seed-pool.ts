@@ -46,8 +46,8 @@ export class SeedPool implements AsyncDisposable {
   }
 
   /**
-   * Returns one `RunSeed` function per slot of the pool. The seeds that `check` selects are run in two threads, one after
-   * the other, and their traces are compared.
+   * Returns one function per slot of the pool, which runs the request with a given number, usually its seed. The runs that
+   * `check` selects are run in two threads, one after the other, and their traces are compared.
    */
   runners(
     requestFor: (seed: number) => PlanRequest,

@@ -19,7 +19,7 @@ import { type ExploreOptions, defaultResultsFolder } from '../options.ts';
 import { buildRequest } from '../request.ts';
 import { type Setup, planTest, runTest, savingSettings } from '../run-test.ts';
 import { type SavedRun, saveRuns } from '../seeds/campaign.ts';
-import { runSeeds } from '../seeds/run-seeds.ts';
+import { runInOrder } from '../seeds/run-in-order.ts';
 import { SeedPool } from '../seeds/seed-pool.ts';
 import type { SeedResult } from '../seeds/seed-result.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
@@ -44,6 +44,12 @@ export interface SweepResult {
   readonly saved: ReadonlyMap<string, SavedRun>;
   readonly shrunk: ShrunkFailure | null;
   readonly seconds: number;
+}
+
+interface FailedCase {
+  readonly planned: SweepCase;
+  readonly result: SeedResult;
+  readonly folder: RunFolder;
 }
 
 /** Further failures are saved without a report. */
@@ -72,41 +78,35 @@ export async function sweep(
   const cases = selectCases(all, options);
   observer.emit({ type: 'listed', calls: whole.calls.length, sites: countSites(cases), cases: cases.length });
   await using pool = new SeedPool(setup.chosen.reason, options.jobs ?? availableParallelism());
-  const finished = new Map<CaseResult, SeedResult>();
-  /** The plan of each site's first failure is saved at once, so that it survives an interruption. */
-  const folders = new Map<string, RunFolder>();
+  const finished: CaseResult[] = [];
+  const firstFailures = new Map<string, FailedCase>();
   const caseOf = (index: number): SweepCase => cases[index] as SweepCase;
-  // The pool numbers its runs by seed. All cases have the same seed, so their indexes take its place.
-  const runners = pool
-    .runners((index) => caseOf(index).request, undefined, { signal })
-    .map((run) => async (index: number) => ({ ...(await run(index)), seed: index }));
-  const onResult = (seed: SeedResult): void => {
-    const result = toCaseResult(caseOf(seed.seed), seed);
-    finished.set(result, seed);
-    if (result.outcome === 'failed' && !folders.has(result.siteId))
-      folders.set(result.siteId, saveOnlyPlan(setup, caseOf(seed.seed)));
+  const onResult = (run: SeedResult, index: number): void => {
+    const [planned, result] = [caseOf(index), toCaseResult(caseOf(index), run)];
+    finished.push(result);
+    // Save the plan at once, so that it survives an interruption.
+    if (result.outcome === 'failed' && !firstFailures.has(result.siteId))
+      firstFailures.set(result.siteId, { planned, result: run, folder: saveOnlyPlan(setup, planned) });
     observer.emit({ type: 'case-finished', result });
   };
-  await runSeeds({ first: 0, count: cases.length, keepGoing: true, isOutOfTime }, runners, onResult, signal, (error) =>
-    note(observer, `The remaining cases could not be run. ${messageOf(error)}`),
-  );
-  const results = { cases: [...finished.keys()], planned: cases.length, isOutOfTime: isOutOfTime?.() === true };
+  const onError = (error: unknown): void => note(observer, `The remaining cases could not be run. ${messageOf(error)}`);
+  const runners = pool.runners((index) => caseOf(index).request, undefined, { signal });
+  await runInOrder({ first: 0, count: cases.length, isOutOfTime, onResult, onError }, runners, signal);
+  const results = { cases: finished, planned: cases.length, isOutOfTime: isOutOfTime?.() === true };
   const seconds = (performance.now() - start) / 1000;
   observer.emit({ type: 'judged', results });
-  const failures = groupFailedCases(results.cases).flatMap(([first]) => finished.get(first) ?? []);
-  const folderOf = (index: number): RunFolder => folders.get(caseOf(index).siteId) as RunFolder;
-  const runs = await saveRuns(failures.slice(0, signal.aborted ? 0 : maxSavedRuns), (index) =>
-    save(setup, caseOf(index), folderOf(index), signal),
-  );
-  const saved = new Map(
-    failures.map((result, index) => {
-      const { run = null, error = null } = runs[index] ?? {};
-      const unfinished = run === null ? { unfinished: folderOf(result.seed) } : {};
-      return [caseOf(result.seed).siteId, { result, run, error, ...unfinished }];
-    }),
-  );
-  const [first] = options.shrink === false ? [] : runs;
-  const shrunk = first === undefined ? null : await shrinkCase(setup, caseOf(first.result.seed), first, pool, signal);
+  const failures = groupFailedCases(finished).flatMap(([first]) => firstFailures.get(first.siteId) ?? []);
+  const saved = new Map<string, SavedRun>();
+  const toSave = signal.aborted ? 0 : maxSavedRuns;
+  for (const [index, { planned, result, folder }] of failures.entries()) {
+    const [attempt] = await saveRuns(index < toSave ? [result] : [], () => save(setup, planned, folder, signal));
+    const { run = null, error = null } = attempt ?? {};
+    saved.set(planned.siteId, { result, run, error, ...(run === null && { unfinished: folder }) });
+  }
+  const [first] = options.shrink === false ? [] : failures;
+  const shrunk = first
+    ? await shrinkCase(setup, first, saved.get(first.planned.siteId)?.run ?? null, pool, signal)
+    : null;
   return { setup, results, baseline: whole.run, saved, shrunk, seconds };
 }
 
@@ -120,13 +120,21 @@ const excludedOptions = {
   checkDeterminism: '--check-determinism',
 } as const;
 
-function planSweep(options: ExploreOptions, definitions: Definitions, observer: Observer) {
-  const { catalogue } = definitions;
+/** Throws a UsageError if a flag conflicts with `--sweep`, or needs it. Call it before starting a Compose project. */
+export function checkSweepOptions(options: ExploreOptions): void {
+  if (options.sweep !== true) {
+    if ((options.site ?? options.skipSite) === undefined) return;
+    throw new UsageError('--site and --skip-site select the call sites of a sweep. Add --sweep.');
+  }
   const pattern = Object.values(options.faultPattern ?? {}).find((value) => value !== undefined);
   const chosen = { ...options, faultPattern: pattern };
   for (const [name, flag] of Object.entries(excludedOptions))
     if (chosen[name as keyof typeof excludedOptions] !== undefined)
       throw new UsageError(`--sweep chooses its own faults for one seed. Remove ${flag}.`);
+}
+
+function planSweep(options: ExploreOptions, definitions: Definitions, observer: Observer) {
+  const { catalogue } = definitions;
   const { store = defaultResultsFolder, keepData } = options;
   const given = buildRequest({ ...options, liveness: false }, definitions, listReadySystems(catalogue));
   const system = catalogue.systems[given.system];
@@ -206,8 +214,8 @@ async function save(setup: Setup, { request }: Planned, folder: RunFolder, signa
 
 async function shrinkCase(
   setup: Setup,
-  { siteId, request }: SweepCase,
-  { result, run }: SavedRun,
+  { planned: { siteId, request }, result }: FailedCase,
+  run: FinishedRun | null,
   pool: SeedPool,
   signal: AbortSignal,
 ): Promise<ShrunkFailure | null> {

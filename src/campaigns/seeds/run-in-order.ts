@@ -1,0 +1,76 @@
+/** Executes numbered runs in parallel, and reports their results in order. */
+import { type SeedResult, isFailing } from './seed-result.ts';
+
+export interface OrderedRuns {
+  readonly first: number;
+  readonly count: number;
+  /** Once it returns true, no further run starts. The first run always does. */
+  readonly isOutOfTime?: (() => boolean) | undefined;
+  /** Whether the runs after this result are not needed. */
+  readonly isLast?: (result: SeedResult) => boolean;
+  /** Whether the results reported so far are enough. */
+  readonly isComplete?: () => boolean;
+  readonly onResult: (result: SeedResult, number: number) => void;
+  /** If a run throws, no more runs start. The error comes here if some run has failed, and is rethrown otherwise. */
+  readonly onError?: ((error: unknown) => void) | undefined;
+}
+
+/** The maximum number of runs that may start ahead of the slowest one. This bounds the number of buffered results. */
+const maxAhead = 1_000;
+
+export async function runInOrder(
+  runs: OrderedRuns,
+  workers: readonly ((number: number) => Promise<SeedResult>)[],
+  signal: AbortSignal,
+): Promise<void> {
+  /** Results that wait for an earlier run to finish. Null marks a run that ended without a result. */
+  const waiting = new Map<number, SeedResult | null>();
+  let next = runs.first;
+  /** The first run that has not been reported. */
+  let due = runs.first;
+  let end = runs.first + runs.count;
+  /** Set once a run has ended without a result. Then only failures are reported, so that no pass covers the gap. */
+  let hasGap = false;
+  let hasFailed = false;
+  const errors: unknown[] = [];
+  let wake: (() => void) | undefined;
+  const waitForProgress = (): Promise<void> => new Promise((resolve) => (wake = resolve));
+  let progress = waitForProgress();
+
+  const flush = (): void => {
+    const before = due;
+    for (let result = waiting.get(due); due < end && result !== undefined; result = waiting.get(due)) {
+      const number = due++;
+      waiting.delete(number);
+      hasGap ||= result === null;
+      if (result === null || (hasGap && !isFailing(result))) continue;
+      hasFailed ||= isFailing(result);
+      runs.onResult(result, number);
+      if (runs.isComplete?.() === true) end = due;
+    }
+    if (due === before) return;
+    wake?.();
+    progress = waitForProgress();
+  };
+
+  const work = async (run: (typeof workers)[number]): Promise<void> => {
+    while (next < end && !signal.aborted && errors.length === 0) {
+      if (next > runs.first && runs.isOutOfTime?.() === true) return;
+      if (next - due >= maxAhead) {
+        await progress;
+        continue;
+      }
+      const number = next++;
+      const result = await run(number).catch((error: unknown) => {
+        if (!signal.aborted) errors.push(error);
+        return null;
+      });
+      waiting.set(number, result);
+      if (result !== null && runs.isLast?.(result) === true) end = Math.min(end, number + 1);
+      flush();
+    }
+  };
+  await Promise.all(workers.map(work));
+  if (errors.length > 0 && !hasFailed) throw errors[0];
+  if (errors.length > 0) runs.onError?.(errors[0]);
+}
