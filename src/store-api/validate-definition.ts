@@ -19,7 +19,7 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   roles: 'object',
   nodeCount: 'number',
   failoverWithin: 'number',
-  compose: 'string or list',
+  compose: 'string|list',
   services: 'list',
   skipServices: 'list',
   image: 'string',
@@ -51,10 +51,10 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   admin: 'object',
   options: 'object',
   transactions: 'list',
-  claim: 'string or list or function',
-  promise: 'string or list or function',
-  isolation: 'string or function',
-  survives: 'string or function',
+  claim: 'string|list|function',
+  promise: 'string|list|function',
+  isolation: 'string|function',
+  survives: 'string|function',
   mayNeedRepair: 'boolean',
   likelyCause: 'function',
   vocabulary: 'object',
@@ -140,7 +140,7 @@ function validateFields(fields: object, allowed: { readonly [field: string]: str
   for (const [field, value] of Object.entries(fields)) {
     if (!Object.hasOwn(allowed, field)) throw unknownName(`field of ${title}`, field, Object.keys(allowed));
     const kind = allowed[field] as string;
-    if (value !== undefined && !kind.split(' or ').includes(typeName(value)))
+    if (value !== undefined && !kind.split('|').includes(typeName(value)))
       throw new UsageError(`The field ${field} of ${title} must be ${article(kind)}; got ${formatValue(value)}.`);
   }
 }
@@ -238,7 +238,7 @@ function validateRoles(store: StoreDefinition, storeTitle: string): void {
 
 function article(kind: string): string {
   if (kind === 'boolean') return 'true or false';
-  return kind === 'object' ? 'an object' : `a ${kind}`;
+  return kind === 'object' ? 'an object' : `a ${kind.replaceAll('|', ' or ')}`;
 }
 
 /** Like `typeof`, but distinguishes lists and null from objects. */
