@@ -11,6 +11,7 @@ import type { Edge } from './edges.ts';
 import { describeOperation } from './explainer.ts';
 import { writtenBy } from './verify.ts';
 import type { Statement } from '../../evidence.ts';
+import { capitalize } from '../../text/format.ts';
 
 type OperationsById = ReadonlyMap<number, Operation>;
 
@@ -31,10 +32,11 @@ export function explainCycle(cycle: readonly Edge[], byId: OperationsById): Stat
   );
 }
 
-const describeEndpoint = (end: number | 'initial', byId: OperationsById): string => {
-  const operation = end === 'initial' ? undefined : byId.get(end);
-  return operation === undefined ? 'the initial value' : describeOperation(operation);
-};
+const describeWrite = (write: Operation | undefined): string =>
+  write === undefined ? 'the initial value' : describeOperation(write);
+
+const describeEndpoint = (end: number | 'initial', byId: OperationsById): string =>
+  describeWrite(byId.get(Number(end)));
 
 const describeEdge = ({ from, to, why }: Edge, byId: OperationsById): string =>
   `${describeEndpoint(from, byId)} must precede ${describeEndpoint(to, byId)}, because ${why}`;
@@ -79,15 +81,15 @@ function staleSentence(edge: Edge, cycle: readonly Edge[], byId: OperationsById,
   if (read === undefined) return undefined;
   const rest = cycle.filter((other) => other !== edge);
   if (edge.rule === 'seen-before-source') {
-    const newer = describeEndpoint(edge.from, byId);
+    const newer = byId.get(Number(edge.from));
     const last = throughSwaps(edge);
     const reader = byId.get(last.read ?? -1);
     if (last !== edge && reader !== undefined) {
       const origin = `${describeEndpoint(edge.to, byId)}, which is older${route(rest)}`;
-      return `${describe(reader)}, although ${explainPrecedence(reader, last.because, route)(newer)}, and the value derives through cas operations alone from ${origin}.`;
+      return `${describe(reader)}, although ${explainPrecedence(reader, last.because, newer, route)}, and the value derives through cas operations alone from ${origin}.`;
     }
-    const reason = explainPrecedence(read, edge.because, route);
-    return `${describe(read)}, although ${reason(newer)}, which is newer than ${describeEndpoint(edge.to, byId)}${route(rest)}.`;
+    const reason = explainPrecedence(read, edge.because, newer, route);
+    return `${describe(read)}, although ${reason}, which is newer than ${describeEndpoint(edge.to, byId)}${route(rest)}.`;
   }
   if (edge.rule === 'not-in-list') {
     const missing = describeEndpoint(edge.to, byId);
@@ -128,7 +130,7 @@ function swapSentence(cycle: readonly Edge[], byId: OperationsById): Statement |
   // Any of the three operations (the cas, the other write or the read) may be the wrong one, so the sentence blames
   // none of them.
   const read = describeEndpoint(back.read ?? 'initial', byId);
-  const sentence = `${describeOperation(rival).replace(/^p/, 'P')} cannot be ordered before or after ${describeOperation(swap)}: if it came first, it would have overwritten the ${old} that the cas saw; if it came second, it would have overwritten the ${showValue(writtenBy(swap) ?? null)} that ${read} saw later.`;
+  const sentence = `${capitalize(describeOperation(rival))} cannot be ordered before or after ${describeOperation(swap)}: if it came first, it would have overwritten the ${old} that the cas saw; if it came second, it would have overwritten the ${showValue(writtenBy(swap) ?? null)} that ${read} saw later.`;
   return { kind: 'cycle', sentence };
 }
 
@@ -139,18 +141,21 @@ const formatKey = ({ key }: Operation, preposition: string): string =>
 
 const describe = (operation: Operation): string => `Process ${operation.process} ${phrase(operation, 'past')}`;
 
-/** Returns a function that explains why the write `newer` precedes the read. */
-function explainPrecedence({ f }: Operation, because: readonly Edge[], route: Route): (newer: string) => string {
-  const [first] = because;
-  if (isSessionOrder(because)) {
-    return (newer) => `it had already completed ${newer.replace(/^process -?\d+'s /, 'its own ')}`;
-  }
-  const second = because[1];
-  if (because.length === 2 && first?.rule === 'reads-from' && second?.rule === 'session') {
-    return (newer) => `it had already observed ${newer}`;
-  }
+/** Explains why `write` precedes the read. Undefined stands for the initial value. */
+function explainPrecedence(
+  { f }: Operation,
+  because: readonly Edge[],
+  write: Operation | undefined,
+  route: Route,
+): string {
+  if (write !== undefined && isSessionOrder(because))
+    return `it had already completed its own ${phrase(write, 'keyed')}`;
+  const newer = describeWrite(write);
+  const [first, second] = because;
+  if (because.length === 2 && first?.rule === 'reads-from' && second?.rule === 'session')
+    return `it had already observed ${newer}`;
   const came = because.some(({ read }) => read !== undefined) ? 'must have come' : 'came';
-  return (newer) => `the ${f} ${came} after ${newer}${route(because)}`;
+  return `the ${f} ${came} after ${newer}${route(because)}`;
 }
 
 /** Lists the intermediate operations of a path. */
