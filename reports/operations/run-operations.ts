@@ -52,7 +52,7 @@ export function runOperations(run: RunReport, history: readonly HistoryEvent[]):
   const operations = operationsIn(history);
   const final = history.findLast(startsFinalPhase);
   return {
-    finalReadsAt: final && seconds(final.time),
+    finalReadsAt: final && toSeconds(final.time),
     ...historyColumns(history, operations, findMarks(run, operations)),
     concurrency: run.plan.concurrency,
     faults: run.faults.map(faultSpan).toSorted((one, other) => one.from - other.from),
@@ -93,11 +93,11 @@ function collectErrors(history: readonly HistoryEvent[]): ReadonlyMap<number, st
   return errors;
 }
 
-const seconds = (nanoseconds: number): number => nanoseconds / 1e9;
+const toSeconds = (nanoseconds: number): number => nanoseconds / 1e9;
 
 const faultSpan = (fault: FaultReport): FaultSpan => ({
-  from: seconds(fault.begunAt),
-  to: fault.endedAt === null ? null : seconds(fault.endedAt),
+  from: toSeconds(fault.begunAt),
+  to: fault.endedAt === null ? null : toSeconds(fault.endedAt),
   kind: fault.kind,
   name: clip(printable(faultName(fault)), 120),
 });
@@ -111,7 +111,7 @@ function leaderSpans(roles: readonly RoleChange[], group: string | undefined): r
     if (since === undefined) return;
     const { at, term, termName } = since;
     leaders.push({
-      from: seconds(at),
+      from: toSeconds(at),
       to,
       node: plainName(node),
       role: plainName(nameRole(since)) + groupSuffix(since),
@@ -122,7 +122,7 @@ function leaderSpans(roles: readonly RoleChange[], group: string | undefined): r
     open.delete(node);
   };
   for (const change of roles) {
-    end(change.node, seconds(change.at));
+    end(change.node, toSeconds(change.at));
     if (change.leads) open.set(change.node, change);
   }
   for (const node of open.keys()) end(node, null);

@@ -102,6 +102,8 @@ export function formatRole(inspection: Pick<Inspection, 'role' | 'term' | 'leads
   return `[${name}${term === undefined ? '' : wording.term(`${term}`)}${isLeading(inspection) ? wording.leads() : ''}]`;
 }
 
+export const isRoleLine = (text: string): boolean => roleLine.test(text);
+
 /** The role of a node that was killed, has crashed or has exited. */
 export const downRoleText: string = formatRole({ role: 'down' });
 /** The role of a running external program until it reports a more specific one. */
@@ -184,7 +186,7 @@ export const teardownText = 'was killed with its cluster';
 export function isLifecycleLine(text: string): boolean {
   const recovery = parseRecovery(text);
   if (recovery !== null) return recovery.survived === recovery.written && !recovery.isTorn;
-  return roleLine.test(text) || startLine.test(text) || Object.values<string>(lifecycleTexts).includes(text);
+  return isRoleLine(text) || startLine.test(text) || Object.values<string>(lifecycleTexts).includes(text);
 }
 
 /**

@@ -251,8 +251,12 @@ const formatLogLine = ({ node, at, text }: LogLine): string =>
   `${clip(printable(node), 40)} at ${formatTime(at)}: ${clip(text, 100)}`;
 
 /** Formats a role: `leader, term 3` or `down`. */
-export function formatRole(change: Pick<RoleChange, 'role' | 'roleName' | 'term' | 'termName' | 'groups'>): string {
+export const formatRole = (change: RoleChange): string => listRoleParts(change).join(', ');
+
+/** Returns the role with its groups, followed by the term if there is one. */
+export function listRoleParts(change: RoleChange): readonly string[] {
   const { role, term, termName = 'term' } = change;
-  if (role === '') return 'down';
-  return `${clip(printable(nameRole(change)), 30)}${groupSuffix(change)}${term === null ? '' : `, ${clip(printable(termName), 30)} ${term}`}`;
+  if (role === '') return ['down'];
+  const name = `${clip(printable(nameRole(change)), 30)}${groupSuffix(change)}`;
+  return term === null ? [name] : [name, `${clip(printable(termName), 30)} ${term}`];
 }

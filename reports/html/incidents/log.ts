@@ -1,7 +1,7 @@
 /** Merges the node logs around an incident into one table, with rows for the faults and for the failure itself. */
 import { formatTime } from '../../../src/core/time-format.ts';
 import { pluralize } from '../../../src/core/format.ts';
-import { maxLineLength, reportsLostRecords } from '../../../src/core/log-lines.ts';
+import { maxLineLength, isRoleLine, reportsLostRecords } from '../../../src/core/log-lines.ts';
 import { logMessage } from '../../../src/core/log-message.ts';
 import type { Incident, LogLine } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
@@ -107,12 +107,12 @@ function omissions(log: readonly ShownLine[], leftOut: number, { files, plan, se
   </p>`;
 }
 
-const seconds = (at: number): string => (at / 1e9).toFixed(4);
+const formatSeconds = (at: number): string => (at / 1e9).toFixed(4);
 
-/** Renders a log line. Lost records and role changes, which nodes log in brackets, are emphasized. */
+/** Renders a log line. Lost records and role changes are emphasized. */
 function lineRow({ at, node, text }: LogLine): Markup {
-  const changes = /^\[.*\]$/u.test(text) || reportsLostRecords(text);
-  const cells = [seconds(at), clip(node, 40), text].map((cell) => html`<td>${cell}</td> `);
+  const changes = isRoleLine(text) || reportsLostRecords(text);
+  const cells = [formatSeconds(at), clip(node, 40), text].map((cell) => html`<td>${cell}</td> `);
   return html`<tr data-line="${node}" ${changes && html`class="role"`}>
     ${cells}
   </tr>`;
@@ -125,7 +125,7 @@ function entryRow(entry: LogEntry): Markup {
       ? html`class="fault ${faultClass(entry.fault.kind)}"`
       : html`class="failure" data-failure=""`;
   return html`<tr ${attributes}>
-    <td>${seconds(entry.at)}</td>
+    <td>${formatSeconds(entry.at)}</td>
     <td colspan="2">${entry.text}</td>
   </tr>`;
 }

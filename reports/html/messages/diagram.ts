@@ -75,6 +75,8 @@ export interface Period extends DiagramItem {
   readonly start: number | null;
   readonly end: number | null;
   readonly label: string;
+  /** For `leads`, the system's word for a leader. */
+  readonly role?: string;
 }
 
 /** Rounds a time to the precision of node logs, so that log lines and roles can be ordered among messages. */

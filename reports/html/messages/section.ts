@@ -121,7 +121,7 @@ const boxSample = (name: string, look: string, height: number): Markup =>
 function legend({ messages, periods, events }: Diagram): Markup {
   const occurring = (Object.keys(fates) as MessageFate[]).filter((fate) => messages.some((one) => one.fate === fate));
   const has = (kind: Period['kind']): boolean => periods.some((period) => period.kind === kind);
-  const leader = periods.find(({ kind }) => kind === 'leads')?.label.replace(/(?:,| of ).*/, '');
+  const leader = periods.find(({ kind }) => kind === 'leads')?.role;
   return html`<ul class="key" aria-label="Legend">
     ${occurring.map(arrowSample)} ${has('operation') && boxSample('operation', 'period t-read', 14)}
     ${leader !== undefined && boxSample(leader, 'period is-leads', 14)}

@@ -6,12 +6,13 @@ import {
   type LogLine,
   type RoleChange,
   describePresumption,
+  nameRole,
 } from '../../../src/report/incident.ts';
 import { formatSteps } from '../incidents/operation-lanes.ts';
 import type { MessageTrace, StorySentence } from '../../../src/report/message-trace.ts';
 import type { FaultReport, FindingReport } from '../../../src/report/run-report.ts';
 import { clip, faultName, formatKey, formatOperation, formatValue, isTransaction } from '../../wording.ts';
-import { formatRole } from '../incidents/context.ts';
+import { formatRole, listRoleParts } from '../incidents/context.ts';
 import { affectedNodes } from '../incidents/node-lanes.ts';
 import { faultClass, functionClass } from '../marks.ts';
 import { type Detail, type DiagramEvent, type DiagramItem, type Period, details, logTime } from './diagram.ts';
@@ -112,7 +113,7 @@ export class Timeline {
     const starts = held.map((change, index) => {
       const whole = formatRole(change);
       // Keep labels short, so that they hide fewer arrows. Only a leader's label shows both the role and the term.
-      const [role = '', term = role] = whole.split(', ');
+      const [role = '', term = role] = listRoleParts(change);
       const label = change.leads ? whole : held[index - 1]?.role === change.role ? term : role;
       const text = `${plain(change.node)} ${this.#trace.isStore === true ? describePolledRole(change) : `is ${whole}`}`;
       // Place a server's `up` event before the log lines that the server writes at startup.
@@ -134,6 +135,7 @@ export class Timeline {
         start: starts[index] ?? null,
         end: starts[index + 1] ?? null,
         label: formatRole(change),
+        ...(change.leads && { role: clip(printable(nameRole(change)), 30) }),
         detail: details.story,
         sentences: [],
         color: '',
