@@ -7,6 +7,7 @@ import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { customResultsFolder } from '../../campaigns/run-test.ts';
 import { catalogue as own } from '../../catalogue/built-in.ts';
 import { loadSavedDefinitions } from '../../catalogue/configuration.ts';
+import { withRecordedProjects } from '../../catalogue/recorded-project.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
@@ -32,7 +33,7 @@ export async function checkRun(path: string, options: CheckArguments, terminal: 
       `--${unused} applies only to a history file. Remove it: ${path} is a run, and its plan determines how it is checked.`,
     );
   const { catalogue, config, source } = await loadSavedDefinitions(readRunSource(path), own, options.config);
-  const { recording, folder } = readRecording(path, catalogue, programName(), source);
+  const { recording, folder } = readRecording(path, withRecordedProjects(catalogue, source), programName(), source);
   if (recording.torn) terminal.note('Warning: the last line of the history is incomplete and was ignored.');
   try {
     const store = options.store ?? defaultResultsFolder;
