@@ -18,6 +18,10 @@ const routineLevel = /^(?:[IN] \||\[INFO?\]|\[INF\]|INFO:?|LOG:|[*#.-])\s+/;
 /** The fields of a JSON line that say when and where it was logged. */
 const envelope = /^(?:ts|t|time|@?timestamp|caller|logger|pid|hostname|stacktrace)$/;
 
+const errorPattern = /(?:error|exception)\b|\b(?:panic(?:ked)?|fatal|abort(?:ed|ing)?|terminate)\b/i;
+
+export const isErrorLine = (line: string): boolean => errorPattern.test(line);
+
 /** Returns the line without color codes, timestamp and routine level. A JSON line becomes `message name=value`. */
 export function logMessage(line: string): string {
   const text = line.replace(colorCodes, '').trim();

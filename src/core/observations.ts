@@ -116,6 +116,8 @@ type DriverObservation =
       readonly limit?: number;
       readonly why: string;
       readonly hint: string;
+      /** The nodes that did not report their status. */
+      readonly silent?: readonly NodeId[];
     }
   | { readonly kind: 'late-healing' }
   | { readonly kind: 'late-final-reads'; readonly limit?: number }

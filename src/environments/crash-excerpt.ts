@@ -1,6 +1,7 @@
 /** Finds the lines of a program's output that explain why it has ended. */
 import { stripVTControlCharacters } from 'node:util';
 import { isRestartLine } from '../core/log-lines.ts';
+import { isErrorLine } from '../core/log-message.ts';
 import { findUserFrame, startsTraceback, takeFirstTrace } from '../core/stack-trace.ts';
 
 /** How much output is searched. Go follows the cause of a crash with the stacks of all goroutines. */
@@ -33,7 +34,6 @@ const errorStarts = [/^Exception in thread "/, /^thread '.*panicked at/, /^[\w.]
 const maxLaterLines = { fatal: 20, error: 5 };
 
 const timeOfDay = /\d\d:\d\d:\d\d/;
-const errorPattern = /(?:error|exception)\b|\b(?:panic(?:ked)?|fatal|abort(?:ed|ing)?|terminate)\b/i;
 
 /** The lines that harness writes, which start with a time and a node, and those that Node.js adds to an error. */
 const noise = /^ *-?\d+\.\d{6} \S+ |^Node\.js v\d|^Emitted 'error' event/;
@@ -78,8 +78,8 @@ function findStarts(
 
 /** Unindented lines take precedence, because stack frames and source excerpts are indented. */
 function findLastError(lines: readonly string[]): string | null {
-  const unindented = lines.findLastIndex((line) => /^\S/.test(line) && errorPattern.test(line));
-  const index = unindented >= 0 ? unindented : lines.findLastIndex((line) => errorPattern.test(line));
+  const unindented = lines.findLastIndex((line) => /^\S/.test(line) && isErrorLine(line));
+  const index = unindented >= 0 ? unindented : lines.findLastIndex((line) => isErrorLine(line));
   return readMessage(lines, index >= 0 ? index : lines.length - 1);
 }
 

@@ -1,6 +1,7 @@
 /** The reasons for a verdict as data, and their wording. `RunOutcome.reasons` is derived from them. */
-import { capitalize, pluralize } from '../core/format.ts';
+import { capitalize, formatCount, pluralize } from '../core/format.ts';
 import type { Observation } from '../core/observations.ts';
+import { formatElapsed } from '../core/time-format.ts';
 import { modelNoun } from './labels.ts';
 
 export interface Advice {
@@ -16,7 +17,32 @@ export interface Statement {
   readonly advice?: readonly Advice[];
 }
 
+/** The most frequent error of some calls, the number of calls that had it, and the nodes that those calls went to. */
+export interface CommonError {
+  readonly text: string;
+  readonly count: number;
+  readonly nodes: readonly string[];
+}
+
+/** The nodes that did not serve at the end of a run. The other fields describe the first one. Times are in nanoseconds. */
+export interface UnservingNodes {
+  readonly kind: 'unserving-nodes';
+  readonly nodes: readonly { readonly name: string; readonly service?: string | undefined }[];
+  /** False if the node responded with errors. */
+  readonly isSilent: boolean;
+  /** When the node last served a call. Null if it never did. */
+  readonly servedAt: number | null;
+  /** The node's first kill since then, or else its first other fault. Without a served call, its last kill. */
+  readonly fault: { readonly kind: string; readonly at: number } | null;
+  readonly error: CommonError | null;
+  readonly log:
+    | { readonly kind: 'repeated'; readonly text: string; readonly count: number }
+    | { readonly kind: 'last-error' | 'last-line'; readonly text: string }
+    | null;
+}
+
 export type VerdictReason =
+  | UnservingNodes
   /** The repeats of one finding. `error` is the first line of its text. */
   | {
       readonly kind: 'finding';
@@ -66,6 +92,12 @@ export function describeReason(reason: VerdictReason): string {
   switch (reason.kind) {
     case 'finding':
       return describeFinding(reason);
+    case 'unserving-nodes': {
+      const { nodes, servedAt, error } = reason;
+      const last = servedAt === null ? 'served no call' : `last served a call at ${formatElapsed(servedAt)}`;
+      const failed = error === null ? '.' : `, and ${pluralize(error.count, 'call')} to it failed with: ${error.text}`;
+      return `${nodes[0]?.name} ${last}${failed}`;
+    }
     case 'excused-finding':
       return `Not a finding, because ${reason.why}: ${reason.error}`;
     case 'refused-calls':
@@ -106,4 +138,19 @@ function describeFinding({ finding, nodes, count, error }: Extract<VerdictReason
   if (['no-restart', 'unreadable'].includes(finding) && count === 1) return error;
   const times = count === 1 ? '' : ` (${pluralize(count, 'time')})`;
   return `${finding}${nodes.length === 0 ? '' : ` on ${nodes.join(', ')}`}${times}: ${error}`;
+}
+
+/** Returns a headline such as `n2 (replica) did not come back after the kill at 27 s. Its log ends with: ...`. */
+export function describeUnserving({ nodes, isSilent, fault, error, log }: UnservingNodes): string {
+  const names = nodes.map(({ name, service = name }) => (service === name ? name : `${name} (${service})`));
+  const isDown = isSilent && fault?.kind === 'kill';
+  const when = fault === null ? 'at the end of the run' : `after the ${fault.kind} at ${formatElapsed(fault.at)}`;
+  const subject = `${names[0]} did not ${isDown ? 'come back' : isSilent ? 'respond' : 'serve'} ${when}.`;
+  const rest = names.length === 1 ? '' : ` ${names.slice(1).join(', ')} did not serve at the end either.`;
+  const owner = names.length === 1 ? 'Its log' : `The log of ${nodes[0]?.name}`;
+  // A node that responds states the problem in its errors.
+  if (log === null || (!isSilent && error !== null))
+    return `${subject}${rest}${error === null ? '' : ` Calls failed with: ${error.text}`}`;
+  if (log.kind === 'repeated') return `${subject}${rest} ${owner} repeats ${formatCount(log.count)} times: ${log.text}`;
+  return `${subject}${rest} ${owner} ${log.kind === 'last-error' ? 'last reports' : 'ends with'}: ${log.text}`;
 }

@@ -161,7 +161,7 @@ describe('final reads', () => {
     expect((await runFake(downUntil(1000), {})).verdict).toMatchInlineSnapshot(`
       [
         "inconclusive",
-        "Only 2 of 3 final reads succeeded. The others kept failing on n2. Check the node logs.",
+        "n2 last served a call at 1 s, and 40 calls to it failed with: refused",
       ]
     `);
   });

@@ -92,7 +92,7 @@ it('a run is inconclusive if no write succeeded during quorum churn', async () =
   const { code, out } = await project.inProcess('test', ...words.split(' '));
   expect(code).toBe(2);
   expect(/No write succeeded.*/.exec(out)?.[0]).toMatchInlineSnapshot(
-    `"No write succeeded during quorum churn. Raise the changes of --fault-pattern, or check the node logs."`,
+    `"No write succeeded during quorum churn. Raise the changes of --fault-pattern."`,
   );
 });
 

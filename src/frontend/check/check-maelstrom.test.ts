@@ -60,9 +60,11 @@ test('a program may refuse most calls if enough of them succeed', async () => {
   const refused = repeat(50, operation(2, 'read', '[0 nil]', '[0 nil], :error [:temporarily-unavailable nil]', 'fail'));
   expect((await check('lin-kv', [...refused, ...repeat(7, healthy)])).exitCode).toBe(0);
   expect((await check('lin-kv', [...refused, ...repeat(6, healthy)])).outcome?.reasons).toEqual([
-    'read succeeded only 6 of 56 times while no fault was active. Run longer, or check the node logs.',
+    'read succeeded only 6 of 56 times while no fault was active. Most frequent error: temporarily-unavailable. Run longer.',
   ]);
-  expect((await check('lin-kv', refused)).outcome?.reasons[0]).toBe('read never succeeded. Check the node logs.');
+  expect((await check('lin-kv', refused)).outcome?.reasons[0]).toBe(
+    'read never succeeded. Most frequent error: temporarily-unavailable.',
+  );
 });
 
 const writes = [...operation(0, 'txn', '[[:w 1 1]]'), ...operation(1, 'txn', '[[:w 1 2]]')];

@@ -462,7 +462,10 @@ class Driver {
       const text = `The cluster did not stabilize within ${formatElapsed(this.#settlesWithin)} in the final phase: ${state.why}.`;
       this.#addFinding('unsettled', '', this.#world.now(), text);
     } else if (this.#mustRecover) this.#addStall(`The cluster did not recover in time: ${state.why}.`, state.nodes);
-    else if (reportsRoles) this.#observe({ kind: 'not-ready', phase, ...this.#measuredLimit(), why: state.why, hint });
+    else if (reportsRoles) {
+      const silent = state.isSilent === true && { silent: state.nodes ?? [] };
+      this.#observe({ kind: 'not-ready', phase, ...this.#measuredLimit(), why: state.why, hint, ...silent });
+    }
     return true;
   }
 

@@ -25,6 +25,8 @@ export interface Leader {
 interface Unready {
   readonly why: string;
   readonly nodes?: readonly NodeId[];
+  /** Set if those nodes did not respond. */
+  readonly isSilent?: true;
 }
 
 type Readiness = { readonly ready: true } | ({ readonly ready: false; readonly unsettled?: Unsettled } & Unready);
@@ -141,7 +143,7 @@ export class LeaderWatch {
     const silent = nodes.filter((node) => !this.#inspections.has(node));
     return silent.length === 0
       ? { ready: true }
-      : { ready: false, why: `${silent.join(', ')} did not respond`, nodes: silent };
+      : { ready: false, why: `${silent.join(', ')} did not respond`, nodes: silent, isSilent: true };
   }
 
   #observe(node: NodeId, inspection: Inspection): void {

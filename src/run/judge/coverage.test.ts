@@ -87,7 +87,7 @@ describe('final reads, if followers may refuse', () => {
 
   it('may not keep failing at a node that serves other keys', () => {
     expect(problemsOf([0, 0, 'a', 'ok'], [0, 0, 'b', 'fail'], [11, 0, 'b', 'fail'], [12, 0, 'b', 'ok'])).toEqual([
-      'With no fault active, n1 served some final reads but kept failing others for 10 s. Check the node logs.',
+      'With no fault active, n1 served some final reads but kept failing others for 10 s.',
     ]);
   });
 
@@ -234,7 +234,7 @@ describe('coverage', () => {
     ];
 
     expect(unmet(given(failed)).slice(1, 3)).toEqual([
-      'write never succeeded. Check the node logs.',
+      'write never succeeded. Most frequent error: no.',
       'cas was never invoked. Run longer, or raise --rate.',
     ]);
   });
@@ -266,7 +266,7 @@ describe('coverage', () => {
       unmet({ ...given([...fault, ...work, ...once]), finalFrom: Infinity }).filter((text) => text.startsWith('write')),
     ).toEqual([]);
     expect(unmet({ ...given([...fault, ...work, ...twice]), finalFrom: Infinity })).toContain(
-      'write succeeded only 1 of 3 times while no fault was active. Check the node logs.',
+      'write succeeded only 1 of 3 times while no fault was active. Most frequent error: no.',
     );
   });
 
@@ -281,7 +281,7 @@ describe('coverage', () => {
     const finalFrom = fault.length + work.length - 1;
     expect(unmet({ ...input, finalFrom })).toMatchInlineSnapshot(`
       [
-        "Only 1 of 2 final reads succeeded. The others kept failing on n1. Check the node logs.",
+        "Only 1 of 2 final reads succeeded. The others kept failing on n1. Most frequent error: no.",
       ]
     `);
     expect(unmet({ ...input, finalFrom: Infinity })).toMatchInlineSnapshot(`
@@ -387,7 +387,9 @@ describe('advice for stores', () => {
   ])('does not suggest Redirect for $text', (error) => {
     const input = given([...fault, ...work, ...refused, ...refused], error);
 
-    expect(unmet({ ...input, advice, finalFrom: 99 })[0]).toMatch(/^write succeeded only .* node logs\.$/);
+    expect(unmet({ ...input, advice, finalFrom: 99 })[0]).toMatch(
+      /^write succeeded only .* Most frequent error: [\w :]+\.$/,
+    );
   });
 
   it('names a group that served no operation, unless a router answered', () => {

@@ -15,6 +15,7 @@ import type { MarkOf } from '../results/marks.ts';
 import { type Coverage, unmet } from './coverage-item.ts';
 import { type FaultCoverageInput, checkFaultCoverage } from './fault-coverage.ts';
 import { overlapsAnyFault } from './fault-log.ts';
+import { quoteCommonError } from './operation-errors.ts';
 import { GroupHistory } from './group-history.ts';
 import { joinNames } from '../explain/incidents/circumstances.ts';
 import { deadlinesOf } from '../../protocol/store-timing.ts';
@@ -170,13 +171,11 @@ function phasesOnTime({ missedDeadlines: shortcomings }: CoverageInput): Coverag
   return { ...unmet(name, shortcomings.map(({ text }) => text).join(' '), ...advice), observations };
 }
 
-const checkLogs: Advice = { text: 'Check the node logs.' };
-
 function succeededOutsideFaults(
   f: string,
   tally: FunctionTally,
   hasEnough: boolean,
-  { schedule, faults, mayFailOften, advice }: OperationsInput,
+  { schedule, faults, mayFailOften, advice, events, operations }: OperationsInput,
 ): Coverage {
   const { outside, okOutside: ok, ok: total } = tally;
   const name = `${f} ok`;
@@ -188,10 +187,13 @@ function succeededOutsideFaults(
   if (ok > 0) {
     const ratio = `${formatCount(ok)} of ${formatCount(outside)}`;
     const redirect = tally.refusedOutside > ok ? toAdvice(advice?.redirect) : [];
-    const remedy = mayFailOften === true ? runLonger('check the node logs') : checkLogs;
-    return unmet(name, `${f} succeeded only ${ratio} times while no fault was active.`, remedy, ...redirect);
+    const remedy = [...quoteCommonError(tally.failedOutside, events), ...(mayFailOften === true ? [runLonger()] : [])];
+    return unmet(name, `${f} succeeded only ${ratio} times while no fault was active.`, ...remedy, ...redirect);
   }
-  if (total === 0) return unmet(name, `${f} never succeeded.`, checkLogs);
+  if (total === 0) {
+    const calls = operations.filter((one) => one.f === f);
+    return unmet(name, `${f} never succeeded.`, ...quoteCommonError(calls, events));
+  }
   const moreTime: Advice =
     schedule === undefined
       ? { flag: 'nemesis-interval', text: 'Leave more time between faults (--nemesis-interval).' }
@@ -215,7 +217,7 @@ export function wroteDuringChurn(
     if (type === 'ok' && completedAt > from && completedAt < until && !effectsOf(operation).readOnly) ok++;
   }
   if (ok > 0) return { name, met: true, text: `Writes succeeded ${times(ok)} during quorum churn.` };
-  const text = 'Raise the changes of --fault-pattern, or check the node logs.';
+  const text = 'Raise the changes of --fault-pattern.';
   return unmet(name, 'No write succeeded during quorum churn.', { flag: 'fault-pattern', text });
 }
 
@@ -370,6 +372,7 @@ export interface FunctionTally {
   readonly okOutside: number;
   /** Operations that overlap no fault and for which the client threw `Refused`. */
   readonly refusedOutside: number;
+  readonly failedOutside: readonly Operation[];
 }
 
 /**
@@ -379,7 +382,7 @@ export interface FunctionTally {
 const threwRefused = (completion: HistoryEvent | undefined): boolean =>
   completion?.error?.code === codes.abort && !/fetch failed|ECONNREFUSED/i.test(completion.error.text);
 
-const emptyTally = (): { -readonly [name in keyof FunctionTally]: number } => ({
+const emptyTally = () => ({
   invoked: 0,
   ok: 0,
   okInMainPhase: 0,
@@ -388,6 +391,7 @@ const emptyTally = (): { -readonly [name in keyof FunctionTally]: number } => ({
   outside: 0,
   okOutside: 0,
   refusedOutside: 0,
+  failedOutside: [] as Operation[],
 });
 
 /** Counts the operations of each function in a single pass. */
@@ -415,6 +419,7 @@ function tallyOperations({
     const isOutside = !overlapsFault(operation);
     if (isOutside) tally.outside++;
     if (isOutside && type === 'fail' && threwRefused(events.at(operation.returned))) tally.refusedOutside++;
+    if (isOutside && !isOk) tally.failedOutside.push(operation);
     if (!isOk) continue;
     tally.ok++;
     if (called < recoveryFrom) tally.okInMainPhase++;
@@ -471,6 +476,7 @@ function tallyFinalReads({
   readonly planned: number;
   readonly ok: number;
   readonly nodes: string;
+  readonly failed: readonly Operation[];
 } {
   const homeOfOperation = ({ process }: Operation): string => homeOf(processId(process), clients.nodes);
   /** Maps each planned read to its first failed attempt, or to null once an attempt has succeeded. */
@@ -497,7 +503,7 @@ function tallyFinalReads({
     servers.includes(homeOfOperation(read)) ? homeOfOperation(read) : (read.node ?? servers),
   );
   const nodes = [...new Set(contacted)].toSorted().join(', ');
-  return { planned: reads.size, ok: reads.size - failed.length, nodes };
+  return { planned: reads.size, ok: reads.size - failed.length, nodes, failed };
 }
 
 /**
@@ -525,19 +531,19 @@ function findStarvedRead({ operations, finalFrom, clients }: FinalReadsInput): O
  * Requires every planned final read to succeed. For workloads with `mayFailOften`, it is enough that one node serves
  * its final reads.
  */
-function finalReadsServed(input: FinalReadsInput): Coverage {
+function finalReadsServed(input: CoverageInput): Coverage {
   const name = 'served after healing';
-  const { planned, ok, nodes } = tallyFinalReads(input);
+  const { planned, ok, nodes, failed } = tallyFinalReads(input);
   if (planned === 0) return { name, met: false, text: 'The run ended before the final reads. Run it again.' };
   const count = `${formatCount(ok)} of ${formatCount(planned)} final reads succeeded.`;
   const starved = input.mayFailOften === true ? findStarvedRead(input) : undefined;
   if (starved !== undefined) {
     const node = homeOf(processId(starved.process), input.clients.nodes);
-    const text = `With no fault active, ${node} served some final reads but kept failing others for ${inSeconds(recoveryTime)} s. Check the node logs.`;
-    return { name, met: false, text };
+    const text = `With no fault active, ${node} served some final reads but kept failing others for ${inSeconds(recoveryTime)} s.`;
+    return unmet(name, text, ...quoteCommonError([starved], input.events));
   }
   if (ok === planned || (ok > 0 && input.mayFailOften === true)) return { name, met: true, text: count };
-  return { name, met: false, text: `Only ${count} The others kept failing on ${nodes}. Check the node logs.` };
+  return unmet(name, `Only ${count} The others kept failing on ${nodes}.`, ...quoteCommonError(failed, input.events));
 }
 
 /** Returns a remark if some final reads never succeeded, but the coverage check did not require them. */

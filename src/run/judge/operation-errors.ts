@@ -2,7 +2,9 @@
  * Counts the errors of failed and indeterminate operations. Errors that differ only in a node's name or address are
  * merged.
  */
-import type { HistoryEvent } from 'knossos-ts';
+import type { HistoryEvent, Operation } from 'knossos-ts';
+import { groupBy } from '../../core/group-by.ts';
+import type { Advice, CommonError } from '../../report/reasons.ts';
 import type { OperationErrorReport } from '../../report/run-report.ts';
 
 const maxErrors = 10;
@@ -30,6 +32,31 @@ export function operationErrors(
   return [...groups.values()].toSorted((one, other) => other.count - one.count).slice(0, maxErrors);
 }
 
+const maxErrorLength = 200;
+
+/** Returns null if none of the calls has a recorded error. */
+export function findCommonError(calls: readonly Operation[], events: readonly HistoryEvent[]): CommonError | null {
+  const normalize = createNormalizer([...new Set(calls.flatMap(({ node }) => node ?? []))]);
+  const errors = calls.flatMap(({ returned, node }) => {
+    const text = events[returned]?.error?.text.split('\n', 1)[0]?.slice(0, maxErrorLength);
+    return text === undefined ? [] : { text, node };
+  });
+  const groups = [...groupBy(errors, ({ text }) => normalize(text))];
+  const [pattern, all] = groups.toSorted(([, one], [, other]) => other.length - one.length)[0] ?? [];
+  if (pattern === undefined || all === undefined) return null;
+  const [first = pattern, ...others] = new Set(all.map(({ text }) => text));
+  const contacted = new Set(all.flatMap(({ node }) => node ?? []));
+  return { text: others.length === 0 ? first : pattern, count: all.length, nodes: [...contacted].toSorted() };
+}
+
+/** Quotes the most frequent error of the calls, for the end of a reason. */
+export function quoteCommonError(calls: readonly Operation[], events: readonly HistoryEvent[]): readonly Advice[] {
+  const error = findCommonError(calls, events);
+  if (error === null) return [];
+  const where = error.nodes.length === 0 ? '' : `, on ${error.nodes.join(', ')}`;
+  return [{ text: `Most frequent error${where}: ${error.text.replace(/\.?$/, '.')}` }];
+}
+
 /** Matches IPv4 addresses, IPv6 addresses, and host names with a port. */
 const addresses = [
   /\b\d{1,3}(?:\.\d{1,3}){3}(?::\d+)?\b/g,
@@ -40,7 +67,7 @@ const addresses = [
 /** Returns a function that replaces node names, addresses and ports with placeholders. */
 function createNormalizer(nodes: readonly string[]): (text: string) => string {
   const names = nodes.map((node) => node.replaceAll(/[^\w-]/g, String.raw`\$&`)).join('|');
-  const node = new RegExp(String.raw`(?<![\w-])(?:${names})(:\d+)?(?![\w-])`, 'g');
+  const node = new RegExp(String.raw`(?<![\w-])(?:${names || '(?!)'})(:\d+)?(?![\w-])`, 'g');
   const known = new Map<string, string>();
   return (text) => {
     let pattern = known.get(text);

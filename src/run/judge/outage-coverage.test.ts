@@ -23,6 +23,7 @@ function check(
     main: { from: 0, to: length * 1e9 },
     keepsMajority: false,
     recovery: 10e9,
+    events: [],
     ...more,
   });
   return met ? null : text;
@@ -30,13 +31,13 @@ function check(
 
 test('writes that stop for good are an outage, although reads go on', () => {
   expect(check(120, (f, at) => f === 'write' && at > 6.1, { faults: [[10, 70]] })).toBe(
-    'No write succeeded from 6.05 s until the end at 120 s, although no fault was active for 54 s of that time; 1,139 calls failed. Check the node logs.',
+    'No write succeeded from 6.05 s until the end at 120 s, although no fault was active for 54 s of that time; 1,139 calls failed.',
   );
 });
 
 test('a long outage counts even if the cluster recovers', () => {
   expect(check(120, (f, at) => f === 'read' && at > 20 && at < 40)).toBe(
-    'No read succeeded from 20 s until 40 s, although no fault was active for 20 s of that time; 199 calls failed. Check the node logs.',
+    'No read succeeded from 20 s until 40 s, although no fault was active for 20 s of that time; 199 calls failed.',
   );
 });
 
@@ -66,7 +67,7 @@ test('a few calls that time out show an outage, unless a fault may have blocked 
   );
   const input = { operations, main: { from: 6e9, to: 20e9 }, keepsMajority: false, recovery: 10e9 };
   const fault = logged(6, 15);
-  expect([[], [fault]].map((faults) => checkOutages({ ...input, faults }).met)).toEqual([false, true]);
+  expect([[], [fault]].map((faults) => checkOutages({ events: [], ...input, faults }).met)).toEqual([false, true]);
 });
 
 test('an admin call explains an outage only if it succeeds', () => {

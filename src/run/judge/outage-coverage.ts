@@ -3,16 +3,18 @@
  * a system that stops after a few seconds could pass them all. A success on any node counts, because followers may
  * refuse calls.
  */
-import { type Operation, effectsOf } from 'knossos-ts';
+import { type HistoryEvent, type Operation, effectsOf } from 'knossos-ts';
 import { formatElapsed } from '../../core/time-format.ts';
 import { formatCount } from '../../core/format.ts';
 import { seconds } from '../../core/time.ts';
-import type { CoverageItem } from '../../report/run-report.ts';
 import { isAdminCall } from './admin-coverage.ts';
+import { type Coverage, unmet } from './coverage-item.ts';
 import type { LoggedFault } from './fault-log.ts';
+import { quoteCommonError } from './operation-errors.ts';
 import type { Span } from './spans.ts';
 
 export interface OutageInput {
+  readonly events: readonly HistoryEvent[];
   readonly operations: readonly Operation[];
   readonly faults: readonly LoggedFault[];
   /** The main phase, in nanoseconds. */
@@ -40,7 +42,7 @@ const minFailures = 20;
  */
 const hanging = { minCalls: 3, minLatency: seconds(1) };
 
-export function checkOutages(input: OutageInput): CoverageItem {
+export function checkOutages(input: OutageInput): Coverage {
   const name = 'kept serving';
   const { main, keepsMajority } = input;
   // An admin call that hangs is a symptom of an outage, so only one that succeeds can explain it.
@@ -58,8 +60,8 @@ export function checkOutages(input: OutageInput): CoverageItem {
     : `no fault was active for ${formatElapsed(lengthOf(outage))} of that time`;
   const text =
     `No ${functions} succeeded from ${formatElapsed(outage.from)} until ${until}, although ${although}; ` +
-    `${formatCount(outage.failed.length)} calls failed. Check the node logs.`;
-  return { name, met: false, text };
+    `${formatCount(outage.failed.length)} calls failed.`;
+  return unmet(name, text, ...quoteCommonError(outage.failed, input.events));
 }
 
 /**

@@ -3,7 +3,15 @@
  * valid.
  */
 import { formatCount, pluralize } from '../../core/format.ts';
-import { type Statement, type VerdictReason, describeReason, listModels, midSentence } from '../../report/reasons.ts';
+import {
+  type Statement,
+  type UnservingNodes,
+  type VerdictReason,
+  describeReason,
+  describeUnserving,
+  listModels,
+  midSentence,
+} from '../../report/reasons.ts';
 import type { FindingReport, ModelReport, RunOutcome } from '../../report/run-report.ts';
 import type { Coverage } from './coverage-item.ts';
 import { toleranceItem } from './corruption.ts';
@@ -58,6 +66,7 @@ export interface OutcomeInput {
   readonly refusedToStart?: readonly string[];
   /** Whether one of those nodes has never completed a start. Such a run cannot pass. */
   readonly hasFailedFirstStart?: boolean;
+  readonly unserving?: UnservingNodes | null;
   /** Whether the system cannot run as local processes. */
   readonly needsDocker?: boolean;
 }
@@ -125,8 +134,21 @@ function judgeCoverage(
     return inconclusive(`${refusedToStart.join(', ')} refused to start again.`, [...notes, ...gaps]);
   if (gaps.length === 0) return passedOutcome(input, judged, notes);
   const unserved = describeUnserved(input);
+  const { unserving = null } = input;
+  if (unserved === null && unserving !== null)
+    return inconclusive(describeUnserving(unserving), [...withUnserving(gaps, unserving), ...notes]);
   const untested = `this run did not test ${midSentence(subject)} thoroughly enough.`;
   return inconclusive(unserved === null ? untested : `${midSentence(subject)} ${unserved}`, [...gaps, ...notes]);
+}
+
+const itemOf = (gap: VerdictReason): string => (gap.kind === 'coverage' ? gap.name : '');
+
+/** Replaces the gaps that only count the failed calls of those nodes. The run's coverage still lists them. */
+function withUnserving(gaps: readonly VerdictReason[], unserving: UnservingNodes): readonly VerdictReason[] {
+  const deadlines = gaps.filter((gap) => itemOf(gap) === 'every phase');
+  const followsOn = (gap: VerdictReason): boolean =>
+    itemOf(gap) === 'served after healing' || (unserving.isSilent && itemOf(gap).endsWith(' ok'));
+  return [...deadlines, unserving, ...gaps.filter((gap) => !deadlines.includes(gap) && !followsOn(gap))];
 }
 
 const describeUnserved = ({ unserved = 0 }: OutcomeInput): string | null =>
@@ -201,8 +223,9 @@ function summarizeFindings(groups: readonly Repeats[]): string {
     const verb = findingVerbs.get(kind) ?? `failed (${kind})`;
     const own = groups.filter(([first]) => first.kind === kind);
     const times = own.flat().length;
+    if (kind === 'no-restart') return `${verb} on ${[...new Set(own.flatMap(failedNodes))].join(', ')}`;
     // Give no count for a stall, because one stall may miss several deadlines.
-    if (times === 1 || kind === 'liveness' || kind === 'no-restart') return verb;
+    if (times === 1 || kind === 'liveness') return verb;
     const errors = own.length === 1 ? 'the same error' : `${formatCount(own.length)} different errors`;
     return `${verb} ${pluralize(times, 'time')} with ${errors}`;
   }).join(' and ');

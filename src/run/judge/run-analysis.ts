@@ -59,6 +59,7 @@ import {
 import { assumptionNotes, collectNotes } from './run-remarks.ts';
 import { adviseMoreTime, reportTiming } from './timing-report.ts';
 import { findDecider } from './transactions.ts';
+import { findUnservingNodes } from './unserving-nodes.ts';
 import { describeRefusal, listLeftBehind, reportVersions } from './upgrades.ts';
 
 /** The minimum checking time per operation, in milliseconds. This raises the time limit for long runs. */
@@ -114,7 +115,9 @@ export async function analyze(
   const notes = [...new Set(models.flatMap(({ note }) => note ?? [])), ...counted.notes, ...excused, ...remarks];
   const subject = describeTest(test, operations, replicas !== null, isComplete || findings.length > 0);
   const facts = { ...subject, models, anomaly: findAnomaly(incidents), findings, coverage, notes, refusedCalls };
-  const verdict = adviseMoreTime(judge({ ...excuses, ...facts }), { ...recording, coverage, operations, marks });
+  const unserving = await findUnservingNodes(recording, injected, { coverage, finalFrom }, readLogs);
+  const judged = judge({ ...excuses, ...facts, unserving });
+  const verdict = adviseMoreTime(judged, { ...recording, coverage, operations, marks });
   return {
     schema: 1,
     ...identifyRun(recording),

@@ -46,7 +46,7 @@ export function findCoverage(
     const { script } = plan.pattern;
     const hasFailed = findings.length > 0 || models.some(({ judged, valid }) => judged && valid === false);
     const fix = hasFailed || !ended || interrupted ? [] : checkFixCoverage(script, plan, end.hadFailover);
-    return [...checkScriptCoverage(script, operations, faults, end), ...fix];
+    return [...checkScriptCoverage(script, operations, faults, end, events), ...fix];
   }
   const common = checkCoverage({
     ...injected,
@@ -75,6 +75,6 @@ export function findCoverage(
   // their nodes, and the liveness phase checks their claimed availability.
   const keepsMajority = plan.pattern.kind === 'churn' && !capabilitiesOf(system).claimsLiveness && damaged.length === 0;
   const recovery = deadlinesOf(findTiming(test, marks)).outage;
-  const outages = main === null ? [] : [checkOutages({ operations, faults, main, keepsMajority, recovery })];
+  const outages = main === null ? [] : [checkOutages({ events, operations, faults, main, keepsMajority, recovery })];
   return [...common, ...outages, ...checkByzantineCoverage(byzantineNodes(test), findCounters(marks)?.counters)];
 }

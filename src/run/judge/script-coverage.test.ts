@@ -13,7 +13,7 @@ function cover({ operations = 2, held = true, end = {} }): readonly string[] {
     { index: 1, at: 2, mark: { mark: 'begun', id: 1, kind: 'kill', held, text: 'n1 still responded' } },
   ]);
   const failed = Array.from({ length: operations }, () => ({ type: 'fail' }) as Operation);
-  return checkScriptCoverage(script, failed, faults, end).map(({ met, text }) => `${met}: ${text}`);
+  return checkScriptCoverage(script, failed, faults, end, []).map(({ met, text }) => `${met}: ${text}`);
 }
 
 it('a script needs no successful operation, and none of the calls after its main phase', () => {
@@ -35,6 +35,7 @@ it('a script that tests consistency is not covered if none of its calls succeeds
       types.map((type) => ({ type }) as Operation),
       [],
       {},
+      [],
     )[0]?.met;
   expect([covers('fail', 'info'), covers('fail', 'ok')]).toEqual([false, true]);
 });

@@ -2,7 +2,7 @@
  * The coverage check of a script. A script is small on purpose, so the usual requirements do not apply. Its actions
  * only have to be performed, under the same conditions as in the recorded failure.
  */
-import type { Operation } from 'knossos-ts';
+import type { HistoryEvent, Operation } from 'knossos-ts';
 import { pluralize } from '../../core/format.ts';
 import type { CoverageItem } from '../../report/run-report.ts';
 import { recoveryGuarantee } from '../drive/recovery.ts';
@@ -11,7 +11,9 @@ import type { MarkOf } from '../results/marks.ts';
 import { findTimingChanges, hasFailedBefore, neededFailovers } from '../script/recorded-failure.ts';
 import { type Script, callsIn, faultsIn } from '../script/script.ts';
 import { isAdminCall, wasInterrupted } from './admin-coverage.ts';
+import type { Coverage } from './coverage-item.ts';
 import type { LoggedFault } from './fault-log.ts';
+import { quoteCommonError } from './operation-errors.ts';
 
 /** The name of the coverage item that is unmet if the recorded run had a failover and the replay does not. */
 export const failoverItem = 'failover repeated';
@@ -21,7 +23,8 @@ export function checkScriptCoverage(
   operations: readonly Operation[],
   faults: readonly LoggedFault[],
   end: Pick<MarkOf<'phase'>, 'interrupted'> | undefined,
-): readonly CoverageItem[] {
+  events: readonly HistoryEvent[],
+): readonly Coverage[] {
   const name = 'script performed';
   const unmet = (text: string): readonly CoverageItem[] => [{ name, met: false, text }];
   if (end === undefined || end.interrupted === true) return unmet('The run ended before the script did. Run it again.');
@@ -31,7 +34,14 @@ export function checkScriptCoverage(
   if (operations.length < calls)
     return unmet(`Only ${operations.length} of the script's ${pluralize(calls, 'call')} could be made.`);
   if (script.needsSuccess === true && !operations.some(({ type }) => type === 'ok'))
-    return unmet('No call of the script succeeded, so consistency was not tested. Check the node logs.');
+    return [
+      {
+        name,
+        met: false,
+        text: 'No call of the script succeeded, so consistency was not tested.',
+        advice: quoteCommonError(operations, events),
+      },
+    ];
   const hasTestedAdmin = faults.some((one) => isAdminCall(one) && (one.proof.held || wasInterrupted(one, faults)));
   const failed = faults.find((one) => !one.proof.held && !(isAdminCall(one) && hasTestedAdmin));
   if (failed !== undefined) {

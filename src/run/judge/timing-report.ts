@@ -63,14 +63,25 @@ export function adviseMoreTime(outcome: Verdict, run: Inconclusive): Verdict {
     return outcome;
   const sparing = planWithMajority(run);
   const plan = sparing ?? planMoreTime(run, unmet);
-  if (plan === null) return outcome;
+  if (plan === null || (sparing === null && staysDown(outcome, plan, marks))) return outcome;
   const command = repeatCommand({ ...test, plan }, program, customResultsFolder);
   const rerun = { kind: 'rerun', change: sparing === null ? 'more-time' : 'minority-kills', command } as const;
   const { reasons } = outcome;
   return {
     ...outcome,
-    reasons: reasons.toSpliced(reasons.findLastIndex(({ kind }) => kind === 'coverage') + 1, 0, rerun),
+    reasons: reasons.toSpliced(
+      reasons.findLastIndex(({ kind }) => kind === 'coverage' || kind === 'unserving-nodes') + 1,
+      0,
+      rerun,
+    ),
   };
+}
+
+/** Whether a node has not served for longer since the last fault than `plan` would wait for it. */
+function staysDown({ reasons }: Verdict, { timing = {} }: RunPlan, marks: readonly MarkEvent[]): boolean {
+  const healedAt = marks.findLast(({ mark }) => mark.mark === 'ended')?.at ?? Infinity;
+  const waited = (marks.at(-1)?.at ?? 0) - healedAt;
+  return reasons.some(({ kind }) => kind === 'unserving-nodes') && waited > deadlinesOf(timing).recovery;
 }
 
 /** Returns null unless the store has served nothing for long after a kill of most nodes had ended. */

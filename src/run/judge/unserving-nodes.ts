@@ -1,0 +1,99 @@
+/** Finds the nodes that did not serve at the end of a run, and the evidence for why. */
+import type { Operation } from 'knossos-ts';
+import { nodeId, processId } from '../../core/ids.ts';
+import { isLifecycleLine } from '../../core/log-lines.ts';
+import { isErrorLine, logMessage } from '../../core/log-message.ts';
+import { ofKind } from '../../core/observations.ts';
+import { homeOf } from '../../generators/interpreter.ts';
+import { codes } from '../../protocol/outcomes.ts';
+import { projectOf } from '../../protocol/system.ts';
+import type { UnservingNodes } from '../../report/reasons.ts';
+import { templateOf } from '../explain/incidents/line-topics.ts';
+import { withoutTeardown } from '../explain/incidents/teardown.ts';
+import type { ReadLogs } from '../results/node-logs.ts';
+import type { Coverage } from './coverage-item.ts';
+import type { LoggedFault } from './fault-log.ts';
+import { findCommonError } from './operation-errors.ts';
+import type { InjectedRun, Recording } from './recording.ts';
+
+/**
+ * Returns null unless the coverage lacks final reads or a node's status. A node counts if it did not report its status
+ * after the last fault, or if all its final reads failed.
+ */
+export async function findUnservingNodes(
+  { test: { plan, system }, events }: Pick<Recording, 'test' | 'events'>,
+  { operations, faults, marks, damaged }: Pick<InjectedRun, 'operations' | 'faults' | 'marks' | 'damaged'>,
+  { coverage, finalFrom }: { readonly coverage: readonly Coverage[]; readonly finalFrom: number },
+  readLogs: ReadLogs,
+): Promise<UnservingNodes | null> {
+  const unmet = coverage.filter(({ met }) => !met);
+  const lacks = (item: string): boolean => unmet.some(({ name }) => name === item);
+  const observations = unmet.flatMap((item) => item.observations ?? []);
+  const silent = ofKind(observations, 'not-ready').flatMap((one) => (one.phase === 'quiesce' && one.silent) || []);
+  if (lacks('whole run') || (silent.length === 0 && !lacks('served after healing'))) return null;
+  const home = ({ process }: Operation): string => homeOf(processId(process), plan.nodes);
+  const lastServed = (node: string): Operation | undefined => {
+    // A node that redirects its clients serves them too, unless they have bypassed it while it was silent.
+    const last = operations.findLast((one) => one.type === 'ok' && (one.node === node || home(one) === node));
+    const isBypassed = silent.includes(nodeId(node)) && (last?.called ?? -1) > finalFrom;
+    return isBypassed ? operations.findLast((one) => one.type === 'ok' && one.node === node) : last;
+  };
+  const failuresOf = (node: string, from: number): readonly Operation[] =>
+    operations.filter((one) => one.type !== 'ok' && one.called > from && (one.node ?? home(one)) === node);
+  const failsReads = (node: string): boolean =>
+    (lastServed(node)?.called ?? -1) < finalFrom && failuresOf(node, finalFrom).length > 0;
+  const nodes = silent.length > 0 ? silent : plan.nodes.filter((one) => !damaged.includes(one) && failsReads(one));
+  const [node] = nodes;
+  if (node === undefined) return null;
+  const served = lastServed(node);
+  const isSilent =
+    silent.length > 0 ||
+    failuresOf(node, finalFrom).every((one) => (events.at(one.returned)?.error?.code ?? 0) === codes.timeout);
+  const own = faults.filter(({ begin, proof }) => proof.held && begin.nodes.includes(node));
+  const later = own.filter(({ healRequested }) => healRequested > (served?.called ?? Infinity));
+  const fault = later.find(isKill) ?? later[0] ?? (served === undefined && isSilent ? own.findLast(isKill) : undefined);
+  const services = projectOf(system)?.services ?? [];
+  return {
+    kind: 'unserving-nodes',
+    nodes: nodes.map((name) => ({ name, service: services.find((one) => one.node === name)?.name })),
+    isSilent,
+    servedAt: served?.completedAt ?? null,
+    fault: fault === undefined ? null : { kind: fault.begin.fault.kind, at: fault.begunAt },
+    error: findCommonError(failuresOf(node, served?.called ?? -1), events),
+    log: await findLogLine(withoutTeardown(readLogs, marks), node),
+  };
+}
+
+const isKill = ({ begin }: LoggedFault): boolean => begin.fault.kind === 'kill';
+
+/** A line is recent if it is among this many at the end of the log. */
+const recentLines = 20;
+/** Fewer equal lines may come from as many restarts. */
+const minRepeats = 5;
+const maxQuoteLength = 240;
+
+/**
+ * Returns the recent line that the node's log repeats most often, or else its last one. Errors come first, because a
+ * retry loop also repeats harmless lines.
+ */
+async function findLogLine(readLogs: ReadLogs, node: string): Promise<UnservingNodes['log']> {
+  const counts = new Map<string, number>();
+  const recent: string[] = [];
+  await readLogs((line) => {
+    if (line.node !== node || line.text.trim() === '' || isLifecycleLine(line.text)) return;
+    const text = logMessage(line.text);
+    const template = templateOf(text);
+    counts.set(template, (counts.get(template) ?? 0) + 1);
+    if (recent.push(text) > recentLines) recent.shift();
+  });
+  const lines = recent.map((text) => ({
+    text: text.slice(0, maxQuoteLength),
+    count: counts.get(templateOf(text)) ?? 1,
+  }));
+  const errors = lines.filter(({ text }) => isErrorLine(text));
+  const candidates = errors.length > 0 ? errors : lines;
+  const commonest = candidates.toSorted((one, other) => one.count - other.count).at(-1);
+  if (commonest === undefined) return null;
+  if (commonest.count >= minRepeats) return { kind: 'repeated', ...commonest };
+  return { kind: errors.length > 0 ? 'last-error' : 'last-line', text: (candidates.at(-1) ?? commonest).text };
+}
