@@ -1,14 +1,21 @@
 /** Prints the summary at the end of a run: the answer in a few lines, or with `--verbose` all statistics. */
 import { printable } from 'knossos-ts';
 import { styleText } from 'node:util';
-import { formatDuration, formatTime } from '../src/core/time-format.ts';
+import { formatDuration, formatElapsed, formatTime } from '../src/core/time-format.ts';
 import { capitalize, formatCount, pluralize } from '../src/core/format.ts';
 import type { ReportFiles, Reporter } from '../src/report/reporter.ts';
 import type { Incident } from '../src/report/incident.ts';
 import { coverageLabel, modelNoun, describeTiming } from '../src/report/labels.ts';
-import type { ModelReport, RunReport } from '../src/report/run-report.ts';
+import type { FaultReport, ModelReport, RunReport } from '../src/report/run-report.ts';
 import { describeClockError, formatOffsets } from './clock-error.ts';
-import { describeAffectedCall, describeContext, describeFailure, findCause } from './failure-summary.ts';
+import {
+  describeAffectedCall,
+  describeContext,
+  describeExtent,
+  describeFailure,
+  findCause,
+} from './failure-summary.ts';
+import { impactCell, impactColumns } from './fault-impact.ts';
 import { describeGroup, describeLosses, groupName, lostWriteLines } from './groups.ts';
 import { endedBefore, findDivergence, getIncidentFaults, getIncidents, incidentTime, isNeeded } from './incidents.ts';
 import { getMessageNotes } from './message-notes.ts';
@@ -72,11 +79,11 @@ export function summaryText(
 
 const maxVerboseReasons = 12;
 
-const verbatimRows: ReadonlySet<string> = new Set(['output', 'errors', 'report', 'repeat']);
+const verbatimRows: ReadonlySet<string> = new Set(['output', 'errors', 'by fault', 'report', 'repeat']);
 
-/** With the verdict, the two links and the command's own lines, a failure takes at most ten lines and its stacks. */
+/** With the verdict, the two links and the command's own lines, a failure takes at most eleven lines and its stacks. */
 function failureRows(run: RunReport): readonly Row[] {
-  if (run.shrunk === undefined) return explanationRows(run, 5);
+  if (run.shrunk === undefined) return explanationRows(run, 6);
   const [label, text] = shrinkageRow(run.shrunk);
   return [...explanationRows(run, 3), [label, [text]]];
 }
@@ -87,21 +94,25 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
   const cause = first === undefined ? null : findCause(first, run);
   const call = optionalLine(describeAffectedCall(run));
   const notes: Row = ['note', paragraph(reasonLines(run, 3))];
+  const extent = optionalLine(first && describeExtent(first, run));
   const rows: readonly Row[] =
     first === undefined
       ? [notes, ['incident', incidentLines(run)]]
       : [
           ['incident', [sanitize(describeFailure(first))]],
           [cause?.label ?? '', optionalLine(cause?.text)],
+          ['extent', extent],
+          ['lost', lostWriteLines(findLoss(run) ?? {}, 0).slice(0, 1)],
           ['output', excerptOutput(run, maxLines - (cause === null ? 1 : 2))],
           ['hint', optionalLine(first.likelyCause).map((hint) => `${hint} (not verified)`)],
           ['cause', cause?.label === 'cause' ? [] : optionalLine(first.cause)],
           notes,
           [
             'context',
-            cause?.label === 'context' || first.cause !== undefined ? [] : optionalLine(describeContext(first)),
+            cause?.label === 'context' || first.cause !== undefined || extent.length > 0
+              ? []
+              : optionalLine(describeContext(first)),
           ],
-          ['lost', lostWriteLines(findLoss(run) ?? {}, 0).slice(0, 1)],
           ['also', others.length === 0 ? [] : [pluralize(others.length, 'more incident')]],
         ];
   let left = maxLines + call.length;
@@ -197,11 +208,13 @@ function detailRows(run: RunReport, paint: Paint): readonly Row[] {
     ['counters', (run.figures ?? []).map((figure) => sanitize(figure))],
     ['Byzantine', byzantineLines(run)],
     ['faults', faultLines(run, paint)],
+    ['by fault', impactLines(run)],
     ['groups', groupLines(run)],
     ['upgrade', upgradeLines(run)],
     ['warnings', warningLines(run, paint)],
     ['coverage', coverageLines(run, paint)],
     [run.outcome.exitCode === 1 ? 'incident' : 'example', incidentLines(run)],
+    ['extent', optionalLine(first && describeExtent(first, run))],
     ['lost', lostWriteLines(findLoss(run) ?? {}, 2)],
     ['clocks', clockLines(run)],
     ['output', outputLines(run)],
@@ -369,6 +382,30 @@ function adminLines(calls: RunReport['faults']): readonly string[] {
   const names = calls.flatMap(({ proof, variant }) => (proof.held ? [variant] : []));
   const sum = `${formatCount(names.length)} of ${pluralize(calls.length, 'admin call')} succeeded`;
   return [names.length === 0 ? sum : `${sum}: ${sanitize(tally(names))}`];
+}
+
+const maxImpactRows = 30;
+
+/** Returns the table of what happened during and after each fault of a store. */
+function impactLines(run: RunReport): readonly string[] {
+  const { faults, versions } = run;
+  const columns = impactColumns(faults);
+  if (versions.store === undefined || columns.length === 0) return [];
+  const cellsOf = (fault: FaultReport): readonly string[] => [
+    sanitize(faultName(fault), 44),
+    formatElapsed(fault.begunAt),
+    fault.endedAt === null ? 'rest' : formatElapsed(fault.endedAt - fault.begunAt),
+    ...columns.map((column) => sanitize(impactCell(column, fault), 24)),
+  ];
+  const header = ['during and after', 'from', 'for', ...columns.map(({ title }) => title.toLowerCase())];
+  const rows = [header, ...faults.slice(0, maxImpactRows).map(cellsOf)];
+  const widths = header.map((_, index) => Math.max(...rows.map((row) => row[index]?.length ?? 0)));
+  const align = (row: readonly string[]): string =>
+    row
+      .map((cell, index) => cell.padEnd(widths[index] ?? 0))
+      .join('  ')
+      .trimEnd();
+  return [align(header), ...listFirst(faults, maxImpactRows, (fault) => align(cellsOf(fault)), run)];
 }
 
 function faultLines(run: RunReport, paint: Paint): readonly string[] {

@@ -1,5 +1,6 @@
 /** The two sentences with which every report of a failure starts: what happened, and why. Neither is escaped. */
-import { formatDuration } from '../src/core/time-format.ts';
+import { formatCount, pluralize } from '../src/core/format.ts';
+import { formatDuration, formatElapsed } from '../src/core/time-format.ts';
 import type { Incident } from '../src/report/incident.ts';
 import type { RunReport } from '../src/report/run-report.ts';
 import { endedBefore, getIncidentFaults } from './incidents.ts';
@@ -10,6 +11,40 @@ export const describeFailure = ({ evidence, sentence, summary }: Incident): stri
 
 export const describeContext = ({ circumstances }: Incident): string | undefined =>
   circumstances === undefined ? undefined : `This happened ${circumstances}.`;
+
+/** Says how long a split brain lasted, or else how many reads were stale. Undefined if the evidence already shows it all. */
+export function describeExtent(incident: Incident, run: RunReport): string | undefined {
+  const { extent, splitBrain } = incident;
+  if (extent === undefined || run.shrunk !== undefined) return undefined;
+  const { from, to } = splitBrain ?? extent;
+  const period = `${formatElapsed(to - from)} from ${formatElapsed(from)}${describeLastFault(incident, run, from)}`;
+  const keys = pluralize(extent.keyCount, 'key');
+  if (splitBrain !== undefined) {
+    const { sides } = splitBrain;
+    const writes = sides.map((side) => formatCount(side.writes)).join(' and ');
+    return `${sides.map(({ node }) => node).join(' and ')} both acted as leader for ${period}. They acknowledged ${writes} writes, and neither showed those of the other. Reads of ${keys} were stale.`;
+  }
+  const { staleReads, absent, nodes, otherNodes } = extent;
+  const share = absent === staleReads ? 'All' : formatCount(absent);
+  return [
+    `${formatCount(staleReads)} reads of ${keys} were stale${nodes.length === 0 ? '' : ` at ${nodes.join(', ')}`}, for ${period}.`,
+    ...(2 * absent > staleReads ? [`${share} of them said that the key was missing.`] : []),
+    ...(otherNodes.length > 0 ? [`None was stale at ${otherNodes.join(', ')}.`] : []),
+  ].join(' ');
+}
+
+/** Returns a phrase such as `, starting 9 s after “kill n1” had ended`. It names the fault that started last. */
+function describeLastFault(incident: Incident, run: RunReport, time: number): string {
+  const earlier = getIncidentFaults(incident, run).filter(({ begunAt }) => begunAt <= time);
+  const active = earlier.filter(({ endedAt }) => endedAt === null || endedAt >= time);
+  const names = (active.length > 0 ? active : earlier)
+    .slice(0, 2)
+    .map((fault) => `“${faultName(fault)}”`)
+    .join(' and ');
+  if (names === '') return '';
+  if (active.length > 0) return `, starting during ${names}`;
+  return `, starting ${formatElapsed(time - Math.max(...earlier.map(({ endedAt }) => endedAt ?? 0)))} after ${names} had ended`;
+}
 
 export interface Cause {
   /**
@@ -34,6 +69,8 @@ export function findCause(incident: Incident, run: RunReport): Cause | null {
   if (decisive !== undefined) return { label: 'key step', text: decisive.text };
   if (incident.warning !== undefined) return { label: 'warning', text: incident.warning.text };
   if (incident.cause !== undefined) return { label: 'cause', text: incident.cause };
+  // The extent already names the last fault.
+  if (describeExtent(incident, run) !== undefined) return null;
   const context = describeContext(incident);
   if (context !== undefined) return { label: 'context', text: context };
   const [fault] = getIncidentFaults(incident, run);

@@ -29,12 +29,12 @@ export function testedLines(rows: readonly Pick<RunSummary, 'system' | 'version'
 
 /**
  * Returns a function that adds the Compose service to the first mention of each node, as in `n1 (db-a)`. Later texts
- * of the same function do not repeat it.
+ * of the same function do not repeat it. The quoted name of a fault stays as it is.
  */
 export function serviceNamer({ services = {} }: Pick<RunReport, 'services'>): (text: string) => string {
   const unnamed = new Map(Object.entries(services));
   return (text) =>
-    text.replaceAll(/(?<![\w/:.="-])(n\d+)(?![\w/-]|\.\w)( \([^)]*\))?/g, (whole, node: string, remark = '') => {
+    text.replaceAll(/“[^”]*”|(?<![\w/:.="-])(n\d+)(?![\w/-]|\.\w)( \([^)]*\))?/g, (whole, node = '', remark = '') => {
       const service = unnamed.get(node);
       unnamed.delete(node);
       if (service === undefined || remark === ` (${service})`) return whole;

@@ -1,45 +1,73 @@
-/** The table of injected faults, with the confirmation of each and the availability while it was active. */
-import { type HistoryEvent, effectsOf } from 'knossos-ts';
-import { formatDuration } from '../../src/core/time-format.ts';
-import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
+/** The table of injected faults, with what happened during and after each, and the list of their confirmations. */
+import { formatElapsed } from '../../src/core/time-format.ts';
+import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
-import { startsFinalPhase } from '../operations/run-operations.ts';
-import { tally, serviceNamer } from '../wording.ts';
+import { type ImpactColumn, impactCell, impactColumns } from '../fault-impact.ts';
+import { faultName, tally, serviceNamer } from '../wording.ts';
 import { fold } from './fold.ts';
 import { faultClass, mark, meter } from './marks.ts';
 import { type Content, type Markup, html } from './markup.ts';
 
 const maxRows = 100;
 
-export function faultsFold(run: RunReport, history: readonly HistoryEvent[]): Content {
-  const all = run.faults;
-  if (all.length === 0) return null;
-  const lastWriteAt = findLastWriteTime(history);
-  const rows = all.slice(0, maxRows);
-  const table = html`<table class="faults">
-    <thead>
-      <tr>
-        <th scope="col">Fault</th>
-        <th scope="col">Targets</th>
-        <th scope="col">When</th>
-        <th scope="col">Confirmation</th>
-        <th scope="col">Healed</th>
-        <th scope="col">Availability</th>
-      </tr>
-    </thead>
-    <tbody>
-      ${rows.map((fault) => row(fault, lastWriteAt, run))}
-    </tbody>
-  </table>`;
-  return fold('Faults', summarize(all), [
-    html`<p class="introduction">
-      Each fault was probed while it was active and again after healing. An unconfirmed fault makes the run
-      inconclusive. An operation that blocks until the healing counts as unserved, even if it then succeeds.
-    </p>`,
-    table,
-    all.length > rows.length &&
-      html`<p class="introduction">${pluralize(all.length - rows.length, 'more fault')} in results.json.</p>`,
-  ]);
+/** The faults of a store have a section of their own, since they show its recovery time and data loss. */
+export const faultsSection = (run: RunReport): Content =>
+  run.versions.store !== undefined &&
+  run.faults.length > 0 &&
+  html`<section id="faults" aria-labelledby="faults-title">
+    <h2 id="faults-title">During and after each fault</h2>
+    <div class="card folds">${faultsTable(run)} ${confirmationsFold(run)}</div>
+  </section>`;
+
+export const faultsFolds = (run: RunReport): Content =>
+  run.versions.store === undefined &&
+  run.faults.length > 0 && [fold('Faults', summarize(run.faults), faultsTable(run)), confirmationsFold(run)];
+
+function faultsTable(run: RunReport): Content {
+  const [rows, columns] = [run.faults.slice(0, maxRows), impactColumns(run.faults)];
+  const left = run.faults.length - rows.length;
+  return html`<table class="faults">
+      <thead>
+        <tr>
+          <th scope="col">Fault</th>
+          <th scope="col">When</th>
+          ${columns.map(({ title }) => html`<th scope="col">${title}</th>`)}
+          <th scope="col">Served during it</th>
+        </tr>
+      </thead>
+      <tbody>
+        ${rows.map((fault) => row(fault, columns, run))}
+      </tbody>
+    </table>
+    <p class="sub caption">
+      A row covers the time until the next fault after its end, so overlapping faults share their figures.
+      ${left > 0 && `${pluralize(left, 'more fault')} in results.json.`}
+    </p>`;
+}
+
+const hasFailed = ({ proof, healed }: FaultReport): boolean => !proof.held || !healed.held;
+
+/** The list is open if a probe has failed, because that makes the run inconclusive. */
+function confirmationsFold(run: RunReport): Markup {
+  const failed = run.faults.filter(hasFailed);
+  const shown = [...failed, ...run.faults.filter((fault) => !hasFailed(fault))].slice(0, maxRows);
+  const items = shown.map(
+    (fault) =>
+      html`<li>
+        <b>${faultName(fault)}, from ${formatElapsed(fault.begunAt)}</b
+        >${confirmation(fault.proof)}${confirmation(fault.healed)}
+      </li>`,
+  );
+  const summary =
+    failed.length === 0 ? 'each fault was probed, and again after healing' : `${formatCount(failed.length)} failed`;
+  return fold(
+    'Confirmations',
+    summary,
+    html`<ul class="confirmations">
+      ${items}
+    </ul>`,
+    failed.length > 0,
+  );
 }
 
 /** Returns a line such as `40 kill, 30 partition; 2 not confirmed`. */
@@ -53,92 +81,43 @@ function summarize(all: readonly FaultReport[]): string {
   ].join('; ');
 }
 
-/**
- * Returns the time at which the last write was invoked, or Infinity if the history has none. The final phase is
- * skipped, because its transactions only read.
- */
-function findLastWriteTime(history: readonly HistoryEvent[]): number {
-  let time = Infinity;
-  for (const event of history) {
-    if (startsFinalPhase(event)) break;
-    if (event.type !== 'invoke' || event.process === 'nemesis') continue;
-    const { f, key, value: input } = event;
-    if (!effectsOf({ f, key, input, type: 'info', output: null }).readOnly) time = event.time;
-  }
-  return time;
-}
-
-function row(fault: FaultReport, lastWriteAt: number, run: RunReport): Markup {
-  const { nemesis, variant, kind, targets, label = targets, begunAt, endedAt, proof, healed, ...counts } = fault;
-  const wasWriteAttempted = endedAt !== null && endedAt < lastWriteAt;
+function row(fault: FaultReport, columns: readonly ImpactColumn[], run: RunReport): Markup {
+  const { nemesis, kind, targets, label = targets, begunAt, endedAt, impact } = fault;
+  const cells = columns.map((column) => {
+    const text = impactCell(column, fault);
+    const isBad = impact !== undefined && column.isBad?.(impact) === true;
+    return html`<td data-label="${column.title}">${isBad ? html`<b class="harm">${text}</b>` : text}</td>`;
+  });
   return html`<tr>
     <td>
-      <span class="fault"><span class="swatch ${faultClass(kind)}" aria-hidden="true"></span>${nemesis}</span
-      >${variant !== '' && html`<div class="sub">${variant}</div>`}
+      <span class="fault"><span class="swatch ${faultClass(kind)}" aria-hidden="true"></span>${nemesis}</span>
+      <div class="sub mono">${serviceNamer(run)(label)}</div>
     </td>
-    <td data-label="Targets"><span class="mono">${serviceNamer(run)(label)}</span></td>
-    <td data-label="When">${interval(begunAt, endedAt)}</td>
-    <td data-label="Confirmation">${confirmation(proof)}</td>
-    <td data-label="Healed">${confirmation(healed)}</td>
-    <td data-label="Availability">
-      ${counts.served === undefined ? legacyAvailability(counts, wasWriteAttempted) : availability(counts.served, counts.writes, wasWriteAttempted)}
+    <td data-label="When">
+      from ${formatElapsed(begunAt)}
+      <div class="sub">${endedAt === null ? 'until the end' : `for ${formatElapsed(endedAt - begunAt)}`}</div>
     </td>
+    ${cells}
+    <td data-label="Served during it">${availability(fault)}</td>
   </tr>`;
 }
 
-type FaultCounts = Pick<FaultReport, 'during' | 'writes'>;
-
-type Served = NonNullable<FaultReport['served']>;
-
-/**
- * Renders the operations that completed during a fault, the time that clients waited, and the time to the first write
- * after healing. `wasWriteAttempted` is whether any write was invoked after healing.
- */
-function availability(
-  { reads, writes, waited }: Served,
-  { againAfter }: FaultCounts['writes'],
-  wasWriteAttempted: boolean,
-): Markup {
-  const again =
-    againAfter === null
-      ? wasWriteAttempted && 'No write succeeded after healing.'
-      : `First write ${formatDuration(againAfter)} after healing.`;
-  const lines = [
-    { ...reads, what: 'reads' },
-    { ...writes, what: 'writes' },
-  ].filter(({ all }) => all > 0);
+/** An operation that blocks until the healing counts as unserved. Older reports count the operations that started. */
+function availability({ served, during }: FaultReport): Content {
+  const lines = (
+    served === undefined
+      ? [{ ok: during.ok, all: during.ok + during.fail + during.info, what: 'operations' }]
+      : [
+          { ...served.reads, what: 'reads' },
+          { ...served.writes, what: 'writes' },
+        ]
+  ).filter(({ all }) => all > 0);
   if (lines.length === 0) return html`<div class="sub">No operations completed.</div>`;
-  return html`${lines.map(({ ok, all, what }) => html`<div class="served">${meter(ok, all)} ${formatCount(ok)} of ${formatCount(all)} ${what}</div>`)}
-    <div class="sub">Clients waited ${formatDuration(waited)} in total. ${writes.all > 0 && again}</div>`;
+  return lines.map(
+    ({ ok, all, what }) =>
+      html`<div class="served">${meter(ok, all)} ${formatCount(ok)} of ${formatCount(all)} ${what}</div>`,
+  );
 }
-
-/**
- * Renders availability for older reports. Those count the operations that started during a fault, not the ones that
- * completed during it.
- */
-function legacyAvailability({ during, writes }: FaultCounts, wasWriteAttempted: boolean): Markup {
-  const total = during.ok + during.fail + during.info;
-  return html`${meter(during.ok, total)} ${formatPercent(during.ok, total)}
-    <div class="sub">${formatCount(during.ok)} of ${formatCount(total)} ok</div>
-    ${writes.all > 0 && html`<div class="sub">${describeWrites(writes, wasWriteAttempted)}</div>`}`;
-}
-
-/** Describes how many writes succeeded during a fault, and when the first one succeeded after healing. */
-function describeWrites({ ok, all, againAfter }: FaultReport['writes'], wasWriteAttempted: boolean): string {
-  const succeeded = `${formatCount(ok)} of ${pluralize(all, 'write')} succeeded`;
-  if (againAfter === null && !wasWriteAttempted) return succeeded;
-  const again = againAfter === null ? 'none after healing' : `next write ${formatDuration(againAfter)} after healing`;
-  return `${succeeded}, ${again}`;
-}
-
-const inSeconds = (nanoseconds: number): string => (nanoseconds / 1e9).toFixed(2);
-
-const interval = (from: number, to: number | null): Markup =>
-  to === null
-    ? html`from ${inSeconds(from)} s
-        <div class="sub">until the end</div>`
-    : html`from ${inSeconds(from)} s
-        <div class="sub">for ${formatDuration(to - from)}</div>`;
 
 const confirmation = ({ held, text }: FaultReport['proof']): Markup =>
   html`<span class="proof ${held ? 'ok' : 'open'}"

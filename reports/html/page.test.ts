@@ -47,7 +47,7 @@ describe('each outcome has its label, its tone and its non-empty sections', () =
     const shown = byClass(root, 'div', 'folds')
       .at(-1)!
       .children.map(({ attributes }) => attributes.get('data-fold'));
-    expect(shown).toEqual(['Figures', 'Faults', ...folds, 'Files']);
+    expect(shown).toEqual(['Figures', 'Faults', 'Confirmations', ...folds, 'Files']);
     expect(textOf(named(root, 'h1')[0]!)).toBe(make().run.outcome.headline);
   });
 });
@@ -148,36 +148,38 @@ describe('the list of claims', () => {
 });
 
 describe('the faults', () => {
-  test('are listed with confirmation, healing and availability', () => {
-    expect(
-      named(read(valid()), 'tr')
-        .slice(1)
-        .map((row) => textOf(row)),
-    ).toMatchInlineSnapshot(`
+  const impact = { newLeaders: ['n3'], writeGap: { length: 2e9, hasEnded: false }, lostWrites: 4, staleReads: null };
+  const ofStore = ({ run, history }: ReturnType<typeof valid>) => {
+    const faults = run.faults.map((fault, index) => (index === 0 ? { ...fault, impact } : fault));
+    return read({ run: { ...run, faults, versions: { ...run.versions, store: null } }, history });
+  };
+  const confirmations = (root: ReturnType<typeof read>) =>
+    named(root, 'details').find(({ attributes }) => attributes.get('data-fold') === 'Confirmations')!;
+
+  test('of a store have an open table with the figures that were measured', () => {
+    const root = ofStore(valid());
+    expect(sections(root)).toContain('faults');
+    expect(named(root, 'tr').map(textOf)).toMatchInlineSnapshot(`
       [
-        "partition halves n1 (primary) n2 | n3 n4 n5 from 18.06 s for 10.0 s 12 of 12 cut links dropped the probe, 8 of 8 kept links passed it all 20 links pass 1,223 of 1,225 reads 310 of 364 writes Clients waited 48.2 s in total. First write 12.4 ms after healing.",
-        "kill minority n2 n5 from 33.12 s for 5.01 s n2 and n5 left the process table; their sockets refuse both answer since 38.46 s 604 of 606 reads 98 of 224 writes Clients waited 31.9 s in total.",
-        "pause primary n3 (primary) from 43.14 s for 10.0 s n3 is stopped and answers no probe n3 answers since 53.19 s 1,380 of 1,384 reads 0 of 51 writes Clients waited 12.5 s in total. First write 1.20 s after healing.",
+        "Fault When New leader No writes for Lost writes Served during it",
+        "partition n1 (primary) n2 | n3 n4 n5 from 18.1 s for 10 s n3 ≥ 2 s 4 1,223 of 1,225 reads 310 of 364 writes",
+        "kill n2 n5 from 33.1 s for 5.01 s – – – 604 of 606 reads 98 of 224 writes",
+        "pause n3 (primary) from 43.1 s for 10 s – – – 1,380 of 1,384 reads 0 of 51 writes",
       ]
     `);
   });
 
-  test('report that no write succeeded after healing only if one was attempted', () => {
-    const { run, history } = valid();
-    const killRow = (endedAt: number) => {
-      const faults = run.faults.map((fault) => ({ ...fault, begunAt: 0, endedAt }));
-      return named(read({ run: { ...run, faults }, history }), 'tr').map(textOf)[2];
-    };
-    expect(killRow(1)).toMatch(/ in total\. No write succeeded after healing\.$/);
-    expect(killRow(60e9)).toMatch(/ in total\.$/);
+  test('show their confirmations only if one failed', () => {
+    expect(confirmations(ofStore(valid())).attributes.has('open')).toBe(false);
+    const failed = confirmations(ofStore(inconclusive()));
+    expect(failed.attributes.has('open')).toBe(true);
+    expect(textOf(named(failed, 'li')[0]!)).toMatchInlineSnapshot(
+      `"kill n2 n5, from 33.1 s no probe answered within 2 s not confirmed: the run ended before it was healed not confirmed:"`,
+    );
   });
 
   test('of an older report count the operations that started during the fault', () => {
-    const [, first, second] = named(read(inconclusive()), 'tr').map(textOf);
-    expect(first).toMatch(/ 97\.0% 1,533 of 1,580 ok 310 of 355 writes succeeded, next write 12\.4 ms after healing$/);
-    expect(second).toMatchInlineSnapshot(
-      `"kill minority n2 n5 from 33.12 s until the end no probe answered within 2 s not confirmed: the run ended before it was healed not confirmed: 85.0% 702 of 826 ok 98 of 220 writes succeeded"`,
-    );
+    expect(named(read(inconclusive()), 'tr').map(textOf)[1]).toMatch(/ 1,533 of 1,580 operations$/);
   });
 
   test('are collapsed under a summary', () => {

@@ -7,6 +7,7 @@ import { readBundle } from './read-bundle.ts';
 import { renderDocument } from './document.ts';
 import { verdictSection, verdictTone, verdictLabel } from './verdict-section.ts';
 import { incidentsSection } from './incidents/section.ts';
+import { faultsSection } from './faults.ts';
 import { html } from './markup.ts';
 import { getMessageNotes } from '../message-notes.ts';
 import { messagesSection } from './messages/section.ts';
@@ -34,7 +35,7 @@ export function page(run: RunReport, history: readonly HistoryEvent[]): string {
     breadcrumb: `${system} · ${plan.workload}`,
     main: html`${verdictSection(run, history)} ${ringSection(run)}
     ${getMessageNotes(run).map((note) => html`<p class="sub">${note}</p>`)} ${stacksSection(run)}
-    ${messagesSection(run, history)} ${incidentsSection(run, history)} ${runSection(run, history)}
+    ${messagesSection(run, history)} ${faultsSection(run)} ${incidentsSection(run, history)} ${runSection(run)}
     ${plotsSection(run, all)} ${operationsSection(run, history, all)}`,
     footer: html`This page is self-contained and works offline.
       <span

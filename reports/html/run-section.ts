@@ -1,5 +1,5 @@
 /** The section on the run as a whole: its command, claims and figures, with the longer lists folded. */
-import { type HistoryEvent, printable } from 'knossos-ts';
+import { printable } from 'knossos-ts';
 import { formatTime } from '../../src/core/time-format.ts';
 import { capitalize, pluralize } from '../../src/core/format.ts';
 import type { ModelReport, RunReport } from '../../src/report/run-report.ts';
@@ -9,7 +9,7 @@ import { getReasons } from '../verdict.ts';
 import { claimStatus, formatDate, modelTitle } from '../wording.ts';
 import { coverageFold, errorsFold } from './checks.ts';
 import { facts } from './facts.ts';
-import { faultsFold } from './faults.ts';
+import { faultsFolds } from './faults.ts';
 import { versionsFold } from './versions.ts';
 import { fold } from './fold.ts';
 import { formatNodes } from './incidents/context.ts';
@@ -20,7 +20,7 @@ import { modelsFold } from './models.ts';
 import { isInFolder } from './paths.ts';
 import { shrinkageNote } from './shrinkage.ts';
 
-export function runSection(run: RunReport, history: readonly HistoryEvent[]): Markup {
+export function runSection(run: RunReport): Markup {
   const violation = findFirstViolation(run);
   // The top of the page shows either a violation with its hint, or the reasons for the verdict.
   const reasons = violation === undefined ? [] : getReasons(run);
@@ -37,7 +37,7 @@ export function runSection(run: RunReport, history: readonly HistoryEvent[]): Ma
     ${figureList('Figures of the system', run.figures?.map(capitalize))} ${clusterContext(run)}
     <div class="card folds">
       ${fold('Figures', `${pluralize(run.counts.operations, 'operation')}, seed ${run.plan.seed}, ${formatDate(run.startedAt)}`, facts(run))}
-      ${warningsFold(warnings)} ${faultsFold(run, history)} ${versionsFold(run)} ${modelsFold(run)} ${coverageFold(run)}
+      ${warningsFold(warnings)} ${faultsFolds(run)} ${versionsFold(run)} ${modelsFold(run)} ${coverageFold(run)}
       ${errorsFold(run)} ${filesFold(run.files.slice(0, maxFiles))}
     </div>
   </section>`;

@@ -2,7 +2,7 @@
 import { type HistoryEvent, printable } from 'knossos-ts';
 import type { Incident } from '../../src/report/incident.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { describeAffectedCall, describeFailure, findCause } from '../failure-summary.ts';
+import { describeAffectedCall, describeExtent, describeFailure, findCause } from '../failure-summary.ts';
 import { findDivergence } from '../incidents.ts';
 import { type Judged, type Verdict, getReasons, getVerdict } from '../verdict.ts';
 import { clip, serviceNamer } from '../wording.ts';
@@ -67,10 +67,11 @@ function listNotes(incident: Incident, run: RunReport): readonly Note[] {
   const cause = findCause(incident, run);
   // In older reports, the hint starts with the warning that is shown as the cause.
   const hint = (incident.likelyCause ?? '').replace(cause?.text ?? '', '').trim();
-  const call = describeAffectedCall(run);
+  const [call, extent] = [describeAffectedCall(run), describeExtent(incident, run)];
   return [
     ...(call === undefined ? [] : [{ label: 'fault', text: clip(printable(call), 600) }]),
     ...(cause === null ? [] : [cause]),
+    ...(extent === undefined ? [] : [{ label: 'extent', text: extent }]),
     ...(hint === '' ? [] : [{ label: 'unverified hint', text: clip(printable(hint), 600) }]),
   ];
 }

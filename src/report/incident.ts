@@ -55,6 +55,9 @@ export interface Incident {
   readonly group?: string;
   /** The acknowledged writes that the evidence shows to be lost: their number, and the first 20. */
   readonly lostWrites?: { readonly count: number; readonly operations: readonly Operation[] };
+  /** All stale reads from the start of the last fault before the incident until the next fault, if there are several. */
+  readonly extent?: Extent;
+  readonly splitBrain?: SplitBrain;
   /**
    * Set if a node in the evidence kept serving the key as leader after it was replaced. `nodes` then contains only that
    * node.
@@ -72,6 +75,7 @@ export interface Incident {
   /**
    * The faults related to the failure; the ids refer to `RunReport.faults`. The `needed` faults come first, and only
    * they may be called causes. The others started before `onset`, and were active in the window or had just ended.
+   * If there are none, the list has the last fault before the incident.
    */
   readonly faults: readonly { readonly id: number; readonly state: 'active' | 'ended'; readonly needed?: true }[];
   /**
@@ -84,6 +88,22 @@ export interface Incident {
   /** The log excerpts for the other keys that have a stored counterexample. Missing if there are none. */
   readonly keyLogs?: readonly KeyLog[];
   readonly evidence: Evidence;
+}
+
+/** The interval lasts from the first stale read to the last. */
+export interface Extent extends Interval {
+  readonly staleReads: number;
+  /** How many of them found no value at all. */
+  readonly absent: number;
+  readonly keyCount: number;
+  /** The nodes that returned them, and the other nodes that served reads of the same keys meanwhile. */
+  readonly nodes: readonly string[];
+  readonly otherNodes: readonly string[];
+}
+
+/** Two nodes that both reported leading, and the writes that each acknowledged. Neither showed those of the other. */
+export interface SplitBrain extends Interval {
+  readonly sides: readonly { readonly node: string; readonly writes: number }[];
 }
 
 /** The node log lines that lead up to the violation on one key. */

@@ -63,7 +63,7 @@ export interface RunReport {
   readonly outcome: RunOutcome;
   /** `outcome.reasons` as data, in the same order. Missing in older reports. */
   readonly reasonData?: readonly VerdictReason[];
-  /** The failures of the run: violated claims first, then by time. Missing in older reports. */
+  /** The failures of the run: the most harmful first. Missing in older reports. */
   readonly incidents?: readonly Incident[];
   /** The messages that led to the first incident, or an example from a pass. Set only for saved simulations. */
   readonly messageTrace?: MessageTrace;
@@ -385,6 +385,8 @@ export interface FaultReport {
   readonly effects?: readonly FaultEffect[];
   /** Set if the fault has affected a single disk call, which `proof` names. */
   readonly affectsCall?: true;
+  /** Missing in older reports, and if only the claims were checked. */
+  readonly impact?: FaultImpact;
   /** The operations invoked while the fault was active, by outcome. */
   readonly during: { readonly ok: number; readonly fail: number; readonly info: number };
   /**
@@ -400,6 +402,20 @@ export interface FaultReport {
     /** Nanoseconds from healing until the first write succeeded; null if none did. */
     readonly againAfter: number | null;
   };
+}
+
+/**
+ * What happened from the start of a fault until the next fault after its end. The fault need not be the cause, and
+ * overlapping faults share their figures. Null stands for a figure that the run cannot measure.
+ */
+export interface FaultImpact {
+  /** The nodes that took over as leader, in order. */
+  readonly newLeaders: readonly string[] | null;
+  /** The longest time without a successful write, in nanoseconds. It may have lasted longer, unless it `hasEnded`. */
+  readonly writeGap: { readonly length: number; readonly hasEnded: boolean } | null;
+  /** Lower bounds. */
+  readonly lostWrites: number | null;
+  readonly staleReads: number | null;
 }
 
 /**

@@ -23,17 +23,27 @@ export const tablesStyle: string = css`
   tbody tr:last-child :is(th, td) {
     border-bottom: 0;
   }
-  .faults {
-    table-layout: fixed;
+  .faults td:first-child {
+    overflow-wrap: anywhere;
   }
-  .faults th:is(:nth-child(1), :nth-child(3)) {
-    width: 13%;
+  .faults .harm {
+    color: var(--bad);
   }
-  .faults th:is(:nth-child(2), :nth-child(5)) {
-    width: 15%;
+  .faults + .caption {
+    margin: 0;
+    padding: 4px 14px 12px;
   }
-  .faults th:nth-child(4) {
-    width: 22%;
+  .confirmations {
+    list-style: none;
+    margin: 0;
+    padding: 0 18px 12px;
+    font-size: 13px;
+  }
+  .confirmations li {
+    display: grid;
+    gap: 4px;
+    padding: 8px 0;
+    overflow-wrap: anywhere;
   }
   .fault {
     display: inline-flex;
@@ -191,7 +201,7 @@ export const tablesStyle: string = css`
       border: 0;
       padding: 2px 0;
     }
-    .faults td:is(:nth-child(1), :nth-child(n + 4)) {
+    .faults td:is(:first-child, :last-child) {
       grid-column: 1 / -1;
     }
     .faults td[data-label]::before {

@@ -42,6 +42,10 @@ export interface OutcomeInput {
   readonly models: readonly ModelReport[];
   /** The name of the anomaly that violates the claims, such as `stale read`. */
   readonly anomaly?: string | undefined;
+  /** Whether the worst incident is part of a split brain. */
+  readonly isSplitBrain?: boolean;
+  /** Whether the worst incident is a finding, although a claim may be violated too. */
+  readonly isFindingWorse?: boolean;
   readonly findings: readonly FindingReport[];
   readonly coverage: readonly Coverage[];
   readonly notes: readonly Note[];
@@ -86,7 +90,9 @@ export function judge(input: OutcomeInput): Verdict {
   const groups = groupFindings(findings);
   const reasons = [...groups.map(toFindingReason), ...unmet, ...notes];
   if (violated.length > 0) {
-    const headline = `${subject} violated ${listModels(namesOf(violated))}${anomaly === undefined ? '' : `: ${anomaly}`}.`;
+    const finding = input.isFindingWorse === true ? `${summarizeFindings(groups)}, and ` : '';
+    const details = `${anomaly === undefined ? '' : `: ${anomaly}`}${input.isSplitBrain === true ? ' during a split brain' : ''}`;
+    const headline = `${subject} ${finding}violated ${listModels(namesOf(violated))}${details}.`;
     return { kind: 'violated', exitCode: 1, headline, reasons };
   }
   if (findings.length > 0) {

@@ -3,8 +3,9 @@ import { type Operation, operationsIn } from 'knossos-ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { anyConsistencyModels, projectOf } from '../../protocol/system.ts';
 import type { Incident } from '../../report/incident.ts';
-import type { RunReport } from '../../report/run-report.ts';
+import type { FaultImpact, RunReport } from '../../report/run-report.ts';
 import { type Failures, findIncidents } from '../explain/incidents/incidents.ts';
+import { type MissedWrites, findMissedWrites } from '../explain/incidents/missed-writes.ts';
 import { labelFaults, nameTargets } from '../explain/names.ts';
 import { byzantineNodes, honestNodes, optionsWithByzantine } from '../plan/byzantine.ts';
 import {
@@ -27,6 +28,7 @@ import { judgeCorruption } from './corruption.ts';
 import { type Coverage, toCoverageItem } from './coverage-item.ts';
 import { excuseFailedRestarts } from './failed-restarts.ts';
 import { findFalseSuspicions } from './false-suspicions.ts';
+import { type ImpactInput, measureImpacts } from './fault-impact.ts';
 import { corruptedIn, faultLog } from './fault-log.ts';
 import { faultReports } from './fault-reports.ts';
 import { type CheckLimits, claimedProperty, modelReports, unclaimedFunctions } from './model-reports.ts';
@@ -108,13 +110,14 @@ export async function analyze(
   const coverage = [...counted.coverage, ...findCoverage(recording, injected, end, finalFrom, counted), ...compared];
   const remarks = endedAtStall(plan, findings) ? [] : collectNotes(recording, injected, ending);
   const shrunk = findShrinkage(plan, end?.trace?.hash);
-  const found = { ...conditions, models, findings, operations, marks, shrunk, readLogs };
+  const missed = measureMissedWrites(test, injected, models, limits);
+  const found = { ...conditions, models, findings, operations, marks, shrunk, readLogs, missed };
   const divergence = { peeks: replicas?.divergent ?? [], divergence: replicas?.found.refutation?.sentence };
   const { incidents, roles } = await explainFailures(test, { ...found, ...divergence }, clocks);
   const excused = [...excuses.notes, ...assumptionNotes(test, conditions, incidents, excuses.excused)];
   const notes = [...new Set(models.flatMap(({ note }) => note ?? [])), ...counted.notes, ...excused, ...remarks];
   const subject = describeTest(test, operations, replicas !== null, isComplete || findings.length > 0);
-  const facts = { ...subject, models, anomaly: findAnomaly(incidents), findings, coverage, notes, refusedCalls };
+  const facts = { ...subject, models, ...describeWorst(incidents), findings, coverage, notes, refusedCalls };
   const unserving = await findUnservingNodes(recording, injected, { coverage, finalFrom }, readLogs);
   const judged = judge({ ...excuses, ...facts, unserving });
   const verdict = adviseMoreTime(judged, { ...recording, coverage, operations, marks });
@@ -136,7 +139,7 @@ export async function analyze(
     ...figures,
     ...countOperations(operations, faults),
     operationErrors: operationErrors(events, plan.nodes),
-    faults: labelFaults(faultReports(faults, operations, plan.nodes), test.system.vocabulary),
+    faults: reportFaults(test, { ...injected, missed }, limits),
     findings,
     ...(excuses.refusedToStart.length > 0 && { refusedToStart: excuses.refusedToStart }),
     ...reportVersions({ marks, faults }, recording.versions),
@@ -146,6 +149,35 @@ export async function analyze(
     files: [],
   };
 }
+
+/** Returns null if the workload's reads cannot be traced to writes, or if nothing will show the result. */
+function measureMissedWrites(
+  { workload }: Test,
+  { operations, marks, faults }: InjectedRun,
+  models: RunReport['models'],
+  { onlyClaims }: CheckLimits,
+): MissedWrites | null {
+  const dataType = keyType(workload) ?? '';
+  if (!hasTraceableReads(dataType) && dataType !== 'set') return null;
+  if (models.some(({ model, valid }) => model === 'linearizable' && valid === true)) return { stale: [], lost: [] };
+  const isViolated = models.some(({ judged, valid }) => judged && valid === false);
+  return onlyClaims === true && !isViolated ? null : findMissedWrites(operations, marks, faults);
+}
+
+function reportFaults({ plan, system }: Test, run: ImpactInput, { onlyClaims }: CheckLimits): RunReport['faults'] {
+  const reports = labelFaults(faultReports(run.faults, run.operations, plan.nodes), system.vocabulary);
+  if (onlyClaims === true || reports.length === 0) return reports;
+  const impacts = measureImpacts(run);
+  return reports.map((report, index) => ({ ...report, impact: impacts[index] as FaultImpact }));
+}
+
+const describeWorst = (
+  incidents: readonly Incident[],
+): Pick<OutcomeInput, 'anomaly' | 'isSplitBrain' | 'isFindingWorse'> => ({
+  anomaly: findAnomaly(incidents),
+  isSplitBrain: incidents[0]?.splitBrain !== undefined,
+  isFindingWorse: incidents[0]?.promised === true && incidents[0].models.length === 0,
+});
 
 /** Words the verdict and the coverage. */
 const reportVerdict = (

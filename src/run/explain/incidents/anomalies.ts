@@ -8,12 +8,24 @@ import { valueId } from '../../judge/value-id.ts';
 
 export const lostWrite = 'lost write';
 export const neverWritten = 'read of a value never written';
-const staleRead = 'stale read';
+export const staleRead = 'stale read';
 const [abortedRead, futureRead] = ['aborted read', 'read of a future write'];
 
 /** Whether the anomaly is an observed value that no earlier write can explain. */
 export const isUnfoundedRead = (anomaly = ''): boolean =>
   [neverWritten, abortedRead, futureRead].some((name) => anomaly.startsWith(name));
+
+const dataChanges = [
+  lostWrite,
+  'lost update',
+  'lost key',
+  'lost message',
+  'duplicated write',
+  'final value never written',
+];
+
+/** Whether the anomaly shows that acknowledged data was lost or changed, and not merely read late. */
+export const changesData = (anomaly = ''): boolean => dataChanges.includes(anomaly) || anomaly === neverWritten;
 
 /** The history of the offending operation's key. */
 export interface KeyHistory {

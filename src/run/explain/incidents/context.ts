@@ -51,7 +51,7 @@ export const affectsAny = (nodes: readonly string[], { begin }: LoggedFault): bo
  * The placeholder roles that are recorded when the real role of a store's node is unknown. Such a node may still be the
  * leader.
  */
-const unknownRoles: ReadonlySet<string> = new Set(['', 'up']);
+export const unknownRoles: ReadonlySet<string> = new Set(['', 'up']);
 
 /**
  * Finds a node that served one of the operations as leader, although another node had taken over before the operation
@@ -85,7 +85,7 @@ export function findDeposed(served: readonly Operation[], roles: readonly RoleCh
 }
 
 /** How long it may take until an inspection detects a new leader, in nanoseconds. */
-const detectionDelay = 1e9;
+export const detectionDelay = 1e9;
 
 /** Whether leadership moved from one node to another during the interval. */
 export function hasTakeover({ from, to }: Interval, roles: readonly RoleChange[]): boolean {

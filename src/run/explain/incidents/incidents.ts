@@ -22,10 +22,11 @@ import { type MarkEvent, warningsIn } from '../../results/marks.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
 import { findSuspicionBefore } from '../../judge/false-suspicions.ts';
 import { type LoggedFault, affectsCall } from '../../judge/fault-log.ts';
+import { isDurabilityKind } from '../../judge/findings.ts';
 import { GroupHistory } from '../../judge/group-history.ts';
 import { valueId } from '../../judge/value-id.ts';
 import { nameRoles, withNodeNames } from '../names.ts';
-import { type KeyHistory, findLostWrites, lostWrite, neverWritten } from './anomalies.ts';
+import { findLostWrites, lostWrite, neverWritten } from './anomalies.ts';
 import { describeCircumstances, withCircumstances, withLateReturn } from './circumstances.ts';
 import {
   withActiveFaults,
@@ -37,8 +38,11 @@ import {
   suggestWarning,
   warningAdvice,
 } from './context.ts';
+import { type Aftermath, Aftermaths, measureExtent, toSymptom } from './extent.ts';
 import { lineClassifier } from './line-topics.ts';
+import { type MissedWrites, keyHistories } from './missed-writes.ts';
 import { describeCause } from './needed-faults.ts';
+import { compareByHarm } from './ranking.ts';
 import { type ExcerptRequest, leadersFromHistory, readExcerpts, readRoles } from './run-logs.ts';
 import { findMissed } from './summary.ts';
 import {
@@ -76,6 +80,8 @@ export interface Failures {
   readonly peeks: readonly Peek[];
   /** The sentence that describes `peeks`. */
   readonly divergence?: string | undefined;
+  /** Default: none. */
+  readonly missed?: MissedWrites | null;
   /** Set if the run is the result of shrinking. */
   readonly shrunk?: Shrinkage | undefined;
   readonly readLogs: ReadLogs;
@@ -99,7 +105,16 @@ export async function findIncidents(
   const shards = new GroupHistory(marks);
   const logged = shards.withGroups(await readRoles(readLogs));
   const leaders = logged.some(({ leads }) => leads) ? logged : leadersFromHistory(marks);
-  const context = { ...failures, roles: logged, leaders, operationsOn, shards, warnings: warningsIn(marks) };
+  const aftermaths = new Aftermaths(failures.missed ?? { stale: [], lost: [] }, { ...failures, leaders, shards });
+  const context = {
+    ...failures,
+    roles: logged,
+    leaders,
+    operationsOn,
+    shards,
+    aftermaths,
+    warnings: warningsIn(marks),
+  };
   const roles = nameRoles(logged.length > 0 ? logged : leaders, failures.vocabulary);
   const groups = collectGroups(failures, context).filter(([first]) => first.promised || !failures.onlyClaims);
   const episodes = buildEpisodes(groups, context, limits.incidents);
@@ -183,11 +198,8 @@ function withLaterViolations(
   return { ...evidence, alsoImpossible: all.filter(({ id }) => others.has(id)) };
 }
 
-/**
- * Returns the symptom groups in report order: violated claims, then findings, then violations of unclaimed models. Each
- * category is sorted by time.
- */
-function collectGroups(failures: Failures, { operationsOn, shards }: RunContext): readonly Group[] {
+/** Returns the symptom groups in report order. Each starts with its worst symptom. */
+function collectGroups(failures: Failures, { operationsOn, shards, aftermaths }: RunContext): readonly Group[] {
   const { models, findings, faults, marks, nodes, operations } = failures;
   const historyOf = keyHistories(marks, operationsOn);
   const locate = (symptom: Symptom): Symptom => {
@@ -215,30 +227,18 @@ function collectGroups(failures: Failures, { operationsOn, shards }: RunContext)
     ...crashSymptoms(others, lastFault?.begunAt ?? 0),
     ...stallSymptoms(others, marks, operations, nodes),
   ];
-  const single = [
-    ...failed.toSorted((one, other) => symptomTime(one) - symptomTime(other)),
-    ...(divergence === null ? [] : [divergence]),
-  ].map((one): Group => [locate(one)]);
-  const rank = ([{ promised, models: own }]: Group): number => (promised ? Number(!isClaimed || own.length === 0) : 2);
-  return [...groupByOverlap(shown), ...single].toSorted((one, other) => rank(one) - rank(other));
-}
-
-/** Returns a function that looks up the operations and the final values of a key. */
-function keyHistories(
-  marks: readonly MarkEvent[],
-  operationsOn: (key: Value) => readonly Operation[],
-): (key: Value) => KeyHistory {
-  const finalFrom = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity;
-  const peeks = marks.flatMap(({ mark }) => (mark.mark === 'peek' ? [[mark.node, mark.values] as const] : []));
-  const lastPeeks = [...new Map(peeks).values()];
-  return (key) => {
-    const operations = operationsOn(key);
-    const name = typeof key === 'string' ? key : valueId(key);
-    const held = lastPeeks.flatMap((values) => (Object.hasOwn(values, name) ? [values[name] ?? null] : []));
-    const finalReads = operations.filter(({ type, called }) => type === 'ok' && called > finalFrom);
-    const finalValues = [...held, ...finalReads.map(({ output }) => output)];
-    return { operations, finalValues };
-  };
+  const single = [...failed, ...(divergence === null ? [] : [divergence])].map((one): Group => [locate(one)]);
+  const isLinearizable = !violatedClaims.some(({ model }) => model === 'linearizable');
+  const derived = isLinearizable
+    ? []
+    : aftermaths.all.flatMap((one) => toSymptom(one) ?? []).map((one): Group => [one]);
+  // A run was shrunk for its violation, if it has one.
+  const hasNoRecovery =
+    failures.shrunk === undefined && findings.some(({ kind }) => kind === 'liveness' || isDurabilityKind(kind));
+  const compare = compareByHarm(aftermaths, hasNoRecovery);
+  return [...groupByOverlap(shown), ...derived, ...single]
+    .map((group) => (group[0].promised ? (group.toSorted(compare) as unknown as Group) : group))
+    .toSorted(([one], [other]) => compare(one, other));
 }
 
 /** Symptoms that may share a cause, in the order in which they became visible. */
@@ -264,7 +264,8 @@ export function commonWindow([first, ...others]: Group): Symptom['window'] {
   return { from: Math.max(first.window.from, ...others.map(({ window }) => window.from)), to: first.window.to };
 }
 
-export interface RunContext extends Pick<Failures, 'falseSuspicions' | 'byzantine'> {
+export interface RunContext extends Pick<Failures, 'falseSuspicions' | 'byzantine' | 'operations'> {
+  readonly aftermaths: Aftermaths;
   readonly faults: readonly LoggedFault[];
   readonly shards: GroupHistory;
   readonly warnings: readonly NodeWarning[];
@@ -276,11 +277,13 @@ export interface RunContext extends Pick<Failures, 'falseSuspicions' | 'byzantin
   readonly likelyCause?: (violation: Violation) => string | undefined;
 }
 
-/** A group of symptoms, plus any later symptoms caused by the same deposed leader. */
+/** A group of symptoms, plus the other violations after the same fault, or of the same deposed leader. */
 export interface Episode {
   readonly group: Group;
   readonly later: Symptom[];
   readonly deposed: Deposed | undefined;
+  /** Set for a violated claim about single keys. */
+  readonly aftermath: Aftermath | undefined;
 }
 
 const maxKeys = 20;
@@ -290,18 +293,22 @@ function buildEpisodes(groups: readonly Group[], context: RunContext, limit: num
   const episodes: Episode[] = [];
   for (const group of groups) {
     const deposed = findDeposedLeader(group[0], commonWindow(group), context);
-    const known =
-      deposed && episodes.find((one) => one.deposed?.node === deposed.node && one.deposed.since === deposed.since);
+    const [{ promised, evidence, isDerived }] = group;
+    const aftermath = promised && (evidence.kind === 'key' || isDerived) ? context.aftermaths.of(group[0]) : undefined;
+    const known = episodes.find(
+      (one) =>
+        (aftermath !== undefined && one.aftermath === aftermath) ||
+        (deposed !== undefined && one.deposed?.node === deposed.node && one.deposed.since === deposed.since),
+    );
     if (known !== undefined) for (const one of group) known.later.push(one);
-    else if (episodes.length < limit) episodes.push({ group, later: [], deposed });
-    else break;
+    else if (episodes.length < limit) episodes.push({ group, later: [], deposed, aftermath });
   }
   return episodes;
 }
 
 /** Builds the incident of an episode. `shrunk` is set if shrinking established which faults cause this incident. */
 function buildIncident(
-  { group, later, deposed }: Episode,
+  { group, later, deposed, aftermath }: Episode,
   context: RunContext,
   shrunk: Shrinkage | undefined,
 ): Omit<Incident, 'log' | 'logLeftOut'> {
@@ -310,11 +317,12 @@ function buildIncident(
     ...needed.map(({ begunAt }) => begunAt),
     ...(shrunk?.neededDisturbances ?? []).flatMap((one) => (one.kind === 'clock-offset' ? [] : [one.at])),
   ]);
-  const { onset, count, shard } = first;
+  const { onset, count, shard, anomaly } = first;
   const keys = [...new Map([...group, ...later].flatMap((one) => one.keys).map((key) => [valueId(key), key])).values()];
   const related = context.shards.faultsAround(shard, context.faults);
   const { window, nearby } = findFaultsBefore(onset, commonWindow(group), first.nodes, deposed, related);
   const faults = [...new Set([...needed, ...nearby])];
+  const shown = faults.length > 0 ? faults : findLastFault(related, onset);
   const from = Math.min(window.from, ...faults.map(({ begunAt }) => begunAt));
   const leaders = [...rolesByGroup(rolesInGroup(context.leaders, shard)).values()];
   const failover = deposed !== undefined || leaders.some((own) => hasTakeover({ from, to: window.to }, own));
@@ -325,7 +333,6 @@ function buildIncident(
     violation && context.likelyCause?.(violation),
     warning && warningAdvice[warning.kind],
   ].filter((hint) => hint !== undefined);
-  const anomaly = nameGroup(group);
   const cause = shrunk && describeCause(shrunk, context.faults);
   const falseSuspicion = findSuspicionBefore(window, involvedNodes(first), context.falseSuspicions ?? []);
   return {
@@ -339,15 +346,18 @@ function buildIncident(
     promised: first.promised,
     window,
     onset,
-    quiet: findIdleIntervals(window, busyIntervals(first, faults, rolesInGroup(context.roles, shard))),
+    quiet: findIdleIntervals(
+      sinceFaults(window, shown),
+      busyIntervals(first, shown, rolesInGroup(context.roles, shard)),
+    ),
     keys: keys.slice(0, maxKeys),
     keyCount: keys.length,
     nodes: deposed === undefined ? [...new Set(group.flatMap((one) => one.nodes))] : [deposed.node],
     ...(shard === undefined ? {} : { group: shard }),
-    ...listLostWrites([...group, ...later]),
+    ...describeExtent([...group, ...later], aftermath, context.operations),
     ...(deposed === undefined ? {} : { deposed }),
     ...(falseSuspicion === undefined ? {} : { falseSuspicion }),
-    faults: faults.map((fault) => ({
+    faults: shown.map((fault) => ({
       id: fault.begin.id,
       state: isActiveIn(fault, window) ? 'active' : 'ended',
       ...(needed.includes(fault) ? { needed: true } : {}),
@@ -356,8 +366,31 @@ function buildIncident(
   };
 }
 
-function listLostWrites(symptoms: readonly Symptom[]): Pick<Incident, 'lostWrites'> {
-  const unique = new Map(symptoms.flatMap(({ lost = [] }) => lost).map((write) => [write.id, write]));
+/** Returns the fault that ended last before `time`, if any. */
+const findLastFault = (faults: readonly LoggedFault[], time: number): readonly LoggedFault[] =>
+  faults
+    .filter(({ endedAt }) => endedAt !== null && endedAt <= time)
+    .toSorted((one, other) => (one.endedAt ?? 0) - (other.endedAt ?? 0))
+    .slice(-1);
+
+/** Extends a window back to the end of each fault, as a drawing does. */
+const sinceFaults = ({ from, to }: Interval, faults: readonly LoggedFault[]): Interval => ({
+  from: Math.min(from, ...faults.map(({ endedAt }) => endedAt ?? Infinity)),
+  to,
+});
+
+function describeExtent(
+  symptoms: readonly Symptom[],
+  aftermath: Aftermath | undefined,
+  operations: readonly Operation[],
+): Pick<Incident, 'lostWrites' | 'extent' | 'splitBrain'> {
+  const [extent, splitBrain] = [aftermath && measureExtent(aftermath, operations), aftermath?.splitBrain];
+  const lost = [...symptoms.flatMap((one) => one.lost ?? []), ...(aftermath?.lost.map(({ write }) => write) ?? [])];
+  return { ...listLostWrites(lost), ...(extent && { extent }), ...(splitBrain && { splitBrain }) };
+}
+
+function listLostWrites(lost: readonly Operation[]): Pick<Incident, 'lostWrites'> {
+  const unique = new Map(lost.map((write) => [write.id, write]));
   const operations = [...unique.values()]
     .toSorted((one, other) => one.returned - other.returned)
     .slice(0, limits.lostWrites);
@@ -372,15 +405,6 @@ const describeByzantine = ({ byzantine = [] }: RunContext): string =>
   byzantine.length === 0
     ? ''
     : ` ${byzantine.join(' and ')} ${byzantine.length === 1 ? 'was' : 'were'} Byzantine throughout.`;
-
-/**
- * Returns the anomaly of the first symptom. Also names a lost write on any other key, because a write that was lost and
- * then overwritten shows up only as a stale read.
- */
-function nameGroup([{ anomaly }, ...others]: Group): string | undefined {
-  if (anomaly === lostWrite || !others.some((other) => other.anomaly === lostWrite)) return anomaly;
-  return anomaly === undefined ? lostWrite : `${anomaly} and ${lostWrite}`;
-}
 
 function describeSymptom(
   symptom: Symptom,

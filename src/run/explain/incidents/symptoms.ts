@@ -32,6 +32,8 @@ export interface Symptom extends Pick<
   readonly hint?: string | undefined;
   /** See `Incident.lostWrites`. Default: none. */
   readonly lost?: readonly Operation[];
+  /** Set if the evidence is a stale read and a write that it missed, instead of a checker's counterexample. */
+  readonly isDerived?: true;
   /** See `Incident.group`. */
   readonly shard?: string | undefined;
   /** See `Incident.onset`. */

@@ -1,0 +1,34 @@
+/** The table of what happened during and after each fault, as the console and the page show it. */
+import { formatCount } from '../src/core/format.ts';
+import { formatElapsed } from '../src/core/time-format.ts';
+import type { FaultImpact, FaultReport } from '../src/report/run-report.ts';
+
+export interface ImpactColumn {
+  readonly title: string;
+  /** Returns null if the run did not measure the figure. */
+  readonly cell: (impact: FaultImpact) => string | null;
+  /** Whether the cell shows harm. */
+  readonly isBad?: (impact: FaultImpact) => boolean;
+}
+
+const counted = (title: string, name: 'lostWrites' | 'staleReads'): ImpactColumn => ({
+  title,
+  cell: ({ [name]: count }) => (count === null ? null : formatCount(count)),
+  isBad: (impact) => (impact[name] ?? 0) > 0,
+});
+
+const columns: readonly ImpactColumn[] = [
+  { title: 'New leader', cell: ({ newLeaders }) => newLeaders && (newLeaders.slice(0, 3).join(', ') || 'no') },
+  {
+    title: 'No writes for',
+    cell: ({ writeGap: gap }) => gap && `${gap.hasEnded ? '' : '≥ '}${formatElapsed(gap.length)}`,
+  },
+  counted('Lost writes', 'lostWrites'),
+  counted('Stale reads', 'staleReads'),
+];
+
+/** Returns the columns that the run has measured for some fault. */
+export const impactColumns = (faults: readonly FaultReport[]): readonly ImpactColumn[] =>
+  columns.filter(({ cell }) => faults.some(({ impact }) => impact !== undefined && cell(impact) !== null));
+
+export const impactCell = ({ cell }: ImpactColumn, { impact }: FaultReport): string => (impact && cell(impact)) ?? '–';

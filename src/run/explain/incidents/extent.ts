@@ -1,0 +1,120 @@
+/** Divides a run at the start of each fault, and measures what went wrong until the next one. */
+import { type Operation, effectsOf, phrase } from 'knossos-ts';
+import { findFirstIndex } from '../../../core/binary-search.ts';
+import { groupBy } from '../../../core/group-by.ts';
+import { formatElapsed } from '../../../core/time-format.ts';
+import type { Extent, SplitBrain } from '../../../report/incident.ts';
+import type { LoggedFault } from '../../judge/fault-log.ts';
+import type { GroupHistory } from '../../judge/group-history.ts';
+import { valueId } from '../../judge/value-id.ts';
+import { lostWrite, staleRead } from './anomalies.ts';
+import type { MissedWrite, MissedWrites } from './missed-writes.ts';
+import { type SplitBrainInput, findSplitBrain } from './split-brain.ts';
+import { nameOperation } from './summary.ts';
+import type { Symptom } from './symptoms.ts';
+
+/** What went wrong in one replication group, from the start of a fault until the start of the next. */
+export interface Aftermath extends MissedWrites {
+  /** When the fault started. 0 stands for the time before the first fault. */
+  readonly since: number;
+  readonly shard: string | undefined;
+  readonly splitBrain?: SplitBrain | undefined;
+}
+
+export interface AftermathInput extends SplitBrainInput {
+  readonly faults: readonly LoggedFault[];
+  readonly shards: GroupHistory;
+}
+
+export class Aftermaths {
+  readonly #input: AftermathInput;
+  readonly #known = new Map<string, Aftermath>();
+  readonly #starts = new Map<string | undefined, readonly number[]>();
+
+  constructor({ stale, lost }: MissedWrites, input: AftermathInput) {
+    this.#input = input;
+    const locate = (at: number, { read, write }: MissedWrite): Aftermath =>
+      this.at(at, input.shards.groupServing([read, write]));
+    const [staleIn, lostIn] = [
+      groupBy(stale, (one) => locate(one.read.invokedAt, one)),
+      groupBy(lost, (one) => locate(one.at, one)),
+    ];
+    for (const [id, empty] of this.#known) {
+      const own = staleIn.get(empty) ?? [];
+      const splitBrain = findSplitBrain(
+        own.filter(({ write }) => write.completedAt >= empty.since),
+        input,
+      );
+      this.#known.set(id, { ...empty, stale: own, lost: lostIn.get(empty) ?? [], splitBrain });
+    }
+  }
+
+  /** Returns the same object for all times between the starts of two faults that affected the group. */
+  at(time: number, shard: string | undefined): Aftermath {
+    const { faults, shards } = this.#input;
+    const starts = this.#starts.get(shard) ?? shards.faultsAround(shard, faults).map(({ begunAt }) => begunAt);
+    this.#starts.set(shard, starts);
+    const since = starts[findFirstIndex(starts.length, (index) => (starts[index] as number) > time) - 1] ?? 0;
+    const id = `${since} ${shard}`;
+    const found = this.#known.get(id) ?? { since, shard, stale: [], lost: [] };
+    this.#known.set(id, found);
+    return found;
+  }
+
+  /** Returns the aftermath that a symptom belongs to. A lost write may be noticed only after later faults. */
+  of({ onset, shard, lost = [] }: Symptom): Aftermath {
+    const isOwn = ({ write }: MissedWrite): boolean => lost.some(({ id }) => id === write.id);
+    return (lost.length > 0 ? this.all.find((one) => one.lost.some(isOwn)) : undefined) ?? this.at(onset, shard);
+  }
+
+  get all(): readonly Aftermath[] {
+    return [...this.#known.values()];
+  }
+}
+
+/** Returns undefined unless there are several stale reads. */
+export function measureExtent({ stale }: Aftermath, operations: readonly Operation[]): Extent | undefined {
+  const [first, second] = stale;
+  if (first === undefined || second === undefined) return undefined;
+  const [from, to] = [first.read.invokedAt, (stale.at(-1) as MissedWrite).read.completedAt];
+  const keys = new Set(stale.map(({ read }) => valueId(read.key)));
+  const isRead = (one: Operation): boolean =>
+    one.type === 'ok' && one.invokedAt >= from && one.invokedAt <= to && keys.has(valueId(one.key));
+  const nodes = nodesOf(stale.map(({ read }) => read));
+  const serving = nodesOf(operations.filter((one) => isRead(one) && effectsOf(one).readOnly));
+  const otherNodes = serving.filter((node) => !nodes.includes(node));
+  const absent = stale.filter(({ read }) => effectsOf(read).reads[0]?.value === null).length;
+  return { from, to, staleReads: stale.length, absent, keyCount: keys.size, nodes, otherNodes };
+}
+
+const nodesOf = (operations: readonly Operation[]): readonly string[] =>
+  [...new Set(operations.flatMap(({ node }) => node ?? []))].toSorted();
+
+/**
+ * Returns the worst missed write of an aftermath as a violation of linearizability, with just two operations. The first
+ * violation of its key, which the checker reports, may be milder or harder to read.
+ */
+export function toSymptom({ stale, lost, shard }: Aftermath): Symptom | null {
+  const { read, write } = lost[0] ?? stale[0] ?? {};
+  if (read === undefined || write === undefined) return null;
+  const delay = formatElapsed(read.invokedAt - write.completedAt);
+  const sentence = `Process ${read.process} ${phrase(read, 'past')}, although ${nameOperation(write)} was acknowledged ${delay} earlier.`;
+  const why = 'the write was acknowledged before the read started';
+  const reasons = [{ before: write.id, after: read.id, why, rule: 'real-time' }];
+  const operations = [write, read];
+  return {
+    sentence,
+    anomaly: lost.length > 0 ? lostWrite : staleRead,
+    lost: lost.length > 0 ? [write] : [],
+    isDerived: true,
+    shard,
+    onset: read.invokedAt,
+    models: ['linearizable'],
+    promised: true,
+    window: { from: write.completedAt, to: read.completedAt },
+    keys: [read.key],
+    nodes: nodesOf([read]),
+    evidence: { kind: 'cycle', operations, impossible: read.id, alsoImpossible: [], reasons, verified: false },
+    at: read,
+  };
+}

@@ -1,0 +1,37 @@
+/** Orders the failures of a run by their harm, so that every report starts with the worst. */
+import { changesData } from './anomalies.ts';
+import type { Aftermaths } from './extent.ts';
+import { type Symptom, symptomTime } from './symptoms.ts';
+
+/** Worst first. One side of a split brain has to lose its writes, so it counts as changed data. */
+const harms = ['changed data', 'no recovery', 'wrong result', 'other finding', 'allowed'] as const;
+
+/**
+ * Returns a comparator. Equal harms are ordered by their faults, and those of one fault by how easy their evidence is to
+ * read. `hasNoRecovery` moves all findings up, because a crash before a stall explains it.
+ */
+export function compareByHarm(
+  aftermaths: Aftermaths,
+  hasNoRecovery: boolean,
+): (one: Symptom, other: Symptom) => number {
+  const harmOf = (symptom: Symptom): (typeof harms)[number] => {
+    if (!symptom.promised) return 'allowed';
+    if (symptom.models.length === 0) return hasNoRecovery ? 'no recovery' : 'other finding';
+    const isSplit = aftermaths.of(symptom).splitBrain !== undefined;
+    return isSplit || changesData(symptom.anomaly) ? 'changed data' : 'wrong result';
+  };
+  const known = new Map<Symptom, readonly number[]>();
+  const rankOf = (symptom: Symptom): readonly number[] => {
+    const { promised, models, anomaly, isDerived } = symptom;
+    const difficulty = anomaly === undefined ? 2 : Number(isDerived === true);
+    const order =
+      promised && models.length > 0
+        ? [aftermaths.of(symptom).since, Number(!changesData(anomaly)), difficulty]
+        : [0, 0, 0];
+    return [harms.indexOf(harmOf(symptom)), ...order, symptomTime(symptom)];
+  };
+  return (one, other) => {
+    const [first = [], second = []] = [one, other].map((it) => known.get(it) ?? known.set(it, rankOf(it)).get(it));
+    return first.map((rank, index) => rank - (second[index] as number)).find((difference) => difference !== 0) ?? 0;
+  };
+}

@@ -1,0 +1,78 @@
+import { type HistoryEvent, operationsIn } from 'knossos-ts';
+import { expect, it } from 'vitest';
+import type { RoleChange } from '../../../report/incident.ts';
+import { findMissedWrites } from './missed-writes.ts';
+import { findSplitBrain } from './split-brain.ts';
+
+/** Each step is a node, a function and a value, as in `n1 write 1`. The steps are a second apart. */
+function analyze(steps: string, leaders: readonly RoleChange[] = [leads('n1'), leads('n2')]) {
+  const events = steps.split(', ').flatMap((step, at) => {
+    const [node, f, text] = step.split(' ') as [string, string, string];
+    const [value, call] = [JSON.parse(text) as number, { process: at, f, key: 'k', node }];
+    return [
+      {
+        ...call,
+        index: 2 * at,
+        time: at * 1e9,
+        type: 'invoke',
+        value: f === 'read' || f === 'elements' ? null : value,
+      },
+      { ...call, index: 2 * at + 1, time: at * 1e9 + 1, type: 'ok', value },
+    ] as HistoryEvent[];
+  });
+  const operations = operationsIn(events);
+  const missed = findMissedWrites(operations, [], []);
+  return {
+    ...missed,
+    splitBrain: findSplitBrain(missed.stale, { operations, leaders, shards: { groupsOf: () => [] } }),
+  };
+}
+
+const leads = (node: string, is = true): RoleChange => ({
+  at: 0,
+  node,
+  role: is ? 'leader' : 'follower',
+  term: null,
+  leads: is,
+});
+
+/** Each node writes a value, and then reads its own value although the other has written since. */
+const round = (one: number) => `n1 write ${one}, n2 read ${one - 1}, n2 write ${one + 1}, n1 read ${one}`;
+const split = `n2 write 0, ${[1, 3, 5].map(round).join(', ')}`;
+
+it('finds two leaders that keep acknowledging writes which the other does not show', () => {
+  const sides = [
+    { node: 'n1', writes: 2 },
+    { node: 'n2', writes: 2 },
+  ];
+  expect(analyze(split).splitBrain).toEqual({ from: 3e9 + 1, to: 9e9 + 1, sides });
+});
+
+it.each([
+  ['one of them reports being a follower', split, [leads('n1'), leads('n2', false)]],
+  [
+    'a node also shows a write of the other, as if it forwarded',
+    split.replace('n1 read 3', 'n1 read 3, n1 read 4'),
+    undefined,
+  ],
+  [
+    'the old leader stops writing first',
+    'n1 write 1, n2 read null, n1 write 2, n2 read null, n2 write 3, n1 read 2, n2 write 4, n1 read 2',
+    undefined,
+  ],
+])('finds none if %s', (_, steps, leaders) => {
+  const { stale, splitBrain } = analyze(steps, leaders);
+  expect([stale.length > 3, splitBrain]).toEqual([true, undefined]);
+});
+
+it('counts no write as lost that its own side of a split brain still shows', () => {
+  expect(analyze(split).lost).toEqual([]);
+});
+
+it('finds every read of a set that misses an acknowledged element', () => {
+  const { stale } = analyze('n1 add 1, n2 elements [], n1 add 2, n2 elements [1], n1 elements [1,2]');
+  expect(stale.map(({ read, write }) => [read.output, write.input])).toEqual([
+    [[], 1],
+    [[1], 2],
+  ]);
+});
