@@ -49,13 +49,12 @@ export function verdictSection(run: RunReport, history: readonly HistoryEvent[])
       evidence,
     });
   }
-  const divergence = findDivergence(run, undefined);
+  const [divergence, reasons] = [findDivergence(run, undefined), getReasons(run)];
   return html`<section class="verdict" aria-labelledby="headline">
     <span class="pill ${tone}">${mark(tone)}${verdictLabel(run)}</span>
     <h1 id="headline">${headline}</h1>
-    ${getReasons(run)
-      .slice(0, maxReasons)
-      .map((reason) => html`<p class="lede">${named(reason)}</p>`)}
+    ${reasons.slice(0, maxReasons).map((reason) => html`<p class="lede">${named(reason)}</p>`)}
+    ${reasons.length > maxReasons && html`<p class="sub">${reasons.length - maxReasons} more in results.json.</p>`}
     ${divergence !== undefined && html`<p class="lede" data-divergence>${divergence.sentence} No enforced claim requires the replicas to agree.</p>`}
     ${runContext(run)}
   </section>`;

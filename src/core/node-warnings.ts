@@ -38,7 +38,7 @@ export interface DurableTerm {
 }
 
 /** What a node was seen to do. `group` is undefined in a cluster without groups. */
-interface Observation {
+interface NodeAction {
   readonly at: number;
   readonly node: string;
   readonly term: number;
@@ -63,7 +63,7 @@ export class NodeWarnings {
   }
 
   /** Returns whether the node is the first leader of its term. Otherwise adds a warning that ends with `advice`. */
-  addLeader(seen: Observation, advice = ''): boolean {
+  addLeader(seen: NodeAction, advice = ''): boolean {
     const { node, term, group } = seen;
     const first = this.#leaders.get(`${term} ${group}`) ?? node;
     this.#leaders.set(`${term} ${group}`, first);
@@ -77,13 +77,13 @@ export class NodeWarnings {
     return first === node;
   }
 
-  addRegression(seen: Observation, before: DurableTerm, hasRestarted: boolean): void {
+  addRegression(seen: NodeAction, before: DurableTerm, hasRestarted: boolean): void {
     const now = `${hasRestarted ? 'restarted in' : 'went back to'} ${this.#termName} ${seen.term}${ofGroup(seen.group)}`;
     this.add('term-regression', seen, `${seen.node} ${now} after ${before.by} ${this.#termName} ${before.term}.`);
   }
 
   /** Keeps one warning of each kind per node and term, except that each regression counts. */
-  add(kind: NodeWarning['kind'], seen: Observation, text: string, nodes: readonly string[] = [seen.node]): void {
+  add(kind: NodeWarning['kind'], seen: NodeAction, text: string, nodes: readonly string[] = [seen.node]): void {
     const { at, node, term, group } = seen;
     const key = kind === 'term-regression' ? text : `${kind} ${node} ${term} ${group}`;
     if (this.#warnings.size < maxWarnings && !this.#warnings.has(key))

@@ -69,8 +69,6 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
   'undecided-liveness': ({ text }) => text,
 };
 
-export const isObservationKind = (kind: unknown): boolean => typeof kind === 'string' && Object.hasOwn(texts, kind);
-
 /** Returns whole sentences. Any further lines quote a node's log. */
 export const describeObservation = (observation: Observation): string =>
   (texts[observation.kind] as (one: Observation) => string)(observation);

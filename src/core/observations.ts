@@ -2,11 +2,13 @@
  * What an environment or the driver has noticed in a run, as data. Whoever notices something neither words it nor
  * decides what it means. To add a kind:
  *
- * 1. Add it to a union below, and return it from `observations` or `finalObservations` of a `Cluster`.
+ * 1. Add it to a union below, and return it from `observations` or `finalObservations` of a `Cluster`. For
+ *    real nodes, `NodePlatform` has the same two methods.
  * 2. Word it in observation-text.ts.
  * 3. Give it an effect in src/run/judge/observation-effects.ts. The effect decides the verdict, and where it is shown.
  *
- * Observations are stored in the history, so never rename a kind or a field. Times are in nanoseconds.
+ * Observations are stored in the history, so never rename a kind or a field, and `redact` any text from a node. Times
+ * are in nanoseconds.
  */
 import type { NodeId } from './ids.ts';
 import type { NodeWarning } from './node-warnings.ts';
@@ -20,6 +22,8 @@ export const ofKind = <Kind extends Observation['kind']>(
   all: readonly Observation[],
   kind: Kind,
 ): readonly ObservationOf<Kind>[] => all.filter((one): one is ObservationOf<Kind> => one.kind === kind);
+
+export const environmentError = (message: string): Observation => ({ kind: 'environment-error', message });
 
 /** What a node did. An `exit` or a `state` describes the node's process, and quotes its log. */
 type NodeObservation =

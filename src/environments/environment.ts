@@ -194,6 +194,10 @@ export interface NetworkProfile {
 /**
  * A running cluster. Every environment implements the required members. It adds `store` if it runs stores, and
  * `diagnostics` if it can look into its nodes. The other two groups belong to the simulation.
+ *
+ * An environment that starts real nodes need not implement this interface itself. It gives a `NodePlatform` to
+ * `RealCluster` (real/real-cluster.ts), which starts, watches and restarts the nodes. Disposal heals all faults, and
+ * removes whatever the environment has created.
  */
 export interface Cluster extends AsyncDisposable {
   readonly nodes: readonly NodeId[];
@@ -205,7 +209,10 @@ export interface Cluster extends AsyncDisposable {
    * After an abort, `world` keeps working until `finish` is called.
    */
   run(start: (finish: () => void) => void): Promise<void>;
-  /** Returns the failures of the system under test, such as an exception in a step or an unexpected exit of a node. */
+  /**
+   * Returns the failures of the system under test, such as an exception in a step. An exit is a finding only if the
+   * node's own program caused it. A node that was evicted or killed from outside is an `environment-error`.
+   */
   findings(): readonly Finding[];
   /**
    * Returns the other events that the environment has noticed so far, including its own failures. The driver polls this
@@ -299,8 +306,9 @@ export interface StoreFacts {
 
 export interface Finding {
   /**
-   * A `memory` finding does not count against the system, which may just have a large state. It makes the run
-   * inconclusive.
+   * - `crash`: a protocol's step threw. `exit`: a node's process ended. `no-restart`: a node did not start again.
+   * - `storm` and `runaway`: messages, or a single step, without end. `protocol`: a program wrote an invalid message.
+   * - `memory`: the run is only undecided, because the system may just have a large state.
    */
   readonly kind: 'crash' | 'exit' | 'storm' | 'runaway' | 'no-restart' | 'memory' | 'protocol';
   /** The node that failed. Empty if no single node is responsible. */
@@ -313,6 +321,7 @@ export interface Finding {
 export interface World {
   /** The timing of a store, which sets the timeouts of the requests to its nodes. */
   readonly timing?: StoreTiming | undefined;
+  /** The time since the start of the run, which includes the start of the nodes. */
   now(): Instant;
   /**
    * Calls `fire` after `delay`. Set `isCounted` for a client's timer, so that it counts as a cluster event in
@@ -325,6 +334,7 @@ export interface World {
 
 export interface ClientReceiver {
   reply(attempt: Attempt, body: ResponseBody): void;
+  /** `before` means that the node certainly has not received the request, and `after` that it may have. */
   undeliverable(attempt: Attempt, when: 'before' | 'after', why: string): void;
 }
 

@@ -183,6 +183,19 @@ describe('a run with problems', () => {
       expect([report.outcome.kind, count(report.outcome.reasons), count(printed)]).toEqual([kind, reasons, warnings]);
   });
 
+  it.each([
+    ['an unknown kind', [{ kind: 'from-a-later-version' }]],
+    ['missing fields', [{ kind: 'unconnected-nodes' }]],
+    ['no list', null],
+  ])('stays inconclusive if the observations of a stored note have %s', async (_, observations) => {
+    const { folder } = await runFake({ finalObservations: [{ kind: 'late-healing' }] });
+    const { recording } = readRecording(folder!.path, fakeCatalogue, 'harness');
+    const value = { mark: 'note', text: 'Too late.', observations };
+    const events = recording.events.map((event) => (event.f === 'note' ? { ...event, value } : event));
+    const { outcome } = (await finish({ ...recording, events }, limits, null)).report;
+    expect([outcome.kind, outcome.reasons[0]]).toEqual(['inconclusive', 'Too late.']);
+  });
+
   it('is inconclusive, not a violation, when the faults exceeded the assumptions of the claim', async () => {
     const test = fakeTest({ nemesis: ['cut'], nemesisInterval: 1 });
     const claims = (): ReturnType<typeof ledger.claims> =>

@@ -79,7 +79,7 @@ interface Method {
   readonly messages?: ObservedMessage[];
 }
 
-interface Observation extends Pick<Calibration, 'failsOver' | 'findings' | 'restoresState'> {
+interface CalibrationRun extends Pick<Calibration, 'failsOver' | 'findings' | 'restoresState'> {
   /** The time from the start of the cluster until its first leader, in nanoseconds. Null if there was none. */
   readonly firstElection: number | null;
   /** The duration of each failover, in nanoseconds. */
@@ -94,7 +94,7 @@ interface Observation extends Pick<Calibration, 'failsOver' | 'findings' | 'rest
 export async function observeElections(
   settings: Pick<RunSettings, 'test' | 'environment' | 'signal'> & Partial<RunSettings>,
   method: Method,
-): Promise<Observation> {
+): Promise<CalibrationRun> {
   const { environment, signal } = settings;
   const { messages } = method;
   const done = new AbortController();
@@ -135,7 +135,7 @@ export async function observeElections(
  * further runs.
  */
 export function estimate(
-  { firstElection, failovers, history, ...observed }: Observation,
+  { firstElection, failovers, history, ...observed }: CalibrationRun,
   fallback: number | null = null,
   others: readonly FinishedRun['history'][] = [],
 ): Calibration {

@@ -2,7 +2,6 @@
  * A cluster of containers on its own network. Each node has a network sidecar that owns the network namespace, a
  * container that joins the namespace but cannot change it, and a volume. Every resource is labeled with its owner.
  */
-import type { Observation } from '../../core/observations.ts';
 import { randomBytes } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { rmSync } from 'node:fs';
@@ -10,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import pLimit, { type LimitFunction } from 'p-limit';
 import { HarnessError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
+import { type Observation, environmentError } from '../../core/observations.ts';
 import { projectAddresses } from '../../protocol/compose-project.ts';
 import type { AddressMap } from '../../protocol/service.ts';
 import type { NodeLauncher } from '../real/real-node.ts';
@@ -144,8 +144,8 @@ export class ContainerPlatform implements NodePlatform {
     });
   }
 
-  failures(): readonly string[] {
-    return [...this.#failures, ...(this.#containers.failures?.() ?? [])];
+  observations(): readonly Observation[] {
+    return [...this.#failures.map(environmentError), ...(this.#containers.observations?.() ?? [])];
   }
 
   finalObservations(): readonly Observation[] {

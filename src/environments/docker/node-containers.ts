@@ -47,7 +47,7 @@ export interface LauncherOptions extends Omit<ContainerOptions, 'container' | 'p
 export interface NodeContainers
   extends
     Pick<Launch, 'portsOf' | 'members' | 'linkPorts' | 'isData'>,
-    Pick<NodePlatform, 'failures' | 'finalObservations'> {
+    Pick<NodePlatform, 'observations' | 'finalObservations'> {
   /** Ensures that the images exist, and returns the network that the nodes need. */
   prepare(signal: AbortSignal): Promise<Pick<NetworkOptions, 'internal' | 'subnet'>>;
   prepareSidecar(node: NodeId): Promise<SidecarSettings>;

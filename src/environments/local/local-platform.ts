@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { NodeId } from '../../core/ids.ts';
 import { deletedFolder, inResultsFolder, inTemporary } from '../../core/machine-error.ts';
+import { type Observation, environmentError } from '../../core/observations.ts';
 import { type Address, checkedSocketPath } from '../os/address.ts';
 import type { Deployment } from '../environment.ts';
 import { requireOpenFiles } from '../real/open-files.ts';
@@ -53,9 +54,9 @@ export abstract class LocalPlatform implements NodePlatform {
    * Reports a failure if the socket folder has been deleted. Without that folder, nodes cannot reconnect and would
    * appear to be at fault.
    */
-  failures(): readonly string[] {
+  observations(): readonly Observation[] {
     if (!this.#isClosing && !existsSync(this.folder)) this.#isDeleted = true;
-    return this.#isDeleted ? [deletedFolder(this.folder).message] : [];
+    return this.#isDeleted ? [environmentError(deletedFolder(this.folder).message)] : [];
   }
 
   /** Registers a process to be killed when the harness dies. */

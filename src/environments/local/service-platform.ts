@@ -9,6 +9,7 @@ import { createServer } from 'node:net';
 import { basename, dirname, join, normalize, relative, resolve } from 'node:path';
 import { HarnessError, UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
+import { type Observation, environmentError } from '../../core/observations.ts';
 import { peerPort } from '../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
@@ -181,8 +182,8 @@ export class ServicePlatform extends LocalPlatform {
     }
   }
 
-  override failures(): readonly string[] {
-    return [...super.failures(), ...this.#failures];
+  override observations(): readonly Observation[] {
+    return [...super.observations(), ...this.#failures.map(environmentError)];
   }
 
   afterStart(): void {

@@ -57,7 +57,7 @@ it('reports the cause of a failed start before any cleanup failure', async () =>
 it('reports a platform failure during startup as an environment failure instead of rejecting', async () => {
   await expect(start({})).rejects.toThrow(/^n1 did not start: it could not be started/);
   const lost = 'The network sidecar of n1 was stopped.';
-  await using cluster = await start({ failures: () => [lost] });
+  await using cluster = await start({ observations: () => [{ kind: 'environment-error', message: lost }] });
   expect(failuresOf(cluster)).toEqual([
     expect.stringMatching(/^n1 could not be started \(\d+\.\d s into the run\)\.$/),
     lost,

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { HarnessError, UsageError, messageOf, clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import type { Observation } from '../../core/observations.ts';
 import { inMilliseconds, inSeconds } from '../../core/time.ts';
+import { type Observation, environmentError, ofKind } from '../../core/observations.ts';
 import type { AddressMap } from '../../protocol/service.ts';
 import type { ServiceSystem, System } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
@@ -56,8 +56,8 @@ export interface NodePlatform {
   aliases?(): AddressMap;
   /** See `Cluster.finalObservations`. */
   finalObservations?(): readonly Observation[];
-  /** The messages of the errors with which the platform itself has failed. */
-  failures?(): readonly string[];
+  /** Polled at every tick of the driver. An observation that is returned again is recorded only once. */
+  observations?(): readonly Observation[];
   /** `folder` is where the node's log is written. */
   createLauncher(node: NodeId, folder: string): NodeLauncher;
   /** Returns handlers for the fault kinds that not every environment supports. */
@@ -107,8 +107,8 @@ export class RealCluster implements Cluster {
   readonly #nodes: ReadonlyMap<NodeId, RealNode>;
   readonly #findings: Finding[] = [];
   readonly #observations: Observation[] = [];
-  /** The failures of the platform that `#observations` already has. */
-  readonly #platformFailures = new Set<string>();
+  /** The observations of the platform that `#observations` already has, as JSON. */
+  readonly #copied = new Set<string>();
   readonly #suspicions: SuspicionWatch | null;
   /**
    * Nodes whose exit has already been reported as a finding or an environment failure. `start` must not also reject
@@ -191,7 +191,8 @@ export class RealCluster implements Cluster {
     if (system === null) await Promise.all(nodes.map(startNode));
     else {
       await this.#locateNodes(signal);
-      const hasFailed = (): boolean => this.observations().length + this.#findings.length > 0;
+      const hasFailed = (): boolean =>
+        ofKind(this.observations(), 'environment-error').length + this.#findings.length > 0;
       const first = system.startFirst ?? [];
       const start = { system, nodes, first, world, control: this.#control, startNode, hasFailed };
       await startService(start, signal).catch((error: unknown) => {
@@ -264,9 +265,10 @@ export class RealCluster implements Cluster {
 
   observations(): readonly Observation[] {
     this.#suspicions?.readLogs();
-    for (const message of this.#platform.failures?.() ?? []) {
-      if (!this.#platformFailures.has(message)) this.#observations.push({ kind: 'environment-error', message });
-      this.#platformFailures.add(message);
+    for (const observation of this.#platform.observations?.() ?? []) {
+      const id = JSON.stringify(observation);
+      if (!this.#copied.has(id)) this.#observations.push(observation);
+      this.#copied.add(id);
     }
     return this.#observations;
   }
@@ -278,7 +280,7 @@ export class RealCluster implements Cluster {
   }
 
   #hasPlatformFailed(): boolean {
-    return (this.#platform.failures?.() ?? []).length > 0;
+    return ofKind(this.#platform.observations?.() ?? [], 'environment-error').length > 0;
   }
 
   /** Idempotent. Each step has its own deadline, and all steps run even if some fail. */
@@ -369,7 +371,7 @@ export class RealCluster implements Cluster {
         if (kind === 'crash' || exit.isInterruption === true) this.#reported.add(name);
         const crash = kind === 'crash' ? readCrash(folder) : null;
         if (explanation === null) this.#findings.push({ kind, node: name, at, text: crash ?? text });
-        else this.#observations.push({ kind: 'environment-error', message: explanation });
+        else this.#observations.push(environmentError(explanation));
       },
     });
   }

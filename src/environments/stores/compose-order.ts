@@ -1,6 +1,7 @@
 /** Starts the services of a Compose project in the order of `depends_on`. */
 import type { Observation } from '../../core/observations.ts';
 import { waitingFor } from '../../core/waits.ts';
+import { redact } from '../../core/secrets.ts';
 import { type ComposeDependency, type ComposeService, isJob } from '../../protocol/compose-project.ts';
 
 export interface ServiceRunner {
@@ -42,7 +43,7 @@ export class StartOrder {
     if (!isJob(service, this.#services)) return;
     // Some jobs idle after their work. That is an error only for a service that waits for their completion.
     const late = await this.#reach({ service: service.name, condition: 'service_completed_successfully' });
-    if (late !== null) this.unfinished.push({ kind: 'unfinished-job', state: late.replace(/\n.*/s, '') });
+    if (late !== null) this.unfinished.push({ kind: 'unfinished-job', state: redact(late.replace(/\n.*/s, '')) });
   }
 
   async #reach(dependency: ComposeDependency): Promise<string | null> {

@@ -12,10 +12,10 @@ import type { MarkEvent } from '../results/marks.ts';
  * - `incomplete`: a phase was not completed, so the run is at best inconclusive.
  * - `gap`: the run tested too little to pass. A violation still counts.
  * - `remark`: shown with the verdict, in the console, on the page and in results.json.
- * - `warning`: printed in the console, after the run.
+ * - `console-only`: printed as a warning after the run, and not shown on the page.
  * - `evidence`: shown only by the check that needs it, such as refusals.ts.
  */
-type Effect = 'failure' | 'incomplete' | 'gap' | 'remark' | 'warning' | 'evidence';
+type Effect = 'failure' | 'incomplete' | 'gap' | 'remark' | 'console-only' | 'evidence';
 
 const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'environment-error': 'failure',
@@ -38,17 +38,17 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
 
   'store-remark': 'remark',
 
-  'late-start': 'warning',
-  'ignored-requests': 'warning',
-  'policy-restarts': 'warning',
-  'failed-service': 'warning',
-  'fell-behind': 'warning',
-  'unconnected-nodes': 'warning',
-  'skipped-services': 'warning',
-  'spared-dependency': 'warning',
-  'unfinished-job': 'warning',
-  'outside-file': 'warning',
-  'untracked-file': 'warning',
+  'late-start': 'console-only',
+  'ignored-requests': 'console-only',
+  'policy-restarts': 'console-only',
+  'failed-service': 'console-only',
+  'fell-behind': 'console-only',
+  'unconnected-nodes': 'console-only',
+  'skipped-services': 'console-only',
+  'spared-dependency': 'console-only',
+  'unfinished-job': 'console-only',
+  'outside-file': 'console-only',
+  'untracked-file': 'console-only',
 
   'refused-call': 'evidence',
   'false-suspicion': 'evidence',
@@ -66,7 +66,7 @@ export const withEffect = (all: readonly Observation[], effect: Effect): readonl
 export function listWarnings(marks: readonly MarkEvent[], report: RunReport, plan: RunPlan): readonly string[] {
   const all = marks.flatMap(({ mark }) => (mark.mark === 'observation' ? mark.observation : []));
   const silent = all.filter(({ kind }) => kind === 'silent-node' && isSilenceRelevant(report, plan));
-  return [...withEffect(all, 'warning'), ...silent].map(describeObservation);
+  return [...withEffect(all, 'console-only'), ...silent].map(describeObservation);
 }
 
 /** A silent node may explain an undecided run, a failed restart or a stall, unless the liveness phase has kept that node down. */

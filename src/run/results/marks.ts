@@ -31,7 +31,8 @@ import * as v from 'valibot';
 import { type NodeWarning, warningKinds } from '../../core/node-warnings.ts';
 import type { GroupStatus } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
-import { isObservationKind } from '../../core/observation-text.ts';
+import { ignoreErrors } from '../../core/errors.ts';
+import { describeObservation } from '../../core/observation-text.ts';
 import type { Observation, ObservationOf } from '../../core/observations.ts';
 import type { Duration, Instant } from '../../core/time.ts';
 import type { Fault } from '../../environments/faults.ts';
@@ -200,7 +201,12 @@ const faultSchema = v.variant('kind', [
 ]);
 
 export const fault: v.GenericSchema<unknown, Fault> = v.custom<Fault>((value) => v.is(faultSchema, value));
-const observation = v.custom<Observation>((value) => v.is(v.object({ kind: v.custom(isObservationKind) }), value));
+/** An observation is well-formed if it can be worded. That excludes the kinds of later versions. */
+const observation = v.custom<Observation>(
+  (value) => typeof ignoreErrors(() => describeObservation(value as Observation)) === 'string',
+);
+/** Unreadable details count as none, because dropping their whole mark could turn a failure into a pass. */
+const details = <Item>(item: v.GenericSchema<unknown, Item>) => v.exactOptional(v.fallback(v.array(item), []));
 const effect = v.variant('kind', [
   v.object({ kind: v.picklist(['affected-call', 'crashed', 'exited']), node: text }),
   v.object({
@@ -213,7 +219,7 @@ const effect = v.variant('kind', [
     fileCount: number,
   }),
 ]);
-const answer = { id: number, kind: text, held: v.boolean(), text, effects: v.exactOptional(v.array(effect)) };
+const answer = { id: number, kind: text, held: v.boolean(), text, effects: details(effect) };
 const description = { nemesis: text, variant: text, targets: text, nodes: nodeNames };
 
 const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
@@ -245,7 +251,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
     ),
   }),
   v.object({ mark: v.literal('led-majority'), node: text, since: number }),
-  v.object({ mark: v.literal('finding'), kind: text, node: text, at: number, text, nodes: v.exactOptional(nodeNames) }),
+  v.object({ mark: v.literal('finding'), kind: text, node: text, at: number, text, nodes: details(text) }),
   v.object({
     mark: v.literal('false-suspicion'),
     node: text,
@@ -275,7 +281,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
   v.object({ mark: v.literal('refusal'), node: text, call: text, at: number }),
   v.object({ mark: v.literal('failed-restart'), node: text, since: number, error: text }),
   v.object({ mark: v.literal('timing'), timeLimit: duration, ...timingFields }),
-  v.object({ mark: v.picklist(['note', 'remark']), text, observations: v.exactOptional(v.array(observation)) }),
+  v.object({ mark: v.picklist(['note', 'remark']), text, observations: details(observation) }),
   v.object({ mark: v.literal('observation'), observation }),
   v.object({ mark: v.literal('counters'), counters: v.record(text, number) }),
   v.object({ mark: v.literal('peek'), round: number, node: text, values: v.record(text, json) }),

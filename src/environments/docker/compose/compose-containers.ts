@@ -2,13 +2,13 @@
  * The containers of a Compose project. Compose creates them, and the harness starts them, so that it sees all their
  * output and every exit.
  */
-import type { Observation } from '../../../core/observations.ts';
 import { once, setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
 import type { NodeId } from '../../../core/ids.ts';
 import { inMilliseconds } from '../../../core/time.ts';
 import { waitingFor } from '../../../core/waits.ts';
+import { type Observation, environmentError } from '../../../core/observations.ts';
 import { type ComposeProject, type ComposeService, isJob } from '../../../protocol/compose-project.ts';
 import type { ServicePorts } from '../../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
@@ -205,10 +205,10 @@ export class ComposeContainers implements NodeContainers {
   }
 
   /** The store cannot be judged without a service that a node depends on. */
-  failures(): readonly string[] {
+  observations(): readonly Observation[] {
     return this.#readyAt === Infinity
       ? []
-      : this.#failuresOf(this.#others.filter((service) => this.#isNeeded(service)));
+      : this.#failuresOf(this.#others.filter((service) => this.#isNeeded(service))).map(environmentError);
   }
 
   finalObservations(): readonly Observation[] {

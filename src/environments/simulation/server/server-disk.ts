@@ -8,6 +8,7 @@ import type { DiskCall } from '../../../core/disk-calls.ts';
 import { assertSimulation } from '../../../core/errors.ts';
 import type { Random } from '../../../core/random.ts';
 import { type Cancel, type Duration, microseconds, milliseconds, nanoseconds } from '../../../core/time.ts';
+import { redact } from '../../../core/secrets.ts';
 import type { Supervisor } from '../../supervisor/supervised-process.ts';
 import {
   type Answerer,
@@ -200,7 +201,8 @@ export class ServerDisk {
     const dropped = this.dropCache();
     const loss = losePower(folder, this.#changes, random, style);
     timeline.trace(node, 'power', JSON.stringify(loss));
-    if (this.#untrackedPath !== null) this.#observe({ kind: 'untracked-file', path: displayPath(this.#untrackedPath) });
+    if (this.#untrackedPath !== null)
+      this.#observe({ kind: 'untracked-file', path: redact(displayPath(this.#untrackedPath)) });
     return { node, dropped, ...loss };
   }
 
@@ -285,7 +287,7 @@ export class ServerDisk {
 
   #outsideFile(path: string, wasSynced: boolean): Observation {
     const { node, volumes } = this.#options;
-    return { kind: 'outside-file', node, path, wasSynced, volumes: volumes?.() ?? null };
+    return { kind: 'outside-file', node, path: redact(path), wasSynced, volumes: volumes?.() ?? null };
   }
 
   #perform(call: TimedCall, isClean: boolean, done: (hasFailed: boolean) => void): Cancel {
@@ -338,7 +340,7 @@ export function findUnusedVolumes(disks: readonly ServerDisk[]): readonly Observ
   const isWritten = writes.some(({ wasWritten }) => wasWritten);
   if (isSynced && isWritten) return [];
   const [path] = writes.flatMap(({ outsidePath }) => outsidePath ?? []);
-  if (path !== undefined) return [{ kind, use: isSynced ? 'startup-only' : 'unsynced', path }];
+  if (path !== undefined) return [{ kind, use: isSynced ? 'startup-only' : 'unsynced', path: redact(path) }];
   return isSynced || isWritten ? [] : [{ kind, use: 'unwritten' }];
 }
 
