@@ -84,30 +84,13 @@ export async function analyze(
   const checkStart = performance.now();
   const operations = operationsIn(events);
   const limits = { ...given, milliseconds: Math.max(given.milliseconds, operations.length * timePerOperation) };
-  const marks = marksOf(events);
-  const faults = faultLog(marks);
-  const clocks = readClocks(test, faults, events.at(-1)?.time ?? 0);
-  const falseSuspicions = findFalseSuspicions(marks, faults);
-  const conditions = { nodes: plan.nodes, faults, falseSuspicions, clockError: clocks?.error };
-  const end = marks.findLast(({ mark }) => isEnd(mark))?.mark as MarkOf<'phase'> | undefined;
-  const isComplete = end !== undefined && end.interrupted !== true && findMemoryStop(marks) === undefined;
-  const finalFrom = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity;
-  const { findings: recorded, ...excuses } = extractFindings(test, marks, conditions, operations);
-  const damaged = [...corruptedIn(faults), ...excuses.refusedToStart];
-  const ending = { isComplete, finalFrom, refusal: await describeRefusal(faults, readLogs) };
-  const { replicas, ...eventual } = checkEventual(test, operations, marks, damaged, ending);
-  const [own, judgedFrom] = [{ property: claimedProperty(test) }, isComplete ? finite(finalFrom) : null];
-  const { property, ...figures } = checkProperty(own, operations, judgedFrom, end?.fellBehind === true);
-  // Drop the convergence result if the script stops after its last call, because the replicas had no time to converge.
-  const checked = (await modelReports({ test, events, ...conditions, limits, property, ...eventual })).filter(
-    ({ model }) => model !== 'eventual' || scriptIn(plan)?.ending.kind !== 'stop',
-  );
-  const requested = { nemeses: faultNemesisNames(test), schedule: scheduleIn(plan) };
-  const injected = { ...requested, operations, faults, marks, damaged, advice: capabilitiesOf(test.system).advice };
-  const counted = countFailures(test, injected, { models: checked, findings: recorded }, isComplete);
-  const { models, findings, refusedCalls } = counted;
-  const compared = checkReplicaCoverage(replicas, models, plan.nodes.length);
-  const coverage = [...counted.coverage, ...findCoverage(recording, injected, end, finalFrom, counted), ...compared];
+  const checks = await runChecks(recording, operations, limits, readLogs);
+  const { injected, conditions, clocks, end, ending, excuses, replicas, figures, counted, coverage } = checks;
+  const [{ marks, faults }, { isComplete, finalFrom }, { models, findings, refusedCalls }] = [
+    injected,
+    ending,
+    counted,
+  ];
   const remarks = endedAtStall(plan, findings) ? [] : collectNotes(recording, injected, ending);
   const shrunk = findShrinkage(plan, end?.trace?.hash);
   const missed = measureMissedWrites(test, injected, models, limits);
@@ -148,6 +131,40 @@ export async function analyze(
     trace: end?.trace ?? null,
     files: [],
   };
+}
+
+/** Checks the models and the coverage, and sets aside the failures that do not count against the system. */
+async function runChecks(
+  recording: Recording,
+  operations: readonly Operation[],
+  limits: CheckLimits,
+  readLogs: ReadLogs,
+) {
+  const [{ test, events }, { plan }] = [recording, recording.test];
+  const marks = marksOf(events);
+  const faults = faultLog(marks);
+  const clocks = readClocks(test, faults, events.at(-1)?.time ?? 0);
+  const falseSuspicions = findFalseSuspicions(marks, faults);
+  const conditions = { nodes: plan.nodes, faults, falseSuspicions, clockError: clocks?.error };
+  const end = marks.findLast(({ mark }) => isEnd(mark))?.mark as MarkOf<'phase'> | undefined;
+  const isComplete = end !== undefined && end.interrupted !== true && findMemoryStop(marks) === undefined;
+  const finalFrom = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity;
+  const { findings: recorded, ...excuses } = extractFindings(test, marks, conditions, operations);
+  const damaged = [...corruptedIn(faults), ...excuses.refusedToStart];
+  const ending = { isComplete, finalFrom, refusal: await describeRefusal(faults, readLogs) };
+  const { replicas, ...eventual } = checkEventual(test, operations, marks, damaged, ending);
+  const [own, judgedFrom] = [{ property: claimedProperty(test) }, isComplete ? finite(finalFrom) : null];
+  const { property, ...figures } = checkProperty(own, operations, judgedFrom, end?.fellBehind === true);
+  // Drop the convergence result if the script stops after its last call, because the replicas had no time to converge.
+  const checked = (await modelReports({ test, events, ...conditions, limits, property, ...eventual })).filter(
+    ({ model }) => model !== 'eventual' || scriptIn(plan)?.ending.kind !== 'stop',
+  );
+  const requested = { nemeses: faultNemesisNames(test), schedule: scheduleIn(plan) };
+  const injected = { ...requested, operations, faults, marks, damaged, advice: capabilitiesOf(test.system).advice };
+  const counted = countFailures(test, injected, { models: checked, findings: recorded }, isComplete);
+  const compared = checkReplicaCoverage(replicas, counted.models, plan.nodes.length);
+  const coverage = [...counted.coverage, ...findCoverage(recording, injected, end, finalFrom, counted), ...compared];
+  return { injected, conditions, clocks, end, ending, excuses, replicas, figures, counted, coverage };
 }
 
 /** Returns null if the workload's reads cannot be traced to writes, or if nothing will show the result. */

@@ -416,11 +416,12 @@ it('quotes neither logs nor roles from the teardown', async () => {
 });
 
 it('keeps a log for each key of an incident', async () => {
-  const other = stale(operation('b', 'write', 2, 1.2, 1.3, 'n1'), operation('b', 'read', null, 3, 3.01, 'n1'));
+  const other = stale(operation('b', 'write', 2, 1.2, 1.3, 'n1'), operation('b', 'read', 1, 3, 3.01, 'n1'));
+  const first = stale(operation('a', 'write', 2, 1, 1.1, 'n1'), operation('a', 'read', 1, 2, 2.01, 'n1'));
   const readLogs: ReadLogs = async (take) => {
     for (const text of ['stores a', 'stores b']) take({ at: instant(1.95 * second), node: n1, text });
   };
-  const { incidents } = await findIncidents(failures([oldRead(2, 2.01), other], [], { readLogs }));
+  const { incidents } = await findIncidents(failures([first, other], [], { readLogs }));
   expect(incidents).toMatchObject([
     {
       log: [{ text: 'stores a' }],
