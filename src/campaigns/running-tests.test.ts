@@ -50,6 +50,9 @@ test('a test updates its status file once per second, and removes it at the end'
         faults: ['kill n2'],
       },
     ]);
+    now += 1000;
+    shown.show(progress(299, { left: 0 }));
+    expect(listRunningTests(store)).toMatchObject([{ status: 'extended to test more' }]);
     shown.show(progress(299, { phase: 'end', active: [], left: 0 }));
     expect(listRunningTests(store)).toMatchObject([
       { status: 'checking the history', done: 1, rate: null, faults: [] },

@@ -16,7 +16,7 @@ import {
   ownIdentity,
   pidScope,
 } from '../environments/real/process-table.ts';
-import type { Progress } from '../run/drive/progress.ts';
+import { type Progress, describeTimeLeft } from '../run/drive/progress.ts';
 import { writeAtomically } from '../run/results/atomic-write.ts';
 
 const number = v.pipe(v.number(), v.finite());
@@ -49,7 +49,7 @@ const phases = {
 
 /** Returns the remaining time during the main phase (`38 s left`), otherwise the name of the phase (`final reads`). */
 export const phaseText = ({ phase, left }: Pick<Progress, 'phase' | 'left'>): string =>
-  phase === 'main' ? `${Math.ceil(left)} s left` : phases[phase];
+  phase === 'main' ? describeTimeLeft(left) : phases[phase];
 
 const statusFolder = (store: string): string => join(store, 'running');
 

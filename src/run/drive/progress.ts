@@ -22,6 +22,10 @@ const awaited: { readonly [phase in Phase]: string } = {
   end: 'the nodes to stop',
 };
 
+/** The main phase outlasts its time limit if too little has been tested. The length of that extension is unknown. */
+export const describeTimeLeft = (left: number): string =>
+  left > 0 ? `${Math.ceil(left)} s left` : 'extended to test more';
+
 /** Returns a phrase that follows "waiting for". */
 export const describeProgress = ({ phase, left, counts: { ok, fail, info } }: Progress): string =>
-  `${awaited[phase]} (${phase === 'main' ? `${Math.ceil(left)} s left; ` : ''}${ok} ok, ${fail} fail, ${info} info)`;
+  `${awaited[phase]} (${phase === 'main' ? `${describeTimeLeft(left)}; ` : ''}${ok} ok, ${fail} fail, ${info} info)`;
