@@ -114,7 +114,11 @@ volumes:
       other1 mounts /run/none/docker.sock, which would let it control your other containers.
       other2 has external_links, which would connect it to containers outside the test.
       other2 connects to this machine as outside, which would bypass partitions and reach your own services.
-    Override these settings in a second file (--compose compose.yaml,test.yaml), or list services that the store does not need in skipServices."
+    Override these settings in a second file (--compose compose.yaml,test.yaml), or list services that the store does not need in skipServices.
+    In test.yaml, this gives the test new, empty volumes:
+      volumes:
+        mine: !override {}
+        bound: !override {}"
   `);
   expect(await describe(text, { skipServices: ['other*'] }, ['kv:80'])).toBe('Nodes: n1 is kv:80.');
 });

@@ -23,11 +23,19 @@ export function requireIsolation(project: ComposeProject): void {
     findReasons(project, service).map((reason) => `  ${service.service} ${reason}.`),
   );
   if (reasons.length === 0) return;
+  const model = projectModel(project);
+  const volumes = project.services
+    .flatMap((service) => serviceModel(project, service).volumes ?? [])
+    .filter((mount) => mount.type === 'volume' && findMountReason(model, mount) !== null)
+    .map(({ source }) => `    ${source}: !override {}`);
   throw new UsageError(
     [
       'harness cannot test this Compose project in isolation:',
       ...new Set(reasons),
       'Override these settings in a second file (--compose compose.yaml,test.yaml), or list services that the store does not need in skipServices.',
+      ...(volumes.length === 0
+        ? []
+        : ['In test.yaml, this gives the test new, empty volumes:', '  volumes:', ...new Set(volumes)]),
     ].join('\n'),
   );
 }
