@@ -17,6 +17,11 @@ export class UsageError extends Error {
 export const isUsageError = (error: unknown): error is UsageError =>
   error instanceof Error && error.name === 'UsageError';
 
+/** Marks the error of a client whose logins a node has all rejected. Its message must already be free of secrets. */
+export const asLoginRejection = (error: Error): Error => Object.assign(error, { isLoginRejection: true });
+
+export const isLoginRejection = (error: unknown): boolean => error instanceof Error && 'isLoginRejection' in error;
+
 /**
  * The arguments are valid but incompatible. The requested fault or workload is not supported by the environment, its
  * kernel, the system or the node count. A series of runs can skip such a combination.

@@ -1,7 +1,7 @@
 /** Classifies the errors of store clients as definite failures or unknown outcomes. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { subscribe } from 'node:diagnostics_channel';
-import { messageOf } from '../core/errors.ts';
+import { isLoginRejection, messageOf } from '../core/errors.ts';
 import { redact } from '../core/secrets.ts';
 import type { Endpoint } from '../protocol/service.ts';
 
@@ -51,7 +51,8 @@ export function formatErrorChain(error: unknown): string {
 /** Rethrows an error of a client without the secrets in its message. It keeps its class and its other fields. */
 export function rethrowRedacted(error: unknown): never {
   const message = redact(messageOf(error));
-  if (message === messageOf(error)) throw error;
+  // Redaction would garble the advice of a rejected login if the password is a word such as "password".
+  if (message === messageOf(error) || isLoginRejection(error)) throw error;
   throw error instanceof Error ? Object.defineProperty(error, 'message', { value: message }) : new Error(message);
 }
 

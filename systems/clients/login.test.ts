@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { StoreAddress } from '../../src/store-api/definition.ts';
+import { rethrowRedacted } from '../../src/store-api/failures.ts';
 import { authenticate, findFlag, fromVariables } from './login.ts';
 
 const node = { host: 'h', port: 1, url: 'http://h:1' };
@@ -41,4 +42,16 @@ test.each([
   [['redis-server'], {}, undefined],
 ])('finds a flag in %j', (command, environment, expected) => {
   expect(findFlag({ command, environment }, 'requirepass')).toBe(expected);
+});
+
+test('redaction spares the advice if the password is a word of it', async () => {
+  const deny = authenticate({
+    find: () => [{ password: 'password' }],
+    fallback: {},
+    open: async (login) => await Promise.reject(new Error(`"${login.password}" is wrong`)),
+    isDenied: () => true,
+  });
+  await expect(deny(address).catch(rethrowRedacted)).rejects.toThrow(
+    'n2 rejected the login ("[redacted]" is wrong). Set the right one with --set user=NAME,password=TEXT',
+  );
 });

@@ -1,6 +1,6 @@
 /** Finds the credentials for a node: in the options, in the variables of the Compose services, or in the defaults. */
-import { UsageError, clauseOf } from '../../src/core/errors.ts';
-import { addSecrets } from '../../src/core/secrets.ts';
+import { UsageError, asLoginRejection, clauseOf } from '../../src/core/errors.ts';
+import { addSecrets, redact } from '../../src/core/secrets.ts';
 import type { DescribedOption, ServiceSettings, StoreAddress } from '../../src/store-api/definition.ts';
 import { type TlsSettings, explainCertificateError, tlsSettings } from './tls.ts';
 
@@ -66,9 +66,8 @@ export function authenticate<T>(method: Authentication<T>): (address: StoreAddre
     const lacking =
       tls === undefined ? 'tls=true if it demands TLS' : 'tlsCert=FILE,tlsKey=FILE if it demands a certificate';
     const orTls = tls?.cert === undefined && 'tls' in address.options ? `, or add --set ${lacking}` : '';
-    throw new Rejection(
-      `${address.service ?? address.node} rejected the login (${clauseOf(denial)}).${advice}${orTls}`,
-    );
+    const rejected = `${address.service ?? address.node} rejected the login (${redact(clauseOf(denial))}).`;
+    throw asLoginRejection(new Rejection(`${rejected}${advice}${orTls}`));
   };
 }
 
