@@ -230,4 +230,7 @@ test('the first mention of a node gets its service, but a path or a value does n
     ['See nodes/n1/node.log, "n1" and kill:n2.', 'n1, n10 and n3 (db-c) failed at n2.', 'n1 n3'].map(named),
   ).toEqual(['See nodes/n1/node.log, "n1" and kill:n2.', 'n1 (db-a), n10 and n3 (db-c) failed at n2 (db-b).', 'n1 n3']);
   expect(serviceNamer({ services: { n1: 'db-a' } })('n1 (leader) was cut off')).toBe('n1 (db-a, leader) was cut off');
+  expect(serviceNamer({ services: { n1: 'n2', n2: 'n1' } })('n1 (service n2) and n2')).toBe(
+    'n1 (service n2) and n2 (service n1)',
+  );
 });

@@ -1,6 +1,7 @@
 /** Formats times, values and operations for reports. Text from the system under test is made printable. */
 import { type Operation, printable, type Value, effectsOf, phrase } from 'knossos-ts';
 import { formatDuration } from '../src/core/time-format.ts';
+import { serviceLabel } from '../src/core/ids.ts';
 import { capitalize, formatCount, formatPercentFloor } from '../src/core/format.ts';
 import { unmarkNumbers } from '../src/core/json.ts';
 import type { DeltaReport, FaultReport, ModelReport, RunPlanSummary, RunReport } from '../src/report/run-report.ts';
@@ -37,8 +38,8 @@ export function serviceNamer({ services = {} }: Pick<RunReport, 'services'>): (t
     text.replaceAll(/“[^”]*”|(?<![\w/:.="-])(n\d+)(?![\w/-]|\.\w)( \([^)]*\))?/g, (whole, node = '', remark = '') => {
       const service = unnamed.get(node);
       unnamed.delete(node);
-      if (service === undefined || remark === ` (${service})`) return whole;
-      return `${node} (${clip(printable(service), 40)}${remark === '' ? ')' : `, ${remark.slice(2)}`}`;
+      if (service === undefined || remark === ` (${serviceLabel(service)})`) return whole;
+      return `${node} (${clip(printable(serviceLabel(service)), 40)}${remark === '' ? ')' : `, ${remark.slice(2)}`}`;
     });
 }
 

@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { clients } from '../../systems/clients/index.ts';
 import { UsageError, isUsageError } from '../core/errors.ts';
+import { serviceLabel } from '../core/ids.ts';
 import { unknownName } from '../core/suggest.ts';
 import { type ServiceSystem, type System, portsOf } from '../protocol/system.ts';
 import { adaptStore, defineStore } from '../store-api/define-store.ts';
@@ -96,7 +97,7 @@ export function describeServices(system: System): readonly string[] {
   const nodes = services.flatMap(({ name, node }) =>
     node === null
       ? []
-      : `${node} is ${name}${system.servesClients?.(node) === false ? ' (no operations)' : `:${portsOf(system, node).clients}`}`,
+      : `${node} is ${serviceLabel(name)}${system.servesClients?.(node) === false ? ' (no operations)' : `:${portsOf(system, node).clients}`}`,
   );
   const others = services.filter(({ node }) => node === null).map(({ name }) => name);
   return [`Nodes: ${nodes.join(', ')}.${others.length === 0 ? '' : ` Without faults: ${others.join(', ')}.`}`];

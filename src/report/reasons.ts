@@ -1,5 +1,6 @@
 /** The reasons for a verdict as data, and their wording. `RunOutcome.reasons` is derived from them. */
 import { capitalize, formatCount, pluralize } from '../core/format.ts';
+import { serviceLabel } from '../core/ids.ts';
 import type { Observation } from '../core/observations.ts';
 import { formatElapsed } from '../core/time-format.ts';
 import { modelNoun } from './labels.ts';
@@ -142,7 +143,7 @@ function describeFinding({ finding, nodes, count, error }: Extract<VerdictReason
 
 /** Returns a headline such as `n2 (replica) did not come back after the kill at 27 s. Its log ends with: ...`. */
 export function describeUnserving({ nodes, isSilent, fault, error, log }: UnservingNodes): string {
-  const names = nodes.map(({ name, service = name }) => (service === name ? name : `${name} (${service})`));
+  const names = nodes.map(({ name, service }) => (service === undefined ? name : `${name} (${serviceLabel(service)})`));
   const isDown = isSilent && fault?.kind === 'kill';
   const when = fault === null ? 'at the end of the run' : `after the ${fault.kind} at ${formatElapsed(fault.at)}`;
   const subject = `${names[0]} did not ${isDown ? 'come back' : isSilent ? 'respond' : 'serve'} ${when}.`;

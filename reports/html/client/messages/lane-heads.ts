@@ -42,7 +42,9 @@ export function paintLaneHeads(
     const notes = title.length > 1 ? [] : (held?.label.split(isNode ? ', ' : ': ') ?? []);
     const look = `lane-name${isOffending ? ' offending' : ''}${title.length > 1 ? ' tight' : ''}${isNode ? '' : ' client'}`;
     return [
-      ...title.map((part, line) => text(look, x, line, part, length)),
+      ...title.map((part, line) =>
+        text(look, x, line, part, isNode ? Math.max(4, columns.laneWidth / nameCharWidth) : length),
+      ),
       ...notes
         .slice(0, 2)
         .map((note, line) => text(`lane-note${held?.kind === 'leads' ? ' leads' : ''}`, x, line + 1, note, length)),
