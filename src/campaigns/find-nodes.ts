@@ -13,7 +13,7 @@ import { buildRequest } from './request.ts';
 
 export type DiscoveryOptions = Pick<
   TestOptions,
-  'env' | 'pull' | 'store' | 'set' | 'workload' | 'claim' | 'nemesis' | 'upgradeFrom'
+  'env' | 'pull' | 'store' | 'set' | 'workload' | 'claim' | 'nemesis' | 'upgradeFrom' | 'timing'
 >;
 
 /** Whether `findNodes` has to start the system's project. */
@@ -51,7 +51,7 @@ export async function findNodes(
 async function discover(
   definitions: Definitions,
   system: ServiceSystem,
-  { env, pull, store = defaultResultsFolder, set, workload, claim, nemesis, upgradeFrom }: DiscoveryOptions,
+  { env, pull, store = defaultResultsFolder, set, workload, claim, nemesis, upgradeFrom, timing }: DiscoveryOptions,
   note: (text: string) => void,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
@@ -64,7 +64,8 @@ async function discover(
   note(`Starting ${system.name} once to find its nodes.`);
   const environment = await docker.open({ pull: resolvePullPolicy(pull), progress: note, signal });
   const asked = { system, options: optionsWithByzantine(planned), logFolder: join(store, 'discovery') };
-  const { services = [], reasons = [] } = (await environment.discover?.(asked, signal)) ?? {};
+  const { services = [], reasons = [] } =
+    (await environment.discover?.({ ...asked, start: timing?.start }, signal)) ?? {};
   note(
     [
       ...reasons.map((reason) => `  ${reason}`),

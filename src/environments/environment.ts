@@ -47,6 +47,8 @@ export interface Environment {
 export interface DiscoveryRequest extends Pick<Deployment, 'system' | 'options'> {
   /** The folder that receives the services' logs if discovery fails or is interrupted. */
   readonly logFolder: string;
+  /** The time that the user has given for the start of the store. */
+  readonly start?: Duration | undefined;
 }
 
 export interface Discovery {

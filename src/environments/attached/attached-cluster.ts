@@ -11,6 +11,7 @@ import { realClock } from '../os/clock.ts';
 import type { Cluster, Deployment, Finding, StoreCluster } from '../environment.ts';
 import { Control } from '../stores/control.ts';
 import { bypassProxy } from '../real/proxy-bypass.ts';
+import { PermanentErrors, describePermanentError } from '../stores/permanent-errors.ts';
 import { RealWorld } from '../stores/real-world.ts';
 import { RestartHook } from '../stores/restart-hook.ts';
 import { serviceChannels } from '../stores/service-channel.ts';
@@ -35,6 +36,7 @@ export class AttachedCluster implements Cluster {
   readonly #addresses: ReadonlyMap<NodeId, NodeAddress>;
   readonly #run: string;
   readonly #control: Control;
+  readonly #permanent: PermanentErrors;
   readonly #restartHook: RestartHook;
   readonly #script: ScriptedFaults | null;
   readonly #restoreProxy: () => void;
@@ -62,10 +64,11 @@ export class AttachedCluster implements Cluster {
     });
     this.#run = epoch.toString(36);
     const place = { options, nodes: located, run: this.#run, ...log };
+    this.#permanent = new PermanentErrors(system, { start: timing?.current.start });
     this.world = new RealWorld(
       realClock(epoch),
       serviceChannels(
-        system,
+        this.#permanent.system,
         (node) => ({ kind: 'tcp', ...this.#addressOf(node) }),
         () => place,
         (error) => (this.#usageError ??= error),
@@ -106,8 +109,11 @@ export class AttachedCluster implements Cluster {
       signal.throwIfAborted();
       return await this.#control.ready(node).then(
         () => true,
-        (error: unknown) => {
+        async (error: unknown) => {
           if (this.#usageError !== null) throw this.#usageError;
+          const address = this.#addressOf(node);
+          const permanent = await this.#permanent.find(address);
+          if (permanent !== null) throw new UsageError(describePermanentError(`${node} (${address.text})`, permanent));
           why = clauseOf(error);
           return null;
         },

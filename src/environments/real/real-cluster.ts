@@ -6,7 +6,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds, inSeconds } from '../../core/time.ts';
 import { type Observation, environmentError, ofKind } from '../../core/observations.ts';
 import type { AddressMap } from '../../protocol/service.ts';
-import type { ServiceSystem, System } from '../../protocol/system.ts';
+import { type ServiceSystem, type System, portsOf } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
 import { realClock } from '../os/clock.ts';
 import { exitCodes } from './node/exit-codes.ts';
@@ -21,12 +21,19 @@ import { readCrash } from './node-log.ts';
 import { bypassProxy } from './proxy-bypass.ts';
 import { type FaultHandler, type RealParts, RealFaults } from './real-faults.ts';
 import { type NodeLauncher, RealNode, type RealNodeOptions, defaultTimeoutsMs } from './real-node.ts';
+import { PermanentErrors, describePermanentError } from '../stores/permanent-errors.ts';
 import { RealWorld } from '../stores/real-world.ts';
 import { frameChannels } from './client-channel.ts';
 import { RestartHook } from '../stores/restart-hook.ts';
-import { serviceChannels } from '../stores/service-channel.ts';
+import { requireTcp, serviceChannels } from '../stores/service-channel.ts';
 import { type ServiceMembers, ServiceMembership } from '../stores/service-membership.ts';
-import { type NodeLocations, explainStartFailure, locateNodes, startService } from '../stores/service-start.ts';
+import {
+  type NodeLocations,
+  explainStartFailure,
+  titleOf,
+  locateNodes,
+  startService,
+} from '../stores/service-start.ts';
 import { NodeStartError, type StartFailure, isRefusal } from '../stores/start-failure.ts';
 import { createStore } from '../stores/store-cluster.ts';
 import { SuspicionWatch } from './suspicion-watch.ts';
@@ -36,6 +43,8 @@ import { poll } from '../os/timeouts.ts';
 interface RunningProject {
   /** Calls `start` for the node's first start, once its dependencies allow that. */
   startInOrder(node: NodeId, start: () => Promise<void>): Promise<void>;
+  /** Whether a job, a health check or a dependency is still pending. */
+  isStarting(): Promise<boolean>;
   /** Adds to the error of a failed start what else was not ready. */
   explainFailedStart(error: Error): void;
   /** Called after the run. Resolves when a node that its policy restarts has recovered or stays down. */
@@ -100,6 +109,7 @@ export class RealCluster implements Cluster {
   /** The system under test, if it is a service. Null for protocol systems. */
   readonly #service: ServiceSystem | null;
   readonly #control: Control;
+  readonly #permanent: PermanentErrors | null;
   readonly #admin: AdminCalls;
   readonly #restartHook: RestartHook;
   /** Handles the membership faults of a service. Null for protocol systems, which use `Membership` instead. */
@@ -134,10 +144,13 @@ export class RealCluster implements Cluster {
     this.nodes = deployment.nodes;
     const { system } = deployment;
     const addressOf = (node: NodeId): Address => platform.addressOf(node);
+    const isPending = async (): Promise<boolean> => (await platform.project?.isStarting()) === true;
+    const start = deployment.timing?.current.start;
+    this.#permanent = this.#service && new PermanentErrors(this.#service, { start, isPending });
     const open =
-      system.kind === 'service'
+      this.#permanent !== null
         ? serviceChannels(
-            system,
+            this.#permanent.system,
             addressOf,
             () => ({
               options: deployment.options,
@@ -338,6 +351,16 @@ export class RealCluster implements Cluster {
     this.#observations.push({ kind: 'external-pause', node: name, at: this.world.now() });
   }
 
+  async #requireReady(node: NodeId): Promise<void> {
+    await this.#control.ready(node).catch(async (error: unknown) => {
+      if (this.#usageError !== null) throw this.#usageError;
+      const permanent = await this.#permanent?.find(requireTcp(this.#platform.addressOf(node)));
+      if (!permanent || this.#service === null) throw error;
+      const port = `The port ${portsOf(this.#service, node).clients} of ${titleOf(this.#service, node)}`;
+      throw new UsageError(describePermanentError(port, permanent));
+    });
+  }
+
   #node(name: NodeId, folder: string, system: System): RealNode {
     const isBuiltIn = system.kind === 'protocol';
     return new RealNode({
@@ -351,10 +374,7 @@ export class RealCluster implements Cluster {
       responds: async (incarnation) => {
         if (isBuiltIn) await this.#control.inspect(name);
         else if (incarnation > 1 || this.#served.has(name)) return false;
-        else
-          await this.#control.ready(name).catch((error: unknown) => {
-            throw this.#usageError ?? error;
-          });
+        else await this.#requireReady(name);
         const outside = this.#connections.findOutside(this.#locations);
         if (outside !== null) throw new UsageError(outside);
         this.#served.add(name);

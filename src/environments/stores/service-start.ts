@@ -4,11 +4,12 @@
  */
 import { HarnessError, UsageError, clauseOf, messageOf } from '../../core/errors.ts';
 import { uncapitalize } from '../../core/format.ts';
-import type { NodeId } from '../../core/ids.ts';
+import { type NodeId, serviceLabel } from '../../core/ids.ts';
 import { findMissingProgram } from '../../core/log-lines.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Duration, inMilliseconds, inSeconds, milliseconds, seconds } from '../../core/time.ts';
 import { waitingFor } from '../../core/waits.ts';
+import { isJob } from '../../protocol/compose-project.ts';
 import { type AddressMap, type ConnectionContext, type ServiceNode, unknownVersion } from '../../protocol/service.ts';
 import type { ServiceSystem } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
@@ -99,9 +100,9 @@ export async function startService(start: ServiceStart, signal: AbortSignal): Pr
 
 const maxReasonLength = 160;
 
-function titleOf({ project }: ServiceSystem, node: string): string {
+export function titleOf({ project }: ServiceSystem, node: string): string {
   const service = project?.services.find((one) => one.node === node);
-  return service === undefined ? node : `${node} (${service.name})`;
+  return service === undefined ? node : `${node} (${serviceLabel(service.name)})`;
 }
 
 /** Returns null until the node has failed a check. Before that, it may be waiting for a dependency. */
@@ -218,5 +219,21 @@ export function explainStartFailure(
   // Omit the advice if the store is built in, or if the node has exited. In those cases the log shows the cause.
   // A simulated server may also be silent because of the simulation.
   if (isSimulated || packages !== undefined || !isTimeout(problem)) return message;
-  return `${message}\nharness expects this node to accept clients at ${endpoint}. Check ${project === undefined ? 'command' : 'services'}, ports and client in the store's definition. A read of a missing key must return null.`;
+  const expected = `harness expects this node to accept clients at ${endpoint}. Check ${project === undefined ? 'command' : 'services'}, ports and client in the store's definition. A read of a missing key must return null.`;
+  const services = project?.services ?? [];
+  const nodes = services.filter((one) => one.node !== null).map(({ service }) => service);
+  const hasJob = services.some((one) => isJob(one, services));
+  return [message, expected, ...(nodes.length === 0 || hasJob ? [] : [adviseJob(nodes)])].join('\n');
 }
+
+/** Returns the advice for Compose services that run, but may be waiting for a command that forms their cluster. */
+export const adviseJob = (services: readonly string[]): string =>
+  [
+    'If the nodes form a cluster only after a manual step, such as rs.initiate() with docker exec, add that step as a job in a second file (--compose compose.yaml,init.yaml). If you use --services, add init:job to it.',
+    '  services:',
+    '    init:',
+    '      image: IMAGE # any image that has the command',
+    `      depends_on: [${[...new Set(services)].join(', ')}]`,
+    '      restart: on-failure',
+    `      entrypoint: [sh, -c, COMMAND] # connects to ${services[0]}, not to localhost`,
+  ].join('\n');

@@ -5,7 +5,7 @@
 import { once, setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
-import type { NodeId } from '../../../core/ids.ts';
+import { type NodeId, serviceLabel } from '../../../core/ids.ts';
 import { inMilliseconds } from '../../../core/time.ts';
 import { waitingFor } from '../../../core/waits.ts';
 import { type Observation, environmentError } from '../../../core/observations.ts';
@@ -191,6 +191,12 @@ export class ComposeContainers implements NodeContainers {
     this.#readyAt = now();
   }
 
+  async isStarting(): Promise<boolean> {
+    const { services } = this.#project;
+    const pending = services.map(async (one) => await this.container(one).isPending(isJob(one, services)));
+    return (await Promise.all(pending)).includes(true);
+  }
+
   explainFailedStart(error: Error): void {
     const stuck = this.#others.flatMap((service) => {
       const text = this.container(service).describeStuck(isJob(service, this.#project.services));
@@ -251,7 +257,7 @@ export class ComposeContainers implements NodeContainers {
   #add(service: ComposeService, options: Omit<ContainerOptions, 'container'>): ServiceContainer {
     const { name, node } = service;
     const container = new ServiceContainer(
-      node === null || this.#project.open !== undefined ? name : `${node} (${name})`,
+      node === null || this.#project.open !== undefined ? name : `${node} (${serviceLabel(name)})`,
       { ...options, container: () => this.#engineContainer(service) },
       new Restarts(service.restart, startTimeoutOf(this.#system)),
     );

@@ -72,6 +72,16 @@ export class ServiceContainer implements NodeLauncher {
     return this.#exit === null ? 'running' : 'failed';
   }
 
+  /** Whether the container waits for a dependency or for the result of its health check, or is an unfinished job. */
+  async isPending(isJob: boolean): Promise<boolean> {
+    if (this.state !== 'running' || isJob) return this.state === 'waiting' || this.state === 'running';
+    const details = await this.#options
+      .container()
+      .inspect()
+      .catch(() => null);
+    return details === null || details.State.Health?.Status === 'starting';
+  }
+
   /** Returns the command lines of the container's processes, or none if the engine cannot list them. */
   async listProcesses(): Promise<readonly string[]> {
     const top = this.#options.container().top() as Promise<{

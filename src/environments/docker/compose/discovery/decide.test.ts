@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { formatEntry } from '../../../../protocol/service-entries.ts';
+import type { PermanentError } from '../../../stores/permanent-errors.ts';
 import { type Observation, type Survey, decide } from './decide.ts';
 
 /** A running service that does not answer. All services share one image, so only measurements tell them apart. */
@@ -22,6 +23,8 @@ const service = (
   port: undefined,
   hasUntriedPorts: false,
   problem: undefined,
+  permanent: [],
+  service: name,
   ...more,
 });
 const db = (name: string, more: Partial<Observation> = {}): Observation =>
@@ -119,6 +122,42 @@ test('lists what each service does if none answers', () => {
     "error: The client works on no service after 300 s (startWithin):
       db1 listens on 5432, 8008 (on 5432, wrong password).
       db2 listens on no port that other containers can reach.
-    Check the client and its credentials. A read of a missing key must return null."
+    Check the client and its credentials. A read of a missing key must return null.
+    If the nodes form a cluster only after a manual step, such as rs.initiate() with docker exec, add that step as a job in a second file (--compose compose.yaml,init.yaml). If you use --services, add init:job to it.
+      services:
+        init:
+          image: IMAGE # any image that has the command
+          depends_on: [db1]
+          restart: on-failure
+          entrypoint: [sh, -c, COMMAND] # connects to db1, not to localhost"
   `);
+});
+
+test('makes a service that is named like a node that node', () => {
+  expect(outcome([db('hub'), db('n1'), db('n2'), db('n9')])).toBe('n1:5432,n2:5432,hub:5432,n9:5432');
+});
+
+test('stops at a rejected login, and at another store unless a service may still open the right port', () => {
+  const failing = (name: string, error: PermanentError) =>
+    service(name, name, [80], { permanent: [{ port: 80, error }] });
+  const limitMs = 15_000;
+  const login = failing('db', { kind: 'login', message: 'db rejected the login', limitMs });
+  const etcd = failing('dcs', { kind: 'protocol', title: 'etcd', client: 'etcd', limitMs });
+  const web = failing('patroni', { kind: 'protocol', title: 'HTTP', client: undefined, limitMs });
+  expect([[etcd, web, login], [etcd], [etcd, web]].map((services) => outcome(services))).toMatchInlineSnapshot(`
+    [
+      "error: db rejected the login.
+    No node has accepted a login. If the store needs more than 15 s to get past this, add --timing start=60s.",
+      "error: dcs:80 speaks the etcd protocol, which the client does not. Use --client etcd, or give another port.
+    If the store needs more than 15 s to get past this, add --timing start=60s.",
+      "wait: dcs listens on 80; patroni listens on 80",
+    ]
+  `);
+});
+
+test('advises a job if the nodes share no data, unless one has run', () => {
+  const [nodes, more] = [[db('db1'), db('db2')], { groups: [['db1'], ['db2']], quietFor: 30 }];
+  expect(outcome(nodes, more)).toContain('depends_on: [db1, db2]');
+  expect(outcome([...nodes, service('init', 'db', [], { state: 'finished' })], more)).not.toContain('depends_on');
+  expect(outcome([db('db1', { port: undefined })], { quietFor: 31 })).toMatch(/^wait: .* add it as a job/);
 });

@@ -1,10 +1,15 @@
 /** Decides from observations of a running project which services are nodes, or whether to keep waiting. */
 import { groupBy } from '../../../../core/group-by.ts';
+import { nodeNames } from '../../../../core/ids.ts';
 import type { Candidate } from '../../../../protocol/compose-project.ts';
 import { type ServiceEntry, defaultRole, formatEntry } from '../../../../protocol/service-entries.ts';
+import { type PermanentError, describePermanentError } from '../../../stores/permanent-errors.ts';
+import { adviseJob } from '../../../stores/service-start.ts';
 
 export interface Observation {
   readonly name: string;
+  /** The name in the file, which replicas share. */
+  readonly service: string;
   /** Services with the same origin have the same image. */
   readonly origin: string;
   /** The entry point and command in the file. */
@@ -26,6 +31,8 @@ export interface Observation {
   readonly hasUntriedPorts: boolean;
   /** Why it does not answer, or shows no marker. */
   readonly problem: string | undefined;
+  /** The errors on its ports that waiting does not fix. */
+  readonly permanent: readonly { readonly port: number; readonly error: PermanentError }[];
 }
 
 export interface Survey {
@@ -92,15 +99,36 @@ function isFatal(one: Observation, answering: readonly Observation[], survey: Su
 
 function awaitFirstAnswer({ services, quietFor, startWithin }: Survey): Decision {
   const candidates = services.filter(({ candidate }) => candidate !== undefined);
+  const permanent = explainPermanent(candidates.filter((one) => one.state === 'running' && !isIdle(one)));
+  if (permanent !== null) return { kind: 'error', message: permanent };
   const hasHope = candidates.some(({ state }) => state === 'waiting' || state === 'running');
   const states = services.filter((one) => one.candidate !== undefined || one.state === 'running').map(describe);
-  if (hasHope && quietFor < startWithin) return { kind: 'wait', reason: states.join('; '), needsMarkers: false };
+  const listening = candidates.filter((one) => one.listening.length > 0);
+  const mayLackJob = quietFor > timeouts.strong && listening.length > 0 && listJobs(services).length === 0;
+  const hint = mayLackJob ? '. If a manual step forms the cluster, add it as a job (docs/compose.md)' : '';
+  if (hasHope && quietFor < startWithin) return { kind: 'wait', reason: states.join('; ') + hint, needsMarkers: false };
   const lines = states.map((state) => `  ${state}.\n`).join('');
   return {
     kind: 'error',
-    message: `The client works on no service${hasHope ? ` after ${startWithin} s (startWithin)` : ''}:\n${lines}Check the client and its credentials. A read of a missing key must return null.`,
+    message: `The client works on no service${hasHope ? ` after ${startWithin} s (startWithin)` : ''}:\n${lines}Check the client and its credentials. A read of a missing key must return null.${suggestJob(listening, services)}`,
   };
 }
+
+/**
+ * One rejected login is enough. Other protocols are enough only if every service runs another store, because a node may
+ * open an HTTP port, or its coordination service may start, long before the node's client port opens.
+ */
+function explainPermanent(running: readonly Observation[]): string | null {
+  const errors = running.flatMap(({ name, permanent }) => permanent.map((one) => ({ name, ...one })));
+  const stores = errors.filter(({ error }) => error.kind === 'protocol' && error.client !== undefined);
+  const areAllStores = running.every((one) => stores.some(({ name }) => name === one.name));
+  const first = errors.find(({ error }) => error.kind === 'login') ?? (areAllStores ? stores[0] : undefined);
+  return first === undefined ? null : describePermanentError(`${first.name}:${first.port}`, first.error);
+}
+
+/** Returns further lines for a message, unless no node runs or a job has already finished. */
+const suggestJob = (nodes: readonly Observation[], all: readonly Observation[]): string =>
+  nodes.length === 0 || listJobs(all).length > 0 ? '' : `\n${adviseJob(nodes.map(({ service }) => service))}`;
 
 /** Shells, init processes and idle commands, which do not identify a service. */
 const wrapper =
@@ -114,6 +142,10 @@ const isIdle = (one: Observation): boolean =>
   one.processes.length > 0 &&
   programsOf(one).length === 0 &&
   (one.processes.some((line) => endlessWait.test(line)) || one.processes.every((line) => !line.includes(' ')));
+
+/** Whether the service works without listening, as a job does. */
+export const mayBeJob = (one: Observation): boolean =>
+  one.state === 'running' && one.listening.length === 0 && !isIdle(one);
 
 type Trait = 'image' | 'command' | 'program' | 'port';
 
@@ -222,7 +254,7 @@ function chooseGroup(answering: readonly Observation[], survey: Survey): Decisio
   if (late.length > 0 && quietFor < longTimeout) return awaitMarkers(late.map(describe).join('; '));
   if (members.length === 0) {
     const lines = late.map((one) => `  ${describe(one)}.\n`).join('');
-    const message = `No service returns a value that was written to it:\n${lines}Check the client, or list the nodes with ${asFlag(late)}.`;
+    const message = `No service returns a value that was written to it:\n${lines}Check the client, or list the nodes with ${asFlag(late)}.${suggestJob(late, survey.services)}`;
     return { kind: 'error', message };
   }
   if (late.length > 0) return missingReplicas(late, members, survey);
@@ -239,7 +271,7 @@ function chooseGroup(answering: readonly Observation[], survey: Survey): Decisio
     return awaitMarkers(`a value written to ${names(members)} has not reached ${names(rest)}`);
   if (isAmbiguous) {
     const lines = groups.map((group) => `  ${asFlag(group)}\n`).join('');
-    const message = `The client works on ${groups.length} groups of services that do not share their data. Choose one:\n${lines}If they are one store, which is sharded or fails to replicate, add ${asFlag(answering.filter((one) => !stuck.includes(one)))}.`;
+    const message = `The client works on ${groups.length} groups of services that do not share their data. Choose one:\n${lines}If they are one store, which is sharded or fails to replicate, add ${asFlag(answering.filter((one) => !stuck.includes(one)))}.${members.length === 1 ? suggestJob(answering, survey.services) : ''}`;
     return { kind: 'error', message };
   }
   const unclear = stuck.filter((one) => quietFor < timeoutOf(one, members, survey));
@@ -285,6 +317,13 @@ function assignRoles(services: readonly Observation[]): readonly ServiceEntry[] 
   });
 }
 
+/** Orders the nodes so that a service named like one of them, such as `n2`, becomes that node. */
+function alignNames(nodes: readonly Observation[]): readonly Observation[] {
+  const namesakes = nodeNames(nodes.length).map((node) => nodes.find(({ name }) => name === node));
+  const others = nodes.filter((one) => !namesakes.includes(one));
+  return namesakes.flatMap((one) => one ?? others.splice(0, 1));
+}
+
 function classify(group: readonly Observation[], { services }: Survey): Decision {
   const proxies = group.filter((one) => isProxy(one, group));
   const nodes = group.filter((one) => !proxies.includes(one));
@@ -310,5 +349,5 @@ function classify(group: readonly Observation[], { services }: Survey): Decision
     ),
     ...explain(jobs, jobReason),
   ];
-  return { kind: 'found', entries: [...nodes.map(asEntry), ...assignRoles(needed), ...jobs], reasons };
+  return { kind: 'found', entries: [...alignNames(nodes).map(asEntry), ...assignRoles(needed), ...jobs], reasons };
 }

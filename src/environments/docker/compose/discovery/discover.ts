@@ -22,7 +22,7 @@ const roundIntervalMs = 300;
 
 /** @throws UsageError if the project does not start, or if its nodes are unclear. */
 export async function discover(request: DiscoveryRequest, parts: DockerParts, signal: AbortSignal): Promise<Discovery> {
-  const { options, logFolder } = request;
+  const { options, logFolder, start } = request;
   const system = request.system as ServiceSystem;
   const { services } = system.project as ComposeProject;
   const nodes = services.flatMap(({ node }) => node ?? []);
@@ -41,7 +41,8 @@ export async function discover(request: DiscoveryRequest, parts: DockerParts, si
       node === null ? aliases : [...aliases, platform.sidecarOf(node).address],
     );
     restoreProxy = bypassProxy([...hosts, '127.0.0.1', 'localhost'], process.env);
-    const watching = watch(new Prober(platform, system, options), platform, system, (text) => (status = text), ended);
+    const prober = new Prober(platform, system, options, start);
+    const watching = watch(prober, platform, system, (text) => (status = text), ended);
     const failure = new Promise<never>((_resolve, reject) => {
       signal.addEventListener('abort', () => reject(signal.reason as Error), { signal: stopped.signal });
       startAll(platform, system, ended).catch(reject);

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { UsageError, clauseOf, isUsageError } from '../../../../core/errors.ts';
 import type { NodeId } from '../../../../core/ids.ts';
+import type { Duration } from '../../../../core/time.ts';
 import {
   type Candidate,
   type ComposeProject,
@@ -14,11 +15,12 @@ import type { Endpoint, ServiceConnection } from '../../../../protocol/service.t
 import type { ServiceSystem } from '../../../../protocol/system.ts';
 import { withTimeout } from '../../../os/timeouts.ts';
 import { ClientConnections } from '../../../real/client-connections.ts';
+import { type PermanentError, PermanentErrors } from '../../../stores/permanent-errors.ts';
 import { requireTcp } from '../../../stores/service-channel.ts';
 import type { NodeLocations } from '../../../stores/service-start.ts';
 import type { ContainerPlatform } from '../../docker-cluster.ts';
 import type { ComposeContainers } from '../compose-containers.ts';
-import type { Observation } from './decide.ts';
+import { type Observation, mayBeJob } from './decide.ts';
 import { Markers, type Target, findPair, readRequest } from './markers.ts';
 import { parseSockets } from './sockets.ts';
 
@@ -39,6 +41,7 @@ interface Port extends Target {
   retryAt: number;
   /** True if the client works, the error if it does not, and null before the first result. */
   result: true | string | null;
+  permanent?: PermanentError | null;
 }
 
 interface Watched {
@@ -56,16 +59,20 @@ export class Prober {
   readonly #options: SystemOptions;
   readonly #watched: readonly Watched[];
   readonly #markers: Markers;
+  readonly #permanent: PermanentErrors;
   readonly #connections = new ClientConnections();
   #hasTriedMarkers = false;
   #processesAt = -Infinity;
   /** A mistake in the definition, which no retry can fix. */
   #usageError: unknown = null;
 
-  /** The sidecars of the platform must be running. */
-  constructor(platform: ContainerPlatform, system: ServiceSystem, options: SystemOptions) {
+  /** The sidecars of the platform must be running. `start` is the time that the user has given for the start. */
+  constructor(platform: ContainerPlatform, system: ServiceSystem, options: SystemOptions, start?: Duration) {
     this.#platform = platform;
-    this.#system = system;
+    const isPending = async (): Promise<boolean> =>
+      this.#watched.some((one) => mayBeJob(this.#describe(one))) || (await platform.project?.isStarting()) === true;
+    this.#permanent = new PermanentErrors(system, { start, isPending });
+    this.#system = this.#permanent.system;
     this.#options = options;
     this.#markers = new Markers(system);
     const { services, open } = system.project as ComposeProject;
@@ -201,6 +208,7 @@ export class Prober {
       if (isUsageError(error)) this.#usageError = error;
       return clauseOf(error);
     });
+    port.permanent = port.result === true ? null : await this.#permanent.find(port.endpoint);
     port.retryAt = performance.now() + Math.min(maxRetryDelayMs, (performance.now() - port.openedAt) / 4);
   }
 
@@ -276,6 +284,7 @@ export class Prober {
     const { state } = this.#container(one);
     return {
       name,
+      service: service.service,
       origin,
       command: JSON.stringify([entrypoint, command]),
       dependsOn: dependencies.map((dependency) => dependency.service),
@@ -286,6 +295,7 @@ export class Prober {
       listening: this.#rank(one),
       connectsTo: [...connectsTo],
       port: isPending ? undefined : working?.port,
+      permanent: ports.flatMap(({ port, permanent }) => (permanent ? { port, error: permanent } : [])),
       hasUntriedPorts: ports.some(({ result }) => result === null),
       problem:
         working === undefined ? failed && `on ${failed.port}, ${failed.result}` : this.#markers.problems.get(name),
