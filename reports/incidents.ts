@@ -9,8 +9,24 @@ import type { FaultReport, FindingReport, ModelReport, RunReport } from '../src/
 export const getIncidents = (run: RunReport): readonly Incident[] => run.incidents ?? deriveIncidents(run);
 
 /** Returns the faults of an incident, starting with the faults that the failure depends on. */
-export const getIncidentFaults = ({ faults }: Incident, run: Pick<RunReport, 'faults'>): readonly FaultReport[] =>
-  faults.flatMap(({ id }) => run.faults.find((fault) => fault.id === id) ?? []);
+export const getIncidentFaults = (
+  { faults }: Incident,
+  run: Pick<RunReport, 'faults' | 'messageTrace'>,
+): readonly FaultReport[] =>
+  withObservedEnds(
+    faults.flatMap(({ id }) => run.faults.find((fault) => fault.id === id) ?? []),
+    run,
+  );
+
+/** Ends each fault when it ceased to have an effect, as the story does. The healing is confirmed only later. */
+export const withObservedEnds = (
+  faults: readonly FaultReport[],
+  { messageTrace }: Pick<RunReport, 'messageTrace'>,
+): readonly FaultReport[] =>
+  faults.map((fault) => ({
+    ...fault,
+    endedAt: messageTrace?.faultEnds?.find(({ id }) => id === fault.id)?.at ?? fault.endedAt,
+  }));
 
 /**
  * Whether shrinking showed that the failure needs this fault. Reports may call a fault a cause only if this is true.

@@ -34,6 +34,8 @@ interface Span {
 
 export interface FaultSpan extends Span {
   readonly kind: string;
+  /** The name in a legend, which tells an upgrade or a stop from a kill. */
+  readonly legend?: string;
   /** A label such as `partition n1 | n2 n3`. */
   readonly name: string;
 }
@@ -99,6 +101,7 @@ const faultSpan = (fault: FaultReport): FaultSpan => ({
   from: toSeconds(fault.begunAt),
   to: fault.endedAt === null ? null : toSeconds(fault.endedAt),
   kind: fault.kind,
+  ...(['stop', 'upgrade', 'power'].includes(fault.nemesis) && { legend: fault.nemesis }),
   name: clip(printable(faultName(fault)), 120),
 });
 

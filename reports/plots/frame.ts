@@ -1,5 +1,6 @@
 /** The parts shared by all plots: the time axis, the annotations and the legend. */
 import type { ChartConfiguration, ChartDataset, ChartOptions, LegendItem, ScaleOptions } from 'chart.js';
+import { groupBy } from '../../src/core/group-by.ts';
 import { annotationRows, rowHeight, rowsAxis, annotationsPlugin } from './annotations.ts';
 import { timeAxis } from './axes.ts';
 import { type Appearance, colour, faultColour } from './appearance.ts';
@@ -69,9 +70,14 @@ export function plot(run: PlottedRun, view: View, { datasets, axes, legend }: Co
  * above the plot.
  */
 const faultLegend = ({ faults }: PlottedRun, { hasAnnotations, look }: View): readonly LegendEntry[] =>
-  [...new Set(hasAnnotations ? faults.map(({ kind }) => kind) : [])].map((kind) => {
+  [...groupBy(hasAnnotations ? faults : [], ({ kind }) => kind)].map(([kind, same]) => {
     const own = colour(look, faultColour(kind));
-    return { text: kind, pointStyle: 'rect', stroke: own, fill: own };
+    return {
+      text: [...new Set(same.map(({ legend = kind }) => legend))].join(' or '),
+      pointStyle: 'rect',
+      stroke: own,
+      fill: own,
+    };
   });
 
 const legendItem = ({ stroke, fill, ...entry }: LegendEntry, look: Appearance): LegendItem => ({

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Progress } from '../run/drive/progress.ts';
-import { progressView } from './progress.ts';
+import { progressView, shrinkProgressView } from './progress.ts';
 
 const progress: Progress = {
   phase: 'main',
@@ -48,4 +48,12 @@ describe('progress', () => {
     view.end();
     expect(written.join('')).not.toContain('s left');
   });
+});
+
+it('logs a shrink of five minutes in five lines', async () => {
+  const [written, clock] = [[] as string[], { now: 0 }];
+  const stream = { isTTY: false, write: (text: string) => written.push(text) };
+  const view = await shrinkProgressView(stream as never, () => clock.now, 5_000);
+  for (; clock.now <= 300_000; clock.now += 100) view.show({ size: null, used: 0 });
+  expect(written).toHaveLength(5);
 });

@@ -27,14 +27,15 @@ export const progressView = (
   stream: NodeJS.WriteStream,
   milliseconds: () => number,
   lineInterval: number,
-): Promise<ProgressView> => createView(stream, milliseconds, lineInterval, progressLine, progressBlock);
+): Promise<ProgressView> => createView(stream, milliseconds, () => lineInterval, progressLine, progressBlock);
 
-/** Like `progressView`, for shrinking a simulated run. */
+/** Like `progressView`, for shrinking a simulated run. That can take many minutes, so a log gets ever fewer lines. */
 export const shrinkProgressView = (
   stream: NodeJS.WriteStream,
   milliseconds: () => number,
   lineInterval: number,
-): Promise<ProgressView<ShrinkProgress>> => createView(stream, milliseconds, lineInterval, shrinkLine, shrinkLine);
+): Promise<ProgressView<ShrinkProgress>> =>
+  createView(stream, milliseconds, (lines) => lineInterval * 2 ** lines, shrinkLine, shrinkLine);
 
 const shrinkLine = ({ size, used }: ShrinkProgress): string =>
   `${size === null ? 'Recording the run' : `Smallest so far: ${formatRunSize(size)}`} (${Math.floor(100 * used)}% of the budget used)`;
@@ -42,26 +43,26 @@ const shrinkLine = ({ size, used }: ShrinkProgress): string =>
 async function createView<State>(
   stream: NodeJS.WriteStream,
   milliseconds: () => number,
-  lineInterval: number,
+  lineInterval: (lines: number) => number,
   formatLine: (progress: State) => string,
   formatBlock: (progress: State) => string,
 ): Promise<ProgressView<State>> {
   const block = stream.isTTY ? (await import('log-update')).createLogUpdate(stream) : null;
-  const interval = block === null ? lineInterval : redrawInterval;
   let next: number | undefined;
+  let lines = 0;
   return {
     show(progress) {
       const now = milliseconds();
-      next ??= block === null ? now + lineInterval : now;
+      next ??= block === null ? now + lineInterval(0) : now;
       if (now < next) return;
-      next = now + interval;
+      next = now + (block === null ? lineInterval(++lines) : redrawInterval);
       breakSilence();
       if (block === null) stream.write(`${formatLine(progress)}\n`);
       else block(formatBlock(progress));
     },
     end() {
       if (next === undefined) return;
-      next = undefined;
+      [next, lines] = [undefined, 0];
       block?.clear();
       block?.done();
     },

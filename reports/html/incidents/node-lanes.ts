@@ -71,6 +71,9 @@ const rolesIn = (roles: readonly RoleChange[], { from, to }: Interval): readonly
     return at < to && (next?.at ?? Infinity) > from;
   });
 
+/** In nanoseconds. */
+const maxPollDelay = 2e9;
+
 function roleItems(
   node: string,
   { roles = [], fixedRoles, byzantine = [] }: RunReport,
@@ -83,9 +86,14 @@ function roleItems(
   );
   return own.map((change, index) => {
     const { at, role, leads } = change;
-    const label =
-      (role !== '' && byzantine.includes(node) ? 'Byzantine ' : '') +
-      formatRole(role === 'node' ? { ...change, role: fixedRole ?? role } : change);
+    // A store's role is only polled, so a node may serve as leader before it is seen to lead.
+    const later = roles.find((one) => one.node === node && one.at > at);
+    const isPromoted =
+      role === 'up' && later?.leads === true && later.at >= drawn.to && later.at - drawn.to < maxPollDelay;
+    const label = isPromoted
+      ? `${formatRole(later)} by ${formatTime(later.at)}`
+      : (role !== '' && byzantine.includes(node) ? 'Byzantine ' : '') +
+        formatRole(role === 'node' ? { ...change, role: fixedRole ?? role } : change);
     const next = own[index + 1]?.at;
     return {
       from: Math.max(at, drawn.from) / 1e9,
@@ -124,12 +132,11 @@ export function affectedNodes({ nodes, sides = [] }: FaultReport): readonly stri
   return largest === undefined || others.length === 0 ? nodes : others.flat();
 }
 
-function faultBand(fault: FaultReport, { messageTrace, roles = [] }: RunReport, drawn: Interval): FaultBand {
-  const { kind } = fault;
+function faultBand(fault: FaultReport, { roles = [] }: RunReport, drawn: Interval): FaultBand {
+  const { kind, endedAt } = fault;
   // Roles have the rounded times of the logs, and the axis would draw even that difference as a gap.
   const down = roles.find(({ at, role }) => role === '' && Math.abs(at - fault.begunAt) < 1e3);
   const begunAt = down?.at ?? fault.begunAt;
-  const endedAt = messageTrace?.faultEnds?.find(({ id }) => id === fault.id)?.at ?? fault.endedAt;
   const starts = begunAt >= drawn.from;
   const ends = endedAt !== null && endedAt <= drawn.to;
   // The lanes show the roles.

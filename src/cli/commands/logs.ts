@@ -1,6 +1,6 @@
 /** `harness logs`: prints the logs of all nodes in time order, up to an incident or for the whole run. */
 import { printable } from 'knossos-ts';
-import { type LogEntry, getIncidentFaults, getIncidents, mergeLog } from '../../../reports/index.ts';
+import { type LogEntry, getIncidentFaults, getIncidents, mergeLog, withObservedEnds } from '../../../reports/index.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { locateRun, readPlan, readReport } from '../../campaigns/replay/saved-run.ts';
 import { UsageError } from '../../core/errors.ts';
@@ -54,5 +54,7 @@ async function readWholeLog(
     throw new UsageError(
       `${path} has no log of its ${pluralize(plan.nodes.length, 'node')}. Pass a run folder that contains nodes/NAME/node.log.`,
     );
-  return mergeLog(lines, report?.faults ?? [], report === null ? [] : getIncidents(report), Infinity);
+  return report === null
+    ? mergeLog(lines, [], [], Infinity)
+    : mergeLog(lines, withObservedEnds(report.faults, report), getIncidents(report), Infinity);
 }

@@ -93,10 +93,10 @@ export async function analyze(
   ];
   const remarks = endedAtStall(plan, findings) ? [] : collectNotes(recording, injected, ending);
   const shrunk = findShrinkage(plan, end?.trace?.hash);
-  const missed = measureMissedWrites(test, injected, models, limits);
-  const found = { ...conditions, models, findings, operations, marks, shrunk, readLogs, missed };
+  const found = { ...conditions, models, findings, operations, marks, shrunk, readLogs };
   const divergence = { peeks: replicas?.divergent ?? [], divergence: replicas?.found.refutation?.sentence };
-  const { incidents, roles } = await explainFailures(test, { ...found, ...divergence }, clocks);
+  const failures = { ...found, ...divergence, missed: measureMissedWrites(test, injected, models, limits) };
+  const { incidents, roles, missed } = await explainFailures(test, failures, clocks);
   const excused = [...excuses.notes, ...assumptionNotes(test, conditions, incidents, excuses.excused)];
   const notes = [...new Set(models.flatMap(({ note }) => note ?? [])), ...counted.notes, ...excused, ...remarks];
   const subject = describeTest(test, operations, replicas !== null, isComplete || findings.length > 0);
@@ -215,7 +215,7 @@ async function explainFailures(
   const { findings, models, shrunk } = found;
   const faults = nameTargets(found.faults, test.system.vocabulary);
   const ignoresClocks = violatesClockFreeClaim(test, models);
-  const { incidents, roles } = await findIncidents({
+  const { incidents, ...rest } = await findIncidents({
     ...found,
     faults: ignoresClocks && shrunk === undefined ? faults.filter(({ begin }) => begin.fault.kind !== 'clock') : faults,
     findings: findings.filter(({ kind }) => kind !== 'availability'),
@@ -225,7 +225,7 @@ async function explainFailures(
     likelyCause: (violation) => test.system.likelyCause?.(violation, optionsWithByzantine(test), test.plan.nodes),
     dataType: keyType(test.workload),
   });
-  return { incidents: ignoresClocks ? incidents : incidents.map((one) => withClockOffsets(one, clocks)), roles };
+  return { incidents: ignoresClocks ? incidents : incidents.map((one) => withClockOffsets(one, clocks)), ...rest };
 }
 
 /** Whether the system relies on its clocks for some claims, and violated a claim for which it does not. */

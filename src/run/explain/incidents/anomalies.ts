@@ -2,7 +2,7 @@
  * Gives a violation its usual name. A function here returns a name only if the history proves it, and otherwise
  * undefined. The names of transaction anomalies follow Adya (1999) and Elle (Kingsbury and Alvaro, 2020).
  */
-import { type Anomaly, type Operation, type Value, type KeyedValue, effectsOf } from 'knossos-ts';
+import { type Anomaly, type Operation, type Value, type KeyedValue, effectsOf, staleReads } from 'knossos-ts';
 import type { Refutation } from '../../../report/run-report.ts';
 import { valueId } from '../../judge/value-id.ts';
 
@@ -102,8 +102,29 @@ function classifyRegister(offending: Operation, { operations, finalValues }: Key
   // If the old value was written again, finding it at the end does not prove a lost write.
   const isRewritten = others.some((one) => written(one) === seen && one.called > offending.returned);
   const lost = newer.filter((one) => written(one) !== undefined);
-  if (!reappears && !isRewritten && lost.length > 0 && (isFinal || isContinued)) return { lost };
+  if (!reappears && !isRewritten && lost.length > 0 && (isFinal || (isContinued && !isLagging(offending, operations))))
+    return { lost };
   return written(offending) === undefined ? staleRead : undefined;
+}
+
+/**
+ * Whether the operation's node has ever missed a write to the key that another node showed afterward. A write that such
+ * a node misses may just have been overwritten elsewhere, as in a split brain.
+ */
+function isLagging({ node }: Operation, operations: readonly Operation[]): boolean {
+  const acknowledged = new Map(operations.map((one) => [one.type === 'ok' ? written(one) : undefined, one.returned]));
+  acknowledged.delete(undefined);
+  const elsewhere = operations.filter((one) => one.type === 'ok' && one.node !== node);
+  return staleReads(operations).some(
+    ({ operation: read }) =>
+      read.node === node &&
+      elsewhere.some(
+        (one) =>
+          one.called > read.returned &&
+          observed(one) !== observed(read) &&
+          (acknowledged.get(observed(one)) ?? Infinity) < read.called,
+      ),
+  );
 }
 
 /** Returns the id of the value that a register held just after a successful operation. */

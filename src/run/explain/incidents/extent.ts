@@ -27,6 +27,7 @@ export interface AftermathInput extends SplitBrainInput {
 }
 
 export class Aftermaths {
+  readonly missed: MissedWrites;
   readonly #input: AftermathInput;
   readonly #known = new Map<string, Aftermath>();
   readonly #starts = new Map<string | undefined, readonly number[]>();
@@ -35,18 +36,21 @@ export class Aftermaths {
     this.#input = input;
     const locate = (at: number, { read, write }: MissedWrite): Aftermath =>
       this.at(at, input.shards.groupServing([read, write]));
-    const [staleIn, lostIn] = [
-      groupBy(stale, (one) => locate(one.read.invokedAt, one)),
-      groupBy(lost, (one) => locate(one.at, one)),
-    ];
-    for (const [id, empty] of this.#known) {
-      const own = staleIn.get(empty) ?? [];
+    for (const [{ since, shard }, own] of groupBy(stale, (one) => locate(one.read.invokedAt, one))) {
       const splitBrain = findSplitBrain(
-        own.filter(({ write }) => write.completedAt >= empty.since),
+        own.filter(({ write }) => write.completedAt >= since),
         input,
       );
-      this.#known.set(id, { ...empty, stale: own, lost: lostIn.get(empty) ?? [], splitBrain });
+      this.#known.set(`${since} ${shard}`, { since, shard, stale: own, lost: [], splitBrain });
     }
+    // A write of a split brain is lost there, however late that shows.
+    const dated = lost.map((one) => {
+      const at = one.write.completedAt;
+      return at <= (locate(at, one).splitBrain?.to ?? -1) ? { ...one, at } : one;
+    });
+    for (const [found, own] of groupBy(dated, (one) => locate(one.at, one)))
+      this.#known.set(`${found.since} ${found.shard}`, { ...found, lost: own });
+    this.missed = { stale, lost: dated.toSorted((one, other) => one.at - other.at) };
   }
 
   /** Returns the same object for all times between the starts of two faults that affected the group. */

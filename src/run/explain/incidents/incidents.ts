@@ -98,7 +98,11 @@ const limits = { incidents: 20, others: 50, keyLogs: 10, keyLogLines: 40, lostWr
 
 export async function findIncidents(
   failures: Failures,
-): Promise<{ readonly incidents: readonly Incident[]; readonly roles: readonly RoleChange[] }> {
+): Promise<{
+  readonly incidents: readonly Incident[];
+  readonly roles: readonly RoleChange[];
+  readonly missed: MissedWrites | null;
+}> {
   const { marks, operations, dataType, searchTime = 100 } = failures;
   const readLogs = withNodeNames(withoutTeardown(failures.readLogs, marks), marks);
   const operationsOn = keyedOperations(operations);
@@ -118,7 +122,8 @@ export async function findIncidents(
   const roles = nameRoles(logged.length > 0 ? logged : leaders, failures.vocabulary);
   const groups = collectGroups(failures, context).filter(([first]) => first.promised || !failures.onlyClaims);
   const episodes = buildEpisodes(groups, context, limits.incidents);
-  if (episodes.length === 0) return { incidents: [], roles };
+  const missed = (failures.missed ?? null) && aftermaths.missed;
+  if (episodes.length === 0) return { incidents: [], roles, missed };
   const { shrunk, models } = failures;
   const built = episodes.map((episode, index) => ({
     incident: buildIncident(episode, context, index === 0 && episode.group[0].promised ? shrunk : undefined),
@@ -148,7 +153,7 @@ export async function findIncidents(
     ...(others.length === 0 ? {} : { keyLogs: others.flatMap((symptom) => keyLogs.get(symptom) ?? []) }),
     evidence: withLaterViolations(incident.evidence, dataType, operationsOn, searchTime),
   }));
-  return { incidents, roles };
+  return { incidents, roles, missed };
 }
 
 /** Reads a short excerpt for each symptom of a single key. */

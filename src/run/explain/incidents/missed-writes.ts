@@ -78,15 +78,8 @@ function findLosses(
 ): MissedWrites['lost'] {
   const reads = stale.map(({ read }) => read);
   const byValue = groupBy(reads, (read) => (Array.isArray(read.output) ? '' : valuesRead(read).join()));
-  // A register's write that some read shows after the first one that missed it may have been overwritten instead. The
-  // final values rule that out, and so does a read of a whole list or set.
-  const witnesses = Array.from(byValue, ([value, same]) =>
-    value === '' || history.finalValues.some((final) => valueId(final) === value)
-      ? (same.at(-1) as Operation)
-      : same[0],
-  );
-  const hasDiverged = new Set(history.finalValues.map(valueId)).size > 1 && !byValue.has('');
-  const lost = new Set(hasDiverged ? [] : witnesses.flatMap((read) => findLostWrites(read, history)));
+  // The last read of an old value has missed the most writes.
+  const lost = new Set([...byValue.values()].flatMap((same) => findLostWrites(same.at(-1) as Operation, history)));
   if (lost.size === 0) return [];
   const lastSeen = new Map<string, number>();
   for (const one of history.operations)

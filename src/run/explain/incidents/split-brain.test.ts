@@ -17,7 +17,7 @@ function analyze(steps: string, leaders: readonly RoleChange[] = [leads('n1'), l
         type: 'invoke',
         value: f === 'read' || f === 'elements' ? null : value,
       },
-      { ...call, index: 2 * at + 1, time: at * 1e9 + 1, type: 'ok', value },
+      { ...call, index: 2 * at + 1, time: at * 1e9 + 1, type: 'ok', value: f === 'cas' ? { swapped: true } : value },
     ] as HistoryEvent[];
   });
   const operations = operationsIn(events);
@@ -75,4 +75,10 @@ it('finds every read of a set that misses an acknowledged element', () => {
     [[], 1],
     [[1], 2],
   ]);
+});
+
+it('counts a missed write as lost only if the node that continued without it was not lagging', () => {
+  const continued = 'n1 write 3, n2 read 2, n2 cas [2,4]';
+  expect(analyze(`n2 write 2, ${continued}`).lost.map(({ write }) => write.input)).toEqual([3]);
+  expect(analyze(`n2 write 0, n1 write 1, n2 read 0, n1 read 1, n2 write 2, ${continued}`).lost).toEqual([]);
 });

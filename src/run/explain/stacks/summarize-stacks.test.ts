@@ -61,7 +61,7 @@ test('a goroutine that locks again, after the line at which the others wait, nee
 });
 
 test('the summary of an idle node blames no goroutine', () => {
-  expect(summarize(idle)).toEqual(['No goroutine waits for a lock.']);
+  expect(summarize(idle)).toEqual([]);
 });
 
 test('a blocked node comes before an idle one, and a node without user code is left out', () => {

@@ -35,7 +35,7 @@ export function summarizeStacks(
     const shown = suspects.length > 0 ? suspects : groups.filter(isOtherwiseBlocked).slice(0, limits.suspects);
     const hasOwner = suspects.some((one) => isSending(one) || holdsLock(one, waiters) || locksTwice(one, waiters));
     const hint = `If no other ${largest.noun} holds the lock, look for a caller that already holds it, or a return that does not unlock it.`;
-    const summary = [describeWaiters(waiters, largest.noun), ...shown.map((group) => describeGroup(group, waiters))];
+    const summary = [...describeWaiters(waiters, largest.noun), ...shown.map((group) => describeGroup(group, waiters))];
     if (waiters.length > 0 && !hasOwner) summary.push(hint);
     const listed = ranked.slice(0, limits.groups).map(({ count, wait, frames }) => ({ count, wait, frames }));
     const stacks: NodeStacks = { node, path, isBlocked, summary, groups: listed };
@@ -92,19 +92,24 @@ function scoreAsCause(group: Group, waiters: readonly Thread[]): number {
   return sum === 0 ? 0 : sum + (group.count === 1 ? 2 : 0) + depth / 100;
 }
 
-function describeWaiters(waiters: readonly Thread[], noun: string): string {
+function describeWaiters(waiters: readonly Thread[], noun: string): readonly string[] {
   const sites = groupThreads(waiters, ({ frames }) => JSON.stringify(frames[0]));
-  if (sites.length === 0) return `No ${noun} waits for a lock.`;
+  if (sites.length === 0) return [];
   const subject = waiters.length === 1 ? `One ${noun} waits` : `${formatCount(waiters.length)} ${noun}s wait`;
   const places = sites
     .slice(0, limits.sites)
     .map(({ count, frames }) => `${sites.length === 1 ? '' : `${count} `}at ${formatFrame(frames[0] as StackFrame)}`);
-  return `${subject} for a lock${sites.length === 1 ? '' : ':'} ${places.join(', ')}.`;
+  return [`${subject} for a lock${sites.length === 1 ? '' : ':'} ${places.join(', ')}.`];
 }
 
 function describeGroup(group: Group, waiters: readonly Thread[]): string {
   const { count, frames } = group;
-  const subject = count === 1 ? `One ${holdsLock(group, waiters) ? 'holds a lock and ' : ''}is` : `${count} are`;
+  // The sentence on the waiters has already named the noun.
+  const noun = waiters.length === 0 ? `${group.noun} ` : '';
+  const subject =
+    count === 1
+      ? `One ${noun}${holdsLock(group, waiters) ? 'holds a lock and ' : ''}is`
+      : `${count} ${noun && `${group.noun}s `}are`;
   const wait = waitsForOtherLock(group, waiters) ? 'on another lock' : group.wait;
   const chain = frames.slice(0, limits.frames).map(formatFrame).join(', called from ');
   return `${subject} ${wait === '' ? '' : `blocked ${wait} `}at ${chain}.`;

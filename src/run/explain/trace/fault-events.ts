@@ -8,7 +8,7 @@ import type { MessageTrace } from '../../../report/message-trace.ts';
 import { type LoggedFault, affectsCall } from '../../judge/fault-log.ts';
 import { joinNames } from '../incidents/circumstances.ts';
 import { findOffending } from '../incidents/summary.ts';
-import { findDataLoss, hasOneCause, listHarmedNodes, listLosses } from './focus.ts';
+import { findDataLoss, hasOneCause, isRestartInBetween, listHarmedNodes, listLosses } from './focus.ts';
 import {
   type EvidenceKind,
   type StoryEvent,
@@ -59,7 +59,8 @@ export function faultEvents(sources: StorySources): readonly StoryEvent[] {
     Number(begunAt > pivot || begin.fault.kind === 'packets');
   const ranked = faults.toReversed().toSorted((one, other) => isMinor(one) - isMinor(other));
   const score = (fault: LoggedFault): number =>
-    (isShrunk ? scores.neededFault : scores.fault) - decay * (ranked.indexOf(fault) + 2 * isMinor(fault));
+    (isShrunk ? scores.neededFault : scores.fault) -
+    (isRestartInBetween(incident, fault) ? 0 : decay * (ranked.indexOf(fault) + 2 * isMinor(fault)));
   const { falseSuspicion } = incident;
   const described = faults.flatMap(
     (fault) =>
@@ -156,7 +157,8 @@ function findEvidence(fault: LoggedFault, sources: StorySources, endsLease = fal
   // A node that stays down has lost nothing that matters. It is only unreachable, as behind a partition.
   const isOutage = networkFaults.has(injected.kind) || (injected.kind === 'kill' && fault.active.to > focus.window.to);
   if (endsLease || !isOutage) return 'needed-node-fault';
-  return hasOneCause(focus) ? 'only-fault' : undefined;
+  // Every reader knows that the partition was there.
+  return hasOneCause(focus) && injected.kind !== 'partition' ? 'only-fault' : undefined;
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Determines which period, keys, operations and faults of a failed run its message trace is about. */
 import { type Operation, type Value, effectsOf } from 'knossos-ts';
+import { crashOf } from '../../../environments/faults.ts';
 import type { Incident, Interval, RoleChange } from '../../../report/incident.ts';
 import type { TracedMessage } from '../../../report/message-trace.ts';
 import type { RunReport } from '../../../report/run-report.ts';
@@ -102,8 +103,17 @@ function findPossibleCauses(
     endedAt !== null &&
     endedAt < since &&
     (electedAt < begunAt || electedAt > endedAt);
-  const nearby = all.filter((one) => !isOver(one) && incident.faults.some(({ id }) => id === one.begin.id));
+  const nearby = all.filter(
+    (one) =>
+      isRestartInBetween(incident, one) || (!isOver(one) && incident.faults.some(({ id }) => id === one.begin.id)),
+  );
   return [...nearby.map(({ begin }) => begin.id), before?.begin.id, findDataLoss(incident, all)?.begin.id];
+}
+
+/** Whether the fault restarted a node between the missed write and the operation that missed it. */
+export function isRestartInBetween({ evidence, window }: Incident, { begin, begunAt, endedAt }: LoggedFault): boolean {
+  const since = findMissed(evidence)?.invokedAt ?? Infinity;
+  return crashOf(begin.fault) !== null && begunAt <= window.to && (endedAt ?? Infinity) >= since && since < Infinity;
 }
 
 export const listLosses = ({ effects }: LoggedFault): readonly DataLoss[] =>

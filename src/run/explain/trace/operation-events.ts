@@ -6,8 +6,9 @@ import { clientId } from '../../../protocol/wire.ts';
 import { capabilitiesOf } from '../../../protocol/system-capabilities.ts';
 import type { TracedMessage } from '../../../report/message-trace.ts';
 import { findOffending } from '../incidents/summary.ts';
+import { affectsCall } from '../../judge/fault-log.ts';
 import { valueId } from '../../judge/value-id.ts';
-import { findKeyIn } from './focus.ts';
+import { type Focus, findKeyIn } from './focus.ts';
 import { errorText } from './message-events.ts';
 import { type StoryEvent, type StorySources, scores, shorten } from './story-event.ts';
 
@@ -52,6 +53,7 @@ export function operationEvents(
       return later < maxEvidence || isSource ? scores.evidence - later : scores.furtherEvidence - later;
     return isSource && !isKeyLogged ? scores.evidence : scores.furtherEvidence - 6 * later;
   };
+  const failed = findFailedAtFaults(focus, operations).filter((one) => isNew(one) && !ids.has(one.id));
   const answered = capabilitiesOf(focus).hasClientLibrary ? [] : evidence.slice(-maxEvidence);
   const describe = (one: Operation, own: number): StoryEvent => toEvent(one, own, window.to, messages, evidence);
   return [
@@ -60,11 +62,31 @@ export function operationEvents(
       .toReversed()
       .map((one, later) => describe(one, score(one, later))),
     ...answered.flatMap((one) => lateErrorEvents(one, messages)),
+    ...failed.map((one) => describe(one, scores.failedAtFault)),
     ...others
-      .filter(isNew)
+      .filter((one) => isNew(one) && !failed.includes(one))
       .toReversed()
       .map((one, later) => describe(one, scores.operation - later)),
   ];
+}
+
+/** A call that has been pending for longer than this many nanoseconds did not fail at the fault. */
+const maxPendingTime = 1e9;
+
+/**
+ * Returns for each fault the last write that was in progress when the fault took effect, and did not succeed. It must be
+ * on a key of the failure, unless the fault hit a single disk call, which may damage any key.
+ */
+function findFailedAtFaults({ faults, keys }: Focus, operations: readonly Operation[]): readonly Operation[] {
+  const found = faults.flatMap((fault) => {
+    const at = affectsCall(fault) ? fault.active.from : fault.begunAt;
+    const isPending = ({ type, invokedAt, completedAt }: Operation): boolean =>
+      type !== 'ok' && invokedAt <= at && invokedAt >= at - maxPendingTime && completedAt >= at;
+    const isRelevant = (one: Operation): boolean =>
+      effectsOf(one).attempts.some(({ key }) => affectsCall(fault) || keys.some((own) => own === key));
+    return operations.findLast((one) => isPending(one) && isRelevant(one)) ?? [];
+  });
+  return [...new Set(found)];
 }
 
 export const linksToOperation = (

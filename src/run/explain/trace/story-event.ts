@@ -59,7 +59,7 @@ export const evidenceKinds = [
   'late-message',
   // The step in which a node crashed or an assertion failed.
   'crash',
-  // The failure needs a single partition, pause or disturbance.
+  // The failure needs a single pause, outage or disturbance.
   'only-fault',
 ] as const;
 
@@ -106,6 +106,7 @@ export const scores = {
   disturbance: 74,
   neededFault: 84,
   fault: 68,
+  failedAtFault: 66,
   leader: 78,
   /** Subtracted from `leader` for each later election. */
   laterElection: 22,

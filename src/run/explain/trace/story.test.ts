@@ -508,3 +508,44 @@ test("an earlier partition belongs to the story if the write's leader was electe
   const electedAt = (at: number) => findFocus(incident, { roles: [leader(at, n2, 2)] }, [], faults).faults;
   expect([5, 20, 200].map(electedAt)).toEqual([[], faults, []]);
 });
+
+test('a story follows a forwarded write to the leader that acknowledged it', () => {
+  const forward = sent(302, n2, n3, { type: 'write', key: 'k1', value: 1 });
+  const messages = [forward, sent(305, n3, n2, { type: 'write_ok' })];
+  const tellWith = (more: readonly TracedMessage[]) =>
+    marked({ focus: staleRead(), roles: [leader(0, n3, 1)], messages: more }).filter((one) =>
+      one.includes('acknowledged'),
+    );
+  expect([tellWith(messages), tellWith([forward])]).toMatchInlineSnapshot(`
+    [
+      [
+        "n3 acknowledged process 1's write of 1, forwarded by n2, as leader in term 1.",
+      ],
+      [
+        "n2 sent write for k1 to n3 and acknowledged process 1's write of 1.",
+      ],
+    ]
+  `);
+});
+
+test('a story has every restart between the write and the read, and the write that failed at one', () => {
+  const faults = [320, 500, 700].map((at, id) => logged(id, { kind: 'kill', nodes: [n2] }, [n2], at, at + 50));
+  const earlier = logged(9, { kind: 'kill', nodes: [n2] }, [n2], 10, 20);
+  const focus = {
+    ...findFocus({ ...staleRead().incident, keys: ['k1'] }, {}, [], [earlier, ...faults]),
+    kind: 'service' as const,
+  };
+  const operations = [{ ...write(7, 495, 505), type: 'fail' as const }];
+  expect(marked({ focus, operations })).toMatchInlineSnapshot(`
+    [
+      "n2 acknowledged process 1's write of 1 and was killed.",
+      "Process 7 had its write of 7 to k1 rejected.",
+      "n2 was killed.",
+    ]
+  `);
+});
+
+test('a partition alone is no key step', () => {
+  const faults = [logged(0, { kind: 'partition', cut: [[n1, n2]] }, [n1], 100, 200)];
+  expect(keyStep({ focus: crashFocus({ faults, neededFaults: [0] }) })).toBeUndefined();
+});

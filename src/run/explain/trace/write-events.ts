@@ -10,6 +10,7 @@ import type { TracedMessage } from '../../../report/message-trace.ts';
 import { valueId } from '../../judge/value-id.ts';
 import { joinNames } from '../incidents/circumstances.ts';
 import { findMissed, findOffending, nameOperation } from '../incidents/summary.ts';
+import { findResponse, followForwarding } from './forwarding.ts';
 import { errorText } from './message-events.ts';
 import { linksToOperation, messagesOf } from './operation-events.ts';
 import { type StoryEvent, type StorySources, afterLines, logPrecision, roleAt, scores } from './story-event.ts';
@@ -27,10 +28,11 @@ export function writeEvents(sources: StorySources, isKeyLogged: boolean): readon
   ];
 }
 
-const findResponse = (operation: Operation, messages: readonly TracedMessage[]): TracedMessage | undefined =>
-  messagesOf(operation, messages).findLast(({ to }) => to === clientId(operation.process));
-
 interface Server {
+  /** The operation as the node that answered it saw it. */
+  readonly served: Operation;
+  /** A phrase that names the node which forwarded the request. Empty if the client's node answered itself. */
+  readonly via: string;
   /** When the node responded. */
   readonly at: number;
   readonly role: RoleChange | undefined;
@@ -38,11 +40,25 @@ interface Server {
   readonly although: string;
 }
 
-function findServer(operation: Operation, { roles, messages, focus }: StorySources): Server {
-  const { node = '', invokedAt, completedAt } = operation;
-  const at = findResponse(operation, messages)?.sentAt ?? completedAt;
+function findServer(operation: Operation, sources: StorySources): Server {
+  const forwarding = followForwarding(operation, sources);
+  const served = forwarding === null ? operation : { ...operation, node: forwarding.reply.from };
+  const request =
+    forwarding?.request ?? messagesOf(operation, sources.messages).findLast(({ to }) => to === served.node);
+  const at = (forwarding?.reply ?? findResponse(operation, sources.messages))?.sentAt ?? operation.completedAt;
+  const via = forwarding === null ? '' : `, forwarded by ${operation.node},`;
+  return { served, via, at, ...findRole(served, request?.receivedAt ?? at, at, sources) };
+}
+
+/** The node of `operation` received the request at `receivedAt`, and responded `at`. */
+function findRole(
+  operation: Operation,
+  receivedAt: number,
+  at: number,
+  { roles, focus }: StorySources,
+): Pick<Server, 'role' | 'although'> {
+  const { node = '', invokedAt } = operation;
   const role = roleAt(roles, node, at - logPrecision);
-  const receivedAt = messagesOf(operation, messages).findLast(({ to }) => to === node)?.receivedAt ?? at;
   const [before, after] = [roleAt(roles, node, receivedAt - logPrecision), roleAt(roles, node, at + logPrecision)];
   if (
     !styleOf(focus).pollsRoles &&
@@ -51,15 +67,14 @@ function findServer(operation: Operation, { roles, messages, focus }: StorySourc
     before?.leads === true &&
     after?.leads === false
   )
-    return { at, role: after, although: `, although it had received the request as ${describeRole(before)}` };
-  if (role?.leads !== true) return { at, role, although: '' };
+    return { role: after, although: `, although it had received the request as ${describeRole(before)}` };
+  if (role?.leads !== true) return { role, although: '' };
   const isNewer = (other: RoleChange): boolean =>
     role.term === null ? other.at > role.at : (other.term ?? 0) > role.term;
   const successor = roles.findLast(
     (one) => one.leads && one.node !== node && one.at <= invokedAt + logPrecision && isNewer(one),
   );
   return {
-    at,
     role,
     although:
       successor === undefined ? '' : `, although ${successor.node} had already become ${describeRole(successor)}`,
@@ -101,11 +116,15 @@ function isLocal({ invokedAt, completedAt }: Operation, { messages }: StorySourc
   );
 }
 
+/** Continues a predicate, which may end with the comma of an inserted phrase. */
+const withRest = (start: string, rest: string): string =>
+  (rest.startsWith(' ') ? start : start.replace(/,$/, '')) + rest;
+
 function acknowledgmentEvent(write: Operation, sources: StorySources, isKeyLogged: boolean): readonly StoryEvent[] {
   if (write.node === undefined || effectsOf(write).writes.length === 0 || effectsOf(write).target === 'transaction')
     return [];
-  const { at, role, although } = findServer(write, sources);
-  const unreachable = findUnreachable(write, sources);
+  const { served, via, at, role, although } = findServer(write, sources);
+  const unreachable = findUnreachable(served, sources);
   const lacksMajority = role?.leads === true && 2 * unreachable.length >= sources.nodes.length;
   const isolation = unreachable.length === 0 ? '' : ` while it could not reach ${joinNames(unreachable)}`;
   const isEarly = !lacksMajority && isLocal(write, sources);
@@ -113,12 +132,14 @@ function acknowledgmentEvent(write: Operation, sources: StorySources, isKeyLogge
   const isSuspect = lacksMajority || isEarly || although !== '';
   return [
     {
-      ...linksToOperation(write, sources.messages),
+      ...linksToOperation(served, sources.messages),
       at: afterLines(at),
       score: scores.missedWrite,
       evidence: isSuspect ? 'unsafe-response' : undefined,
-      subject: write.node,
-      ...inRole(role, (as) => `acknowledged ${nameOperation(write)}${isKeyLogged && !isSuspect ? '' : as + context}`),
+      subject: served.node ?? write.node,
+      ...inRole(role, (as) =>
+        withRest(`acknowledged ${nameOperation(write)}${via}`, isKeyLogged && !isSuspect ? '' : as + context),
+      ),
     },
   ];
 }
@@ -138,11 +159,11 @@ function answerEvent(
   sources: StorySources,
   isKeyLogged: boolean,
 ): readonly StoryEvent[] {
-  const { node } = offending;
-  const { at, role, although } = findServer(offending, sources);
+  const { served, via, at, role, although } = findServer(offending, sources);
+  const { node } = served;
   if (node === undefined) return [];
   const event = {
-    ...linksToOperation(offending, sources.messages),
+    ...linksToOperation(served, sources.messages),
     at: afterLines(at),
     score: scores.answer,
     subject: node,
@@ -150,11 +171,12 @@ function answerEvent(
   const name = effectsOf(offending).target === 'transaction' ? `transaction #${offending.id}` : offending.f;
   const how = isLocal(offending, sources) ? ' without waiting for another node' : '';
   const answered = (rest: string): ReturnType<typeof inRole> =>
-    inRole(role, (as) => `answered process ${offending.process}'s ${name}${as}${how}${rest}`);
+    inRole(role, (as) => withRest(`answered process ${offending.process}'s ${name}${via}`, as + how + rest));
   if (although !== '') return [{ ...event, evidence: 'unsafe-response', ...answered(although) }];
   if (isKeyLogged || missed === undefined) return [];
-  if (role?.leads !== true && findUnreachable(missed, sources).includes(node)) {
-    const why = `, after being unreachable when ${missed.node} completed the ${phrase(missed, 'noun')}`;
+  const acknowledged = findServer(missed, sources).served;
+  if (role?.leads !== true && findUnreachable(acknowledged, sources).includes(node)) {
+    const why = `, after being unreachable when ${acknowledged.node} completed the ${phrase(missed, 'noun')}`;
     return [{ ...event, evidence: isLocal(offending, sources) ? 'unsafe-response' : undefined, ...answered(why) }];
   }
   return role?.leads === false ? [{ ...event, ...answered('') }] : [];
@@ -163,9 +185,12 @@ function answerEvent(
 /** Describes a read of a register that returned a value before any node had applied it. */
 function unappliedValueEvent(read: Operation, sources: StorySources): readonly StoryEvent[] {
   const { changes, messages } = sources;
-  const { node, f, process, output } = read;
+  const { f, process, output } = read;
+  const {
+    served: { node },
+    at,
+  } = findServer(read, sources);
   if (node === undefined || f !== 'read' || typeof output !== 'number' || changes.length === 0) return [];
-  const { at } = findServer(read, sources);
   if (changes.some((one) => one.value === valueId(output) && one.at <= at)) return [];
   const action = `answered process ${process}'s read with ${output}, which no node had applied`;
   const links = linksToOperation(read, messages);
