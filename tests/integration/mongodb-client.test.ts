@@ -111,3 +111,12 @@ test('the setup rejects linearizable reads without a replica set, where each of 
   const address = { options: { readConcern: 'linearizable' } as Options } as StoreAddress;
   await expect(mongodb.setup?.(mockClient().client, address)).rejects.toThrow('--set readConcern=local');
 });
+
+test('an elected member leads only once it has caught up and accepts writes', async () => {
+  const { client, hello } = mockClient();
+  const status = () => mongodb.status?.(client, {} as StoreAddress);
+  Object.assign(hello, { myState: 1, term: 2, isWritablePrimary: false });
+  expect(await status()).toEqual({ leader: false, term: 2 });
+  hello.isWritablePrimary = true;
+  expect(await status()).toEqual({ leader: true, term: 2 });
+});

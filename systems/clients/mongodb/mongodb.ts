@@ -133,8 +133,12 @@ export const mongodb: ClientDefinition<MemberClient> = {
     const { myState, term } = (await optional(isDeclined, own.admin({ replSetGetStatus: 1 }))) ?? {};
     if (myState === memberStates.startup || myState === memberStates.initialSync)
       throw new Error('the member has not loaded its data yet');
-    if (myState !== undefined)
-      return { leader: myState === memberStates.primary, ...(term === undefined ? {} : { term: Number(term) }) };
+    if (myState !== undefined) {
+      // An elected member has the state primary while it catches up, but serves nothing. That lasts until a heartbeat
+      // to the old primary has timed out, by default for 10 s.
+      const leader = myState === memberStates.primary && (await own.hello())?.['isWritablePrimary'] !== false;
+      return { leader, ...(term === undefined ? {} : { term: Number(term) }) };
+    }
     const hello = await own.hello();
     return hello === null || hello['msg'] === 'isdbgrid' ? [] : { leader: hello['isWritablePrimary'] === true };
   },
