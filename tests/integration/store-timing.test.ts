@@ -87,6 +87,31 @@ it('a given failover is not measured', async () => {
   expect([report.timing?.failover, main]).toEqual([9, 72]);
 });
 
+it('the first fault outlasts a given failover that is too short, until clients have written to the new leader', async () => {
+  const { history, faults } = await runStore({ set: slow, nemesis: ['partition'], timing: { failover: seconds(3) } });
+  const writes = operationsIn(history).filter((one) => one.type === 'ok' && one.f !== 'read');
+  const { from = 0, to = 0 } = faults[0]?.active ?? {};
+  expect(
+    writes.filter(({ completedAt }) => completedAt > from + 1e9 && completedAt <= to).length,
+  ).toBeGreaterThanOrEqual(10);
+  expect(to - from).toBeLessThan(seconds(60));
+});
+
+it('no partition starts on nodes that are down', async () => {
+  const given = { nemesis: ['partition:one', 'kill:one'], nemesisInterval: 2, timeLimit: 80, rate: 2 };
+  const { faults } = await runStore(given);
+  const [cuts = [], kills = []] = ['partition', 'kill'].map((name) =>
+    faults.filter(({ begin }) => begin.nemesis === name),
+  );
+  const overlaps = cuts.flatMap((cut) =>
+    kills
+      .filter(({ requested, healRequested }) => requested < cut.requested && cut.requested < healRequested)
+      .map(({ begin }) => begin.nodes[0] === cut.begin.nodes[0]),
+  );
+  expect(overlaps.length).toBeGreaterThan(3);
+  expect(overlaps).not.toContain(true);
+});
+
 it('waits a bounded time for a failover that does not come', async () => {
   const set = { electionMin: 100_000, electionMax: 140_000, heartbeat: 5_000 };
   const { report, lengths } = await runStore({ set, nemesis: ['partition'], timing: { start: seconds(80) } });

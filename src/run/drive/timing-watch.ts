@@ -1,7 +1,7 @@
 /**
  * Measures a store's latency, failover and restart during its run, so that the history covers the measurement and a fast
  * store needs no extra time. Where the user has left the times of the run open, faults also wait for the measurements:
- * the first fault waits for a write, lasts until the failover, and is followed by a full recovery.
+ * the first fault waits for a write, lasts until clients have used the new leader, and is followed by a full recovery.
  */
 import { effectsOf } from 'knossos-ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -24,6 +24,8 @@ import { finalLimit, tick } from './phases.ts';
 const samples = { min: 3, max: 100 };
 /** After the failover, its fault lasts this much longer, so that the old and the new leader both get calls. */
 const afterFailover = { fraction: 0.5, min: seconds(1) };
+/** The first fault that takes out a leader lasts until the remaining nodes have acknowledged this many writes. */
+const minWritesAfterFailover = 10;
 /** A store whose faults last longer than this gets only a few of them in a run. */
 const slowInterval = seconds(10);
 /** While a nemesis has not had its turn, the main phase may last this many times its time limit. */
@@ -56,6 +58,8 @@ export class TimingWatch implements Pacing {
   #wroteAt = -Infinity;
   #failover: PendingFailover | null = null;
   #held: { readonly fault: FaultId; readonly until: number } | null = null;
+  /** The first failover of a leader, even if its time is given. `writes` are those that the new leader still owes. */
+  #takeover: (Failover & { readonly fault: FaultId; writes: number }) | undefined;
   /** The time that was spent waiting for a failover that did not come. */
   #lost = 0;
   /** Set from the end of the last active fault until the recovery. */
@@ -109,7 +113,14 @@ export class TimingWatch implements Pacing {
   isQuiet(now: Instant): boolean {
     if (!this.#waits) return false;
     if (!this.#hasFaults) return this.#wroteAt < 0 && now - this.#mainAt < this.#bound(this.deadlines.outage);
-    return this.#failover !== null || now < (this.#held?.until ?? 0) || this.#awaitsRestart(now);
+    const isHeld = this.#held !== null && (now < this.#held.until || this.#awaitsClients(this.#held.fault, now));
+    return this.#failover !== null || isHeld || this.#awaitsRestart(now);
+  }
+
+  /** Whether the clients have yet to work with the leader that replaces the one that this fault took out. */
+  #awaitsClients(fault: FaultId, now: Instant): boolean {
+    const takeover = this.#takeover;
+    return takeover?.fault === fault && takeover.writes > 0 && now - takeover.since < this.#bound(maxFailoverWait);
   }
 
   #awaitsRestart(now: Instant): boolean {
@@ -139,7 +150,7 @@ export class TimingWatch implements Pacing {
   }
 
   holdsUntil(fault: FaultId, now: Instant): Instant {
-    if (this.#waits && this.#failover?.fault === fault) return instant(now + tick);
+    if (this.#waits && (this.#failover?.fault === fault || this.#awaitsClients(fault, now))) return instant(now + tick);
     return instant(this.#waits && this.#held?.fault === fault ? this.#held.until : 0);
   }
 
@@ -158,7 +169,8 @@ export class TimingWatch implements Pacing {
   mainLength(now: Instant): Duration {
     const isMeasuring = this.#failover !== null || (this.#isDown && this.#awaitsRestart(now));
     const isOwed = this.#waitingNemeses.size > 0 && now - this.#mainAt < maxStretch * this.#timeLimit;
-    const isBusy = isMeasuring || (isOwed && !this.staysDown(now));
+    const isTakingOver = this.#takeover !== undefined && this.#awaitsClients(this.#takeover.fault, now);
+    const isBusy = isMeasuring || isTakingOver || (isOwed && !this.staysDown(now));
     const needed = this.#isExtendable && this.#waits && isBusy ? now + tick - this.#mainAt : 0;
     return nanoseconds(Math.max(this.#timeLimit, needed));
   }
@@ -187,9 +199,9 @@ export class TimingWatch implements Pacing {
     if (mark.mark === 'begin' && mark.fault.kind !== 'admin') {
       [this.#hasFaults, this.#healed] = [true, null];
       this.#active.set(mark.id, mark.fault);
-      // A fault during a failover would distort its time.
-      this.#failover = this.#failover === null ? this.#findFailover(mark.id, now) : null;
+      this.#expectFailover(mark.id, now);
     }
+    if (mark.mark === 'end' && this.#takeover?.fault === mark.id) this.#takeover.writes = 0;
     if (mark.mark === 'begun' && this.#failover?.fault === mark.id)
       this.#failover = mark.held ? { ...this.#failover, confirmedAt: now } : null;
     if (mark.mark === 'end' && this.#failover?.fault === mark.id) this.#failover = null;
@@ -198,15 +210,21 @@ export class TimingWatch implements Pacing {
       this.#healed = { at: now, kind };
   }
 
-  /** Returns the failover that the active faults call for, if none has been measured and one is possible. */
-  #findFailover(fault: FaultId, since: Instant): PendingFailover | null {
+  /** Starts to wait for the failover that the active faults call for, if one is possible. */
+  #expectFailover(fault: FaultId, since: Instant): void {
     const { nodes: all } = this.#test.plan;
     const faults = [...this.#active.values()];
-    if (this.#timing.current.failover !== undefined || this.#lost > 0) return null;
+    const known = this.#timing.current.failover;
     const nodes = largestConnectedGroup(faults, all);
-    if (nodes.length === all.length || !keepsMajorities(faults, all, nodesByRole(this.#test))) return null;
-    const failover = this.#leaders.expect(since, nodes);
-    return failover && { ...failover, fault, confirmedAt: Infinity };
+    const hasMajorities = keepsMajorities(faults, all, nodesByRole(this.#test));
+    const isPossible = hasMajorities && nodes.length < all.length && known !== null && this.#lost === 0;
+    const failover = isPossible ? this.#leaders.expect(since, nodes) : null;
+    // A fault during a failover would distort its time.
+    const isMeasured = failover !== null && this.#failover === null && known === undefined;
+    this.#failover = isMeasured ? { ...failover, fault, confirmedAt: Infinity } : null;
+    if (!hasMajorities && this.#takeover !== undefined) this.#takeover.writes = 0;
+    if (failover !== null && failover.lost.length > 0)
+      this.#takeover ??= { ...failover, fault, writes: minWritesAfterFailover };
   }
 
   inspected(node: NodeId, seen: Inspection | null): void {
@@ -215,7 +233,7 @@ export class TimingWatch implements Pacing {
 
   ended(
     now: Instant,
-    { process, home, call, invokedAt, outcome }: EndedOperation & { readonly process: number },
+    { process, home, node = home, call, invokedAt, outcome }: EndedOperation & { readonly process: number },
   ): void {
     const { f, key, value: input } = call;
     const isOk = outcome.type === 'ok';
@@ -224,7 +242,14 @@ export class TimingWatch implements Pacing {
     if (!this.#hasFaults && isOk) this.#servedProcesses.add(process);
     if (!isOk || effectsOf({ f, key, input, type: 'ok', output: outcome.value }).readOnly) return;
     this.#wroteAt = Math.max(this.#wroteAt, invokedAt);
-    const failover = this.#failover;
+    const [failover, takeover] = [this.#failover, this.#takeover];
+    if (
+      takeover !== undefined &&
+      takeover.writes > 0 &&
+      takeover.nodes.includes(node) &&
+      this.#leaders.isOver(takeover)
+    )
+      takeover.writes--;
     // Without leaders to watch, a failover is over once the remaining nodes accept a write.
     if (failover?.lost.length === 0 && failover.nodes.includes(home) && invokedAt > failover.confirmedAt)
       this.#endFailover(failover, now);

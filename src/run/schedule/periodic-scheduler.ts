@@ -14,7 +14,7 @@ import type { NemesisVariant, NemesisView, PlannedFault } from '../../nemesis/ne
 import { FaultScheduler } from './scheduler.ts';
 import type { SchedulerContext } from './scheduler-context.ts';
 import type { NemesisSelection } from './selection.ts';
-import { primary } from '../../nemesis/targets.ts';
+import { primary, untouchedBy } from '../../nemesis/targets.ts';
 
 /** The scheduler's state between two faults. It has no stage while a fault is active. */
 interface Stage {
@@ -46,8 +46,8 @@ export function fitsActiveFaults(fault: Fault, context: SchedulerContext, isBoun
   return !isBounded || explainExcess(context.assumes, together, context.nodes) === null;
 }
 
-/** A variant picks random nodes, so it gets this many attempts to leave the majorities alone. */
-const sparingAttempts = 10;
+/** A variant picks random nodes, so it gets this many attempts to find suitable ones. */
+const maxAttempts = 10;
 
 export class PeriodicScheduler extends FaultScheduler<Stage> {
   protected override readonly endsAtLastResponse = true;
@@ -135,7 +135,7 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
   }
 
   #planSparing(plan: () => PlannedFault | null): PlannedFault | null {
-    for (let attempt = 0; attempt < sparingAttempts; attempt++) {
+    for (let attempt = 0; attempt < maxAttempts; attempt++) {
       const planned = plan();
       if (planned === null || this.#keepsMajorities([planned.fault])) return planned;
     }
@@ -153,8 +153,19 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
    */
   #planWithin(variant: NemesisVariant, view: NemesisView): PlannedFault | null {
     if (this.#lacksLeader(variant, view)) return null;
-    const planned = variant.plan(view);
-    return planned !== null && fitsActiveFaults(planned.fault, this.context, this.#isBounded) ? planned : null;
+    for (let attempt = 0; attempt < maxAttempts; attempt++) {
+      const planned = variant.plan(view);
+      if (planned !== null && this.#isWasted(planned, view)) continue;
+      return planned !== null && fitsActiveFaults(planned.fault, this.context, this.#isBounded) ? planned : null;
+    }
+    return null;
+  }
+
+  /** Whether a network fault would hit only nodes that are down. A store's run has too few faults to spend one on that. */
+  #isWasted({ fault, nodes }: PlannedFault, view: NemesisView): boolean {
+    if (this.context.pacing === undefined || (fault.kind !== 'partition' && fault.kind !== 'packets')) return false;
+    const running = untouchedBy(['kill', 'pause'], view);
+    return nodes.length > 0 && !nodes.some((node) => running.includes(node));
   }
 
   /**
