@@ -216,7 +216,7 @@ describe('without --verbose', () => {
   test('a pass says what was tested, and which stronger model does not hold', () => {
     expect(summaryText(weakerClaim().run, brief)).toMatchInlineSnapshot(`
       "✓ Raft passed: the history is sequentially consistent.
-        tested      5 nodes, 8,182 of 9,787 operations ok; faults: 3 injected, all confirmed and healed: 1 partition, 1 kill, 1 pause
+        tested      5 nodes, 8,182 of 9,787 operations ok, 4 leader changes; faults: 3 injected, all confirmed and healed: 1 partition, 1 kill, 1 pause
         note        All 51 keys have an order that explains them. 3,615 operations succeeded while a fault was active. The history violates linearizability, which is not claimed.
         report      store/raft-register-partition+kill+pause/20261120T134502.123Z/index.html"
     `);
@@ -229,9 +229,22 @@ describe('without --verbose', () => {
       "? Inconclusive: the second fault was never confirmed.
         why         no cas swapped; raise --time-limit or the fraction of cas
                     kill n2 n5 was never confirmed: no probe answered within 2 s
-        tested      5 nodes, 8,182 of 9,787 operations ok; faults: 2 injected, 1 confirmed, 1 healed: 1 partition, 1 kill; ? kill n2 n5: no probe answered within 2 s
+        tested      5 nodes, 8,182 of 9,787 operations ok, 4 leader changes; faults: 2 injected, 1 confirmed, 1 healed: 1 partition, 1 kill; ? kill n2 n5: no probe answered within 2 s
         models      ✓ linearizable  holds (claimed): 51 of 51 keys are linearizable
         errors      1,361 fail: connect ECONNREFUSED <address>
+        report      store/raft-register-partition+kill+pause/20261120T134502.123Z/index.html
+        repeat      harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42"
+    `);
+  });
+
+  test('a pass lists its settings, and warns if it could hardly have failed', () => {
+    const { run } = faultFree();
+    const pass = { outcome: { ...run.outcome, reasons: [] }, settings: { w: 1, reads: 'primary' }, leaderChanges: 1 };
+    expect(summaryText({ ...run, ...pass, caveats: [{ kind: 'invisible-loss' }] }, brief)).toMatchInlineSnapshot(`
+      "✓ Raft passed: the history is linearizable.
+        tested      5 nodes, 8,182 of 9,787 operations ok, 1 leader change; no faults
+        settings    w=1, reads=primary
+        warnings    A lost write could hardly have shown: no write from the second before a fault was read afterward.
         report      store/raft-register-partition+kill+pause/20261120T134502.123Z/index.html
         repeat      harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42"
     `);

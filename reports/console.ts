@@ -4,6 +4,7 @@ import { styleText } from 'node:util';
 import { formatDuration, formatElapsed, formatTime } from '../src/core/time-format.ts';
 import { capitalize, formatCount, pluralize } from '../src/core/format.ts';
 import type { ReportFiles, Reporter } from '../src/report/reporter.ts';
+import { describeCaveat } from '../src/report/caveats.ts';
 import type { Incident } from '../src/report/incident.ts';
 import { coverageLabel, modelNoun, describeTiming } from '../src/report/labels.ts';
 import type { FaultReport, ModelReport, RunReport } from '../src/report/run-report.ts';
@@ -34,6 +35,8 @@ import {
   clip,
   describeBugDefaults,
   describeDelta,
+  describeLeaderChanges,
+  describeSettings,
   formatAvailability,
   formatRequirement,
   tally,
@@ -79,9 +82,9 @@ export function summaryText(
   }
   const { exitCode } = run.outcome;
   const rows = exitCode === 0 ? passRows(run, paint) : exitCode === 1 ? failureRows(run) : undecidedRows(run, paint);
-  // In a pass, caveats take the place of the repeat command.
-  const isCrowded = exitCode === 0 && format([...rows, report, repeat]).length > 3;
   const messages: Row = ['messages', paragraph(getMessageNotes(run))];
+  // In a pass, notes take the place of the repeat command.
+  const isCrowded = exitCode === 0 && (noteLines(run).length > 0 || run.warnings !== undefined);
   return [headline, ...format([...rows, messages, report, ...(isCrowded ? [] : [repeat])])].join('\n');
 }
 
@@ -150,21 +153,26 @@ function excerptOutput(run: RunReport, maxLines: number): readonly string[] {
   return lines.slice(start, start + maxLines);
 }
 
-/** Says what was tested, and everything that weakens the pass. Caveats share a line, and none is dropped. */
-function passRows(run: RunReport, paint: Paint): readonly Row[] {
+/** Says what was tested, and everything that weakens the pass. Sentences share a line, and none is dropped. */
+const passRows = (run: RunReport, paint: Paint): readonly Row[] => [
+  ['tested', [describeTested(run, paint)]],
+  ['settings', optionalLine(describeSettings(run))],
+  ['note', paragraph(noteLines(run))],
+  ['warnings', paragraph([...caveatLines(run), ...warningLines(run, paint)])],
+];
+
+const caveatLines = ({ caveats = [] }: RunReport): readonly string[] =>
+  caveats.map((one) => sanitize(describeCaveat(one)));
+
+function noteLines(run: RunReport): readonly string[] {
   const broken = run.models.find(({ claimed, valid }) => !claimed && valid === false);
-  const caveats = [
+  return [
     ...reasonLines(run, Infinity),
     ...run.models.flatMap(({ model, claimed, judged, exceeded, summary }) =>
       claimed && !judged ? sanitize(`The claim of ${modelNoun(model)} was not enforced: ${exceeded ?? summary}.`) : [],
     ),
     ...optionalLine(broken && `The history violates ${modelNoun(broken.model)}, which is ${claimStatus(broken, run)}.`),
     ...[...replicaLines(run), ...optionalLine(run.brokenRing?.summary)].map(asSentence),
-  ];
-  return [
-    ['tested', [describeTested(run, paint)]],
-    ['note', paragraph(caveats)],
-    ['warnings', paragraph(warningLines(run, paint))],
   ];
 }
 
@@ -193,8 +201,9 @@ function describeTested(run: RunReport, paint: Paint): string {
   const version = formatVersion({ system: plan.system, version: versions.store });
   const nodes = `${pluralize(plan.nodes.length, 'node')}${byzantine === undefined ? '' : ` (${byzantine.length} Byzantine)`}`;
   const operations = `${formatCount(counts.ok)} of ${pluralize(counts.operations, 'operation')} ok`;
+  const changes = describeLeaderChanges(run);
   const injected = faults.length === 0 ? 'no faults' : `faults: ${faultLines(run, paint).join('; ')}`;
-  return `${version && `${version}, `}${nodes}, ${operations}; ${injected}`;
+  return `${version && `${version}, `}${nodes}, ${operations}${changes && `, ${changes}`}; ${injected}`;
 }
 
 function detailRows(run: RunReport, paint: Paint): readonly Row[] {
@@ -204,6 +213,7 @@ function detailRows(run: RunReport, paint: Paint): readonly Row[] {
     ['tested', versionLines(run)],
     ...(run.shrunk === undefined ? [] : [[shrinkageRow(run.shrunk)[0], shrinkageLines(run.shrunk)] as const]),
     ['options', describeBugDefaults(run.plan).map((line) => sanitize(line))],
+    ['settings', optionalLine(describeSettings(run))],
     ['models', modelLines(run, paint)],
     ['staleness', stalenessLines(run)],
     ['replicas', replicaLines(run)],
@@ -219,7 +229,7 @@ function detailRows(run: RunReport, paint: Paint): readonly Row[] {
     ['by fault', impactLines(run)],
     ['groups', groupLines(run)],
     ['upgrade', upgradeLines(run)],
-    ['warnings', warningLines(run, paint)],
+    ['warnings', [...caveatLines(run), ...warningLines(run, paint)]],
     ['coverage', coverageLines(run, paint)],
     [run.outcome.exitCode === 1 ? 'incident' : 'example', incidentLines(run)],
     ['extent', optionalLine(first && describeExtent(first, run))],

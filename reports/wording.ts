@@ -2,7 +2,7 @@
 import { type Operation, printable, type Value, effectsOf, phrase } from 'knossos-ts';
 import { formatDuration } from '../src/core/time-format.ts';
 import { serviceLabel } from '../src/core/ids.ts';
-import { capitalize, formatCount, formatPercentFloor } from '../src/core/format.ts';
+import { capitalize, formatCount, formatPercentFloor, pluralize } from '../src/core/format.ts';
 import { unmarkNumbers } from '../src/core/json.ts';
 import type { DeltaReport, FaultReport, ModelReport, RunPlanSummary, RunReport } from '../src/report/run-report.ts';
 import type { RunSummary } from '../src/report/run-summary.ts';
@@ -137,3 +137,14 @@ export const formatAvailability = (fraction: number): string => formatPercentFlo
 
 /** Describes the fraction that `--availability` requires. */
 export const formatRequirement = (fraction: number): string => `${Number((100 * fraction).toPrecision(12))}% required`;
+
+/** Lists the settings that a pass depends on, such as `w=majority, readConcern=local`. */
+export const describeSettings = ({ settings }: RunReport): string | undefined =>
+  settings &&
+  Object.entries(settings)
+    .map(([name, value]) => `${name}=${value}`)
+    .join(', ');
+
+/** Returns an empty string if the system reports no leader, or if it kept its leader in a run without faults. */
+export const describeLeaderChanges = ({ leaderChanges, faults }: RunReport): string =>
+  leaderChanges === null || leaderChanges + faults.length === 0 ? '' : pluralize(leaderChanges, 'leader change');

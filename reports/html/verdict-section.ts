@@ -1,5 +1,6 @@
 /** The top of the page: the verdict, and either the first violation or what the run tested. */
 import { type HistoryEvent, printable } from 'knossos-ts';
+import { describeCaveat } from '../../src/report/caveats.ts';
 import type { Incident } from '../../src/report/incident.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { describeAffectedCall, describeExtent, describeFailure, findCause } from '../failure-summary.ts';
@@ -55,6 +56,7 @@ export function verdictSection(run: RunReport, history: readonly HistoryEvent[])
     <h1 id="headline">${headline}</h1>
     ${reasons.slice(0, maxReasons).map((reason) => html`<p class="lede">${named(reason)}</p>`)}
     ${reasons.length > maxReasons && html`<p class="sub">${reasons.length - maxReasons} more in results.json.</p>`}
+    ${(run.caveats ?? []).map((caveat) => html`<p class="lede" data-caveat><strong>Warning:</strong> ${named(describeCaveat(caveat))}</p>`)}
     ${divergence !== undefined && html`<p class="lede" data-divergence>${divergence.sentence} No enforced claim requires the replicas to agree.</p>`}
     ${runContext(run)}
   </section>`;

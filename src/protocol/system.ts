@@ -395,6 +395,12 @@ export interface ServiceSystem extends SystemBase {
   readonly usualPorts?: readonly number[];
   /** The models to suggest if the store has no claim of its own. */
   readonly usualClaims?: readonly string[];
+  /** Returns the settings that the guarantee depends on. `claim` is the model of `--claim`, and `functions` are the workload's. */
+  settings?(
+    values: SystemOptions['values'],
+    claim: string | undefined,
+    functions: readonly string[],
+  ): SystemOptions['values'];
   /** Returns the ports of one node, if they differ between nodes. Default: `ports`. */
   portsOf?(node: NodeId): ServicePorts;
   /** The Debian packages that contain the service. An image is built from them if no other is available. */

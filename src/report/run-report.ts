@@ -15,6 +15,7 @@ import type {
 } from 'knossos-ts';
 import type { NodeWarning } from '../core/node-warnings.ts';
 import type { Json } from '../core/json.ts';
+import type { Caveat } from './caveats.ts';
 import type { ClockOffset, FalseSuspicion, Incident, RoleChange } from './incident.ts';
 import type { MessageTrace } from './message-trace.ts';
 import type { NodeStacks } from './node-stacks.ts';
@@ -63,6 +64,10 @@ export interface RunReport {
   readonly outcome: RunOutcome;
   /** `outcome.reasons` as data, in the same order. Missing in older reports. */
   readonly reasonData?: readonly VerdictReason[];
+  /** The settings of a store and its client that a pass depends on. Missing if only the claims were checked. */
+  readonly settings?: { readonly [name: string]: string | number | boolean };
+  /** Why a pass could hardly have shown a violation. Missing if there is no such reason, or only the claims were checked. */
+  readonly caveats?: readonly Caveat[];
   /** The failures of the run: the most harmful first. Missing in older reports. */
   readonly incidents?: readonly Incident[];
   /** The messages that led to the first incident, or an example from a pass. Set only for saved simulations. */

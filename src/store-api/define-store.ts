@@ -159,7 +159,15 @@ function describeStore<C extends StoreClient>(
   store: StoreDefinition<C>,
 ): Pick<
   ServiceSystem,
-  'name' | 'title' | 'vocabulary' | 'summary' | 'workloadFor' | 'usualPorts' | 'usualClaims' | 'likelyCause'
+  | 'name'
+  | 'title'
+  | 'vocabulary'
+  | 'summary'
+  | 'workloadFor'
+  | 'usualPorts'
+  | 'usualClaims'
+  | 'settings'
+  | 'likelyCause'
 > {
   const { name, title, vocabulary, usualPorts, usualClaims, summary = `The store ${name}.` } = store;
   return {
@@ -173,6 +181,7 @@ function describeStore<C extends StoreClient>(
       const models = claimedModels(store, values);
       return models.some(isQueueModel) ? 'queue' : models.length > 0 && models.every(isLogModel) ? 'log' : undefined;
     },
+    settings: (values, claim, functions) => listSettings(store, values, claim, functions),
     likelyCause: (violation, { values }) => findLikelyCause(store, violation, values),
   };
 }
@@ -452,8 +461,7 @@ function toStoreAddress(
     node,
     options: values,
     run,
-    claims:
-      claim === undefined ? [...claimedModels(store, values), claimedIsolation(store, values) ?? []].flat() : [claim],
+    claims: listClaims(store, values, claim),
     ...serviceSettings(store, service),
     ...(role === undefined ? {} : { role }),
     ...(service === undefined ? {} : { service }),
@@ -461,6 +469,31 @@ function toStoreAddress(
     ...(log === undefined ? {} : { log }),
     ...(addresses === undefined ? {} : { addresses }),
   };
+}
+
+type ClaimFields = Pick<StoreDefinition, 'name' | 'claim' | 'promise' | 'isolation'>;
+
+const listClaims = (store: ClaimFields, options: Options, claim: string | undefined): readonly string[] =>
+  claim === undefined ? [...claimedModels(store, options), claimedIsolation(store, options) ?? []].flat() : [claim];
+
+/** Calls the store's `settings`. It never throws, because a faulty function must not prevent the report. */
+function listSettings(
+  store: ClaimFields & Pick<StoreDefinition, 'options' | 'settings'>,
+  options: Options,
+  claim: string | undefined,
+  functions: readonly string[],
+): Options {
+  try {
+    const modes = normalizeOptions(store.options).filter(({ choices }) => choices !== undefined);
+    const settings =
+      store.settings?.({ options, claims: listClaims(store, options, claim), functions }) ??
+      Object.fromEntries(modes.map(({ name, fallback }) => [name, options[name] ?? fallback]));
+    return Object.fromEntries(
+      Object.entries(settings).map(([name, value]) => [name, typeof value === 'string' ? redact(value) : value]),
+    );
+  } catch (error) {
+    return { settings: `unknown (${redact(messageOf(error))})` };
+  }
 }
 
 /** Converts the `claim` and `isolation` of a store into claims about its operations. */

@@ -380,6 +380,15 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
     | ModelAlias
     | ((options: Options) => AnyTransactionModel | ModelAlias | undefined);
   /**
+   * Returns the settings that the guarantee depends on, such as a read concern, for the report of a pass. `functions` are
+   * those that the workload calls. Default: the options that have `choices`.
+   */
+  settings?(run: {
+    readonly options: Options;
+    readonly claims: readonly string[];
+    readonly functions: readonly string[];
+  }): Options;
+  /**
    * Explains a violation from known behavior of the store, in full sentences. Reports show the text as the likely
    * cause. It does not affect the verdict.
    */

@@ -56,6 +56,7 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   isolation: 'string|function',
   survives: 'string|function',
   mayNeedRepair: 'boolean',
+  settings: 'function',
   likelyCause: 'function',
   vocabulary: 'object',
 };

@@ -2,7 +2,7 @@
 import { clauseOf, messageOf } from '../../src/core/errors.ts';
 import type { Json } from '../../src/core/json.ts';
 import type { TransactionPart } from '../../src/protocol/transactions.ts';
-import type { DescribedOption, StoreAddress } from '../../src/store-api/definition.ts';
+import type { ClientDefinition, DescribedOption, StoreAddress } from '../../src/store-api/definition.ts';
 import { Refused, isRefused } from '../../src/store-api/failures.ts';
 
 export const tableOf = ({ run }: StoreAddress): string => `harness_${run}`;
@@ -14,13 +14,20 @@ export const levelOption: DescribedOption = {
 };
 
 /** Returns the isolation level for transactions. Only serializable provides `repeatable-read`, which forbids write skew. */
-export function isolationLevel({ options: { level = 'auto' }, claims = [] }: StoreAddress): string {
+export function isolationLevel({
+  options: { level = 'auto' },
+  claims = [],
+}: Pick<StoreAddress, 'options'> & Partial<StoreAddress>): string {
   if (level !== 'auto') return String(level);
   const isClaimed = (models: RegExp): boolean => claims.some((claim) => models.test(claim));
   if (isClaimed(/serializable|repeatable-read/)) return 'serializable';
   if (isClaimed(/snapshot|read-atomic/)) return 'repeatable read';
   return isClaimed(/committed/) ? 'read committed' : 'serializable';
 }
+
+/** Transactions depend on the isolation level, and single-key reads on the nodes that serve them. */
+export const sqlSettings: NonNullable<ClientDefinition['settings']> = (run) =>
+  run.functions.includes('txn') ? { level: isolationLevel(run) } : { reads: run.options['reads'] ?? 'primary' };
 
 export interface Statements {
   begin(): Promise<unknown>;

@@ -16,7 +16,15 @@ import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
 import { describeClockError, formatOffsets } from '../../clock-error.ts';
 import { groupName, lostWriteLines, groupSuffix } from '../../groups.ts';
 import { endedBefore, getIncidentFaults, incidentTime, isNeeded } from '../../incidents.ts';
-import { formatOperation, clip, tally, faultName, serviceNamer } from '../../wording.ts';
+import {
+  formatOperation,
+  clip,
+  tally,
+  faultName,
+  serviceNamer,
+  describeLeaderChanges,
+  describeSettings,
+} from '../../wording.ts';
 import { faultClass } from '../marks.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 
@@ -106,6 +114,7 @@ export function runContext(run: RunReport): Markup {
   const { plan, faults } = run;
   const confirmed = faults.filter(({ proof }) => proof.held).length;
   const healed = faults.filter((fault) => fault.healed.held).length;
+  const changes = describeLeaderChanges(run);
   const faultSummary =
     confirmed === faults.length && healed === faults.length
       ? `${faults.length} injected, ${faults.length === 1 ? '' : 'all '}confirmed and healed`
@@ -119,7 +128,7 @@ export function runContext(run: RunReport): Markup {
       </dd>`,
     html`<dt>Faults</dt>
       <dd>
-        ${faults.length === 0 ? 'No fault was injected.' : html`${tally(faults.map(({ nemesis }) => nemesis))}<small>${faultSummary}</small>`}
+        ${faults.length === 0 ? 'No fault was injected.' : html`${tally(faults.map(({ nemesis }) => nemesis))}<small>${faultSummary}${changes && `; ${changes}`}</small>`}
       </dd>`,
     run,
   );
@@ -135,7 +144,8 @@ const contextList = (
   html`<dl class="context">
     <div data-context="nodes">${nodes}</div>
     <div data-context="fault">${fault}</div>
-    ${lostContext(incident)} ${byzantineContext(run)} ${clockContext(run, clockOffsets)}
+    ${settingsContext(describeSettings(run))} ${lostContext(incident)} ${byzantineContext(run)}
+    ${clockContext(run, clockOffsets)}
     ${
       falseSuspicion !== undefined &&
       html`<div data-context="suspicion">
@@ -165,6 +175,13 @@ function lostContext(incident: Partial<Incident>): Content {
     ${writes.map((write) => html`<dd class="more"><small>${write}</small></dd>`)}
   </div>`;
 }
+
+const settingsContext = (settings: string | undefined): Content =>
+  settings !== undefined &&
+  html`<div data-context="settings">
+    <dt>Settings</dt>
+    <dd>${clip(printable(settings), 600)}</dd>
+  </div>`;
 
 const byzantineContext = ({ byzantine, plan }: RunReport): Content =>
   byzantine !== undefined &&

@@ -296,7 +296,7 @@ function findFaultsWithoutFailover(
  * Whether the fault takes the node out of the cluster: it is down, removed, or cannot exchange messages with a
  * majority.
  */
-function isUnavailable(node: string, fault: Fault, nodes: readonly string[]): boolean {
+export function isUnavailable(node: string, fault: Fault, nodes: readonly string[]): boolean {
   if (nodes.length < 2) return false;
   // If all nodes are down, no node can take over.
   if (

@@ -22,6 +22,7 @@ import { type MarkEvent, type MarkOf, marksOf } from '../results/marks.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
 import { type RunConditions, excuseFindings } from './assumptions.ts';
 import { checkAvailability } from './availability-target.ts';
+import { describePass } from './caveats.ts';
 import { readClocks, withClockOffsets } from './clock-error.ts';
 import { hasTraceableReads, keyType, reportDataType } from './consistency.ts';
 import { judgeCorruption } from './corruption.ts';
@@ -116,6 +117,7 @@ export async function analyze(
     models: models.map((model) => ({ ...model, counterexamples: model.counterexamples.slice(0, maxCounterexamples) })),
     ...reportDataType(test.workload),
     ...(limits.onlyClaims === true ? {} : measureConsistency(recording, models, operations, limits)),
+    ...(limits.onlyClaims !== true && toOutcome(verdict).exitCode === 0 && describePass(test, injected)),
     ...(replicas === null ? {} : { convergence: replicas.report }),
     ...readCounters(recording, marks, operations),
     ...reportTiming(test, marks),

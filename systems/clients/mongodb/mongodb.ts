@@ -116,6 +116,11 @@ export const mongodb: ClientDefinition<MemberClient> = {
   usualPorts: [27_017, 27_018],
   usualClaims: ['linearizable', 'snapshot-isolation', 'eventual'],
   options: { ...loginOptions, ...tlsOptions, database: databaseOption, ...concernOptions },
+  settings({ options: { w = '', readConcern = '', readPreference = '' }, functions }) {
+    if (functions.includes('txn')) return { w, readConcern: 'snapshot' };
+    const level = readPreference === 'secondary' && readConcern !== 'local' ? 'majority' : readConcern;
+    return { w, readConcern: level === 'local' ? level : `${level} (MongoDB's default is local)`, readPreference };
+  },
   functions: ['read', 'write', 'cas', 'add', 'elements', 'txn'],
   transactions: ['list-append', 'key-value'],
   load,

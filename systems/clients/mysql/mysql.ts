@@ -12,6 +12,7 @@ import {
   isolationLevel,
   levelOption,
   requireLevel,
+  sqlSettings,
   tableOf,
   transact,
   unreplicatedTable,
@@ -47,15 +48,21 @@ async function show(
   return new Map(rows?.map((row) => [row.Variable_name, row.Value]));
 }
 
-/** Applies the session settings that the claim needs, and returns whether the node belongs to a Galera cluster. */
-async function prepareSession(connection: Connection, { options, claims = [] }: StoreAddress): Promise<boolean> {
-  const variables = await show(connection, 'variables', 'wsrep_on', 'innodb_snapshot_isolation');
-  const isGalera = variables.get('wsrep_on') === 'ON';
+/** Whether the claim needs `wsrep_sync_wait` and `innodb_snapshot_isolation`, unless the server's values are kept. */
+function sessionNeeds({ options, claims = [] }: Pick<StoreAddress, 'options' | 'claims'>) {
   const needs = (models: RegExp): boolean =>
     options['session'] !== 'server' && claims.some((claim) => models.test(claim));
+  return { syncWait: needs(/linearizable|^strict|^strong/), snapshots: needs(/snapshot/) };
+}
+
+/** Applies the session settings that the claim needs, and returns whether the node belongs to a Galera cluster. */
+async function prepareSession(connection: Connection, address: StoreAddress): Promise<boolean> {
+  const variables = await show(connection, 'variables', 'wsrep_on', 'innodb_snapshot_isolation');
+  const isGalera = variables.get('wsrep_on') === 'ON';
+  const { syncWait, snapshots } = sessionNeeds(address);
   // 7 makes reads, updates and inserts wait until the node has applied all earlier commits.
-  if (isGalera && needs(/linearizable|^strict|^strong/)) await connection.query('set session wsrep_sync_wait = 7');
-  if (variables.has('innodb_snapshot_isolation') && needs(/snapshot/))
+  if (isGalera && syncWait) await connection.query('set session wsrep_sync_wait = 7');
+  if (variables.has('innodb_snapshot_isolation') && snapshots)
     await connection.query('set session innodb_snapshot_isolation = on');
   return isGalera;
 }
@@ -187,6 +194,11 @@ export const mysql: ClientDefinition<MysqlClient> = {
         "auto sets wsrep_sync_wait and innodb_snapshot_isolation if the claim needs them. server keeps the server's values.",
     },
   },
+  settings: (run) => ({
+    ...sqlSettings(run),
+    ...(sessionNeeds(run).syncWait && { wsrep_sync_wait: '7 (on Galera only)' }),
+    ...(sessionNeeds(run).snapshots && { innodb_snapshot_isolation: 'on (if the server has it)' }),
+  }),
   functions,
   transactions: ['list-append', 'key-value'],
   load: loadMariadb,

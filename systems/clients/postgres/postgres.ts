@@ -12,7 +12,15 @@ import { Redirect } from '../../../src/store-api/failures.ts';
 import { databaseOption, loginOptions } from '../login.ts';
 import { firstAnswer, optional } from '../optional.ts';
 import { atPrimary } from '../primary.ts';
-import { isolationLevel, levelOption, requireLevel, tableOf, transact, unreplicatedTable } from '../sql.ts';
+import {
+  isolationLevel,
+  levelOption,
+  requireLevel,
+  sqlSettings,
+  tableOf,
+  transact,
+  unreplicatedTable,
+} from '../sql.ts';
 import { tlsOptions } from '../tls.ts';
 import { codeOf, connect, execute, isDeclined, loadPg } from './connection.ts';
 
@@ -148,6 +156,7 @@ export const postgres: ClientDefinition<PostgresClient> = {
     reads: readsOption,
     level: levelOption,
   },
+  settings: sqlSettings,
   functions,
   transactions: ['list-append', 'key-value'],
   load: loadPg,

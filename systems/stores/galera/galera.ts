@@ -45,6 +45,10 @@ export const galera: ServiceSystem = defineStore<MysqlClient>({
       summary: 'innodb_snapshot_isolation, which prevents lost updates; off by default in MariaDB 10.11.',
     },
   },
+  settings: ({ options: { syncWait = 0, snapshots = false }, functions }) => ({
+    syncWait,
+    ...(functions.includes('txn') && { level: 'repeatable read', snapshots }),
+  }),
   claim: ({ syncWait }) => (syncWait === 15 ? 'linearizable' : 'sequential'),
   // Without innodb_snapshot_isolation, a transaction may overwrite an update that it has not seen.
   isolation: ({ snapshots }) => (snapshots === true ? 'snapshot-isolation' : undefined),
