@@ -41,7 +41,7 @@ export const aurora: DeclaredSystem<AuroraTypes> = withRetryOption<DeclaredSyste
   },
   likelyCause: ({ model, functions }, { bug }) =>
     bug === null && model === 'linearizable' && functions.includes('read')
-      ? 'A replica serves reads as of the last durable point that it has heard of, which lags behind the writer. A client never reads an older state than it has seen, but it can miss the writes of other clients.'
+      ? 'A replica serves reads as of the last durable point that it has heard of, which lags behind the writer. A client never reads an older state than it has seen, but it can miss the writes of other clients. Use --claim sequential.'
       : undefined,
   options: listOptions(options),
   bugs: listBugs(bugs),

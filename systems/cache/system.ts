@@ -49,9 +49,9 @@ function likelyCause({ model, garbageRead }: Violation, given: SystemOptions): s
       'With invalidate=later, the database acknowledges a write while the cache may still hold the old value.',
   ].filter((cause) => cause !== false);
   if (causes.length > 0) return causes.join(' ');
-  return model === 'regular'
+  return model === 'regular' || model === 'eventual'
     ? undefined
-    : 'Between a commit and its delete, one read can get the new value from the database and a later read the old value from the cache. A regular register allows this.';
+    : 'Between a commit and its delete, one read can get the new value from the database and a later read the old value from the cache. A regular register allows this: use --claim regular.';
 }
 
 export const cache: DeclaredSystem<CacheTypes> = {

@@ -33,7 +33,7 @@ export const causal: DeclaredSystem<CausalTypes> = {
   likelyCause: ({ model }, given) => {
     if (given.bug !== null || model === 'eventual') return undefined;
     if (['linearizable', 'sequential', 'regular'].includes(model))
-      return 'A site answers from its own state and replicates writes afterward, so other sites can miss an acknowledged write.';
+      return 'A site answers from its own state and replicates writes afterward, so other sites can miss an acknowledged write. Use --claim causal-convergence.';
     return parseSettings(given).dependencies === 'off'
       ? 'With dependencies=off, a site applies each remote write on arrival, so it can show a write before the writes that causally precede it.'
       : undefined;

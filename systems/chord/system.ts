@@ -3,7 +3,7 @@ import { pluralize } from '../../src/core/format.ts';
 import type { NodeId } from '../../src/core/ids.ts';
 import { inMilliseconds, nanoseconds } from '../../src/core/time.ts';
 import type { SystemOptions } from '../../src/protocol/protocol.ts';
-import { type Claim, type Violation, slowRoundTrip } from '../../src/protocol/system.ts';
+import { type Claim, slowRoundTrip } from '../../src/protocol/system.ts';
 import { type DeclaredSystem, listBugs, listOptions } from '../shared/declarations.ts';
 import { RetryingClient } from '../shared/retrying-client.ts';
 import { checkRing, listLength, stableBase } from './ideal-ring.ts';
@@ -56,11 +56,6 @@ function deriveClaims(given: SystemOptions, nodes: readonly NodeId[], roundTrip 
   ];
 }
 
-function likelyCause({ model, garbageRead }: Violation, { bug }: SystemOptions): string | undefined {
-  if (bug !== null || garbageRead !== undefined || model === 'eventual') return undefined;
-  return 'After a crash or a false suspicion, two nodes can own the same key, and a new owner serves requests before the latest version has reached it.';
-}
-
 function remarks(given: SystemOptions, _nodes: readonly string[], faults: readonly string[] = []): readonly string[] {
   if (parseSettings(given).merge === 'on' || !faults.includes('partition')) return [];
   return [
@@ -79,7 +74,6 @@ export const chord: DeclaredSystem<ChordTypes> = {
   client: (context) => new RetryingClient(context),
   claims: deriveClaims,
   atRest: checkRing,
-  likelyCause,
   remarks,
   figures: ({ lookups = 0, hops = 0 }) =>
     lookups === 0 ? [] : [`${pluralize(lookups, 'lookup')} took ${(hops / lookups).toFixed(2)} hops on average.`],

@@ -50,7 +50,7 @@ function atRest(inspections: ReadonlyMap<NodeId, Inspection>): Unsettled | null 
 }
 
 function likelyCause(
-  { model, garbageRead, valuesRead = [] }: Violation,
+  { model, valuesRead = [] }: Violation,
   given: SystemOptions,
   nodes: readonly NodeId[] = [],
 ): string | undefined {
@@ -58,11 +58,10 @@ function likelyCause(
   const settings = parseSettings(given);
   const attacker = findAttacker(settings, nodes);
   if (attacker !== undefined && valuesRead.includes(attackerPayee))
-    return `${attacker} has ${settings.attacker}% of the mining power. It pays with a coin while it secretly mines a fork that pays the coin to itself, and publishes the fork if it is longer after ${pluralize(settings.depth, 'confirmation')}. The longest-chain rule allows this: no confirmation is final.`;
-  if (model === 'finality')
-    return 'A node confirmed a transfer that is missing from another fork. The longest-chain rule allows this: no confirmation is final.';
-  if (garbageRead !== undefined) return undefined;
-  return "Each node confirms writes and serves reads from the longest chain that it knows, which may lag or fork. When a longer chain arrives, the node undoes its fork's writes, even confirmed ones, and mines them again in a later position.";
+    return `${attacker} has ${settings.attacker}% of the mining power. It pays with a coin while it secretly mines a fork that pays the coin to itself, and publishes the fork if it is longer after ${pluralize(settings.depth, 'confirmation')}. The longest-chain rule allows this: no confirmation is final. Raise --set depth to make it rarer.`;
+  return model === 'finality'
+    ? 'A node confirmed a transfer that is missing from another fork. The longest-chain rule allows this: no confirmation is final. Raise --set depth to make it rarer.'
+    : undefined;
 }
 
 function figures(counters: { readonly [name: string]: number }): readonly string[] {

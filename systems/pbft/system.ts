@@ -124,7 +124,9 @@ export const pbft: DeclaredSystem<PbftTypes> = {
   remarks,
   likelyCause: (_violation, given, nodes) => {
     const { byzantine, behavior } = parseSettings(given);
-    return byzantine > maxFaulty(nodes?.length ?? minNodes) && given.bug === null ? causes[behavior] : undefined;
+    return byzantine > maxFaulty(nodes?.length ?? minNodes) && given.bug === null
+      ? `${causes[behavior]} Lower --set byzantine, or raise --node-count.`
+      : undefined;
   },
   figures,
   options: listOptions(options),

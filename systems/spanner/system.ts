@@ -63,12 +63,13 @@ function atRest(inspections: ReadonlyMap<NodeId, Inspection>): Unsettled | null 
   return null;
 }
 
-function likelyCause({ model, garbageRead }: Violation, given: SystemOptions): string | undefined {
+function likelyCause({ model, garbageRead, faults }: Violation, given: SystemOptions): string | undefined {
   if (given.bug !== null || garbageRead !== undefined || model === 'serializable') return undefined;
   const { commitWait, epsilon } = parseSettings(given);
+  if (commitWait !== 'off' && !faults.includes('clock')) return undefined;
   return commitWait === 'off'
     ? 'With commitWait=off, a write is acknowledged while its timestamp may still be in the future. A later read on a node with a slower clock gets a lower timestamp, and misses the write.'
-    : `Commit wait covers a clock error of up to ${inMilliseconds(epsilon)} ms (epsilon). With a larger error, a read can get a lower timestamp than an acknowledged write, and miss it.`;
+    : `Commit wait covers a clock error of up to ${inMilliseconds(epsilon)} ms (epsilon). With a larger error, a read can get a lower timestamp than an acknowledged write, and miss it. Raise --set epsilon.`;
 }
 
 function figures(counters: { readonly [name: string]: number }): readonly string[] {

@@ -44,7 +44,7 @@ function claims(given: SystemOptions, _nodes: readonly NodeId[], roundTrip = slo
 
 function likelyCause({ faults }: Violation, { bug }: SystemOptions): string | undefined {
   if (bug !== null || !faults.some((fault) => ['partition', 'pause', 'packets'].includes(fault))) return undefined;
-  return 'Three-phase commit cannot tell an unreachable node from a dead one. If PRECOMMIT has reached only some nodes, they presume the others dead and commit, while the others presume them dead and abort.';
+  return 'Three-phase commit cannot tell an unreachable node from a dead one. If PRECOMMIT has reached only some nodes, they presume the others dead and commit, while the others presume them dead and abort. It tolerates only crashes: use --nemesis kill.';
 }
 
 export const threePhaseCommit: DeclaredSystem<ThreePhaseTypes> = {

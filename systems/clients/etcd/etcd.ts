@@ -4,6 +4,7 @@ import type { Json } from '../../../src/core/json.ts';
 import { unknownVersion } from '../../../src/protocol/service.ts';
 import type { ClientDefinition, StoreAddress, ExtendedStoreClient } from '../../../src/store-api/definition.ts';
 import { Refused } from '../../../src/store-api/failures.ts';
+import { isStaleRead } from '../evidence.ts';
 import { expectGreeting } from '../greeting.ts';
 import { library } from '../library.ts';
 import { authenticate, connectTimeoutMs, fromVariables, loginOptions } from '../login.ts';
@@ -195,14 +196,19 @@ export const etcd: ClientDefinition<EtcdClient> = {
     return { leader: leader === header.member_id, term: Number(raftTerm), id: BigInt(header.member_id).toString(16) };
   },
   peek: async ({ connection }, key) => decode(await connection.get(key).serializable(true)),
-  likelyCause({ model, functions, faults, failover }, { reads, lease }) {
-    const why =
-      failover && faults.includes('pause')
-        ? `When a paused leader resumes, it may revoke leases that it wrongly considers expired. A lease also ends if its owner cannot renew it for ${lease} s.`
-        : `A lease expires if it is not renewed for ${lease} s, because the owner's node is paused, down or partitioned.`;
-    if (functions.includes('acquire') && faults.length > 0)
-      return `The first owner lost its lease without being notified. ${why}`;
-    if (model !== 'linearizable' || reads !== 'serializable' || !functions.includes('read')) return undefined;
-    return 'With serializable reads, a node serves its local state even if it is lagging or partitioned.';
+  likelyCause(violation, { reads, lease }) {
+    const { model, functions, faults, failover } = violation;
+    if (
+      functions.includes('acquire') &&
+      faults.some((fault) => ['pause', 'kill', 'power', 'partition'].includes(fault))
+    ) {
+      const revoked =
+        failover && faults.includes('pause')
+          ? ' A paused leader that resumes may also revoke leases that it wrongly considers expired.'
+          : '';
+      return `The first owner lost its lease without being notified. A lease expires if it is not renewed for ${lease} s: raise --set lease.${revoked}`;
+    }
+    if (model !== 'linearizable' || reads !== 'serializable' || !isStaleRead(violation)) return undefined;
+    return 'With serializable reads, a node serves its local state even if it is lagging or partitioned. Use --set reads=linearizable.';
   },
 };

@@ -3,6 +3,7 @@ import type { MongoClientOptions } from 'mongodb';
 import { UsageError } from '../../../src/core/errors.ts';
 import { unknownVersion } from '../../../src/protocol/service.ts';
 import type { ClientDefinition, StoreAddress } from '../../../src/store-api/definition.ts';
+import { isLoss, isStaleRead, isWriteSkew } from '../evidence.ts';
 import { library } from '../library.ts';
 import { authenticate, connectTimeoutMs, databaseOption, fromVariables, loginOptions } from '../login.ts';
 import { optional } from '../optional.ts';
@@ -149,16 +150,16 @@ export const mongodb: ClientDefinition<MemberClient> = {
   },
   version: async (own) => (await optional(isDeclined, own.admin({ buildInfo: 1 })))?.['version'] ?? unknownVersion,
   peek: (own, key) => own.peek(key),
-  likelyCause({ model, functions, faults, failover }, { w, readConcern, readPreference }) {
-    if (w !== 'majority' && (failover || faults.length > 0))
-      return 'With w=1, the primary acknowledges a write before it is replicated or on disk. A failover or crash may roll it back.';
-    if (functions.includes('txn'))
-      return model.endsWith('serializable')
-        ? 'MongoDB provides snapshot isolation, which allows write skew.'
-        : undefined;
-    if (model === 'eventual' || !functions.some((f) => f === 'read' || f === 'elements')) return undefined;
-    if (readPreference === 'secondary') return 'Secondaries apply the oplog asynchronously, so they serve stale reads.';
+  likelyCause(violation, { w, readConcern, readPreference }) {
+    const { model, faults, failover } = violation;
+    if (w !== 'majority' && isLoss(violation) && (failover || faults.includes('kill') || faults.includes('power')))
+      return 'With w=1, the primary acknowledges a write before it is replicated or on disk. A failover or crash may roll it back. Use --set w=majority.';
+    if (isWriteSkew(violation))
+      return 'MongoDB provides snapshot isolation, which allows write skew. Use --claim snapshot-isolation.';
+    if (model === 'eventual' || !isStaleRead(violation)) return undefined;
+    if (readPreference === 'secondary')
+      return 'Secondaries apply the oplog asynchronously, so they serve stale reads. Use --set readPreference=primary.';
     if (readConcern === 'linearizable' || !failover) return undefined;
-    return `With read concern ${readConcern}, a primary serves reads without confirming that a majority still follows it.`;
+    return `With read concern ${readConcern}, a primary serves reads without confirming that a majority still follows it. Use --set readConcern=linearizable.`;
   },
 };

@@ -9,6 +9,7 @@ import type {
   StoreClient,
 } from '../../../src/store-api/definition.ts';
 import { Redirect } from '../../../src/store-api/failures.ts';
+import { isLoss } from '../evidence.ts';
 import { databaseOption, loginOptions } from '../login.ts';
 import { firstAnswer, optional } from '../optional.ts';
 import { atPrimary } from '../primary.ts';
@@ -177,8 +178,8 @@ export const postgres: ClientDefinition<PostgresClient> = {
     return role === 'worker' ? [] : { leader: role === 'primary' };
   },
   peek: (own, key) => own.peek(key),
-  likelyCause: ({ failover }) =>
-    failover
-      ? 'Unless replication is synchronous, a failover may promote a standby that lacks acknowledged commits. The old primary also keeps serving clients until it is stopped.'
+  likelyCause: (violation) =>
+    violation.failover && isLoss(violation)
+      ? 'Unless replication is synchronous, a failover may promote a standby that lacks acknowledged commits. Set synchronous_standby_names, or synchronous_mode in Patroni.'
       : undefined,
 };

@@ -7,6 +7,7 @@ import type {
   ExtendedStoreClient,
 } from '../../../src/store-api/definition.ts';
 import { Redirect, isRedirect } from '../../../src/store-api/failures.ts';
+import { isLoss, isStaleRead } from '../evidence.ts';
 import { loginOptions } from '../login.ts';
 import { firstAnswer, optional } from '../optional.ts';
 import { atPrimary, listAddresses, withClient } from '../primary.ts';
@@ -198,8 +199,8 @@ export const redis: ClientDefinition<RedisClient> = {
     return role === null ? [] : { leader: !role.isReplica };
   },
   peek: (own, key) => own.peek(key),
-  likelyCause: ({ failover }) =>
-    failover
-      ? 'Redis replicates asynchronously, so a failover may promote a replica that lacks acknowledged writes. The old primary keeps serving clients until it learns of the new one, and then discards the writes it accepted in the meantime.'
+  likelyCause: (violation) =>
+    violation.failover && (isLoss(violation) || isStaleRead(violation))
+      ? 'Redis replicates asynchronously, so a promoted replica may lack acknowledged writes. The old primary keeps serving clients for a while, and then discards the writes that it accepted. Set min-replicas-to-write to limit the loss; no setting prevents it.'
       : undefined,
 };

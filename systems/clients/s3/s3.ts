@@ -6,6 +6,7 @@ import { ignoreErrors, messageOf } from '../../../src/core/errors.ts';
 import type { Json } from '../../../src/core/json.ts';
 import type { ClientDefinition, StoreAddress, ExtendedStoreClient } from '../../../src/store-api/definition.ts';
 import { Refused } from '../../../src/store-api/failures.ts';
+import { isCasRace } from '../evidence.ts';
 import { library } from '../library.ts';
 import { type Login, authenticate, connectTimeoutMs, fromVariables, loginOptions } from '../login.ts';
 import { optional } from '../optional.ts';
@@ -237,8 +238,8 @@ export const s3: ClientDefinition<S3Client> = {
   ready: ({ api, bucket }) => probe(api, bucket),
   setup: (own) => setup(own),
   teardown,
-  likelyCause: ({ functions }) =>
-    functions.includes('cas')
+  likelyCause: (violation) =>
+    isCasRace(violation)
       ? 'The store may check If-Match and write in separate steps. If it does not guarantee atomic conditional writes, add --set cas=0.'
       : undefined,
 };

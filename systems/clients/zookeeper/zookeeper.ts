@@ -7,6 +7,7 @@ import type { Json } from '../../../src/core/json.ts';
 import { type Endpoint, unknownVersion } from '../../../src/protocol/service.ts';
 import type { ClientDefinition, StoreAddress, StoreClient } from '../../../src/store-api/definition.ts';
 import { Refused } from '../../../src/store-api/failures.ts';
+import { isStaleRead } from '../evidence.ts';
 import { library } from '../library.ts';
 import { connectTimeoutMs } from '../login.ts';
 import { listAddresses, withClient } from '../primary.ts';
@@ -128,8 +129,8 @@ export const zookeeper: ClientDefinition<ZookeeperClient> = {
     return [];
   },
   peek: (own, key) => own.read(key),
-  likelyCause: ({ model, functions }) =>
-    model === 'linearizable' && (functions.includes('read') || functions.includes('cas'))
-      ? 'Every ZooKeeper node serves reads from its local state, even if it is lagging or partitioned.'
+  likelyCause: (violation) =>
+    violation.model === 'linearizable' && isStaleRead(violation)
+      ? 'Every ZooKeeper node serves reads from its local state, even if it is lagging or partitioned. Use --claim sequential.'
       : undefined,
 };

@@ -2,6 +2,7 @@
 import type { Json } from '../../../src/core/json.ts';
 import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
+import { isStaleRead, lacksSnapshot } from '../../clients/evidence.ts';
 import { type MysqlClient, mysql } from '../../clients/mysql/mysql.ts';
 import { transact } from '../../clients/sql.ts';
 import { isStartedByHarness, password, withLogin, withVariables } from '../password.ts';
@@ -52,11 +53,11 @@ export const galera: ServiceSystem = defineStore<MysqlClient>({
   claim: ({ syncWait }) => (syncWait === 15 ? 'linearizable' : 'sequential'),
   // Without innodb_snapshot_isolation, a transaction may overwrite an update that it has not seen.
   isolation: ({ snapshots }) => (snapshots === true ? 'snapshot-isolation' : undefined),
-  likelyCause({ model, functions }, { syncWait, snapshots }) {
-    if (functions.includes('txn') && snapshots !== true)
-      return 'Without innodb_snapshot_isolation, a transaction may overwrite a row that changed after it was read, which loses an update.';
-    if (model !== 'linearizable' || syncWait !== 0 || !functions.includes('read')) return undefined;
-    return 'With wsrep_sync_wait=0, a node serves reads before it has applied the commits of other nodes.';
+  likelyCause(violation, { syncWait, snapshots }) {
+    if (lacksSnapshot(violation) && snapshots !== true)
+      return 'Without innodb_snapshot_isolation, a transaction may overwrite a row that changed after it was read, which loses an update. Use --set snapshots=true.';
+    if (violation.model !== 'linearizable' || syncWait !== 0 || !isStaleRead(violation)) return undefined;
+    return 'With wsrep_sync_wait=0, a node serves reads before it has applied the commits of other nodes. Use --set syncWait=15.';
   },
   functions: ['read', 'write', 'cas', 'txn'],
   async client(address) {

@@ -2,6 +2,7 @@
 import { UsageError } from '../../../src/core/errors.ts';
 import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
+import { followsPowerLoss, isCasRace, isStaleRead } from '../../clients/evidence.ts';
 import { nats as client, readsOption } from '../../clients/nats/nats.ts';
 
 const replicas = 3;
@@ -29,17 +30,18 @@ cluster { name: harness, listen: "${me.peer}", no_advertise: true, routes: [${ro
   options: { reads: readsOption },
   claim: ({ reads }) =>
     reads === 'any' ? ['monotonic-reads', 'monotonic-writes', 'log-integrity'] : ['sequential', 'log-integrity'],
-  likelyCause({ model, functions, faults, failover, anomaly }, { reads }) {
-    if (faults.includes('power')) return 'NATS acknowledges writes up to two minutes before it flushes them to disk.';
-    const isRead = functions.includes('read');
-    if (model === 'monotonic-reads' && reads === 'any')
-      return 'Each direct get may be served by a different replica. The NATS user guide still guarantees monotonic reads, but its design document (ADR-8) allows this anomaly.';
-    if (isRead && reads === 'any')
-      return 'With direct gets, any replica serves its local state, even if it is lagging.';
-    if (functions.includes('cas') && !failover)
-      return 'NATS 2.9 may accept an update for a revision that a concurrent update has already replaced.';
-    return anomaly === 'stale read' && faults.length > 0
-      ? 'A leader serves reads without checking that it is still the leader.'
+  likelyCause(violation, { reads }) {
+    if (followsPowerLoss(violation))
+      return 'NATS acknowledges writes up to two minutes before it flushes them to disk. NATS 2.10 adds the setting sync_interval.';
+    if (violation.model === 'monotonic-reads' && reads === 'any')
+      return 'Each direct get may be served by a different replica. The NATS user guide still guarantees monotonic reads, but its design document (ADR-8) allows this anomaly. Use --set reads=leader.';
+    if (isCasRace(violation))
+      return 'Before 2.9.21, NATS may accept an update for a revision that a concurrent update has already replaced. Upgrade, or use --set cas=0.';
+    if (!isStaleRead(violation)) return undefined;
+    if (reads === 'any')
+      return 'With direct gets, any replica serves its local state, even if it is lagging. Use --set reads=leader.';
+    return violation.failover && violation.model === 'linearizable'
+      ? 'A leader serves reads without checking that it is still the leader. Use --claim sequential.'
       : undefined;
   },
 });

@@ -1,6 +1,7 @@
 /** PostgreSQL with synchronous replication: the primary waits until one standby has each commit. */
 import type { AnyTransactionModel, ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
+import { isStaleRead, isWriteSkew, lacksSnapshot } from '../../clients/evidence.ts';
 import { execute } from '../../clients/postgres/connection.ts';
 import { postgres as client, readsOption } from '../../clients/postgres/postgres.ts';
 import { password, withLogin } from '../password.ts';
@@ -36,13 +37,13 @@ export const postgres: ServiceSystem = defineStore({
   },
   claim: ({ reads }) => (reads === 'standby' ? 'monotonic-writes' : 'linearizable'),
   isolation: ({ level }) => levels[String(level)],
-  likelyCause({ model, functions }, { reads, level }) {
-    if (functions.includes('txn') && level === 'read committed' && !model.endsWith('committed'))
-      return 'Under read committed, each statement sees all commits made before that statement started.';
-    if (functions.includes('txn') && level === 'repeatable read' && model.endsWith('serializable'))
-      return 'Under repeatable read, two transactions may each miss the writes of the other (write skew).';
-    if (reads !== 'standby' || !functions.includes('read')) return undefined;
-    return 'A standby acknowledges a commit once it is stored, but readers see it only after it is replayed.';
+  likelyCause(violation, { reads, level }) {
+    if (level === 'read committed' && lacksSnapshot(violation))
+      return 'Under read committed, each statement sees all commits made before that statement started. Use --set level=serializable.';
+    if (level !== 'serializable' && isWriteSkew(violation))
+      return `Under ${level}, two transactions may each miss the writes of the other (write skew). Use --set level=serializable.`;
+    if (reads !== 'standby' || !isStaleRead(violation)) return undefined;
+    return 'A standby acknowledges a commit once it is stored, but readers see it only after it is replayed. Use --set reads=primary.';
   },
   functions: ['read', 'write', 'cas', 'txn'],
   clock: async ({ connection }) =>

@@ -36,10 +36,7 @@ export const redisCluster: ServiceSystem = defineStore<RedisClient>({
   },
   claim: 'eventual',
   likelyCause: (violation, options) =>
-    explainPowerLoss(violation, options) ??
-    (violation.failover
-      ? 'Redis Cluster replicates asynchronously, so a promoted replica may lack acknowledged writes. A primary that is cut off keeps serving its shard until the node timeout expires, and discards those writes when it rejoins as a replica.'
-      : undefined),
+    explainPowerLoss(violation, options) ?? redisClient.likelyCause?.(violation, options),
   async client(address) {
     const plain = await redisClient.client(address);
     // Tag keys only in clusters that the harness started. An existing cluster may have more shards than there are tags.

@@ -1,6 +1,7 @@
 /** The durability options of Redis with Sentinel and of Redis Cluster. */
 import type { Violation } from '../../../src/protocol/system.ts';
 import type { Options, StoreDefinition } from '../../../src/store-api/definition.ts';
+import { followsPowerLoss } from '../../clients/evidence.ts';
 import { waitOption } from '../../clients/redis/redis.ts';
 
 export const durabilityOptions: NonNullable<StoreDefinition['options']> = {
@@ -12,10 +13,7 @@ export const durabilityOptions: NonNullable<StoreDefinition['options']> = {
   },
 };
 
-export const explainPowerLoss = (
-  { faults, writtenAfterPowerLoss }: Violation,
-  { fsync }: Options,
-): string | undefined =>
-  faults.includes('power') && writtenAfterPowerLoss !== true && fsync === 'everysec'
-    ? 'With appendfsync everysec, Redis acknowledges writes up to a second before they are on disk.'
+export const explainPowerLoss = (violation: Violation, { fsync }: Options): string | undefined =>
+  followsPowerLoss(violation) && fsync === 'everysec'
+    ? 'With appendfsync everysec, Redis acknowledges writes up to a second before they are on disk. Use --set fsync=always.'
     : undefined;

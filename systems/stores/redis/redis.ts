@@ -22,10 +22,7 @@ export const redis: ServiceSystem = defineStore({
   command: ({ folder }) => serverAndSentinelCommand(folder),
   claim: 'eventual',
   likelyCause: (violation, options) =>
-    explainPowerLoss(violation, options) ??
-    (violation.failover
-      ? 'In a failover, Sentinel may promote a replica that lacks acknowledged writes. The old primary keeps serving clients until it learns of the new one, and then discards the writes it accepted in the meantime.'
-      : undefined),
+    explainPowerLoss(violation, options) ?? redisClient.likelyCause?.(violation, options),
   async ready({ server }, address) {
     if (!isStartedByHarness(address)) return true;
     // Check that the node's Sentinel is up. Clients cannot always reach the Sentinel's port, so look for its connection

@@ -1,0 +1,27 @@
+/** The evidence that the hints of several stores require. A hint without evidence sends the user the wrong way. */
+import type { Violation } from '../../src/protocol/system.ts';
+
+export const isStaleRead = ({ anomaly }: Violation): boolean => anomaly === 'stale read';
+
+/** Whether an acknowledged write was undone. In a list, that shows as two reads of which neither is a prefix. */
+export const isLoss = ({ anomaly = '' }: Violation): boolean =>
+  ['lost write', 'lost update', 'incompatible orders'].includes(anomaly);
+
+/** Whether an operation missed a write that a power loss can have erased. */
+export const followsPowerLoss = (violation: Violation): boolean =>
+  violation.faults.includes('power') &&
+  violation.writtenAfterPowerLoss !== true &&
+  (isLoss(violation) || isStaleRead(violation));
+
+/** Whether two conditional writes replaced the same value, although no fault can have undone the first. */
+export const isCasRace = ({ anomaly, functions, faults, failover }: Violation): boolean =>
+  anomaly === 'lost update' && functions.includes('cas') && faults.length === 0 && !failover;
+
+/** Whether the transactions form a cycle with two or more anti-dependencies, which snapshot isolation allows. */
+export const isWriteSkew = ({ anomaly = '' }: Violation): boolean =>
+  ['write skew (G2-item)', 'G2-item cycle'].includes(anomaly);
+
+/** Whether a transaction missed a concurrent commit in a way that snapshot isolation forbids. */
+export const lacksSnapshot = ({ anomaly = '', functions }: Violation): boolean =>
+  functions.includes('txn') &&
+  ['lost update', 'read skew (G-single)', 'G-single cycle', 'fractured read'].includes(anomaly);
