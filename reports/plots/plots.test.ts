@@ -23,6 +23,11 @@ const operations = [
   read(3, 6, null, 'info'),
 ];
 
+test('the legend names an upgrade, although it has the color of a kill', () => {
+  const faults = [{ from: 1, to: 2, kind: 'kill', legend: 'upgrade', name: 'upgrade n1' }];
+  expect(legend(latencyPlot({ ...plotted(operations), faults }, wholeRun))).toContain('upgrade');
+});
+
 describe('the latency plot', () => {
   test('has a point per operation: color shows the type, shape the outcome, and red an impossible operation', () => {
     const { data } = latencyPlot(plotted(operations, { impossible: [4] }), wholeRun);

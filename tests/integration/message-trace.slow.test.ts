@@ -11,7 +11,7 @@ it('a simulated failure saves its messages and its story, and analyze keeps them
   const readTrace = (): MessageTrace | undefined => (read('results.json') as RunReport).messageTrace;
   const flags = '--env sim --system raft --bug stale-read --nemesis partition --seed 7302 --time-limit 4';
   const { code, out } = await project.inProcess('test', ...flags.split(' '));
-  expect([code, out]).toEqual([1, expect.stringMatching(/context +This happened while n5 \(leader\) was cut off/)]);
+  expect([code, out]).toEqual([1, expect.stringMatching(/extent +.* at n5, .* during “partition n5 \(leader\) \|/)]);
   expect((read('results.json') as RunReport).faults[0]).toMatchObject({
     targets: 'n5 (primary) | n1 n2 n3 n4',
     label: 'n5 (leader) | n1 n2 n3 n4',
