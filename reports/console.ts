@@ -104,7 +104,7 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
   const [first, ...others] = getIncidents(run);
   const cause = first === undefined ? null : findCause(first, run);
   const call = optionalLine(describeAffectedCall(run));
-  const notes: Row = ['note', paragraph(reasonLines(run, 3))];
+  const notes: Row = ['note', paragraph(reasonLines(withoutAdviceToTestMore(run), 3))];
   const extent = optionalLine(first && describeExtent(first, run));
   const rows: readonly Row[] =
     first === undefined
@@ -124,7 +124,7 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
               ? []
               : optionalLine(describeContext(first)),
           ],
-          ['also', others.length === 0 ? [] : [pluralize(others.length, 'more incident')]],
+          ['also', others.length === 0 ? [] : [describeOthers(others)]],
         ];
   let left = maxLines + call.length;
   const fitted = [['fault', call] as const, ...rows].flatMap(([name, lines]): Row[] => {
@@ -134,6 +134,25 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
   });
   const stacks = stackLines(run);
   return stacks.length === 0 ? fitted : [...fitted, ['stacks', stacks]];
+}
+
+function describeOthers(others: readonly Incident[]): string {
+  const nodes = [...new Set(others.flatMap((one) => one.nodes))].toSorted();
+  return sanitize(
+    `${pluralize(others.length, 'more incident')}${nodes.length === 0 ? '' : `, on ${nodes.join(', ')}`}`,
+  );
+}
+
+/** A run that has found a failure needs no longer faults. That advice would only distract from the cause. */
+function withoutAdviceToTestMore(run: RunReport): RunReport {
+  const advisesFlag = (index: number): boolean => {
+    const reason = run.reasonData?.[index];
+    return reason !== undefined && 'advice' in reason && reason.advice.some(({ flag }) => flag !== undefined);
+  };
+  return {
+    ...run,
+    outcome: { ...run.outcome, reasons: run.outcome.reasons.filter((_, index) => !advisesFlag(index)) },
+  };
 }
 
 /** Describes the node with the clearest evidence, if one of its threads is blocked. */

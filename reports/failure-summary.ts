@@ -17,7 +17,8 @@ export function describeExtent(incident: Incident, run: RunReport): string | und
   const { extent, splitBrain } = incident;
   if (extent === undefined || run.shrunk !== undefined) return undefined;
   const { from, to } = splitBrain ?? extent;
-  const period = `${formatElapsed(to - from)} from ${formatElapsed(from)}${describeLastFault(incident, run, from)}`;
+  const start = `${formatElapsed(from)}${describeLastFault(incident, run, from)}`;
+  const period = `${formatElapsed(to - from)} from ${start}`;
   const keys = pluralize(extent.keyCount, 'key');
   if (splitBrain !== undefined) {
     const { sides } = splitBrain;
@@ -25,11 +26,13 @@ export function describeExtent(incident: Incident, run: RunReport): string | und
     return `${sides.map(({ node }) => node).join(' and ')} both acted as leader for ${period}. They acknowledged ${writes} writes, and neither showed those of the other. Reads of ${keys} were stale.`;
   }
   const { staleReads, absent, nodes, otherNodes } = extent;
+  // Lost writes stay lost after the last read that shows it.
+  const when = incident.lostWrites === undefined ? `for ${period}` : `from ${start}`;
   const share = absent === staleReads ? 'All' : formatCount(absent);
   return [
-    `${formatCount(staleReads)} reads of ${keys} were stale${nodes.length === 0 ? '' : ` at ${nodes.join(', ')}`}, for ${period}.`,
+    `${formatCount(staleReads)} reads of ${keys} ${incident.lostWrites === undefined ? 'were stale' : 'missed writes'}${nodes.length === 0 ? '' : ` at ${nodes.join(', ')}`}, ${when}.`,
     ...(2 * absent > staleReads ? [`${share} of them said that the key was missing.`] : []),
-    ...(otherNodes.length > 0 ? [`None was stale at ${otherNodes.join(', ')}.`] : []),
+    ...(otherNodes.length > 0 ? [`In that period, none was stale at ${otherNodes.join(', ')}.`] : []),
   ].join(' ');
 }
 

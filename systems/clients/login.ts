@@ -67,7 +67,9 @@ export function authenticate<T>(method: Authentication<T>): (address: StoreAddre
       tls === undefined ? 'tls=true if it demands TLS' : 'tlsCert=FILE,tlsKey=FILE if it demands a certificate';
     const orTls = tls?.cert === undefined && 'tls' in address.options ? `, or add --set ${lacking}` : '';
     const rejected = `${address.service ?? address.node} rejected the login (${redact(clauseOf(denial))}).`;
-    throw asLoginRejection(new Rejection(`${rejected}${advice}${orTls}`));
+    const isAlone = accepted.size > 0 && !accepted.has(address.url);
+    const remedy = isAlone ? ' Another node has accepted it, so check the users of this one' : advice + orTls;
+    throw asLoginRejection(new Rejection(rejected + remedy));
   };
 }
 

@@ -79,7 +79,7 @@ test('a pause is not confirmed if the script has no effect', async () => {
       '0.5',
     ),
   );
-  expect(out).toMatch(/n\d still responds to reads after the pause\. Script output: pause/);
+  expect(out).toMatch(/n\d still responds to reads after the pause\. Check .* Script output: pause/);
   expect(code).toBe(2);
 });
 

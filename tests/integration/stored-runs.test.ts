@@ -50,6 +50,6 @@ it('says which nodes of MinIO missed acknowledged objects, and after which fault
   expect(firstLines(await recheck('missing-after-restart'))).toMatchInlineSnapshot(`
     "✗ Minio violated linearizability: stale read.
       incident    Process 1 read null from key k55 at node n2 (minio2), although process 134's write of 9 was acknowledged 6.18 ms earlier.
-      extent      20 reads of 2 keys were stale at n2, n4 (minio4), for 3.37 s from 254 s, starting 13.2 s after “kill n1 n2 n3 n4” had ended. All of them said that the key was missing. None was stale at n1 (minio1), n3 (minio3)."
+      extent      20 reads of 2 keys were stale at n2, n4 (minio4), for 3.37 s from 254 s, starting 13.2 s after “kill n1 n2 n3 n4” had ended. All of them said that the key was missing. In that period, none was stale at n1 (minio1), n3 (minio3)."
   `);
 });

@@ -146,7 +146,7 @@ it('reports an error if the script leaves a killed node alive', { timeout: 60_00
   node.stop = () => {};
   expect(await inject(1, { kind: 'kill', nodes: [n3] })).toMatchInlineSnapshot(`
     {
-      "error": "A connection to n3 survived the kill. Script output: kill seen",
+      "error": "A connection to n3 survived the kill. Check that the fault script reaches the server's process. Script output: kill seen",
       "ok": false,
     }
   `);

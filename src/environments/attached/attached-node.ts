@@ -30,6 +30,9 @@ const killTimeoutMs = 4_000;
  */
 const restartTimeoutMs = 4_000;
 
+const scriptAdvice = (output: string): string =>
+  `Check that the fault script reaches the server's process. Script output: ${output.replaceAll('\t', ' ')}`;
+
 export class AttachedNode {
   readonly name: NodeId;
   readonly address: NodeAddress;
@@ -105,7 +108,7 @@ export class AttachedNode {
       const isGone =
         (await withTimeout(killTimeoutMs, Promise.resolve(closed))) ?? !(await acceptsConnections(address));
       if (isGone) return output;
-      throw new HarnessError(`A connection to ${this.name} survived the kill. Script output: ${output}`);
+      throw new HarnessError(`A connection to ${this.name} survived the kill. ${scriptAdvice(output)}`);
     } finally {
       open?.destroy();
     }
@@ -127,7 +130,7 @@ export class AttachedNode {
     this.#state = 'stopped';
     const output = await script.inject('pause', address.text, []);
     if (!(await this.#options.responds())) return output;
-    throw new HarnessError(`${this.name} still responds to reads after the pause. Script output: ${output}`);
+    throw new HarnessError(`${this.name} still responds to reads after the pause. ${scriptAdvice(output)}`);
   }
 
   async #resume(): Promise<string> {

@@ -219,7 +219,7 @@ export function explainStartFailure(
   // Omit the advice if the store is built in, or if the node has exited. In those cases the log shows the cause.
   // A simulated server may also be silent because of the simulation.
   if (isSimulated || packages !== undefined || !isTimeout(problem)) return message;
-  const expected = `harness expects this node to accept clients at ${endpoint}. Check ${project === undefined ? 'command' : 'services'}, ports and client in the store's definition. A read of a missing key must return null.`;
+  const expected = `harness expects this node to accept clients at ${endpoint}. If its log shows no cause, check ${project === undefined ? 'command' : 'services'}, ports and client in the store's definition. A read of a missing key must return null.`;
   const services = project?.services ?? [];
   const nodes = services.filter((one) => one.node !== null).map(({ service }) => service);
   const hasJob = services.some((one) => isJob(one, services));

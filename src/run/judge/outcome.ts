@@ -71,6 +71,8 @@ export interface OutcomeInput {
   /** Whether one of those nodes has never completed a start. Such a run cannot pass. */
   readonly hasFailedFirstStart?: boolean;
   readonly unserving?: UnservingNodes | null;
+  /** The nodes whose exits were attempts to start again after a kill. */
+  readonly failedRestarts?: readonly string[];
   /** Whether the system cannot run as local processes. */
   readonly needsDocker?: boolean;
 }
@@ -98,7 +100,9 @@ export function judge(input: OutcomeInput): Verdict {
   if (findings.length > 0) {
     const isOnlyStall = findings.every(({ kind }) => kind === 'liveness');
     const headline = `${subject} ${(isOnlyStall ? describeUnserved(input) : null) ?? `${summarizeFindings(groups)}.`}`;
-    return { kind: 'finding', exitCode: 1, headline, reasons };
+    const { failedRestarts: down = [] } = input;
+    const stayedDown = down.length === 0 ? '' : ` ${down.join(', ')} did not come back after a kill.`;
+    return { kind: 'finding', exitCode: 1, headline: headline + stayedDown, reasons };
   }
   // Report this as undecided, not as inconclusive. A batch tolerates some inconclusive seeds, but names every undecided
   // seed.

@@ -62,7 +62,7 @@ import {
 import { assumptionNotes, collectNotes } from './run-remarks.ts';
 import { adviseMoreTime, reportTiming } from './timing-report.ts';
 import { findDecider } from './transactions.ts';
-import { findUnservingNodes } from './unserving-nodes.ts';
+import { findFailedRestarts, findUnservingNodes } from './unserving-nodes.ts';
 import { describeRefusal, listLeftBehind, reportVersions } from './upgrades.ts';
 
 /** The minimum checking time per operation, in milliseconds. This raises the time limit for long runs. */
@@ -103,7 +103,8 @@ export async function analyze(
   const subject = describeTest(test, operations, replicas !== null, isComplete || findings.length > 0);
   const facts = { ...subject, models, ...describeWorst(incidents), findings, coverage, notes, refusedCalls };
   const unserving = await findUnservingNodes(recording, injected, { coverage, finalFrom }, readLogs);
-  const judged = judge({ ...excuses, ...facts, unserving });
+  const failedRestarts = test.system.kind === 'service' ? findFailedRestarts(injected, findings) : [];
+  const judged = judge({ ...excuses, ...facts, unserving, failedRestarts });
   const verdict = adviseMoreTime(judged, { ...recording, coverage, operations, marks });
   return {
     schema: 1,

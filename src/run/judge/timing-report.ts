@@ -58,8 +58,9 @@ interface Inconclusive {
 export function adviseMoreTime(outcome: Verdict, run: Inconclusive): Verdict {
   const { test, program, customResultsFolder, coverage, marks } = run;
   const unmet = coverage.filter(({ met }) => !met);
-  const isCutShort = unmet.some(({ name }) => name === 'whole run');
-  if (outcome.exitCode !== 2 || isCutShort || findMark(marks) === undefined || test.plan.pattern.kind === 'script')
+  // More time helps neither a run that was cut short nor a fault without effect.
+  const hasOtherCause = unmet.some(({ name }) => name === 'whole run' || name === 'faults proven');
+  if (outcome.exitCode !== 2 || hasOtherCause || findMark(marks) === undefined || test.plan.pattern.kind === 'script')
     return outcome;
   const sparing = planWithMajority(run);
   const plan = sparing ?? planMoreTime(run, unmet);

@@ -8,6 +8,7 @@ import { homeOf } from '../../generators/interpreter.ts';
 import { codes } from '../../protocol/outcomes.ts';
 import { projectOf } from '../../protocol/system.ts';
 import type { UnservingNodes } from '../../report/reasons.ts';
+import type { FindingReport } from '../../report/run-report.ts';
 import { templateOf } from '../explain/incidents/line-topics.ts';
 import { withoutTeardown } from '../explain/incidents/teardown.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
@@ -62,6 +63,20 @@ export async function findUnservingNodes(
     error: findCommonError(failuresOf(node, served?.called ?? -1), events),
     log: await findLogLine(withoutTeardown(readLogs, marks), node),
   };
+}
+
+/** Returns the nodes of a store that exited after a kill, and served no call from that kill on. */
+export function findFailedRestarts(
+  { operations, faults }: Pick<InjectedRun, 'operations' | 'faults'>,
+  findings: readonly FindingReport[],
+): readonly string[] {
+  const exits = findings.filter(({ kind, node, at }) => {
+    const kill = faults.findLast((one) => isKill(one) && one.begunAt <= at && one.begin.nodes.includes(node));
+    const hasServed = (one: Operation): boolean =>
+      one.type === 'ok' && one.node === node && one.called > (kill?.confirmed ?? 0);
+    return kind === 'exit' && kill !== undefined && !operations.some(hasServed);
+  });
+  return [...new Set(exits.map(({ node }) => node))];
 }
 
 const isKill = ({ begin }: LoggedFault): boolean => begin.fault.kind === 'kill';

@@ -196,8 +196,12 @@ export const mysql: ClientDefinition<MysqlClient> = {
   },
   settings: (run) => ({
     ...sqlSettings(run),
-    ...(sessionNeeds(run).syncWait && { wsrep_sync_wait: '7 (on Galera only)' }),
-    ...(sessionNeeds(run).snapshots && { innodb_snapshot_isolation: 'on (if the server has it)' }),
+    ...(sessionNeeds(run).syncWait && {
+      wsrep_sync_wait: "7 (on Galera, set for the test's sessions; session=server tests the server's value)",
+    }),
+    ...(sessionNeeds(run).snapshots && {
+      innodb_snapshot_isolation: "on (if the server has it, set for the test's sessions)",
+    }),
   }),
   functions,
   transactions: ['list-append', 'key-value'],

@@ -96,9 +96,7 @@ export interface Failures {
 
 const limits = { incidents: 20, others: 50, keyLogs: 10, keyLogLines: 40, lostWrites: 20 } as const;
 
-export async function findIncidents(
-  failures: Failures,
-): Promise<{
+export async function findIncidents(failures: Failures): Promise<{
   readonly incidents: readonly Incident[];
   readonly roles: readonly RoleChange[];
   readonly missed: MissedWrites | null;
