@@ -13,7 +13,7 @@ export interface ImpactColumn {
 
 const counted = (title: string, name: 'lostWrites' | 'staleReads'): ImpactColumn => ({
   title,
-  cell: ({ [name]: count }) => (count === null ? null : formatCount(count)),
+  cell: ({ [name]: count }) => (count === null ? null : count === 0 ? 'none seen' : formatCount(count)),
   isBad: (impact) => (impact[name] ?? 0) > 0,
 });
 

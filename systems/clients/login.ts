@@ -41,6 +41,8 @@ export interface Authentication<T> {
 export function authenticate<T>(method: Authentication<T>): (address: StoreAddress) => Promise<T> {
   /** The login that each node last accepted. It is tried first, because servers may delay or log failed attempts. */
   const accepted = new Map<string, string>();
+  /** The last run in which any node has accepted a login. */
+  let acceptedIn: string | undefined | null = null;
   return async (address) => {
     const logins = listLogins(method, address);
     const known = accepted.get(address.url);
@@ -52,6 +54,7 @@ export function authenticate<T>(method: Authentication<T>): (address: StoreAddre
       try {
         const connection = await method.open(JSON.parse(login) as Login, address, tls);
         accepted.set(address.url, login);
+        acceptedIn = address.run;
         return connection;
       } catch (error) {
         const explained = explainCertificateError(error, address);
@@ -67,7 +70,7 @@ export function authenticate<T>(method: Authentication<T>): (address: StoreAddre
       tls === undefined ? 'tls=true if it demands TLS' : 'tlsCert=FILE,tlsKey=FILE if it demands a certificate';
     const orTls = tls?.cert === undefined && 'tls' in address.options ? `, or add --set ${lacking}` : '';
     const rejected = `${address.service ?? address.node} rejected the login (${redact(clauseOf(denial))}).`;
-    const isAlone = accepted.size > 0 && !accepted.has(address.url);
+    const isAlone = acceptedIn === address.run && !accepted.has(address.url);
     const remedy = isAlone ? ' Another node has accepted it, so check the users of this one' : advice + orTls;
     throw asLoginRejection(new Rejection(rejected + remedy));
   };

@@ -5,7 +5,6 @@ import type { FaultImpact } from '../../report/run-report.ts';
 import type { MissedWrites } from '../explain/incidents/missed-writes.ts';
 import type { MarkEvent } from '../results/marks.ts';
 import type { LoggedFault } from './fault-log.ts';
-import { hasWritten } from './fault-reports.ts';
 
 export interface ImpactInput {
   readonly faults: readonly LoggedFault[];
@@ -17,14 +16,14 @@ export interface ImpactInput {
 
 /** Returns one entry per fault. A fault's period lasts until the first fault that starts after its end. */
 export function measureImpacts({ faults, operations, marks, missed }: ImpactInput): readonly FaultImpact[] {
-  const written = Float64Array.from(operations.filter(hasWritten), ({ completedAt }) => completedAt).toSorted();
-  const finalFrom = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity;
-  const lastTry = operations.findLast((one) => one.called < finalFrom && effectsOf(one).attempts.length > 0)?.invokedAt;
-  const leaders = marks.flatMap(({ at, mark }) => (mark.mark === 'leader' ? { ...mark, at } : []));
-  const takeovers = leaders.filter(
-    ({ node, group }, index) =>
-      (leaders.findLast((one, at) => at < index && one.group === group)?.node ?? node) !== node,
-  );
+  const final = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final') ?? marks.at(-1);
+  const updates = operations.filter((one) => one.called < (final?.index ?? Infinity) && !effectsOf(one).readOnly);
+  const succeeded = updates.filter((one) => one.type === 'ok' && !effectsOf(one).refused);
+  const written = Float64Array.from(succeeded, ({ completedAt }) => completedAt).toSorted();
+  // Blocked clients make no further calls, so an outage lasts until their last write has ended.
+  const lastTry = updates.reduce((last, { completedAt }) => Math.max(last, Math.min(completedAt, final?.at ?? 0)), 0);
+  const takeovers = findTakeovers(marks);
+  const takeoverTimes = takeovers?.map(({ at }) => at) ?? [];
   const [stale, lost] = [missed?.stale.map(({ read }) => read.invokedAt), missed?.lost.map(({ at }) => at)];
   return faults.map(({ begunAt: from, endedAt }) => {
     const next = findFirstIndex(faults.length, (at) => (faults[at] as LoggedFault).begunAt > (endedAt ?? Infinity));
@@ -33,12 +32,25 @@ export function measureImpacts({ faults, operations, marks, missed }: ImpactInpu
       times === undefined ? null : countBefore(times, to) - countBefore(times, from);
     return {
       newLeaders:
-        leaders.length === 0 ? null : takeovers.flatMap(({ at, node }) => (at >= from && at < to ? node : [])),
-      writeGap: lastTry === undefined || lastTry <= from ? null : findLongestGap(written, from, Math.min(to, lastTry)),
+        takeovers?.slice(countBefore(takeoverTimes, from), countBefore(takeoverTimes, to)).map(({ node }) => node) ??
+        null,
+      writeGap: lastTry <= from ? null : findLongestGap(written, from, Math.min(to, lastTry + 1)),
       lostWrites: count(lost),
       staleReads: count(stale),
     };
   });
+}
+
+/** Returns null if no leader was ever seen. */
+function findTakeovers(marks: readonly MarkEvent[]): readonly { readonly at: number; readonly node: string }[] | null {
+  const leaders = new Map<string | undefined, string>();
+  const takeovers = marks.flatMap(({ at, mark }) => {
+    if (mark.mark !== 'leader') return [];
+    const previous = leaders.get(mark.group) ?? mark.node;
+    leaders.set(mark.group, mark.node);
+    return previous === mark.node ? [] : { at, node: mark.node };
+  });
+  return leaders.size === 0 ? null : takeovers;
 }
 
 const countBefore = (sorted: ArrayLike<number>, time: number): number =>

@@ -113,12 +113,13 @@ test('names no node if all have served their final reads', async () => {
   expect((await explain(replicaLog))[0]).toBe('Inconclusive: this run did not test Store thoroughly enough.');
 });
 
-test('takes an exit for a failed restart only if the node has served nothing since its kill', () => {
-  const find = (later: readonly object[]) => {
-    const events = [...kill(1, 10), ...later].map((event, index) => ({ ...event, index }) as HistoryEvent);
+test('takes an exit for a failed restart only if it follows the restart of a node that served until its kill', () => {
+  const served = (at: number) => read(at).map((event) => ({ ...event, node: n2 }));
+  const find = (before: readonly object[], after: readonly object[], exitAt = 15) => {
+    const events = [...before, ...kill(1, 10), ...after].map((event, index) => ({ ...event, index }) as HistoryEvent);
     const run = { operations: pairOperations(events), faults: faultLog(marksOf(events)) };
-    return findFailedRestarts(run, [{ kind: 'exit', node: n2, at: seconds(30), text: '' }]);
+    return findFailedRestarts(run, [{ kind: 'exit', node: n2, at: seconds(exitAt), text: '' }]);
   };
-  const served = read(20).map((event) => ({ ...event, node: n2 }));
-  expect([find([]), find(served)]).toEqual([[n2], []]);
+  expect(find(served(5), [])).toEqual([n2]);
+  expect([find([], []), find(served(5), served(20)), find(served(5), [], 50)]).toEqual([[], [], []]);
 });

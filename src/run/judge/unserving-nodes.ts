@@ -65,16 +65,19 @@ export async function findUnservingNodes(
   };
 }
 
-/** Returns the nodes of a store that exited after a kill, and served no call from that kill on. */
+/** An exit that follows a restart within this many nanoseconds belongs to the start. */
+const maxStartTime = 5e9;
+
+/** Returns the nodes of a store that served calls until a kill, exited when they were restarted, and never served again. */
 export function findFailedRestarts(
   { operations, faults }: Pick<InjectedRun, 'operations' | 'faults'>,
   findings: readonly FindingReport[],
 ): readonly string[] {
   const exits = findings.filter(({ kind, node, at }) => {
     const kill = faults.findLast((one) => isKill(one) && one.begunAt <= at && one.begin.nodes.includes(node));
-    const hasServed = (one: Operation): boolean =>
-      one.type === 'ok' && one.node === node && one.called > (kill?.confirmed ?? 0);
-    return kind === 'exit' && kill !== undefined && !operations.some(hasServed);
+    if (kind !== 'exit' || kill === undefined || at - (kill.endedAt ?? at) > maxStartTime) return false;
+    const served = operations.findLast((one) => one.type === 'ok' && one.node === node);
+    return served !== undefined && served.called < kill.confirmed;
   });
   return [...new Set(exits.map(({ node }) => node))];
 }

@@ -2,9 +2,10 @@
  * Gives a violation its usual name. A function here returns a name only if the history proves it, and otherwise
  * undefined. The names of transaction anomalies follow Adya (1999) and Elle (Kingsbury and Alvaro, 2020).
  */
-import { type Anomaly, type Operation, type Value, type KeyedValue, effectsOf, staleReads } from 'knossos-ts';
+import { type Anomaly, type Operation, type Value, type KeyedValue, effectsOf } from 'knossos-ts';
 import type { Refutation } from '../../../report/run-report.ts';
 import { valueId } from '../../judge/value-id.ts';
+import { findLaggingNodes, findLastReads, findStaleReads } from './stale-reads.ts';
 
 export const lostWrite = 'lost write';
 export const neverWritten = 'read of a value never written';
@@ -107,25 +108,8 @@ function classifyRegister(offending: Operation, { operations, finalValues }: Key
   return written(offending) === undefined ? staleRead : undefined;
 }
 
-/**
- * Whether the operation's node has ever missed a write to the key that another node showed afterward. A write that such
- * a node misses may just have been overwritten elsewhere, as in a split brain.
- */
-function isLagging({ node }: Operation, operations: readonly Operation[]): boolean {
-  const acknowledged = new Map(operations.map((one) => [one.type === 'ok' ? written(one) : undefined, one.returned]));
-  acknowledged.delete(undefined);
-  const elsewhere = operations.filter((one) => one.type === 'ok' && one.node !== node);
-  return staleReads(operations).some(
-    ({ operation: read }) =>
-      read.node === node &&
-      elsewhere.some(
-        (one) =>
-          one.called > read.returned &&
-          observed(one) !== observed(read) &&
-          (acknowledged.get(observed(one)) ?? Infinity) < read.called,
-      ),
-  );
-}
+const isLagging = ({ node }: Operation, operations: readonly Operation[]): boolean =>
+  findLaggingNodes(findStaleReads(operations), findLastReads(operations)).has(node);
 
 /** Returns the id of the value that a register held just after a successful operation. */
 const held = (operation: Operation): string | undefined =>

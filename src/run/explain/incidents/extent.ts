@@ -8,8 +8,9 @@ import type { LoggedFault } from '../../judge/fault-log.ts';
 import type { GroupHistory } from '../../judge/group-history.ts';
 import { valueId } from '../../judge/value-id.ts';
 import { lostWrite, staleRead } from './anomalies.ts';
-import type { MissedWrite, MissedWrites } from './missed-writes.ts';
+import type { MissedWrites } from './missed-writes.ts';
 import { type SplitBrainInput, findSplitBrain } from './split-brain.ts';
+import type { MissedWrite } from './stale-reads.ts';
 import { nameOperation } from './summary.ts';
 import type { Symptom } from './symptoms.ts';
 
@@ -36,12 +37,19 @@ export class Aftermaths {
     this.#input = input;
     const locate = (at: number, { read, write }: MissedWrite): Aftermath =>
       this.at(at, input.shards.groupServing([read, write]));
+    const latest = new Map<string | undefined, Aftermath>();
     for (const [{ since, shard }, own] of groupBy(stale, (one) => locate(one.read.invokedAt, one))) {
-      const splitBrain = findSplitBrain(
-        own.filter(({ write }) => write.completedAt >= since),
-        input,
-      );
-      this.#known.set(`${since} ${shard}`, { since, shard, stale: own, lost: [], splitBrain });
+      const previous = latest.get(shard);
+      const joined = previous?.splitBrain && this.#measure(previous.since, shard, [...previous.stale, ...own]);
+      // A split brain that outlasts the start of another fault stays one event.
+      const continues = joined !== undefined && (joined.splitBrain?.to ?? 0) > since;
+      if (continues) {
+        this.#starts.set(shard, this.#starts.get(shard)?.filter((at) => at <= joined.since || at > since) ?? []);
+        this.#known.delete(`${since} ${shard}`);
+      }
+      const found = continues ? joined : this.#measure(since, shard, own);
+      latest.set(shard, found);
+      this.#known.set(`${found.since} ${shard}`, found);
     }
     // A write of a split brain is lost there, however late that shows.
     const dated = lost.map((one) => {
@@ -51,6 +59,11 @@ export class Aftermaths {
     for (const [found, own] of groupBy(dated, (one) => locate(one.at, one)))
       this.#known.set(`${found.since} ${found.shard}`, { ...found, lost: own });
     this.missed = { stale, lost: dated.toSorted((one, other) => one.at - other.at) };
+  }
+
+  #measure(since: number, shard: string | undefined, stale: readonly MissedWrite[]): Aftermath {
+    const recent = stale.filter(({ write }) => write.completedAt >= since);
+    return { since, shard, stale, lost: [], splitBrain: findSplitBrain(recent, this.#input) };
   }
 
   /** Returns the same object for all times between the starts of two faults that affected the group. */

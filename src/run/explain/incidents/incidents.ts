@@ -26,7 +26,7 @@ import { isDurabilityKind } from '../../judge/findings.ts';
 import { GroupHistory } from '../../judge/group-history.ts';
 import { valueId } from '../../judge/value-id.ts';
 import { nameRoles, withNodeNames } from '../names.ts';
-import { findLostWrites, lostWrite, neverWritten } from './anomalies.ts';
+import { findLostWrites, lostWrite, neverWritten, staleRead } from './anomalies.ts';
 import { describeCircumstances, withCircumstances, withLateReturn } from './circumstances.ts';
 import {
   withActiveFaults,
@@ -357,7 +357,11 @@ function buildIncident(
     keyCount: keys.length,
     nodes: deposed === undefined ? [...new Set(group.flatMap((one) => one.nodes))] : [deposed.node],
     ...(shard === undefined ? {} : { group: shard }),
-    ...describeExtent([...group, ...later], aftermath, context.operations),
+    ...describeExtent(
+      [...group, ...later],
+      isAboutMissedWrites(anomaly, aftermath) ? aftermath : undefined,
+      context.operations,
+    ),
     ...(deposed === undefined ? {} : { deposed }),
     ...(falseSuspicion === undefined ? {} : { falseSuspicion }),
     faults: shown.map((fault) => ({
@@ -381,6 +385,10 @@ const sinceFaults = ({ from, to }: Interval, faults: readonly LoggedFault[]): In
   from: Math.min(from, ...faults.map(({ endedAt }) => endedAt ?? Infinity)),
   to,
 });
+
+/** The stale reads are no extent of another anomaly, such as an aborted read. */
+const isAboutMissedWrites = (anomaly: string | undefined, aftermath: Aftermath | undefined): boolean =>
+  [undefined, staleRead, lostWrite].includes(anomaly) || aftermath?.splitBrain !== undefined;
 
 function describeExtent(
   symptoms: readonly Symptom[],

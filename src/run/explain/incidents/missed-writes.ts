@@ -2,19 +2,22 @@
  * Finds all stale reads and lost writes of a history. A checker stops at the first violation of each key, which says
  * little about the extent of a failure. Both lists are lower bounds.
  */
-import { type Operation, type Value, effectsOf, keyedOperations, operationsByKey, staleReads } from 'knossos-ts';
+import { type Operation, type Value, keyedOperations, operationsByKey } from 'knossos-ts';
 import { findFirstIndex } from '../../../core/binary-search.ts';
 import { groupBy } from '../../../core/group-by.ts';
+import { crashOf } from '../../../environments/faults.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 import { valueId } from '../../judge/value-id.ts';
 import type { MarkEvent } from '../../results/marks.ts';
 import { type KeyHistory, findLostWrites } from './anomalies.ts';
-
-/** `read` does not show `write`, which was acknowledged before it started. */
-export interface MissedWrite {
-  readonly read: Operation;
-  readonly write: Operation;
-}
+import {
+  type MissedWrite,
+  findLaggingNodes,
+  findLastReads,
+  findStaleReads,
+  valueWritten,
+  valuesRead,
+} from './stale-reads.ts';
 
 export interface MissedWrites {
   /** One entry per stale read, in order, with the latest write that it missed. */
@@ -32,7 +35,7 @@ export function findMissedWrites(
   const historyOf = keyHistories(marks, keyedOperations(operations));
   const [stale, lost]: [MissedWrite[], MissedWrites['lost'][number][]] = [[], []];
   for (const own of operationsByKey(operations)) {
-    const missed = own.some(({ f }) => f === 'add') ? findMissedElements(own) : findMissedValues(own);
+    const missed = findStaleReads(own);
     const key = missed[0]?.read.key;
     if (key === undefined) continue;
     for (const one of missed) stale.push(one);
@@ -44,55 +47,55 @@ export function findMissedWrites(
   };
 }
 
-const isAcknowledged = (one: Operation): boolean => one.type === 'ok' && effectsOf(one).writes.length > 0;
-
-function findMissedValues(own: readonly Operation[]): readonly MissedWrite[] {
-  const writes = own.filter(isAcknowledged);
-  return staleReads(own).flatMap(({ operation: read }) => {
-    let index = findFirstIndex(writes.length, (at) => (writes[at] as Operation).called > read.called) - 1;
-    while (index >= 0 && (writes[index] as Operation).returned > read.called) index--;
-    return index < 0 ? [] : { read, write: writes[index] as Operation };
-  });
-}
-
-function findMissedElements(own: readonly Operation[]): readonly MissedWrite[] {
-  const writes = own.filter(isAcknowledged);
-  return own.flatMap((read) => {
-    if (read.type !== 'ok' || !effectsOf(read).readOnly) return [];
-    const present = new Set(valuesRead(read));
-    const write = writes.findLast(({ returned, input }) => returned < read.called && !present.has(valueId(input)));
-    return write === undefined ? [] : { read, write };
-  });
-}
-
-export const valuesRead = (operation: Operation): readonly string[] =>
-  effectsOf(operation).elementsRead.map(({ value }) => valueId(value));
-
-export const valueWritten = (operation: Operation): string => valueId(effectsOf(operation).writes[0]?.value ?? null);
-
 /** Returns the lost writes of one key, given its stale reads. */
 function findLosses(
   stale: readonly MissedWrite[],
   history: KeyHistory,
   faults: readonly LoggedFault[],
 ): MissedWrites['lost'] {
-  const reads = stale.map(({ read }) => read);
-  const byValue = groupBy(reads, (read) => (Array.isArray(read.output) ? '' : valuesRead(read).join()));
-  // The last read of an old value has missed the most writes.
-  const lost = new Set([...byValue.values()].flatMap((same) => findLostWrites(same.at(-1) as Operation, history)));
-  if (lost.size === 0) return [];
-  const lastSeen = new Map<string, number>();
-  for (const one of history.operations)
-    if (one.type === 'ok') for (const value of valuesRead(one)) lastSeen.set(value, one.invokedAt);
+  const lastReads = findLastReads(history.operations);
+  const lagging = findLaggingNodes(stale, lastReads);
+  const finals = new Set(history.finalValues.map(valueId));
+  const seenAt = (write: Operation): number =>
+    Math.max(write.completedAt, lastReads.get(valueWritten(write))?.invokedAt ?? 0);
+  // The last read of an old value has missed the most writes. A list or a set has all its history in its last read.
+  const byValue = groupBy(stale, ({ read }) => (Array.isArray(read.output) ? '' : valuesRead(read).join()));
+  const witnesses = [...byValue].flatMap(([value, same]) => {
+    const last = same.at(-1) as MissedWrite;
+    return value === '' || finals.has(value) || !lagging.has(last.read.node) ? last.read : [];
+  });
+  const forgotten = stale.filter(
+    (one) =>
+      seenAt(one.write) < one.read.invokedAt &&
+      !finals.has(valueWritten(one.write)) &&
+      !lagging.has(one.read.node) &&
+      hasForgotten(one, faults),
+  );
+  const lost = new Set([
+    ...witnesses.flatMap((read) => findLostWrites(read, history)),
+    ...(byValue.has('') ? [] : forgotten.map(({ write }) => write)),
+  ]);
   return Array.from(lost, (write) => {
-    const seenAt = Math.max(write.completedAt, lastSeen.get(valueWritten(write)) ?? 0);
-    const index = findFirstIndex(reads.length, (at) => (reads[at] as Operation).invokedAt >= seenAt);
-    const read = (reads[index] ?? reads.at(-1)) as Operation;
+    const at = seenAt(write);
+    const index = findFirstIndex(stale.length, (one) => (stale[one] as MissedWrite).read.invokedAt >= at);
+    const { read } = (stale[index] ?? stale.at(-1)) as MissedWrite;
     // A key may be read only long after the first fault that can have lost its write.
-    const fault = faults.find(({ begunAt, endedAt }) => (endedAt ?? Infinity) >= seenAt && begunAt <= read.invokedAt);
-    return { read, write, at: fault === undefined ? read.invokedAt : Math.max(seenAt, fault.begunAt) };
+    const fault = faults.find(({ begunAt, endedAt }) => (endedAt ?? Infinity) >= at && begunAt <= read.invokedAt);
+    return { read, write, at: fault === undefined ? read.invokedAt : Math.max(at, fault.begunAt) };
   });
 }
+
+/** Whether the nodes of the write and of the read have both restarted in between. A later write then only hides the loss. */
+const hasForgotten = ({ read, write }: MissedWrite, faults: readonly LoggedFault[]): boolean =>
+  [write.node, read.node].every((node = '') =>
+    faults.some(
+      ({ begin, begunAt, endedAt }) =>
+        begunAt <= read.invokedAt &&
+        (endedAt ?? Infinity) >= write.completedAt &&
+        crashOf(begin.fault) !== null &&
+        begin.nodes.includes(node),
+    ),
+  );
 
 /** Returns a function that looks up the operations and the final values of a key. */
 export function keyHistories(

@@ -1,11 +1,18 @@
 import { type HistoryEvent, operationsIn } from 'knossos-ts';
 import { expect, it } from 'vitest';
 import type { RoleChange } from '../../../report/incident.ts';
+import type { LoggedFault } from '../../judge/fault-log.ts';
+import { GroupHistory } from '../../judge/group-history.ts';
+import { Aftermaths } from './extent.ts';
 import { findMissedWrites } from './missed-writes.ts';
 import { findSplitBrain } from './split-brain.ts';
 
 /** Each step is a node, a function and a value, as in `n1 write 1`. The steps are a second apart. */
-function analyze(steps: string, leaders: readonly RoleChange[] = [leads('n1'), leads('n2')]) {
+function analyze(
+  steps: string,
+  leaders: readonly RoleChange[] = [leads('n1'), leads('n2')],
+  faults: readonly LoggedFault[] = [],
+) {
   const events = steps.split(', ').flatMap((step, at) => {
     const [node, f, text] = step.split(' ') as [string, string, string];
     const [value, call] = [JSON.parse(text) as number, { process: at, f, key: 'k', node }];
@@ -21,10 +28,11 @@ function analyze(steps: string, leaders: readonly RoleChange[] = [leads('n1'), l
     ] as HistoryEvent[];
   });
   const operations = operationsIn(events);
-  const missed = findMissedWrites(operations, [], []);
+  const missed = findMissedWrites(operations, [], faults);
   return {
     ...missed,
-    splitBrain: findSplitBrain(missed.stale, { operations, leaders, shards: { groupsOf: () => [] } }),
+    operations,
+    splitBrain: findSplitBrain(missed.stale, { operations, leaders }),
   };
 }
 
@@ -81,4 +89,28 @@ it('counts a missed write as lost only if the node that continued without it was
   const continued = 'n1 write 3, n2 read 2, n2 cas [2,4]';
   expect(analyze(`n2 write 2, ${continued}`).lost.map(({ write }) => write.input)).toEqual([3]);
   expect(analyze(`n2 write 0, n1 write 1, n2 read 0, n1 read 1, n2 write 2, ${continued}`).lost).toEqual([]);
+});
+
+const kill = (node: string, at: number) =>
+  ({
+    begin: { nodes: [node], fault: { kind: 'kill', nodes: [node] } },
+    begunAt: at,
+    endedAt: at + 1,
+  }) as unknown as LoggedFault;
+
+it('finds none if the two nodes lead one after the other', () => {
+  const roles = [leads('n1'), { ...leads('n1', false), at: 4e9 }, { ...leads('n2'), at: 5e9 }];
+  expect(analyze(split, roles).splitBrain).toBeUndefined();
+});
+
+it('keeps a split brain whole when another fault starts during it', () => {
+  const { operations, ...missed } = analyze(`n2 write 0, ${[1, 3, 5, 7, 9, 11, 13].map(round).join(', ')}`);
+  const input = { operations, leaders: [leads('n1'), leads('n2')], shards: new GroupHistory([]) };
+  const { all } = new Aftermaths(missed, { ...input, faults: [kill('n5', 13e9)] });
+  expect(all.map(({ splitBrain }) => splitBrain)).toEqual([missed.splitBrain]);
+});
+
+it('counts a write as lost if its node misses it after a restart, although the next write hides that', () => {
+  const steps = 'n1 write 1, n1 read null, n1 write 2, n1 read 2';
+  expect([[kill('n1', 5e8)], []].map((faults) => analyze(steps, [], faults).lost.length)).toEqual([1, 0]);
 });

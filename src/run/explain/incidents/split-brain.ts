@@ -5,18 +5,16 @@
  */
 import type { Operation } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
-import type { Interval, RoleChange, SplitBrain } from '../../../report/incident.ts';
+import { type Interval, type RoleChange, type SplitBrain, rolesByGroup } from '../../../report/incident.ts';
 import { hasWritten } from '../../judge/fault-reports.ts';
-import type { GroupHistory } from '../../judge/group-history.ts';
 import { valueId } from '../../judge/value-id.ts';
 import { detectionDelay, unknownRoles } from './context.ts';
-import { type MissedWrite, valueWritten, valuesRead } from './missed-writes.ts';
+import { type MissedWrite, valueWritten, valuesRead } from './stale-reads.ts';
 
 export interface SplitBrainInput {
   readonly operations: readonly Operation[];
   /** Sorted by time. */
   readonly leaders: readonly RoleChange[];
-  readonly shards: Pick<GroupHistory, 'groupsOf'>;
 }
 
 /** The number of each node's writes that the other must have missed. A single one may have been in flight. */
@@ -51,13 +49,16 @@ function findOverlap(sides: readonly (readonly number[])[]): Interval | null {
   return isKept ? { from, to } : null;
 }
 
-function areRivals(nodes: readonly string[], { from, to }: Interval, { leaders, shards }: SplitBrainInput): boolean {
-  const [groups = [], others = []] = nodes.map((node) => shards.groupsOf(node, to));
-  if (groups.length + others.length > 0 && !groups.some((group) => others.includes(group))) return false;
-  return nodes.every((node) => {
-    const own = leaders.filter((change) => change.node === node && !unknownRoles.has(change.role));
-    const during = own.filter(({ at }) => at > from && at <= to + detectionDelay);
-    return [own.findLast(({ at }) => at <= from), ...during].some((change) => change?.leads === true);
+/** Whether both nodes led one group at some time of the period. A node without a status keeps its last role. */
+function areRivals(nodes: readonly string[], { from, to }: Interval, { leaders }: SplitBrainInput): boolean {
+  return [...rolesByGroup(leaders).values()].some((all) => {
+    const roles = all.filter(
+      ({ node, role, at }) => nodes.includes(node) && !unknownRoles.has(role) && at <= to + detectionDelay,
+    );
+    const leads = (node: string, time: number): boolean =>
+      roles.findLast((one) => one.node === node && one.at <= time)?.leads === true;
+    const times = [from, ...roles.flatMap(({ at }) => (at > from ? at : []))];
+    return times.some((time) => nodes.every((node) => leads(node, time)));
   });
 }
 

@@ -9,13 +9,16 @@ import { type StorySources, logPrecision, roleAt } from './story-event.ts';
 export const findResponse = (operation: Operation, messages: readonly TracedMessage[]): TracedMessage | undefined =>
   messagesOf(operation, messages).findLast(({ to }) => to === clientId(operation.process));
 
+/** In nanoseconds. An indeterminate call never completes, but is no longer forwarded after this time. */
+const maxCallTime = 5e9;
+
 /**
  * Returns the forwarded request and the leader's reply, or null if the client's node answered by itself. A node forwards
  * if it does not lead, sends the operation's key to the leader, and hears from the leader before it responds.
  */
 export function followForwarding(
   operation: Operation,
-  { messages, roles }: Pick<StorySources, 'messages' | 'roles'>,
+  { messages, roles, operations }: Pick<StorySources, 'messages' | 'roles' | 'operations'>,
 ): { readonly request: TracedMessage; readonly reply: TracedMessage } | null {
   const { node = '', invokedAt, completedAt } = operation;
   const leads = (one: string, at: number): boolean => roleAt(roles, one, at - logPrecision)?.leads === true;
@@ -32,6 +35,17 @@ export function followForwarding(
       findKeyIn(one, { keys }) !== undefined,
   );
   if (request === undefined || leads(node, respondedAt)) return null;
+  // The message may belong to another client's call of the same key.
+  const hasRival = operations.some(
+    (one) =>
+      one.id !== operation.id &&
+      one.node === node &&
+      one.key === operation.key &&
+      one.invokedAt <= request.sentAt &&
+      one.completedAt >= request.sentAt &&
+      one.invokedAt >= invokedAt - maxCallTime,
+  );
+  if (hasRival) return null;
   const reply = own.findLast(
     ({ from, to, sentAt }) => from === request.to && to === node && sentAt >= (request.receivedAt ?? 0),
   );
