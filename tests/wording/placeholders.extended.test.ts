@@ -148,7 +148,7 @@ const protocols: readonly Case[] = [
 const supervised: readonly Case[] = [
   {
     title: 'a program that loses messages',
-    commands: [`${explore} --bin ./forgetful.py --workload broadcast --nemesis partition --node-count 2`, 'shrink'],
+    commands: [`${explore} --bin ./forgetful.py --workload broadcast --nemesis kill --node-count 2`, 'shrink'],
     exitCodes: [1, 1],
     shows: [keyStep, script],
     wording: 'was acknowledged',
