@@ -1,6 +1,6 @@
 /**
- * Finds each planted bug with `harness explore`, and checks that the first screen of its page shows the operation that
- * made the history invalid, in at most 150 words.
+ * Finds each planted bug with `harness explore`, and checks that the first screen of its page shows an operation that
+ * makes the history invalid, in at most 150 words.
  */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,6 +23,8 @@ import { systems } from '../../systems/index.ts';
 import { TempProject } from '../integration/temp-project.ts';
 import { Browser, executable, whyNoBrowser } from './chromium.ts';
 import { coveredMarks, firstScreenProblems, overlappingLabels, screens } from './incident-checks.ts';
+
+type Incident = NonNullable<RunReport['incidents']>[number];
 
 interface Planted {
   readonly system: string;
@@ -65,6 +67,7 @@ async function violatedAround(
   operation: number,
   model: string,
   dataType: DataTypeName = 'cas-register',
+  isKept: (event: HistoryEvent) => boolean = () => true,
 ): Promise<readonly boolean[]> {
   const { process } = events[operation] as HistoryEvent;
   const end = events.findIndex(({ index, process: other }) => index > operation && other === process);
@@ -74,8 +77,21 @@ async function violatedAround(
     (event) => event.type === 'fail' && rest.find((one) => one.process === event.process) === event,
   );
   const cuts = [events.slice(0, end), [...events.slice(0, end + 1), ...failures]];
-  const verdicts = await Promise.all(cuts.map((cut) => isValid(cut, model, dataType)));
+  const verdicts = await Promise.all(cuts.map((cut) => isValid(cut.filter(isKept), model, dataType)));
   return verdicts.map((valid) => valid === false);
+}
+
+/** Selects the writes of the evidence's key, and the reads that it shows. A valid history stays valid without the rest. */
+function isWriteOrShown(evidence: Incident['evidence'], events: readonly HistoryEvent[]) {
+  const { operations = [] } =
+    evidence.kind === 'key' ? evidence.counterexample : evidence.kind === 'cycle' ? evidence : {};
+  const shown = new Set(operations.flatMap(({ called, returned }) => [called, returned]));
+  const completion = (event: HistoryEvent) =>
+    events.slice(event.index).find(({ process, type }) => process === event.process && type !== 'invoke');
+  // A refused cas only reads.
+  const isRead = (event: HistoryEvent) =>
+    event.f === 'read' || (completion(event)?.value as { swapped?: boolean } | null)?.swapped === false;
+  return (event: HistoryEvent) => shown.has(event.index) || (event.key === operations[0]?.key && !isRead(event));
 }
 
 async function isValid(
@@ -111,7 +127,10 @@ describe('the page of a planted bug shows the cause', needs(whyNoBrowser), () =>
     // The page explains the weakest violated model.
     const broken = run.models.find(({ model }) => model === models[0])?.impliedBy ?? models[0] ?? '';
     const isCheckable = impossible !== null && libraryModels.includes(broken);
-    const sides = isCheckable ? await violatedAround(events, impossible, broken, run.dataType) : [false, true];
+    let sides = isCheckable ? await violatedAround(events, impossible, broken, run.dataType) : [false, true];
+    // The worst incident comes first, so other reads may have been impossible before it.
+    if (isCheckable && sides[0] === true)
+      sides = await violatedAround(events, impossible, broken, run.dataType, isWriteOrShown(evidence, events));
     expect(sides).toEqual([false, true]);
 
     const { page, errors } = await browser.visit(url);
