@@ -130,7 +130,7 @@ describe('in containers', needs(whyNoEngine), () => {
     expect(await inject(cluster, 1, { kind: 'kill', nodes: [n2] })).toMatchObject({ ok: true });
     expect(await heal(cluster, 1)).toMatchObject({ ok: false });
     expect(failuresOf(cluster)).toHaveLength(2);
-    expect(failuresOf(cluster)[0]).toMatch(
+    expect(failuresOf(cluster)[1]).toMatch(
       /^n2 could not be started: The network sidecar \S+ has exited \(\d+\.\d s into the run\)\.$/,
     );
     expect(cluster.findings()).toEqual([]);

@@ -64,6 +64,7 @@ describe('a launched container', () => {
         "code": null,
         "how": "could not be started: (HTTP code 500) cannot join the network",
         "isEnvironmentFailure": true,
+        "launchError": "(HTTP code 500) cannot join the network",
       }
     `);
   });
@@ -73,6 +74,7 @@ describe('a launched container', () => {
     const gone = {
       code: null,
       how: 'could not be started: (HTTP code 404) no such container',
+      launchError: '(HTTP code 404) no such container',
       isEnvironmentFailure: true,
     };
     expect(await launch({ start, isSidecarRunning: false }).exited).toEqual({ ...gone, isInterruption: true });

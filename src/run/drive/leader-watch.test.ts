@@ -54,7 +54,7 @@ describe('cluster readiness', () => {
         "why": "not all nodes have reached term 2",
       }
     `);
-    expect(why(leader(2), null)).toEqual({ ready: false, why: 'n2 did not respond', nodes: ['n2'] });
+    expect(why(leader(2), null)).toEqual({ ready: false, why: 'n2 did not respond', nodes: ['n2'], isSilent: true });
     expect(why(leader(2), follower(3))).toMatchInlineSnapshot(`
       {
         "ready": false,
@@ -84,7 +84,7 @@ describe('cluster readiness', () => {
   it('ignores responses from before a reset', () => {
     const { watch } = watching(leader(1), follower(1));
     watch.reset();
-    expect(watch.ready()).toEqual({ ready: false, why: 'n1, n2 did not respond', nodes: ['n1', 'n2'] });
+    expect(watch.ready()).toEqual({ ready: false, why: 'n1, n2 did not respond', nodes: ['n1', 'n2'], isSilent: true });
   });
 });
 
