@@ -8,13 +8,14 @@ import type { TempProject } from './temp-project.ts';
 const define = (project: TempProject, fields: string): void =>
   replaceText(project, 'harness.config.mjs', "name: 'mystore',", `name: 'mystore', ${fields},`);
 
-/** Explores until a seed fails, checks that its shrunk script replays exactly, and returns the output of the search. */
-async function findAndReplay(project: TempProject, flags: string): Promise<string> {
+/** Explores until a seed fails, checks that its shrunk script replays exactly, and returns the faults that it needs. */
+async function findAndReplay(project: TempProject, flags: string): Promise<string | undefined> {
   const found = await project.inProcess('explore', ...`${flags} --seed 1 --seeds 12 --jobs 1`.split(' '));
   expect(found).toMatchObject({ code: 1 });
+  const { incidents } = JSON.parse(readFileSync(project.path('store/latest/results.json'), 'utf8')) as RunReport;
   const replayed = await project.harness('replay', 'store/latest/script.json');
   expect(replayed).toMatchObject({ code: 1, out: expect.stringMatching(/the same [\d,]+ events as before/) });
-  return found.out;
+  return incidents?.[0]?.cause;
 }
 
 it('a kill is aimed at a compaction that rewrites the log in place', async () => {
