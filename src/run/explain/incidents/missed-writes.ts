@@ -64,9 +64,10 @@ function findLosses(
     const last = same.at(-1) as MissedWrite;
     return value === '' || finals.has(value) || !lagging.has(last.read.node) ? last.read : [];
   });
+  const successorReads = findSuccessorReads(history.operations, lastReads);
   const forgotten = stale.filter(
     (one) =>
-      seenAt(one.write) < one.read.invokedAt &&
+      Math.max(seenAt(one.write), successorReads.get(valueWritten(one.write)) ?? 0) < one.read.invokedAt &&
       !finals.has(valueWritten(one.write)) &&
       !lagging.has(one.read.node) &&
       hasForgotten(one, faults),
@@ -83,6 +84,20 @@ function findLosses(
     const fault = faults.find(({ begunAt, endedAt }) => (endedAt ?? Infinity) >= at && begunAt <= read.invokedAt);
     return { read, write, at: fault === undefined ? read.invokedAt : Math.max(at, fault.begunAt) };
   });
+}
+
+/** Maps a value to the time of the last read of a value that a chain of cas operations has derived from it. */
+function findSuccessorReads(
+  operations: readonly Operation[],
+  lastReads: ReadonlyMap<string, Operation>,
+): ReadonlyMap<string, number> {
+  const times = new Map<string, number>();
+  for (const { f, input } of operations.toReversed()) {
+    if (f !== 'cas' || !Array.isArray(input)) continue;
+    const [from, to] = [valueId(input[0] ?? null), valueId(input[1] ?? null)];
+    times.set(from, Math.max(times.get(from) ?? 0, times.get(to) ?? 0, lastReads.get(to)?.invokedAt ?? 0));
+  }
+  return times;
 }
 
 /** Whether the nodes of the write and of the read have both restarted in between. A later write then only hides the loss. */

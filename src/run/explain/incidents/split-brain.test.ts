@@ -114,3 +114,13 @@ it('counts a write as lost if its node misses it after a restart, although the n
   const steps = 'n1 write 1, n1 read null, n1 write 2, n1 read 2';
   expect([[kill('n1', 5e8)], []].map((faults) => analyze(steps, [], faults).lost.length)).toEqual([1, 0]);
 });
+
+it('does not count a write as lost if a later read shows a cas that built on it', () => {
+  const steps = 'n1 write 1, n1 cas [1,2], n1 cas [2,3], n1 read null, n1 read 3';
+  const { operations } = analyze(steps);
+  const pending = operations.map((one) =>
+    one.f === 'cas' ? { ...one, type: 'info' as const, returned: Infinity, completedAt: Infinity } : one,
+  );
+  const { stale, lost } = findMissedWrites(pending, [], [kill('n1', 25e8)]);
+  expect([stale.length, lost.length]).toEqual([1, 0]);
+});
