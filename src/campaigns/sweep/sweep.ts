@@ -3,30 +3,28 @@
  * each time, as SQLite's I/O error tests do.
  */
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
 import { type Definitions, listReadySystems } from '../../catalogue/configuration.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Test, survivalOf } from '../../run/plan/plan.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import { savePlan } from '../../run/run-files.ts';
 import { simulated } from '../environments.ts';
 import { type Observer, note } from '../events.ts';
 import { startClock } from '../explore/time-budget.ts';
-import { GracePeriod } from '../grace-period.ts';
 import { type ExploreOptions, defaultResultsFolder } from '../options.ts';
 import { buildRequest } from '../request.ts';
-import { type Setup, planTest, runTest, savingSettings } from '../run-test.ts';
+import { type Setup, planTest } from '../run-test.ts';
 import { type SavedRun, saveRuns } from '../seeds/campaign.ts';
 import { runInOrder } from '../seeds/run-in-order.ts';
 import { SeedPool } from '../seeds/seed-pool.ts';
 import type { SeedResult } from '../seeds/seed-result.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { requireFolder } from '../writable.ts';
-import { type Baseline, runBaseline } from './baseline.ts';
+import { runBaseline } from './baseline.ts';
 import { type SweepCase, planCases } from './cases.ts';
 import { type CaseResult, type SweepResults, countSites, groupFailedCases, toCaseResult } from './results.ts';
+import { saveCase, saveOnlyPlan } from './save-case.ts';
 
 export type SweepEvent =
   | { readonly type: 'planned'; readonly test: Test }
@@ -67,7 +65,9 @@ export async function sweep(
   observer.emit({ type: 'planned', test });
   const whole = await runBaseline(setup, signal);
   if (whole.run.report.outcome.exitCode !== 0 || signal.aborted) {
-    const again = signal.aborted ? whole.run : await save(setup, whole, saveOnlyPlan(setup, whole), signal);
+    const again = signal.aborted
+      ? whole.run
+      : await saveCase(setup, whole.request, saveOnlyPlan(setup, whole.request), signal);
     // A node program has a simulated disk only while its calls are listed, so its second run may differ.
     const baseline = again.report.outcome.exitCode === 0 ? whole.run : again;
     const results = { cases: [], planned: 0, isOutOfTime: false };
@@ -86,7 +86,7 @@ export async function sweep(
     finished.push(result);
     // Save the plan at once, so that it survives an interruption.
     if (result.outcome === 'failed' && !firstFailures.has(result.siteId))
-      firstFailures.set(result.siteId, { planned, result: run, folder: saveOnlyPlan(setup, planned) });
+      firstFailures.set(result.siteId, { planned, result: run, folder: saveOnlyPlan(setup, planned.request) });
     observer.emit({ type: 'case-finished', result });
   };
   const onError = (error: unknown): void => note(observer, `The remaining cases could not be run. ${messageOf(error)}`);
@@ -99,7 +99,9 @@ export async function sweep(
   const saved = new Map<string, SavedRun>();
   const toSave = signal.aborted ? 0 : maxSavedRuns;
   for (const [index, { planned, result, folder }] of failures.entries()) {
-    const [attempt] = await saveRuns(index < toSave ? [result] : [], () => save(setup, planned, folder, signal));
+    const [attempt] = await saveRuns(index < toSave ? [result] : [], () =>
+      saveCase(setup, planned.request, folder, signal),
+    );
     const { run = null, error = null } = attempt ?? {};
     saved.set(planned.siteId, { result, run, error, ...(run === null && { unfinished: folder }) });
   }
@@ -192,24 +194,6 @@ function selectCases(all: readonly SweepCase[], { site, skipSite = [], shard }: 
     .filter((one) => (site?.some((text) => matches(one, text)) ?? true) && !skipSite.some((text) => matches(one, text)))
     .toSorted((one, other) => one.rank - other.rank)
     .filter((_, index) => shard === undefined || index % shard.count === shard.index - 1);
-}
-
-type Planned = Pick<Baseline, 'request'>;
-
-const saveOnlyPlan = (setup: Setup, { request }: Planned): RunFolder =>
-  savePlan(setup.store, { ...savingSettings(setup), test: planTest({ ...setup, request }, request.seed) });
-
-/** Simulated runs write nothing to disk, so a run is saved by repeating it in the folder of its plan. */
-async function save(setup: Setup, { request }: Planned, folder: RunFolder, signal: AbortSignal): Promise<FinishedRun> {
-  // The run writes this file, so that its repeat command works.
-  const schedule = request.schedule && { ...request.schedule, file: join(folder.path, 'schedule.json') };
-  using grace = new GracePeriod(signal, planTest({ ...setup, request }, request.seed).system);
-  const chosen = { ...setup.chosen, environment: grace.abandoning };
-  const own = { ...setup, request: { ...request, schedule }, chosen, folder };
-  // The run gets no signal, because a partial run would have a different verdict.
-  const run = await runTest(own, planTest(own, request.seed), new AbortController().signal);
-  await setup.observer.writeReports(run, 'seed');
-  return run;
 }
 
 async function shrinkCase(
