@@ -17,6 +17,8 @@ export interface CallSite {
   readonly code: string;
   /** The program's functions, innermost first. Empty without symbols, and for interpreters. */
   readonly functions: readonly string[];
+  /** The hashes of the frames that a native Python extension has called. Older scripts have these as `stack` and `code`. */
+  readonly belowExtension?: Pick<CallSite, 'stack' | 'code'>;
   /** The node's previous call, such as `sync wal/*.log`. It tells callers apart that the stack does not. */
   readonly previous: string;
 }
@@ -70,6 +72,7 @@ export const identifySite = ({ call, file, stack }: CallSite): string => `${call
 export function isAtSite(site: CallSite, recorded: CallSite): boolean {
   if (site.call !== recorded.call || site.file !== recorded.file) return false;
   if (site.code === recorded.code) return site.stack === recorded.stack;
+  if (site.belowExtension?.code === recorded.code) return site.belowExtension.stack === recorded.stack;
   const hasSymbols = site.functions.length > 0 && recorded.functions.length > 0;
   return hasSymbols ? site.functions.join() === recorded.functions.join() : site.previous === recorded.previous;
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { isAtSite } from '../../../core/disk-calls.ts';
 import { readStack } from './call-stack.ts';
 
 /** Reads frames of the form `FILE FUNCTION`. A frame's offset is the length of its function's name. */
@@ -30,6 +31,28 @@ describe('a call stack', () => {
   it('ends at an interpreter', () => {
     const inner = ['libc.so.6 write', 'libsqlite3.so.0 sqlite3_step'];
     expect(read(...inner, 'python3 call', 'python3 _PyEval_EvalFrameDefault')).toEqual(read(...inner));
+  });
+
+  const extension = ['libc.so.6 write', '_db.cpython-313.so flush', '_db.cpython-313.so commit'];
+
+  it.each([
+    ['a Python extension', extension, ['python3.13 call', 'python3.13 _PyEval_EvalFrameDefault']],
+    ['a Python extension whose stack is cut off', extension, ['libpython3.13.so.1.0 call']],
+    ['a Node addon', ['libc.so.6 write', 'db.node flush', 'db.node commit'], ['node call', 'node _ZN2v84CallEv']],
+  ])('keeps the frames of %s', (_, inner, interpreter) => {
+    expect(read(...inner, ...interpreter)).toEqual({ ...read(...inner), functions: ['flush', 'commit'] });
+  });
+
+  it("ends at Python's own module for SQLite", () => {
+    const inner = ['libc.so.6 write', 'libsqlite3.so.0 sqlite3_step'];
+    expect(read(...inner, '_sqlite3.cpython-313.so execute')).toEqual(read(...inner));
+  });
+
+  it('is at a site that was recorded without the frames of an extension', () => {
+    const call = { call: 'write', file: 'db' } as const;
+    const site = { ...call, ...read(...extension), previous: 'sync db' };
+    const recorded = ['write', 'pwrite'].map((name) => ({ ...call, ...read(`libc.so.6 ${name}`), previous: '' }));
+    expect(recorded.map((one) => isAtSite(site, one))).toEqual([true, false]);
   });
 
   it('tells a changed code path from a changed binary', () => {

@@ -1,19 +1,18 @@
 /** Reads the stacks that the supervisor reports. `stack_describe` in `native/tracing/tracing.h` has the format. */
 import { createHash } from 'node:crypto';
+import type { CallSite } from '../../../core/disk-calls.ts';
 
-export interface CallStack {
-  /** A hash of the return addresses. It is equal for the same code path in the same binaries. */
-  readonly stack: string;
-  /** A hash of the binaries on the stack. */
-  readonly code: string;
-  /** The program's own functions, innermost first. Empty without symbols, and for an interpreted program. */
-  readonly functions: readonly string[];
-}
+export type CallStack = Pick<CallSite, 'stack' | 'code' | 'functions' | 'belowExtension'>;
+
+type Frame = Readonly<Record<'binary' | 'offset' | 'file' | 'symbol', string>>;
 
 const maxFunctions = 8;
 
 const runtimeFile = /^(ld|libc|libc\+\+|libstdc\+\+|libpthread|libuv)[-.]/;
-const interpreterFile = /^(lib(jvm|java|nio|ruby|perl)[-.]|beam\.|perl|php)|\.cpython-/;
+/** Python's `_sqlite3` only forwards to the library, so its frames would multiply the library's sites. */
+const interpreterFile = /^(lib(jvm|java|nio|ruby|perl)[-.]|beam\.|perl|php|_sqlite3\.cpython-)/;
+const pythonFile = /^(lib)?python\d/;
+const extensionFile = /\.cpython-/;
 /** Matches the symbols that mark their whole binary as an interpreter. */
 const interpreterSymbol = /^(_?PyEval_|_ZN2v8|_ZN4node2fs|uv__fs_work)/;
 /** Matches the functions of a statically linked libc, and of the standard libraries of C++, Rust and Go. */
@@ -27,18 +26,31 @@ export function readStack(text: string): CallStack {
   });
   // The stack ends at an interpreter, whose frames change as it optimizes the program.
   const interpreters = new Set(all.filter(({ symbol }) => interpreterSymbol.test(symbol)).map(({ file }) => file));
-  const end = all.findIndex(({ file }) => interpreters.has(file) || interpreterFile.test(file));
-  const frames = end < 0 ? all : all.slice(0, end);
+  const native = takeUntil(all, (file) => interpreters.has(file) || interpreterFile.test(file));
+  const below = takeUntil(native, (file) => extensionFile.test(file));
+  const hasExtension = below.length < native.length;
+  // An extension's frames may fill the stack so far that no symbol marks the interpreter.
+  const frames = hasExtension ? takeUntil(native, (file) => pythonFile.test(file)) : native;
   const names = frames
     .filter(({ file }) => !runtimeFile.test(file))
     .map(({ symbol }) => demangle(symbol))
     .filter((name) => name !== '' && !runtimeFunction.test(name));
   return {
-    stack: hash(frames.map(({ offset }) => offset)),
-    code: hash([...new Set(frames.map(({ binary }) => binary))].toSorted()),
+    ...hashFrames(frames),
     functions: [...new Set(names.map(shorten))].slice(0, maxFunctions),
+    ...(hasExtension && { belowExtension: hashFrames(below) }),
   };
 }
+
+function takeUntil(frames: readonly Frame[], isEnd: (file: string) => boolean): readonly Frame[] {
+  const end = frames.findIndex(({ file }) => isEnd(file));
+  return end < 0 ? frames : frames.slice(0, end);
+}
+
+const hashFrames = (frames: readonly Frame[]): Pick<CallStack, 'stack' | 'code'> => ({
+  stack: hash(frames.map(({ offset }) => offset)),
+  code: hash([...new Set(frames.map(({ binary }) => binary))].toSorted()),
+});
 
 const hash = (parts: readonly string[]): string => createHash('sha256').update(parts.join()).digest('hex').slice(0, 8);
 
