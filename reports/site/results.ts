@@ -3,7 +3,7 @@
  * set, and a column per nemesis.
  */
 import { groupBy } from '../../src/core/group-by.ts';
-import { formatDuration } from '../../src/core/time-format.ts';
+import { formatDuration, formatRunTime } from '../../src/core/time-format.ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
 import { mark, faultClass } from '../html/marks.ts';
@@ -171,13 +171,6 @@ function runRow(one: ListedRow): Markup {
     <td data-label="Recovery">${recovery === null ? '–' : formatDuration(recovery)}</td>
     <td data-label="Time">${timePart(row.startedAt).replace(' UTC', '')}</td>
   </tr>`;
-}
-
-/** Formats a duration: `45 s`, `18 min` or `2 h 5 min`. */
-function formatRunTime(seconds: number): string {
-  const minutes = Math.round(seconds / 60);
-  if (seconds < 100) return formatDuration(seconds * 1e9);
-  return minutes < 100 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }
 
 /** Formats a row heading: `raft` or `quorum (read=1), counter`. */

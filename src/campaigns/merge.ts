@@ -3,6 +3,7 @@ import { UsageError } from '../core/errors.ts';
 import { pluralize } from '../core/format.ts';
 import type { CommandRecord, RunSummary } from '../report/run-summary.ts';
 import { formatShard } from '../run/plan/shard.ts';
+import type { Moved } from '../run/results/merge.ts';
 import { readRecords } from '../run/results/records.ts';
 import { type Exploration, judgeExploration } from './explore/exploration.ts';
 import {
@@ -15,7 +16,7 @@ import {
 import { judgeWithinBudget } from './explore/time-budget.ts';
 import { Progress } from './matrix/progress.ts';
 import { type ShardGroup, type StoredShard, describeMissing, describeUnfinished } from './matrix/shards.ts';
-import { mergeSweeps } from './sweep/results.ts';
+import { type CaseResult, mergeSweeps } from './sweep/results.ts';
 
 const isShard = (record: CommandRecord): record is StoredShard['record'] => record.shard !== undefined;
 
@@ -96,8 +97,11 @@ export interface JudgedExploration extends MergedResults, Pick<ShardResult, 'ask
   readonly gap: ReturnType<typeof findGap>;
 }
 
-/** Judges the shards of `explore`. Returns null if they have no result. */
-export function judgeExploreShards(group: ShardGroup): JudgedSweep | JudgedExploration | null {
+/** Judges the shards of `explore`. Returns null if they have no result. `moved` has the renamed runs of each folder. */
+export function judgeExploreShards(
+  group: ShardGroup,
+  moved: ReadonlyMap<string, Moved>,
+): JudgedSweep | JudgedExploration | null {
   const { shards } = group;
   const [part] = readResults(group);
   if (part === undefined) return null;
@@ -106,7 +110,14 @@ export function judgeExploreShards(group: ShardGroup): JudgedSweep | JudgedExplo
   if (part.sweep !== undefined) {
     const rows = shards.flatMap(({ record }) => record.rows);
     const row = rows.find(({ exitCode }) => exitCode === 1) ?? rows[0];
-    return row === undefined ? null : { kind: 'sweep', ...mergeSweeps([...readResults(group)], gap?.why), asked, row };
+    const parts = shards.map(({ store, record }) => {
+      const { sweep, neverWorked } = readShardResult(store, record.id) ?? {};
+      const rename = (one: CaseResult): CaseResult =>
+        one.folder === undefined ? one : { ...one, folder: moved.get(store)?.get(one.folder) ?? one.folder };
+      return { sweep: sweep && { ...sweep, cases: sweep.cases.map(rename) }, neverWorked };
+    });
+    const merged = mergeSweeps(parts, shards.length + group.missing.length, gap?.why);
+    return row === undefined ? null : { kind: 'sweep', ...merged, asked, row };
   }
   const merged = mergeShardResults(readResults(group));
   const { totals } = merged;

@@ -121,6 +121,10 @@ export type TestOptions = RunOptions &
     logNetRecv: boolean;
   }>;
 
+export const sweepReactions = ['crash', 'down'] as const;
+
+export type SweepReaction = (typeof sweepReactions)[number];
+
 export type ExploreOptions = RunOptions &
   Optional<{
     /** The mix of fault patterns. Default: `deep`. */
@@ -139,6 +143,10 @@ export type ExploreOptions = RunOptions &
     checkDeterminism: number;
     /** Runs one seed many times, each time with a fault at another disk call of a store or a node program. */
     sweep: boolean;
+    /** Ends a sweep after this stage. The first stage is small, and covers every call site after the first start. */
+    stages: number;
+    /** The reactions to a disk error that fail a sweep too: a node crashes, or refuses to start again. */
+    failOn: readonly SweepReaction[];
     /** The only call sites to sweep: names from the table of a sweep, or parts of the names of files or functions. */
     site: readonly string[];
     /** The call sites to leave out of a sweep, given like `site`. */

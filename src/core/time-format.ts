@@ -13,6 +13,13 @@ export function formatDuration(nanoseconds: number): string {
 const threeDigits = (number: number): string =>
   number >= 99.95 ? formatCount(Math.round(number)) : number >= 9.995 ? number.toFixed(1) : number.toFixed(2);
 
+/** Formats the wall-clock time of a command: `45.0 s`, `18 min` or `2 h 5 min`. */
+export function formatRunTime(seconds: number): string {
+  const minutes = Math.round(seconds / 60);
+  if (seconds < 100) return formatDuration(seconds * 1e9);
+  return minutes < 100 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
+}
+
 /** Formats a time within the run: `18.93 s`. */
 export const formatTime = (nanoseconds: number): string => `${(nanoseconds / 1e9).toFixed(2)} s`;
 

@@ -1,10 +1,22 @@
-/** Formats the result of a sweep: its failures by call site, and a table of the sites and their outcomes. */
+/** Formats the cost and the result of a sweep: its findings, and a table of the sites and their outcomes. */
 import { printable } from 'knossos-ts';
 import { statusMark } from '../../reports/index.ts';
+import type { ExploreOptions } from '../campaigns/options.ts';
 import type { Scope } from '../campaigns/sweep/cases.ts';
-import { type CaseOutcome, type CaseResult, caseOutcomes, groupFailedCases } from '../campaigns/sweep/results.ts';
+import {
+  type CaseOutcome,
+  type CaseResult,
+  type SweepResults,
+  failsSweep,
+  isUnstarted,
+  listFindings,
+} from '../campaigns/sweep/results.ts';
+import type { Stage } from '../campaigns/sweep/stages.ts';
+import type { StageCost } from '../campaigns/sweep/sweep.ts';
 import type { CallEffect } from '../core/disk-calls.ts';
+import { pluralize } from '../core/format.ts';
 import { groupBy } from '../core/group-by.ts';
+import { formatRunTime } from '../core/time-format.ts';
 import { field } from './campaign-text.ts';
 
 const columns = ['kill', 'power', 'ENOSPC', 'EIO', 'short'] as const;
@@ -18,15 +30,23 @@ const columnOf: { readonly [Effect in CallEffect]: (typeof columns)[number] } = 
   short: 'short',
 };
 
-const cells: { readonly [Outcome in CaseOutcome]: readonly [word: string, meaning?: string] } = {
+type Cell = CaseOutcome | 'unstarted';
+
+const cellOf = (one: CaseResult): Cell => (isUnstarted(one) ? 'unstarted' : one.outcome);
+
+/** Worst first. */
+const cells: { readonly [Name in Cell]: readonly [word: string, meaning?: string] } = {
   failed: ['FAIL'],
   crashed: ['crash', 'the node crashed, but lost no data'],
   refused: ['down', 'the node refused to start again'],
   undecided: ['?', 'no verdict'],
+  unstarted: ['start', 'the node refused to start after a fault in its first start, so there was no data to check'],
   missed: ['missed', 'the call was not repeated'],
   exited: ['exit', 'the node exited, but lost no data'],
   passed: ['ok'],
 };
+
+const cellNames = Object.keys(cells) as readonly Cell[];
 
 const scopeNames: { readonly [Name in Scope]: string } = {
   alone: 'in a cluster of one',
@@ -40,27 +60,56 @@ const maxRemarks = 8;
 const nameCase = ({ effect, persists, atStart, scope }: CaseResult): string =>
   `${persists === true ? 'persistent ' : ''}${effect === 'power-data' ? effect : columnOf[effect]}${atStart === true ? ' at the first start' : ''} ${scopeNames[scope]}`;
 
-/** Returns the line with which a failed case is announced. */
-export const formatFailedCase = ({ fault, text }: CaseResult): string =>
-  `${statusMark({ exitCode: 1 })} ${printable(fault ?? text)}`;
+const stageNames: { readonly [Number in Stage]: string } = {
+  1: 'every call site',
+  2: 'more crashes, previous calls and sets of nodes',
+  3: 'the first start',
+};
 
-/** `details` returns the lines on a site's first failure, such as the path of its saved run. */
-export const formatFailedSites = (
-  cases: readonly CaseResult[],
+export const formatEstimate = (seconds: number): string =>
+  seconds < 100 ? `${5 * Math.max(1, Math.round(seconds / 5))} s` : formatRunTime(seconds);
+
+export function formatCosts(stages: readonly StageCost[], options: Pick<ExploreOptions, 'for'>): string {
+  const lines = stages.map(({ stage, cases, sites, seconds, isSkipped }) => {
+    const cost = `${pluralize(cases, 'case')} at ${pluralize(sites, 'site')}, about ${formatEstimate(seconds)}`;
+    return field(`stage ${stage}`, `${stageNames[stage]}: ${cost}${isSkipped ? ' (skipped)' : ''}`);
+  });
+  const [first, second] = stages.filter(({ isSkipped }) => !isSkipped);
+  const advice = second === undefined ? '' : ` To stop after it, add --stages ${first?.stage}.`;
+  const limit = options.for === undefined ? advice : ` The sweep ends after ${options.for.text}.`;
+  return first === undefined
+    ? ''
+    : [...lines, `Running stage ${first.stage}, the most promising cases first.${limit}`].join('\n');
+}
+
+const reactionNames: { readonly [Outcome in CaseOutcome]?: string } = {
+  crashed: 'Crash: ',
+  refused: 'Refusal to start: ',
+};
+
+/** Returns the line with which a finding is announced. */
+export function formatFinding(first: CaseResult, settings: Pick<SweepResults, 'failOn'>): string {
+  const mark = failsSweep(first, settings) ? statusMark({ exitCode: 1 }) : '!';
+  return `${mark} ${reactionNames[first.outcome] ?? ''}${printable(first.fault ?? first.text)}`;
+}
+
+/** `details` returns the lines on the first case of a finding, such as the path of its saved run. */
+export const formatFindings = (
+  results: SweepResults,
   details: (first: CaseResult) => readonly string[],
 ): readonly string[] =>
-  groupFailedCases(cases).flatMap(([first, ...others]) => [
+  listFindings(results.cases).flatMap(([first, ...others]) => [
     '',
-    formatFailedCase(first),
-    field('verdict', printable(first.text)),
+    formatFinding(first, results),
+    field(first.outcome === 'failed' ? 'verdict' : 'reaction', printable(first.text)),
     ...details(first),
-    field('site', `${first.siteId}; failed with ${[...new Set([first, ...others].map(nameCase))].join(', ')}`),
+    field('site', `${first.siteId}; with ${[...new Set([first, ...others].map(nameCase))].join(', ')}`),
   ]);
 
 const findWorst = (cases: readonly CaseResult[]): CaseResult | undefined =>
-  caseOutcomes.flatMap((outcome) => cases.find((one) => one.outcome === outcome) ?? [])[0];
+  cellNames.flatMap((name) => cases.find((one) => cellOf(one) === name) ?? [])[0];
 
-const severity = (own: readonly CaseResult[]): number => caseOutcomes.indexOf(findWorst(own)?.outcome ?? 'passed');
+const severity = (own: readonly CaseResult[]): number => Math.min(...own.map((one) => cellNames.indexOf(cellOf(one))));
 
 /** Each cell has the worst outcome of its cases. The sites with the worst outcomes come first. */
 export function formatSiteTable(cases: readonly CaseResult[]): readonly string[] {
@@ -72,14 +121,14 @@ export function formatSiteTable(cases: readonly CaseResult[]): readonly string[]
   );
   const rows = sites.map(([{ siteId, site }], index) => [
     siteId,
-    ...(worst[index] ?? []).map((one) => (one === undefined ? '-' : cells[one.outcome][0])),
+    ...(worst[index] ?? []).map((one) => (one === undefined ? '-' : cells[cellOf(one)][0])),
     printable(`${site.call} ${site.file || '.'}  ${site.functions.slice(0, 3).join(' < ')}`).trim(),
   ]);
   const shown = worst.flat().filter((one) => one !== undefined);
-  const legend = caseOutcomes
-    .filter((outcome) => cells[outcome].length > 1 && shown.some((one) => one.outcome === outcome))
-    .map((outcome) => `${cells[outcome].join(': ')}. `);
-  const remarkable = shown.filter(({ outcome }) => ['crashed', 'refused', 'undecided'].includes(outcome));
+  const legend = cellNames
+    .filter((name) => cells[name].length > 1 && shown.some((one) => cellOf(one) === name))
+    .map((name) => `${cells[name].join(': ')}. `);
+  const remarkable = shown.filter((one) => one.outcome === 'undecided' || isUnstarted(one));
   const remarks = [...groupBy(remarkable, ({ text }) => text.replaceAll(/\d+/g, '')).values()].slice(0, maxRemarks);
   return [
     '',

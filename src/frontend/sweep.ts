@@ -4,12 +4,12 @@ import type { Observer } from '../campaigns/events.ts';
 import { writeShardResult } from '../campaigns/explore/shard-result.ts';
 import { formatRunCommand } from '../campaigns/run-test.ts';
 import { emptyTotals } from '../campaigns/seeds/seed-totals.ts';
-import { type CaseResult, type SweepResults, judgeSweep } from '../campaigns/sweep/results.ts';
+import { type CaseResult, type SweepResults, failsSweep, isFinding, judgeSweep } from '../campaigns/sweep/results.ts';
 import { type SweepEvent, type SweepResult, sweep } from '../campaigns/sweep/sweep.ts';
 import { describeServices } from '../catalogue/compose-store.ts';
 import type { Definitions } from '../catalogue/configuration.ts';
 import { formatCount, pluralize } from '../core/format.ts';
-import { formatDuration } from '../core/time-format.ts';
+import { formatRunTime } from '../core/time-format.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 import type { RunSummary } from '../report/run-summary.ts';
 import { formatShard } from '../run/plan/shard.ts';
@@ -21,7 +21,7 @@ import type { Result } from './result.ts';
 import { showSeed } from './run-reports.ts';
 import { recordedOutcome, runResult } from './run-result.ts';
 import { campaignRemarks, showEvents } from './show-events.ts';
-import { formatFailedCase, formatFailedSites, formatSiteTable } from './sweep-text.ts';
+import { formatCosts, formatEstimate, formatFinding, formatFindings, formatSiteTable } from './sweep-text.ts';
 import type { Terminal } from './terminal.ts';
 
 interface View extends ExploreRecording {
@@ -37,24 +37,27 @@ export async function showSweep(view: View, signal: AbortSignal): Promise<Result
   const { setup, results, baseline, saved, shrunk, seconds } = result;
   const outcome = judge(result);
   const repeat = formatCommand('explore', workFlags, { seed: setup.request.seed, shard: shard && formatShard(shard) });
-  const run = shrunk?.run ?? [...saved.values()][0]?.run ?? baseline;
+  const [worst] = saved;
   if (options.json === true) {
-    const runs = Object.fromEntries(
-      [...saved].map(([site, one]) => [site, (one.run?.folder ?? one.unfinished)?.path ?? null]),
-    );
+    // If a site has several findings, the worst one is the last entry, and so is kept.
+    const runs = Object.fromEntries(saved.toReversed().map(({ first, folder }) => [first.siteId, folder.path]));
     const shrunkRun = locateShrunkRun(setup.store, shrunk?.summary) ?? null;
     const whole = { schema: 1, seed: setup.request.seed, outcome, ...results, saved: runs, shrunk: shrunkRun, seconds };
     terminal.print(JSON.stringify(whole, null, 2));
   } else rows.print(formatResult(result, outcome));
-  for (const [site, { error, run: again }] of saved) {
-    if (error !== null) terminal.note(`Site ${site} was not saved: ${error}`);
-    if (again !== null && again.report.outcome.exitCode !== 1)
+  for (const { first, error, run, result: original } of saved) {
+    if (error !== null) terminal.note(`Site ${first.siteId} was not saved: ${error}`);
+    if (run !== null && run.report.outcome.kind !== original.kind)
       terminal.note(
-        `Site ${site} did not fail again when it was saved. The simulation cannot repeat this run exactly.`,
+        `Site ${first.siteId} had another result when it was saved. The simulation cannot repeat this run exactly.`,
       );
   }
-  const row = summarizeRun(run.report, run.folder?.name ?? null);
-  rows.add(sweepRow({ ...row, title: `${row.system}, sweep`, plan: `sweep ${row.system}`, repeat, seconds }, outcome));
+  const shown =
+    (outcome.exitCode === 1 ? saved.find(({ first }) => failsSweep(first, results)) : worst)?.run ?? baseline;
+  const own = summarizeRun(shown.report, shown.folder?.name ?? null);
+  const row = { ...own, title: `${own.system}, sweep`, plan: `sweep ${own.system}`, repeat, seconds };
+  rows.add(sweepRow(shrunk === null ? row : { ...row, shrunk: shrunk.summary }, results, outcome));
+  rows.addToJsonFile({ sweep: results });
   if (shard !== undefined) {
     const none = { wanted: 0, keepGoing: true, checksDeterminism: false, totals: emptyTotals, commands: {} };
     // A shard may also have no cases because there are more shards than cases.
@@ -70,20 +73,18 @@ export async function showSweep(view: View, signal: AbortSignal): Promise<Result
     });
   }
   const record = await rows.end(outcome.exitCode, (whole) => (shard === undefined ? whole : { ...whole, shard }));
-  return { ...runResult(recordedOutcome(outcome, record), run, setup.store), repeatCommand: repeat };
+  return { ...runResult(recordedOutcome(outcome, record), shrunk?.run ?? shown, setup.store), repeatCommand: repeat };
 }
 
-/** Gives the row of one run the verdict of the whole sweep. */
-export const sweepRow = (row: RunSummary, { kind, exitCode, headline, reasons }: RunOutcome): RunSummary =>
-  row.exitCode === exitCode
-    ? row
-    : {
-        ...row,
-        kind,
-        exitCode,
-        brief: outcomeLabels[kind],
-        sentence: exitCode === 0 ? null : (reasons[0] ?? headline),
-      };
+/** Gives the row of one run the verdict and the saved runs of the whole sweep. */
+export function sweepRow(row: RunSummary, { cases }: SweepResults, outcome: RunOutcome): RunSummary {
+  const { kind, exitCode, headline, reasons } = outcome;
+  const others = cases.flatMap(({ folder }) => (folder === undefined || folder === row.folder ? [] : folder));
+  const whole = others.length === 0 ? row : { ...row, others };
+  if (exitCode === 0) return { ...whole, kind, exitCode, brief: outcomeLabels[kind], sentence: headline };
+  if (exitCode === row.exitCode) return whole;
+  return { ...whole, kind, exitCode, brief: outcomeLabels[kind], sentence: reasons[0] ?? headline };
+}
 
 function judge({ baseline, results }: SweepResult): RunOutcome {
   const { outcome } = baseline.report;
@@ -96,17 +97,18 @@ async function observe({ options, definitions, terminal, rows }: View): Promise<
   const { json } = options;
   const announce = json === true ? terminal.note : (text: string) => rows.print(text);
   const show = await showEvents(terminal, { progressEvery: rows.progressEvery });
-  const progress = { done: 0, total: 0, next: 0, failedSites: new Set<string>() };
-  const onCase = (result: CaseResult): void => {
+  const progress = { stage: 1, done: 0, total: 0, next: 0, found: 0 };
+  const onCase = ({ result, secondsLeft }: SweepEvent & { type: 'case-finished' }): void => {
     progress.done++;
-    if (result.outcome === 'failed' && !progress.failedSites.has(result.siteId)) {
-      progress.failedSites.add(result.siteId);
-      terminal.note(`${formatFailedCase(result)} (case ${progress.done}, site ${result.siteId})`);
+    if (result.folder !== undefined) {
+      progress.found++;
+      terminal.note(`${formatFinding(result, options)} (case ${progress.done}, site ${result.siteId})`);
     }
-    if (performance.now() < progress.next) return;
+    if (performance.now() < progress.next || progress.done === progress.total) return;
     progress.next = performance.now() + Math.max(rows.progressEvery, 30_000);
+    const { stage, done, total, found } = progress;
     terminal.note(
-      `${progress.done} of ${progress.total} cases, ${pluralize(progress.failedSites.size, 'site')} failed`,
+      `Stage ${stage}: ${formatCount(done)} of ${pluralize(total, 'case')}, ${pluralize(found, 'result')}, about ${formatEstimate(secondsLeft)} left`,
     );
   };
   return {
@@ -122,15 +124,18 @@ async function observe({ options, definitions, terminal, rows }: View): Promise<
           ...campaignRemarks(event.test),
         ])
           announce(line);
-      } else if (event.type === 'listed') {
-        Object.assign(progress, { total: event.cases, next: performance.now() + rows.progressEvery });
-        const limit = options.for === undefined ? '--for TIME limits them' : `for up to ${options.for.text}`;
-        announce(
-          `The nodes made ${pluralize(event.calls, 'disk call')}. Running ${pluralize(event.cases, 'case')} at ${pluralize(event.sites, 'call site')}, the most promising first (${limit}).`,
-        );
-      } else if (event.type === 'case-finished') onCase(event.result);
-      else if (event.type !== 'judged') show(event);
-      else if (progress.failedSites.size > 0) terminal.note('Saving the failures.');
+      } else if (event.type === 'listed') announce(formatCosts(event.stages, options));
+      else if (event.type === 'stage-started') {
+        const { stage, cases: total, seconds } = event.cost;
+        if (progress.total > 0)
+          announce(`Running stage ${stage}: ${pluralize(total, 'case')}, about ${formatEstimate(seconds)}.`);
+        Object.assign(progress, { stage, total, done: 0, found: 0, next: performance.now() + 2 * rows.progressEvery });
+      } else if (event.type === 'case-finished') onCase(event);
+      else if (event.type !== 'stage-ended') show(event);
+      else if (!event.isLast) {
+        const outcome = judgeSweep(event.results);
+        announce(`${statusMark(outcome)} Stage ${event.stage}: ${outcome.headline}`);
+      }
     },
     writeReports: (run, role) => showSeed({ terminal, json, reports: definitions.config.reports }, null, run, role),
   };
@@ -143,13 +148,12 @@ function formatResult(result: SweepResult, outcome: RunOutcome): string {
     const report = baseline.folder === null ? [] : [field('report', `${baseline.folder.path}/index.html`)];
     return [formatVerdict({ outcome, failures: [] }), ...report].join('\n');
   }
-  const [firstSite] = saved.keys();
-  const details = ({ siteId }: CaseResult): readonly string[] => {
-    const own = siteId === firstSite ? shrunk : null;
-    const runs = [saved.get(siteId) ?? []].flat();
-    const [failure] = savedFailures(runs, locateShrunkRun(setup.store, own?.summary), own?.run.report).values();
+  const details = (first: CaseResult): readonly string[] => {
+    const own = saved.filter((one) => one.first === first);
+    const smaller = own[0] === saved[0] ? shrunk : null;
+    const [failure] = savedFailures(own, locateShrunkRun(setup.store, smaller?.summary), smaller?.run.report).values();
     if (failure === undefined) return [];
-    const explanation = failure.explanation?.filter(([label]) => label !== 'fault');
+    const explanation = first.outcome === 'failed' ? failure.explanation?.filter(([label]) => label !== 'fault') : [];
     return formatSavedFailure({ ...failure, explanation }, runCommand);
   };
   return formatSweep(results, outcome, seconds, details);
@@ -157,22 +161,24 @@ function formatResult(result: SweepResult, outcome: RunOutcome): string {
 
 const needsSync = ({ effect, site }: CaseResult): boolean => effect.startsWith('power') || site.call === 'sync';
 
-/** `details` returns the lines on a site's first failure. */
+/** `details` returns the lines on the first case of a finding. */
 export function formatSweep(
-  { cases, planned }: SweepResults,
+  results: SweepResults,
   outcome: RunOutcome,
   seconds: number,
   details: (first: CaseResult) => readonly string[],
 ): string {
+  const { cases, planned } = results;
   const verdict =
     outcome.exitCode === 1 ? `${statusMark(outcome)} ${outcome.headline}` : formatVerdict({ outcome, failures: [] });
-  const ran = `Ran ${formatCount(cases.length)} of ${pluralize(planned, 'case')} in ${formatDuration(seconds * 1e9)}.`;
-  const advice = outcome.exitCode === 1 ? ' To leave out a known weakness, add --skip-site SITE.' : '';
+  const ran = `Ran ${formatCount(cases.length)} of ${pluralize(planned, 'case')} in ${formatRunTime(seconds)}.`;
+  const hint = cases.some(isFinding) ? ' To fail on such results, add --fail-on crash,down.' : '';
+  const advice = outcome.exitCode === 1 ? ' To leave out a known weakness, add --skip-site SITE.' : hint;
   const failed = cases.filter((one) => one.outcome === 'failed');
   const survival =
     failed.length > 0 && failed.every(needsSync)
       ? ["Only power losses and failed syncs did harm. If the store need not survive those, declare survives: 'kill'."]
       : [];
   const table = cases.length === 0 ? [] : formatSiteTable(cases);
-  return [...formatFailedSites(cases, details), ...table, '', ran + advice, ...survival, verdict].join('\n');
+  return [...formatFindings(results, details), ...table, '', ran + advice, ...survival, verdict].join('\n');
 }

@@ -2,7 +2,7 @@
  * The run whose disk calls a sweep lists: the workload, each admin function on each node, and then a kill and a restart
  * of all nodes. Each case of the sweep repeats this run up to its own fault.
  */
-import { pairOperations } from 'knossos-ts';
+import { effectsOf, pairOperations } from 'knossos-ts';
 import type { DiskCall } from '../../core/disk-calls.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Duration, inSeconds, instant, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
@@ -31,10 +31,14 @@ export interface Baseline {
   readonly request: PlanRequest;
   readonly nodes: readonly NodeId[];
   readonly calls: readonly ListedCall[];
+  /** When each write was acknowledged, since the start of the main phase, in ascending order. */
+  readonly acknowledgedAt: readonly number[];
   /** When all nodes are killed, since the start of the main phase. */
   readonly killedAt: number;
   readonly pace: Pace;
   readonly run: FinishedRun;
+  /** The wall-clock time from the first disk call to the end of the run, which is an estimate for each case. */
+  readonly seconds: number;
 }
 
 export interface Pace {
@@ -156,15 +160,21 @@ async function listCalls(setup: Setup, prefersLarge: boolean, pace: Pace, signal
   const test = completed();
   using grace = new GracePeriod(signal, test.system);
   const listed: ListedCall[] = [];
+  // Starting the clock here leaves out what happens only once, such as compiling the supervisor.
+  let startedAt = performance.now();
+  const onDiskCall = (node: NodeId, at: number, call: DiskCall): void => {
+    if (listed.push({ ...call, node, at }) === 1) startedAt = performance.now();
+  };
   const deploy: Environment['deploy'] = (deployment, own) =>
-    grace.cuttingOff.deploy(
-      { ...deployment, onDiskCall: (node, at, call) => void listed.push({ ...call, node, at }) },
-      own,
-    );
+    grace.cuttingOff.deploy({ ...deployment, onDiskCall }, own);
   const finished = await run({ ...unsavedRun, test, completed, environment: { ...grace.cuttingOff, deploy }, signal });
   const mainAt = mainPhaseStart(marksOf(finished.history)) ?? Infinity;
   const calls = listed.map((call) => ({ ...call, at: call.at - mainAt })).filter(({ at }) => at < end);
-  return { request: request(), nodes: test.plan.nodes, calls, killedAt, pace, run: finished };
+  const acknowledgedAt = pairOperations(finished.history)
+    .flatMap((one) => (one.type === 'ok' && !effectsOf(one).readOnly ? one.completedAt - mainAt : []))
+    .toSorted((one, other) => one - other);
+  const time = { killedAt, pace, seconds: (performance.now() - startedAt) / 1000 };
+  return { request: request(), nodes: test.plan.nodes, calls, acknowledgedAt, ...time, run: finished };
 }
 
 function measurePace({ run: { report, history }, pace }: Baseline): Pace {

@@ -1,26 +1,6 @@
 import { expect, test } from 'vitest';
-import type { CallSite } from '../../core/disk-calls.ts';
-import { type NodeId, nodeNames } from '../../core/ids.ts';
-import { milliseconds, seconds } from '../../core/time.ts';
-import { type Baseline, type ListedCall, schedule, withFaults } from './baseline.ts';
-import { type SweepCase, planCases } from './cases.ts';
-
-function call(node: string, ms: number, kind: CallSite['call'], file = 'log', previous = ''): ListedCall {
-  const site = { call: kind, file, stack: kind, code: '', functions: [], previous };
-  return { node: node as NodeId, at: milliseconds(ms), site, path: file, target: '', size: 0, start: 0, end: 5000 };
-}
-
-function plan(nodeCount: number, calls: readonly ListedCall[], keepsUnsynced = true): readonly SweepCase[] {
-  const nodes = nodeNames(nodeCount);
-  const killedAt = seconds(2);
-  const request = withFaults({ system: 's', seed: 1 }, [schedule({ kind: 'kill', nodes }, killedAt, killedAt)], 4e9);
-  const pace = { admin: milliseconds(500), recovery: seconds(1) };
-  const baseline = { request, nodes, calls, killedAt, pace } as unknown as Baseline;
-  return planCases(baseline, keepsUnsynced).toSorted((one, other) => one.rank - other.rank);
-}
-
-const name = ({ problem: { effect, persists, site } }: SweepCase): string =>
-  `${persists === true ? 'persistent ' : ''}${effect} ${site.call}`;
+import type { SweepCase } from './cases.ts';
+import { call, name, plan } from './testing/listed-calls.ts';
 
 const faultsOf = ({ request }: SweepCase): readonly string[] =>
   (request.schedule?.faults ?? []).map(
@@ -46,13 +26,13 @@ test('a fault is injected after the previous call of its site, and counts the ca
   expect([first?.problem.occurrence, faultsOf(first as SweepCase)]).toEqual([2, ['disk n1 900']]);
 });
 
-test('a call of the recovery keeps the kill before it, and a call of the first start comes last', () => {
+test('a call of the recovery keeps the kill before it, and a fault at the first start is injected at once', () => {
   const kills = plan(1, [call('n1', -50, 'remove', 'a'), call('n1', 2500, 'remove', 'b')]).filter(
     ({ problem }) => problem.effect === 'kill',
   );
   expect(kills.map((one) => [one.problem.atStart, faultsOf(one)])).toEqual([
-    [undefined, ['kill n1 2000', 'disk n1 2200']],
     [true, ['disk n1 0']],
+    [undefined, ['kill n1 2000', 'disk n1 2200']],
   ]);
 });
 

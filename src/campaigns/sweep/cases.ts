@@ -14,6 +14,7 @@ import { milliseconds } from '../../core/time.ts';
 import { losesUnsyncedData } from '../../environments/faults.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { type Baseline, type ListedCall, pause, schedule, withFaults } from './baseline.ts';
+import { predictCrashStates } from './crash-states.ts';
 
 /** `alone` is a cluster of one node. The others say how many nodes of the whole cluster get the fault. */
 export type Scope = 'alone' | 'all' | 'one' | 'majority';
@@ -24,8 +25,14 @@ export interface SweepCase {
   readonly problem: CallProblem & { readonly site: CallSite };
   readonly scope: Scope;
   readonly request: PlanRequest;
-  /** Cases run in ascending order of their rank. */
+  /** Cases with a lower rank are more likely to find a bug. */
   readonly rank: number;
+  /** Whether another case has the same fault at the same functions, and differs only in the previous call. */
+  readonly isOtherContext: boolean;
+  /** Equal for crashes that probably leave the same files and acknowledged writes. Null for errors. */
+  readonly crashState: string | null;
+  /** The estimated wall-clock time. */
+  readonly seconds: number;
 }
 
 type Effect = Pick<CallProblem, 'effect' | 'persists'>;
@@ -47,13 +54,11 @@ const effects: readonly (Effect & { readonly ranks: Ranks })[] = [
   { effect: 'eio', persists: true, ranks: { sync: 2 } },
 ];
 
-/** What is added to the rank. Replicas hide the damage on one node, and a first start has no data to lose. */
+/** What is added to the rank. Replicas hide the damage on one node. */
 const penalties = {
   scope: { alone: 0, all: 0.5, one: 1.5, majority: 2.5 },
-  phase: { workload: 0, recovery: 0.75, start: 2.25 },
+  phase: { workload: 0, recovery: 0.75, start: 0 },
   otherContext: 1.25,
-  /** For each earlier site with the same call, file and innermost function, which a shared library causes. */
-  similarSite: 0.1,
 };
 
 type Phase = keyof typeof penalties.phase;
@@ -75,8 +80,11 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
     keepsUnsynced ||
     !losesUnsyncedData({ kind: 'disk', nodes: [], trouble: { type: 'call', site, occurrence: 1, ...effect } });
   const sites = [...groupBy(baseline.calls, ({ site }) => identifySite(site)).values()];
-  const similar = groupBy(sites, ([{ site }]) => [site.call, site.file, site.functions[0]].join());
-  const delays = new Map([...similar.values()].flatMap((own) => own.map((one, index) => [one, index] as const)));
+  const states = predictCrashStates(baseline);
+  const identifyState = ({ effect }: Effect, targets: Targets): string | null =>
+    isCrashEffect(effect)
+      ? [baseline.nodes.length, ...targets.map((call) => states.get(call)?.[effect] ?? '').toSorted()].join(' ')
+      : null;
   return sites.flatMap((ofSite) =>
     effects.flatMap(({ ranks, ...effect }) => {
       const affected = ofSite.filter((call) => canAffect(effect.effect, call) && isAllowed(effect, call));
@@ -89,15 +97,14 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
         const isNamed = ofSite[0].site.functions.length > 0;
         // The latest calls have the most data to lose. Sites with few calls get the least testing otherwise.
         const contexts = [...groupBy(calls.toReversed(), ({ site }) => site.previous).values()].slice(0, maxContexts);
-        const rank =
-          (ranks[ofSite[0].site.call] ?? 3) +
-          penalties.phase[phase] +
-          penalties.similarSite * (delays.get(ofSite) ?? 0) +
-          calls.length / 1e6;
+        const rank = (ranks[ofSite[0].site.call] ?? 3) + penalties.phase[phase] + calls.length / 1e6;
         return contexts.flatMap((latestFirst, index) =>
           selectTargets(baseline.nodes, latestFirst).map(({ scope, targets }) => ({
             ...planCase(baseline, effect, targets, affected),
             scope,
+            isOtherContext: index > 0 && isNamed,
+            crashState: identifyState(effect, targets),
+            seconds: baseline.seconds,
             rank:
               rank +
               penalties.scope[scope] +

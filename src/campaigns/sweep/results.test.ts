@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type CaseOutcome, type CaseResult, judgeSweep, mergeSweeps } from './results.ts';
+import { type CaseOutcome, type CaseResult, type SweepResults, judgeSweep, mergeSweeps } from './results.ts';
 
 const result = (outcome: CaseOutcome): CaseResult => ({
   siteId: 'abc123',
@@ -35,7 +35,7 @@ test('a refusal after a fault at the first start is neither a pass nor a gap', (
   );
   expect(headlines).toEqual([
     'The sweep was inconclusive.',
-    'No failure in 2 cases at 1 call site; 1 of them had no verdict.',
+    'No failure in 2 cases at 1 call site. 1 of the cases had no verdict.',
   ]);
 });
 
@@ -57,6 +57,74 @@ test('merged shards do not pass if one of them never listed its cases', () => {
     [shard('passed'), unstarted],
     [unstarted, shard('failed')],
     [shard('passed'), shard()],
-  ].map((shards) => mergeSweeps(shards).outcome.kind);
+  ].map((shards) => mergeSweeps(shards, 2).outcome.kind);
   expect(merged).toEqual(['inconclusive', 'violated', 'valid']);
+});
+
+test('the headline counts the sites of crashes and refusals, and --fail-on makes either fail', () => {
+  const cases = [result('crashed'), result('crashed'), { ...result('crashed'), siteId: 'other' }, result('refused')];
+  const judged = ([[], ['crash'], ['down']] as const).map((failOn) =>
+    judgeSweep({ cases, planned: 4, isOutOfTime: false, failOn }),
+  );
+  expect(judged.map(({ exitCode, reasons }) => [exitCode, reasons.length])).toEqual([
+    [0, 0],
+    [1, 2],
+    [1, 1],
+  ]);
+  expect(judged.slice(0, 2).map(({ headline }) => headline)).toMatchInlineSnapshot(`
+    [
+      "No failure in 4 cases at 2 call sites, but a node crashed at 2 sites and refused to start again at 1 site.",
+      "In 4 cases at 2 call sites, a node crashed at 2 sites and refused to start again at 1 site.",
+    ]
+  `);
+});
+
+test('a refusal after a fault at the first start does not fail with --fail-on down', () => {
+  const cases = [{ ...result('refused'), atStart: true } as const, result('passed')];
+  expect(judgeSweep({ cases, planned: 2, isOutOfTime: false, failOn: ['down'] }).exitCode).toBe(0);
+});
+
+/** A shard with one case in each of two stages, of which it has run the first `count`. */
+const stagedShard = (count: 1 | 2): { sweep: SweepResults } => ({
+  sweep: {
+    cases: ([1, 2] as const).slice(0, count).map((stage) => ({ ...result('passed'), stage })),
+    planned: 2,
+    isOutOfTime: count < 2,
+    stages: [
+      { stage: 1, planned: 1, status: 'complete' },
+      { stage: 2, planned: 1, status: count === 2 ? 'complete' : 'incomplete' },
+      { stage: 3, planned: 5, status: 'skipped' },
+    ],
+  },
+});
+
+test('a merged stage is complete only if every shard has completed it', () => {
+  const merged = [
+    mergeSweeps([stagedShard(2), stagedShard(2)], 2),
+    mergeSweeps([stagedShard(2), stagedShard(1)], 2),
+    mergeSweeps([stagedShard(1), stagedShard(1)], 2),
+    mergeSweeps([stagedShard(2)], 2, 'Shard 2/2 is missing.'),
+  ];
+  expect(merged.map(({ results }) => results.stages?.map(({ status }) => status).join())).toEqual([
+    'complete,complete,skipped',
+    'complete,incomplete,skipped',
+    'complete,incomplete,skipped',
+    'incomplete,incomplete,skipped',
+  ]);
+  expect(merged.map(({ outcome }) => outcome.headline)).toMatchInlineSnapshot(`
+    [
+      "No failure in 4 cases at 1 call site. Stages 1 and 2 are complete. Stage 3 was not run (10 cases).",
+      "No failure in 3 of 4 cases at 1 call site. Stage 1 is complete. Stage 2 is incomplete. Stage 3 was not run (10 cases).",
+      "No failure in 2 of 4 cases at 1 call site. Stage 1 is complete. Stages 2 and 3 were not run (12 cases).",
+      "The sweep was inconclusive. Stages 1 and 2 are incomplete. Stage 3 was not run (5 cases).",
+    ]
+  `);
+});
+
+test('shards without stages merge with each other, but do not pass beside a shard with stages', () => {
+  const old = { sweep: { cases: [result('passed')], planned: 1, isOutOfTime: false } };
+  expect([old, stagedShard(2)].map((other) => mergeSweeps([old, other], 2).outcome.kind)).toEqual([
+    'valid',
+    'inconclusive',
+  ]);
 });

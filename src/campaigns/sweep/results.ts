@@ -3,9 +3,11 @@ import type { CallProblem, CallSite } from '../../core/disk-calls.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
+import type { SweepReaction } from '../options.ts';
 import { minConclusiveFraction } from '../seeds/batch.ts';
 import { type SeedResult, isConclusive, isFailing } from '../seeds/seed-result.ts';
-import type { Scope, SweepCase } from './cases.ts';
+import type { Scope } from './cases.ts';
+import type { Stage, StagedCase } from './stages.ts';
 
 /**
  * Worst first. After `crashed`, `refused` and `exited`, which are reactions to an error, no data was lost. `missed` means
@@ -19,6 +21,8 @@ export interface CaseResult extends Pick<CallProblem, 'effect' | 'persists' | 'a
   readonly siteId: string;
   readonly site: Pick<CallSite, 'call' | 'file' | 'functions'>;
   readonly scope: Scope;
+  /** Missing in the results of older shards. */
+  readonly stage?: Stage;
   readonly outcome: CaseOutcome;
   /** The verdict of the run, if the case failed. */
   readonly kind: RunOutcome['kind'];
@@ -26,18 +30,30 @@ export interface CaseResult extends Pick<CallProblem, 'effect' | 'persists' | 'a
   readonly fault: string | null;
   /** The headline of a failure, or the reason for another outcome. */
   readonly text: string;
+  /** The saved run's path in the results folder. Only the first case of each finding is saved. */
+  readonly folder?: string;
+}
+
+export interface StageResult {
+  readonly stage: Stage;
+  readonly planned: number;
+  /** `skipped` means that `--stages` left it out. */
+  readonly status: 'complete' | 'incomplete' | 'skipped';
 }
 
 export interface SweepResults {
   /** In the order of the cases. */
   readonly cases: readonly CaseResult[];
-  /** The number of cases that were to run. */
+  /** The number of cases that were to run, without the skipped stages. */
   readonly planned: number;
   /** Whether `--for` has ended the sweep. */
   readonly isOutOfTime: boolean;
+  /** The stages that have cases. Missing in the results of older shards. */
+  readonly stages?: readonly StageResult[] | undefined;
+  readonly failOn?: readonly SweepReaction[] | undefined;
 }
 
-export function toCaseResult({ siteId, problem, scope }: SweepCase, result: SeedResult): CaseResult {
+export function toCaseResult({ siteId, problem, scope, stage }: StagedCase, result: SeedResult): CaseResult {
   const { site, effect, persists, atStart } = problem;
   const { call, file, functions } = site;
   const { kind, headline, reasons, affectedCall } = result;
@@ -51,34 +67,95 @@ export function toCaseResult({ siteId, problem, scope }: SweepCase, result: Seed
     return [ending ?? 'passed', reaction];
   })();
   const options = { effect, ...(persists && { persists }), ...(atStart && { atStart }) };
-  return { siteId, site: { call, file, functions }, ...options, scope, outcome, kind, fault, text };
+  return { siteId, site: { call, file, functions }, ...options, scope, stage, outcome, kind, fault, text };
 }
 
-/** Returns the failed cases by site, in the order of each site's first failure. */
-export const groupFailedCases = (cases: readonly CaseResult[]): readonly (readonly [CaseResult, ...CaseResult[]])[] => [
-  ...groupBy(
-    cases.filter(({ outcome }) => outcome === 'failed'),
-    ({ siteId }) => siteId,
-  ).values(),
-];
+/** A first start that is not completed has no data to check. It counts neither for nor against the store. */
+export const isUnstarted = ({ outcome, atStart }: CaseResult): boolean => outcome === 'refused' && atStart === true;
+
+const findingOutcomes: readonly CaseOutcome[] = ['failed', 'crashed', 'refused'];
+
+/** Whether the case may show a bug. */
+export const isFinding = (one: CaseResult): boolean => findingOutcomes.includes(one.outcome) && !isUnstarted(one);
+
+export const identifyFinding = ({ outcome, siteId }: CaseResult): string => `${outcome} ${siteId}`;
+
+/** The cases with one outcome at one site. */
+export type Finding = readonly [first: CaseResult, ...CaseResult[]];
+
+/** Returns the findings with the worst outcome first, and otherwise in the order of their first cases. */
+export const listFindings = (cases: readonly CaseResult[]): readonly Finding[] =>
+  findingOutcomes.flatMap((outcome) => [
+    ...groupBy(
+      cases.filter((one) => one.outcome === outcome && isFinding(one)),
+      identifyFinding,
+    ).values(),
+  ]);
+
+const reactions = {
+  crash: { outcome: 'crashed', verb: 'crashed' },
+  down: { outcome: 'refused', verb: 'refused to start again' },
+} as const satisfies { readonly [Name in SweepReaction]: { outcome: CaseOutcome; verb: string } };
+
+export const failsSweep = ({ outcome }: CaseResult, { failOn = [] }: Pick<SweepResults, 'failOn'>): boolean =>
+  outcome === 'failed' || failOn.some((name) => reactions[name].outcome === outcome);
+
+/** Returns a phrase such as `crashed at 7 sites and refused to start again at 1 site`, which may be empty. */
+function describeReactions(findings: readonly Finding[]): string {
+  const phrases = Object.values(reactions).flatMap(({ outcome, verb }) => {
+    const count = findings.filter(([first]) => first.outcome === outcome).length;
+    return count === 0 ? [] : `${verb} at ${pluralize(count, 'site')}`;
+  });
+  return phrases.join(' and ');
+}
+
+/** Returns sentences such as `Stage 1 is complete. Stages 2 and 3 were not run (2,093 cases).` */
+function describeStages({ cases, stages = [] }: SweepResults): readonly string[] {
+  const hasRun = ({ stage }: StageResult): boolean => cases.some((one) => one.stage === stage);
+  const states = groupBy(stages, (one) => (one.status === 'complete' || hasRun(one) ? one.status : 'skipped'));
+  return Array.from(states, ([status, own]) => {
+    const numbers = own.map(({ stage }) => stage);
+    const isOne = numbers.length === 1;
+    const name = isOne ? `Stage ${numbers[0]}` : `Stages ${numbers.slice(0, -1).join(', ')} and ${numbers.at(-1)}`;
+    const planned = pluralize(sum(own.map((one) => one.planned)), 'case');
+    if (status === 'skipped') return `${name} ${isOne ? 'was' : 'were'} not run (${planned}).`;
+    return `${name} ${isOne ? 'is' : 'are'} ${status}.`;
+  });
+}
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
 
 export const countSites = (cases: readonly Pick<CaseResult, 'siteId'>[]): number =>
   new Set(cases.map(({ siteId }) => siteId)).size;
 
 /** `gap` explains why some cases were not run, if the time of `--for` is not the reason. */
-export function judgeSweep({ cases, planned, isOutOfTime }: SweepResults, gap?: string): RunOutcome {
+export function judgeSweep(results: SweepResults, gap?: string): RunOutcome {
+  const outcome = judgeCases(results, gap);
+  return { ...outcome, headline: [outcome.headline, ...describeStages(results)].join(' ') };
+}
+
+function judgeCases(results: SweepResults, gap: string | undefined): RunOutcome {
+  const { cases, planned, isOutOfTime } = results;
   const ran = `${cases.length === planned ? '' : `${formatCount(cases.length)} of `}${pluralize(planned, 'case')}`;
   const sites = pluralize(countSites(cases), 'call site');
-  const groups = groupFailedCases(cases);
-  const failed = groups.flat();
-  if (failed.length > 0) {
-    const kind = failed.some((one) => one.kind === 'violated') ? 'violated' : 'finding';
-    const headline = `${pluralize(failed.length, 'case')} failed, at ${groups.length} of ${sites}.`;
-    return { kind, exitCode: 1, headline, reasons: groups.map(([{ fault, text }]) => `${fault ?? ''}. ${text}`) };
+  const findings = listFindings(cases);
+  const reaction = describeReactions(findings);
+  const failing = findings.filter(([first]) => failsSweep(first, results));
+  if (failing.length > 0) {
+    const failed = cases.filter(({ outcome }) => outcome === 'failed');
+    const also = reaction === '' ? '' : ` A node also ${reaction}.`;
+    return {
+      kind: failed.some((one) => one.kind === 'violated') ? 'violated' : 'finding',
+      exitCode: 1,
+      headline:
+        failed.length === 0
+          ? `In ${ran} at ${sites}, a node ${reaction}.`
+          : `${pluralize(failed.length, 'case')} failed, at ${countSites(failed)} of ${sites}.${also}`,
+      reasons: failing.map(([{ fault, text }]) => `${fault ?? ''}. ${text}`),
+    };
   }
   const open = cases.filter(({ outcome }) => outcome === 'undecided' || outcome === 'missed');
-  // A first start that is not completed has no data to check. It counts neither for nor against the store.
-  const unstarted = cases.filter(({ outcome, atStart }) => outcome === 'refused' && atStart === true);
+  const unstarted = cases.filter(isUnstarted);
   const decided = 1 - open.length / Math.max(1, cases.length - unstarted.length);
   const why = gap ?? (cases.length < planned && !isOutOfTime ? `Only ${ran} were run.` : undefined);
   const reasons = why === undefined ? [] : [why];
@@ -90,25 +167,45 @@ export function judgeSweep({ cases, planned, isOutOfTime }: SweepResults, gap?: 
       `Site ${open[0]?.siteId}: ${open[0]?.text}`,
     );
   if (reasons.length + cases.length === 0) reasons.push('No case was run. Check --site, --skip-site and --shard.');
+  const but = reaction === '' ? '' : `, but a node ${reaction}`;
   if (reasons.length > 0)
-    return { kind: 'inconclusive', exitCode: 2, headline: 'The sweep was inconclusive.', reasons };
+    return { kind: 'inconclusive', exitCode: 2, headline: `The sweep was inconclusive${but}.`, reasons };
   const unjudged = open.length + unstarted.length;
-  const rest = unjudged === 0 ? '' : `; ${formatCount(unjudged)} of them had no verdict`;
-  return { kind: 'valid', exitCode: 0, headline: `No failure in ${ran} at ${sites}${rest}.`, reasons };
+  const rest = unjudged === 0 ? '' : ` ${formatCount(unjudged)} of the cases had no verdict.`;
+  return { kind: 'valid', exitCode: 0, headline: `No failure in ${ran} at ${sites}${but}.${rest}`, reasons };
 }
 
-/** `neverWorked` is the outcome of a shard that did not get as far as its cases, which are then missing from `planned`. */
+interface ShardOfSweep {
+  readonly sweep?: SweepResults | undefined;
+  /** The outcome of a shard that did not get as far as its cases, which are then missing from `planned`. */
+  readonly neverWorked?: RunOutcome | undefined;
+}
+
+/** `shardCount` includes the shards whose results are missing. */
 export function mergeSweeps(
-  shards: readonly { readonly sweep?: SweepResults | undefined; readonly neverWorked?: RunOutcome | undefined }[],
+  shards: readonly ShardOfSweep[],
+  shardCount: number,
   gap?: string,
 ): { readonly results: SweepResults; readonly outcome: RunOutcome } {
   const sweeps = shards.flatMap(({ sweep }) => sweep ?? []);
-  const results = {
+  const stages = groupBy(
+    sweeps.flatMap((sweep) => sweep.stages ?? []),
+    ({ stage }) => stage,
+  );
+  const results: SweepResults = {
     cases: sweeps.flatMap(({ cases }) => cases),
-    planned: sweeps.reduce((sum, { planned }) => sum + planned, 0),
+    planned: sum(sweeps.map(({ planned }) => planned)),
     isOutOfTime: sweeps.some(({ isOutOfTime }) => isOutOfTime),
+    stages: Array.from(stages, ([stage, own]) => {
+      const isComplete = own.filter(({ status }) => status === 'complete').length === shardCount;
+      const status = own[0].status === 'skipped' ? 'skipped' : isComplete ? 'complete' : 'incomplete';
+      return { stage, planned: sum(own.map(({ planned }) => planned)), status };
+    }),
+    failOn: sweeps[0]?.failOn,
   };
-  const judged = judgeSweep(results, gap);
+  const isMixed = stages.size > 0 && sweeps.some((sweep) => sweep.stages === undefined);
+  const mixed = 'The shards were run by versions of harness that divide the cases differently. Rerun the older ones.';
+  const judged = judgeSweep(results, gap ?? (isMixed ? mixed : undefined));
   const [unstarted = judged] = shards.flatMap(({ neverWorked }) => neverWorked ?? []);
   return { results, outcome: judged.exitCode === 1 ? judged : unstarted };
 }

@@ -7,7 +7,6 @@ import { type Definitions, listReadySystems } from '../../catalogue/configuratio
 import { UsageError, messageOf } from '../../core/errors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Test, survivalOf } from '../../run/plan/plan.ts';
-import type { RunFolder } from '../../run/results/run-folders.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { simulated } from '../environments.ts';
 import { type Observer, note } from '../events.ts';
@@ -15,43 +14,44 @@ import { startClock } from '../explore/time-budget.ts';
 import { type ExploreOptions, defaultResultsFolder } from '../options.ts';
 import { buildRequest } from '../request.ts';
 import { type Setup, planTest } from '../run-test.ts';
-import { type SavedRun, saveRuns } from '../seeds/campaign.ts';
 import { runInOrder } from '../seeds/run-in-order.ts';
 import { SeedPool } from '../seeds/seed-pool.ts';
 import type { SeedResult } from '../seeds/seed-result.ts';
-import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
+import type { ShrunkFailure } from '../shrink/shrink-failure.ts';
 import { requireFolder } from '../writable.ts';
 import { runBaseline } from './baseline.ts';
-import { type SweepCase, planCases } from './cases.ts';
-import { type CaseResult, type SweepResults, countSites, groupFailedCases, toCaseResult } from './results.ts';
+import { type SavedCase, SavedFindings } from './findings.ts';
+import { listCases } from './list-cases.ts';
+import { type CaseResult, type StageResult, type SweepResults, countSites, toCaseResult } from './results.ts';
 import { saveCase, saveOnlyPlan } from './save-case.ts';
+import { type Stage, type StagePlan, type StagedCase, assignStages, planStages } from './stages.ts';
 
+/** The times are estimates of the wall-clock time, in seconds. */
 export type SweepEvent =
   | { readonly type: 'planned'; readonly test: Test }
-  | { readonly type: 'listed'; readonly calls: number; readonly sites: number; readonly cases: number }
-  | { readonly type: 'case-finished'; readonly result: CaseResult }
-  /** Saving the failures and shrinking the first one come next. */
-  | { readonly type: 'judged'; readonly results: SweepResults };
+  | { readonly type: 'listed'; readonly stages: readonly StageCost[] }
+  | { readonly type: 'stage-started'; readonly cost: StageCost }
+  | { readonly type: 'case-finished'; readonly result: CaseResult; readonly secondsLeft: number }
+  /** The results of this stage alone. Saving its findings comes next. */
+  | { readonly type: 'stage-ended'; readonly stage: Stage; readonly results: SweepResults; readonly isLast: boolean };
+
+export interface StageCost extends Pick<StagePlan, 'stage' | 'isSkipped'> {
+  readonly cases: number;
+  readonly sites: number;
+  readonly seconds: number;
+}
 
 export interface SweepResult {
   readonly setup: Setup;
   readonly results: SweepResults;
   /** The run without a fault at a call. If it has not passed, it is saved, and no case was run. */
   readonly baseline: FinishedRun;
-  /** The first failure of each site, by the name of the site. */
-  readonly saved: ReadonlyMap<string, SavedRun>;
+  /** The first case of each finding, with the worst outcome first. */
+  readonly saved: readonly SavedCase[];
+  /** The shrunk run of the first saved case. */
   readonly shrunk: ShrunkFailure | null;
   readonly seconds: number;
 }
-
-interface FailedCase {
-  readonly planned: SweepCase;
-  readonly result: SeedResult;
-  readonly folder: RunFolder;
-}
-
-/** Further failures are saved without a report. */
-const maxSavedRuns = 5;
 
 export async function sweep(
   options: ExploreOptions,
@@ -65,51 +65,89 @@ export async function sweep(
   observer.emit({ type: 'planned', test });
   const whole = await runBaseline(setup, signal);
   if (whole.run.report.outcome.exitCode !== 0 || signal.aborted) {
-    const again = signal.aborted
-      ? whole.run
-      : await saveCase(setup, whole.request, saveOnlyPlan(setup, whole.request), signal);
+    const { request } = whole;
+    const again = signal.aborted ? whole.run : await saveCase(setup, request, saveOnlyPlan(setup, request), signal);
     // A node program has a simulated disk only while its calls are listed, so its second run may differ.
     const baseline = again.report.outcome.exitCode === 0 ? whole.run : again;
-    const results = { cases: [], planned: 0, isOutOfTime: false };
-    return { setup, results, baseline, saved: new Map(), shrunk: null, seconds: (performance.now() - start) / 1000 };
+    const results = { cases: [], planned: 0, isOutOfTime: false, stages: [] };
+    return { setup, results, baseline, saved: [], shrunk: null, seconds: secondsSince(start) };
   }
-  const baselines = [...(await runAlone(setup, test, options, signal)), whole];
-  const all = baselines.flatMap((one) => planCases(one, survivalOf(test) === 'power'));
-  const cases = selectCases(all, options);
-  observer.emit({ type: 'listed', calls: whole.calls.length, sites: countSites(cases), cases: cases.length });
-  await using pool = new SeedPool(setup.chosen.reason, options.jobs ?? availableParallelism());
-  const finished: CaseResult[] = [];
-  const firstFailures = new Map<string, FailedCase>();
-  const caseOf = (index: number): SweepCase => cases[index] as SweepCase;
+  const plans = planStages(assignStages(await listCases(setup, whole, options, signal)), options);
+  const jobs = Math.min(options.jobs ?? Infinity, availableParallelism());
+  await using pool = new SeedPool(setup.chosen.reason, jobs);
+  const findings = new SavedFindings(setup);
+  const runner = { pool, findings, observer, isOutOfTime, signal };
+  const { failOn } = options;
+  const cases: CaseResult[] = [];
+  const stages: StageResult[] = [];
+  /** The measured time of the cases so far, and their estimated time. */
+  const pace = { measured: 1 / jobs, estimated: 1 };
+  const estimate = ({ cases: own, ...plan }: StagePlan): StageCost => {
+    const seconds = (sumEstimates(own) * pace.measured) / pace.estimated;
+    return { ...plan, cases: own.length, sites: countSites(own), seconds };
+  };
+  observer.emit({ type: 'listed', stages: plans.map(estimate) });
+  const wanted = plans.filter((plan) => !plan.isSkipped && plan.cases.length > 0);
+  let hasEnded = false;
+  for (const plan of wanted) {
+    if (hasEnded) break;
+    observer.emit({ type: 'stage-started', cost: estimate(plan) });
+    const startedAt = performance.now();
+    const own = await runStage(plan.cases, runner);
+    pace.measured += secondsSince(startedAt);
+    pace.estimated += sumEstimates(plan.cases);
+    cases.push(...own);
+    const results = { cases: own, planned: plan.cases.length, isOutOfTime: isOutOfTime?.() === true, failOn };
+    hasEnded = own.length < results.planned || results.isOutOfTime || signal.aborted || plan === wanted.at(-1);
+    observer.emit({ type: 'stage-ended', stage: plan.stage, results, isLast: hasEnded });
+    await findings.saveNew(signal);
+  }
+  for (const { stage, cases: own, isSkipped } of plans) {
+    const isComplete = cases.filter((one) => one.stage === stage).length === own.length;
+    stages.push({ stage, planned: own.length, status: isSkipped ? 'skipped' : isComplete ? 'complete' : 'incomplete' });
+  }
+  const planned = wanted.flatMap((plan) => plan.cases).length;
+  const results = { cases, planned, isOutOfTime: isOutOfTime?.() === true, stages, failOn };
+  const seconds = secondsSince(start);
+  const shrunk = options.shrink === false ? null : await findings.shrinkFirst(pool, signal);
+  return { setup, results, baseline: whole.run, saved: findings.list(), shrunk, seconds };
+}
+
+const secondsSince = (start: number): number => (performance.now() - start) / 1000;
+
+const sumEstimates = (cases: readonly StagedCase[]): number => cases.reduce((sum, { seconds }) => sum + seconds, 0);
+
+interface StageRunner {
+  readonly pool: SeedPool;
+  readonly findings: SavedFindings;
+  readonly observer: Observer<SweepEvent>;
+  readonly isOutOfTime: (() => boolean) | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** Returns the results in the order of the cases. There are fewer if the time was up, or a case could not be run. */
+async function runStage(
+  cases: readonly StagedCase[],
+  { pool, findings, observer, isOutOfTime, signal }: StageRunner,
+): Promise<readonly CaseResult[]> {
+  const results: CaseResult[] = [];
+  const start = performance.now();
+  const total = sumEstimates(cases);
+  let done = 0;
+  const caseOf = (index: number): StagedCase => cases[index] as StagedCase;
   const onResult = (run: SeedResult, index: number): void => {
-    const [planned, result] = [caseOf(index), toCaseResult(caseOf(index), run)];
-    finished.push(result);
-    // Save the plan at once, so that it survives an interruption.
-    if (result.outcome === 'failed' && !firstFailures.has(result.siteId))
-      firstFailures.set(result.siteId, { planned, result: run, folder: saveOnlyPlan(setup, planned.request) });
-    observer.emit({ type: 'case-finished', result });
+    const result = findings.add(caseOf(index), toCaseResult(caseOf(index), run), run);
+    results.push(result);
+    done += caseOf(index).seconds;
+    observer.emit({ type: 'case-finished', result, secondsLeft: (secondsSince(start) * (total - done)) / done });
   };
   const onError = (error: unknown): void => note(observer, `The remaining cases could not be run. ${messageOf(error)}`);
   const runners = pool.runners((index) => caseOf(index).request, undefined, { signal });
-  await runInOrder({ first: 0, count: cases.length, isOutOfTime, onResult, onError }, runners, signal);
-  const results = { cases: finished, planned: cases.length, isOutOfTime: isOutOfTime?.() === true };
-  const seconds = (performance.now() - start) / 1000;
-  observer.emit({ type: 'judged', results });
-  const failures = groupFailedCases(finished).flatMap(([first]) => firstFailures.get(first.siteId) ?? []);
-  const saved = new Map<string, SavedRun>();
-  const toSave = signal.aborted ? 0 : maxSavedRuns;
-  for (const [index, { planned, result, folder }] of failures.entries()) {
-    const [attempt] = await saveRuns(index < toSave ? [result] : [], () =>
-      saveCase(setup, planned.request, folder, signal),
-    );
-    const { run = null, error = null } = attempt ?? {};
-    saved.set(planned.siteId, { result, run, error, ...(run === null && { unfinished: folder }) });
-  }
-  const [first] = options.shrink === false ? [] : failures;
-  const shrunk = first
-    ? await shrinkCase(setup, first, saved.get(first.planned.siteId)?.run ?? null, pool, signal)
-    : null;
-  return { setup, results, baseline: whole.run, saved, shrunk, seconds };
+  await runInOrder({ first: 0, count: cases.length, isOutOfTime, onResult, onError }, runners, signal).catch(
+    // An error must not hide the findings so far.
+    (error: unknown) => (findings.list().length > 0 ? onError(error) : Promise.reject(error)),
+  );
+  return results;
 }
 
 const excludedOptions = {
@@ -122,11 +160,16 @@ const excludedOptions = {
   checkDeterminism: '--check-determinism',
 } as const;
 
+const sweepOptions = { stages: '--stages', failOn: '--fail-on', site: '--site', skipSite: '--skip-site' } as const;
+
 /** Throws a UsageError if a flag conflicts with `--sweep`, or needs it. Call it before starting a Compose project. */
 export function checkSweepOptions(options: ExploreOptions): void {
   if (options.sweep !== true) {
-    if ((options.site ?? options.skipSite) === undefined) return;
-    throw new UsageError('--site and --skip-site select the call sites of a sweep. Add --sweep.');
+    const given = Object.entries(sweepOptions).find(
+      ([name]) => options[name as keyof typeof sweepOptions] !== undefined,
+    );
+    if (given === undefined) return;
+    throw new UsageError(`${given[1]} is an option of a sweep. Add --sweep.`);
   }
   const pattern = Object.values(options.faultPattern ?? {}).find((value) => value !== undefined);
   const chosen = { ...options, faultPattern: pattern };
@@ -154,57 +197,4 @@ function planSweep(options: ExploreOptions, definitions: Definitions, observer: 
       `With these options, the data of ${given.system} need not survive a kill, so a sweep has nothing to check. Turn persistence on, or correct survives in its definition.`,
     );
   return { setup, test };
-}
-
-/** Replicas hide the damage to one node's files, so a cluster of one node is swept too, if the store allows one. */
-async function runAlone(setup: Setup, test: Test, { nodeCount }: ExploreOptions, signal: AbortSignal) {
-  if (nodeCount !== undefined || test.plan.nodes.length === 1) return [];
-  const skip = (reason: string): [] => {
-    note(setup.observer, `A cluster of one node is not swept. ${reason.split('\n', 1).join('')}`);
-    return [];
-  };
-  const alone = { ...setup, request: { ...setup.request, nodeCount: 1 } };
-  try {
-    planTest(alone, alone.request.seed);
-  } catch (error) {
-    if (error instanceof UsageError) return [];
-    throw error;
-  }
-  return await runBaseline(alone, signal).then(
-    (one) => (one.run.report.outcome.exitCode === 0 ? [one] : skip(one.run.report.outcome.headline)),
-    (error: unknown) => (error instanceof UsageError ? skip(error.message) : Promise.reject(error)),
-  );
-}
-
-const matches = ({ siteId, problem: { site: own } }: SweepCase, text: string): boolean =>
-  siteId === text || [`${own.call} ${own.file}`, ...own.functions].some((name) => name.includes(text));
-
-/** Sorts the cases, and applies `--site`, `--skip-site` and `--shard`. Each shard gets cases of every rank. */
-function selectCases(all: readonly SweepCase[], { site, skipSite = [], shard }: ExploreOptions): readonly SweepCase[] {
-  if (all.length === 0)
-    throw new UsageError(
-      'The nodes changed no file in their data folders, so there is nothing to sweep. Keep the data in me.folder, or in a volume of a Compose project.',
-    );
-  const unknown = [...(site ?? []), ...skipSite].find((text) => !all.some((one) => matches(one, text)));
-  if (unknown !== undefined)
-    throw new UsageError(
-      `No call site matches "${unknown}". Give a site from the table of a sweep, or a part of its call, file or functions.`,
-    );
-  return all
-    .filter((one) => (site?.some((text) => matches(one, text)) ?? true) && !skipSite.some((text) => matches(one, text)))
-    .toSorted((one, other) => one.rank - other.rank)
-    .filter((_, index) => shard === undefined || index % shard.count === shard.index - 1);
-}
-
-async function shrinkCase(
-  setup: Setup,
-  { planned: { siteId, request }, result }: FailedCase,
-  run: FinishedRun | null,
-  pool: SeedPool,
-  signal: AbortSignal,
-): Promise<ShrunkFailure | null> {
-  if (run === null) return null;
-  const { plan } = planTest({ ...setup, request }, request.seed);
-  const name = `the failure at site ${siteId}`;
-  return await shrinkFailure(setup, { name, result, run, plan, pool, budget: 'explore' }, signal);
 }

@@ -1,6 +1,6 @@
 /** `harness merge`: combines the results folders of several machines, and prints the verdict on their shards. */
 import { existsSync, realpathSync } from 'node:fs';
-import { sep } from 'node:path';
+import { join, sep } from 'node:path';
 import { resumeCommand } from '../../campaigns/matrix/matrix.ts';
 import { type ShardGroup, describeGaps, groupShards } from '../../campaigns/matrix/shards.ts';
 import {
@@ -13,6 +13,7 @@ import {
 import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { formatRunCommand } from '../../campaigns/run-test.ts';
 import { campaignRow } from '../../campaigns/seeds/campaign-row.ts';
+import type { CaseResult } from '../../campaigns/sweep/results.ts';
 import { requireFolder } from '../../campaigns/writable.ts';
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
@@ -133,7 +134,7 @@ async function showShards(
     showMatrix(record, { terminal, json, store });
     return record.exitCode;
   }
-  const judged = judgeExploreShards(group);
+  const judged = judgeExploreShards(group, moved);
   if (judged === null) return 2;
   const verbose = flags['verbose'] === true || rows.isQuiet;
   const output = { rows, timing, store, verbose, json: json ? terminal.print : null };
@@ -152,12 +153,17 @@ interface Output {
   readonly json: ((text: string) => void) | null;
 }
 
-function showSweep({ results, outcome, asked, row }: JudgedSweep, { rows, timing, json }: Output): RunSummary {
+function showSweep({ results, outcome, asked, row }: JudgedSweep, { rows, timing, store, json }: Output): RunSummary {
   const repeat = (site?: string): string => formatCommand('explore', asked, site === undefined ? {} : { site });
-  if (json === null)
-    rows.print(formatSweep(results, outcome, timing.seconds, ({ siteId }) => [field('repeat', repeat(siteId))]));
+  // Older shards do not say where a case was saved.
+  const details = ({ siteId, folder }: CaseResult): readonly string[] =>
+    folder === undefined
+      ? [field('repeat', repeat(siteId))]
+      : [field('replay', formatRunCommand('replay', join(store, folder), { store }))];
+  if (json === null) rows.print(formatSweep(results, outcome, timing.seconds, details));
   else json(JSON.stringify({ schema: 1, outcome, ...results, seconds: timing.seconds }, null, 2));
-  return sweepRow({ ...row, repeat: repeat() }, outcome);
+  rows.addToJsonFile({ sweep: results });
+  return sweepRow({ ...row, repeat: repeat() }, results, outcome);
 }
 
 function showExploration(judged: JudgedExploration, { shards }: ShardGroup, output: Output): RunSummary {

@@ -6,6 +6,7 @@ import {
   type TestOptions,
   maxSeeds,
   environmentNames,
+  sweepReactions,
 } from '../../campaigns/options.ts';
 import type { Selection } from '../../catalogue/selection.ts';
 import { topologyNames } from '../../protocol/maelstrom/topologies.ts';
@@ -305,6 +306,12 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): FlagsFor
   }),
   ...inGroup('Sweep', {
     sweep: toggle('instead of random faults, crash or fail each disk call of a store or a node program once'),
+    stages: withCount('end the sweep after this stage; the first of the three is small, and covers every call site'),
+    'fail-on': withReader(
+      (given, flag) => asNames(given, flag).map((name) => asOneOf('result', sweepReactions)(name, flag)),
+      'crash,down',
+      'fail the sweep too if a node crashes after a disk error, or refuses to start again',
+    ),
     site: withReader(asNames, 'SITES', 'sweep only these call sites: names from the table, files or functions'),
     'skip-site': withReader(asNames, 'SITES', 'leave these call sites out of the sweep'),
   }),

@@ -27,7 +27,8 @@ export interface CommandRowsSettings {
 export interface ResultFile {
   /** The name used in error messages, such as `junit file`. */
   readonly name: string;
-  readonly write: (record: CommandRecord) => void | Promise<void>;
+  /** `details` are fields that are too large for the record, which is kept for a long time. */
+  readonly write: (record: CommandRecord, details: object) => void | Promise<void>;
 }
 
 /** Adds the command-specific fields to a record. */
@@ -42,6 +43,7 @@ export class CommandRows {
   readonly #rows: RunSummary[] = [];
   readonly #lost: Gap[] = [];
   #text: string[] = [];
+  #details: object = {};
 
   constructor(settings: CommandRowsSettings) {
     this.#settings = settings;
@@ -73,6 +75,11 @@ export class CommandRows {
     this.#text = [];
     this.#rows.push(row);
     for (const reporter of this.#settings.reporters) reporter.row(row, details);
+  }
+
+  /** Adds fields to the file of `--json=FILE`, but not to the record in the results folder. */
+  addToJsonFile(details: object): void {
+    this.#details = details;
   }
 
   /** Saves the rows so far, in case the command is killed. */
@@ -117,7 +124,7 @@ export class CommandRows {
       record = withGaps(whole, this.#lost);
       for (const file of wanted.filter((one) => !failed.has(one))) {
         try {
-          await file.write(record);
+          await file.write(record, this.#details);
         } catch (error) {
           failed.add(file);
           this.lose(file.name, machineError(error, inResultsFolder(store))?.message ?? messageOf(error));

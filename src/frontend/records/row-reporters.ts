@@ -121,9 +121,9 @@ function prepareResultFile(
   return {
     name: `${name} file`,
     path,
-    write(record) {
+    write(record, details) {
       try {
-        writeAtomically(path, content(record, store));
+        writeAtomically(path, content({ ...record, ...details }, store));
       } catch (error) {
         throw machineError(error, destination) ?? error;
       }

@@ -1,0 +1,92 @@
+/** Divides the cases of a sweep into stages, orders them, and selects those that a command asks for. */
+import { UsageError } from '../../core/errors.ts';
+import type { ExploreOptions } from '../options.ts';
+import type { SweepCase } from './cases.ts';
+
+/** 1: every call site after the first start. 2: the other cases after the first start. 3: the first start. */
+export const stageNumbers = [1, 2, 3] as const;
+
+export type Stage = (typeof stageNumbers)[number];
+
+export interface StagedCase extends SweepCase {
+  readonly stage: Stage;
+}
+
+/** What is added to the rank of a case for each earlier one with the same kind of call, and the same file or stack. */
+const repetitionPenalty = 0.25;
+
+const byRank = (one: SweepCase, other: SweepCase): number => one.rank - other.rank;
+
+/** Returns all cases in the order in which they run. */
+export function assignStages(cases: readonly SweepCase[]): readonly StagedCase[] {
+  const ranked = cases.toSorted(byRank);
+  const running = ranked.filter(({ problem }) => problem.atStart !== true);
+  const sitesOfOneNode = new Set(running.flatMap(({ scope, siteId }) => (scope === 'alone' ? siteId : [])));
+  const crashStates = new Set<string>();
+  const stageOf = ({ problem, scope, siteId, isOtherContext, crashState }: SweepCase): Stage => {
+    if (problem.atStart === true) return 3;
+    if (isOtherContext || (scope !== 'alone' && (scope !== 'all' || sitesOfOneNode.has(siteId)))) return 2;
+    if (crashState === null) return 1;
+    const isNew = !crashStates.has(crashState);
+    crashStates.add(crashState);
+    return isNew ? 1 : 2;
+  };
+  const staged = ranked.map((one) => ({ ...one, stage: stageOf(one) }));
+  return stageNumbers.flatMap((stage) => interleave(staged.filter((one) => one.stage === stage)));
+}
+
+/** Goes round the files and the kinds of call. Temporary files may differ in their names, but they share a stack. */
+function interleave(ranked: readonly StagedCase[]): readonly StagedCase[] {
+  const counts = new Map<string, number>();
+  const countEarlier = (key: string): number => {
+    const count = counts.get(key) ?? 0;
+    counts.set(key, count + 1);
+    return count;
+  };
+  const delayed = ranked.map((one) => {
+    const { call, file, stack, functions } = one.problem.site;
+    // All calls of an interpreter have the same stack.
+    const keys = [`${call} file ${file}`, ...(functions.length === 0 ? [] : [`${call} stack ${stack}`])];
+    return { ...one, rank: one.rank + repetitionPenalty * Math.max(...keys.map(countEarlier)) };
+  });
+  return delayed.toSorted(byRank);
+}
+
+const matches = ({ siteId, problem: { site } }: SweepCase, text: string): boolean =>
+  siteId === text || [`${site.call} ${site.file}`, ...site.functions].some((name) => name.includes(text));
+
+export interface StagePlan {
+  readonly stage: Stage;
+  /** The cases of this shard, in order. */
+  readonly cases: readonly StagedCase[];
+  /** Whether `--stages` leaves the stage out. */
+  readonly isSkipped: boolean;
+}
+
+/** Applies `--site`, `--skip-site`, `--shard` and `--stages`. Returns the stages that have cases in any shard. */
+export function planStages(
+  all: readonly StagedCase[],
+  { site, skipSite = [], shard, stages = Infinity }: Pick<ExploreOptions, 'site' | 'skipSite' | 'shard' | 'stages'>,
+): readonly StagePlan[] {
+  if (all.length === 0)
+    throw new UsageError(
+      'The nodes changed no file in their data folders, so there is nothing to sweep. Keep the data in me.folder, or in a volume of a Compose project.',
+    );
+  const unknown = [...(site ?? []), ...skipSite].find((text) => !all.some((one) => matches(one, text)));
+  if (unknown !== undefined)
+    throw new UsageError(
+      `No call site matches "${unknown}". Give a site from the table of a sweep, or a part of its call, file or functions.`,
+    );
+  const selected = all.filter(
+    (one) => (site?.some((text) => matches(one, text)) ?? true) && !skipSite.some((text) => matches(one, text)),
+  );
+  const [first] = selected;
+  if (first !== undefined && first.stage > stages)
+    throw new UsageError(
+      `The first case of these call sites is in stage ${first.stage}. Raise --stages, or remove it.`,
+    );
+  const own = selected.filter((_, index) => shard === undefined || index % shard.count === shard.index - 1);
+  return stageNumbers
+    .filter((stage) => selected.some((one) => one.stage === stage))
+    .map((stage) => ({ stage, cases: own.filter((one) => one.stage === stage), isSkipped: stage > stages }));
+}

@@ -1,0 +1,29 @@
+/** Plans the cases of a sweep from invented disk calls. */
+import type { CallSite } from '../../../core/disk-calls.ts';
+import { type NodeId, nodeNames } from '../../../core/ids.ts';
+import { milliseconds, seconds } from '../../../core/time.ts';
+import { type Baseline, type ListedCall, schedule, withFaults } from '../baseline.ts';
+import { type SweepCase, planCases } from '../cases.ts';
+
+export function call(node: string, ms: number, kind: CallSite['call'], file = 'log', previous = ''): ListedCall {
+  const site = { call: kind, file, stack: kind, code: '', functions: [], previous };
+  return { node: node as NodeId, at: milliseconds(ms), site, path: file, target: '', size: 0, start: 0, end: 5000 };
+}
+
+/** Returns the cases by rank. All nodes are killed after 2 s. */
+export function plan(
+  nodeCount: number,
+  calls: readonly ListedCall[],
+  keepsUnsynced = true,
+  acknowledgedAt: readonly number[] = [],
+): readonly SweepCase[] {
+  const nodes = nodeNames(nodeCount);
+  const killedAt = seconds(2);
+  const request = withFaults({ system: 's', seed: 1 }, [schedule({ kind: 'kill', nodes }, killedAt, killedAt)], 4e9);
+  const pace = { admin: milliseconds(500), recovery: seconds(1) };
+  const baseline = { request, nodes, calls, acknowledgedAt, killedAt, pace, seconds: 1 } as unknown as Baseline;
+  return planCases(baseline, keepsUnsynced).toSorted((one, other) => one.rank - other.rank);
+}
+
+export const name = ({ problem: { effect, persists, site } }: SweepCase): string =>
+  `${persists === true ? 'persistent ' : ''}${effect} ${site.call}`;
