@@ -93,6 +93,8 @@ export interface Deployment {
   readonly hasClockFaults?: boolean;
   /** Set if the nodes of a store start on an old version. */
   readonly upgradeFrom?: UpgradeSource | undefined;
+  /** Whether the nodes start from the folders of an earlier first start and setup. Only for simulated stores. */
+  readonly prepared?: true | undefined;
   /** The initial offsets of the wall clocks, in nanoseconds. Simulation only. Default: random, up to 50 ms. */
   readonly clockOffsets?: ReadonlyMap<NodeId, number> | undefined;
   /** Whether the environment must observe false suspicions. */

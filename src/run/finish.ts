@@ -66,7 +66,7 @@ export async function finish(
     }
   };
   save('history.edn', () => formatEdnLines(events));
-  save('schedule.json', () => formatSchedule(marksOf(events)));
+  save('schedule.json', () => formatSchedule(marksOf(events), recording.test.plan.prepared));
   const { nodes } = recording.test.plan;
   const script = scriptIn(recording.test.plan);
   const files =

@@ -52,6 +52,7 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
       ) || listFaults(plan).some((fault) => fault.kind === 'disk' || crashOf(fault) === 'power'),
     startFaults: listStartFaults(plan),
     upgradeFrom: plan.upgradeFrom,
+    prepared: plan.prepared,
     clockOffsets: boundedClocks(planned)?.offsets,
     watchesSuspicions: assumesNoFalseSuspicion(planned),
     // The seeds of a search need no explanation until they are saved or shrunk.

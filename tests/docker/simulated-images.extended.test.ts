@@ -80,6 +80,24 @@ it('explore keeps the node count of a Compose file', async () => {
   expect(out + err).toContain('1 valid');
 }, 600_000);
 
+it('a prepared run starts from the volumes of a first start, unless a service is not a node', async () => {
+  const installed = kv('[ -e /var/lib/kv/installed ] || echo installing; echo >/var/lib/kv/installed', [
+    'data:/var/lib/kv',
+    './client.mjs:/unchanged.mjs',
+  ]);
+  using project = example('kv', { services: { kv: installed }, volumes: { data: {} } });
+  using withJob = example('kv', { services: { kv: kv('true'), init: shell('true') } });
+  const faults = [{ fault: { kind: 'kill', nodes: ['n1'], power: true }, begunAt: 1e9, endAt: 2e9 }];
+  for (const one of [project, withJob])
+    writeFileSync(one.path('schedule.json'), JSON.stringify({ timesFrom: 'main-phase', prepared: true, faults }));
+  const { report, repeatable } = await run(project, '--schedule schedule.json');
+  expect(report.outcome).toMatchObject({ exitCode: 0 });
+  expect(Object.values(repeatable).join()).not.toContain('installing');
+  expect(readdirSync(project.path('store/latest/nodes/n1/data'))).toEqual(['var']);
+  expect((await run(project, '--schedule schedule.json')).repeatable).toEqual(repeatable);
+  await expect(run(withJob, '--schedule schedule.json')).rejects.toThrow('the service init is not a node');
+}, 600_000);
+
 it('data outside the volumes survives a kill, but power losses then do not count', async () => {
   using project = example('kv', { services: { kv: kv('echo >/logs/log', ['.:/logs']) } });
   replaceText(project, 'server.mjs', 'fsyncSync(log);', '');

@@ -56,7 +56,8 @@ import { type StepWatcher, withWatchers } from './node-step.ts';
 import { type ProgramLauncher, Programs, type ProgramsOptions } from './program/programs.ts';
 import { RoleLog } from './role-log.ts';
 import { RunawayDetector } from './runaway.ts';
-import { type StoreImages, provideImages } from './server/container/store-images.ts';
+import { provideImages } from './server/container/store-images.ts';
+import { type PreparedFolders, provideFolders } from './server/prepared-folders.ts';
 import { Servers, type ServersOptions } from './server/servers.ts';
 import { StormDetector } from './storm.ts';
 import { SetupError } from '../stores/service-start.ts';
@@ -74,6 +75,8 @@ interface VirtualLoop {
   readonly abandon?: AbortSignal | undefined;
   readonly cutOff?: AbortSignal | undefined;
 }
+
+type StoreFiles = Pick<ServersOptions, 'images' | 'prepared'>;
 
 /** A cluster on the simulated network. Its event loop runs on virtual time or, for node programs, also on real time. */
 export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
@@ -122,7 +125,9 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
   static async deploy(deployment: Deployment, options: LoopOptions, signal: AbortSignal): Promise<SimulatedCluster> {
     const { system } = deployment;
     const images = system.kind === 'service' ? await provideImages(system, deployment, signal) : new Map();
-    const cluster = new SimulatedCluster(deployment, options, images);
+    const prepared =
+      deployment.prepared && (await provideFolders(deployment, (first) => this.#prepare(first, options, signal)));
+    const cluster = new SimulatedCluster(deployment, options, { images, prepared });
     try {
       if (cluster.#programs !== undefined) await cluster.#awaitSetup(cluster.#programs, deployment, signal);
       if (cluster.#servers !== undefined) await cluster.#startServers(cluster.#servers, signal);
@@ -137,7 +142,22 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
     }
   }
 
-  private constructor(deployment: Deployment, options: LoopOptions, images: StoreImages) {
+  /** Starts a store, stops it gracefully so that no prepared run pays for a recovery, and returns its folders. */
+  static async #prepare(first: Deployment, options: LoopOptions, signal: AbortSignal): Promise<PreparedFolders> {
+    const unobserved = { ...options, observe: undefined, cutOff: undefined };
+    await using cluster = await this.deploy(first, unobserved, signal);
+    const [servers, running] = [cluster.#servers as Servers, new Set(first.nodes)];
+    // A server may wait for its clients to disconnect.
+    servers.control.close();
+    for (const node of first.nodes) servers.terminate(node, () => running.delete(node));
+    await cluster.#runUntil(() => running.size === 0 || signal.aborted);
+    cluster.#requireRunning(signal);
+    const [finding] = cluster.#findings;
+    if (finding !== undefined) throw new StartupError(finding.text);
+    return servers.saveFolders();
+  }
+
+  private constructor(deployment: Deployment, options: LoopOptions, files: StoreFiles) {
     const timeline =
       options.kind === 'virtual' ? new Timeline(options.observe, options.isHashed) : new Timeline(null, false);
     this.#timeline = timeline;
@@ -173,7 +193,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
     this.#triggers = triggers;
     const watchers = [this.#inputs, inputWaiter, triggers, ...networkWatchers, ...(choices ? [this.#roles] : [])];
     const world = createWorld(timeline, clients);
-    const servers = this.#createServers(deployment, { random, watchers, images, clock: world });
+    const servers = this.#createServers(deployment, { ...files, random, watchers, clock: world });
     [this.#servers, this.store] = [servers, servers && this.#asStore(servers)];
     this.#nodes = new Map(nodes.map((self) => [self, this.#createNode(self, deployment, random, watchers)]));
     this.world = servers?.world ?? world;
@@ -394,7 +414,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
 
   #createServers(
     deployment: Deployment,
-    parts: Pick<ServersOptions, 'random' | 'watchers' | 'images' | 'clock'>,
+    parts: StoreFiles & Pick<ServersOptions, 'random' | 'watchers' | 'clock'>,
   ): Servers | undefined {
     const [{ system }, logs] = [deployment, this.#logs];
     if (system.kind !== 'service') return undefined;
@@ -424,7 +444,8 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
       options: deployment.options,
       sync: deployment.bug?.sync ?? 'always',
       timeline: this.#timeline,
-      random: random.fork(`node ${self}`),
+      // A prepared server must not draw the same random ids as in its first start.
+      random: random.fork(`${deployment.prepared ? 'prepared node' : 'node'} ${self}`),
       wallOffset: deployment.clockOffsets?.get(self),
       choices: deployment.choices,
       encode: this.#encode,

@@ -67,6 +67,8 @@ export interface ServiceStart {
   readonly nodes: readonly NodeId[];
   /** The nodes that start first, one at a time, before all other nodes. */
   readonly first: readonly string[];
+  /** Whether the setup is skipped, because the nodes' data already has its effects. */
+  readonly isRestart?: boolean;
   readonly control: Pick<Control, 'setUp' | 'inspect' | 'unready'>;
   readonly world: Pick<World, 'now' | 'after' | 'timing'>;
   /** Starts a node, and resolves when it is ready. */
@@ -110,8 +112,8 @@ function describeWait(system: ServiceSystem, node: NodeId, goal: string, why: st
   return why && `${titleOf(system, node)} ${goal}: ${why.replace(/\n.*/s, '').slice(0, maxReasonLength)}`;
 }
 
-async function setUp({ system, control, hasFailed }: ServiceStart, node: NodeId | undefined): Promise<void> {
-  if (system.setUp === undefined || node === undefined || hasFailed?.() === true) return;
+async function setUp({ system, control, isRestart, hasFailed }: ServiceStart, node: NodeId | undefined): Promise<void> {
+  if (system.setUp === undefined || node === undefined || isRestart === true || hasFailed?.() === true) return;
   using _ = waitingFor("the store's setup function");
   try {
     await control.setUp(node, Math.max(minSetUpTimeoutMs, inMilliseconds(startTimeoutOf(system))));

@@ -96,6 +96,8 @@ export interface PlanRequest {
   /** In seconds. */
   readonly recoveryTime?: number | undefined;
   readonly upgradeFrom?: string | undefined;
+  /** Starts the nodes from prepared data folders. Only for stores in simulation. */
+  readonly prepared?: true | undefined;
   readonly stopsEarly?: boolean | undefined;
   /** The value of `--claim`: the name of a consistency model. */
   readonly claim?: string | undefined;
@@ -170,6 +172,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     ...readTiming(request, system),
     ...readLiveness(request),
     ...readUpgrade(request, selections),
+    ...readPrepared(request, system.kind === 'service' && environment.name === 'sim'),
     ...(request.stopsEarly === true ? { stopsEarly: true } : {}),
     ...(claim === undefined ? {} : { claim }),
     ...(request.availability === undefined ? {} : { availability: request.availability }),
@@ -193,6 +196,12 @@ function readTiming(request: PlanRequest, system: System): Pick<RunPlan, 'timing
     return { ...(timing && { timing }), derived: derivableTimes.filter((name) => request[name] === undefined) };
   if (timing !== undefined) throw new UsageError(`--timing describes a store, but ${system.name} is none. Remove it.`);
   return {};
+}
+
+function readPrepared({ prepared, schedule }: PlanRequest, isSimulatedStore: boolean): Pick<RunPlan, 'prepared'> {
+  if (prepared && !isSimulatedStore)
+    throw new UsageError('Only a store in simulation can start from prepared folders.');
+  return isSimulatedStore && (prepared ?? schedule?.prepared) ? { prepared: true } : {};
 }
 
 function workloadDefaults(

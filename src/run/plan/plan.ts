@@ -101,6 +101,8 @@ export interface RunPlan {
   readonly recoveryTime?: Duration | undefined;
   /** Set if the nodes of a store start on an old version. */
   readonly upgradeFrom?: UpgradeSource | undefined;
+  /** Set if the nodes of a simulated store start from prepared data folders, as after a restart. */
+  readonly prepared?: true | undefined;
   /** Whether the run ends at the first violation. If so, a scripted run also skips the final reads after a stall. */
   readonly stopsEarly?: boolean | undefined;
   /** `--claim`: if set, the history is checked against this model instead of the system's claims. */
@@ -159,6 +161,8 @@ export interface PlannedSchedule {
   readonly timesFrom?: 'main-phase' | undefined;
   /** `--match-roles`: whether faults hit the nodes with the recorded roles instead of the named nodes. */
   readonly matchesRoles?: boolean | undefined;
+  /** Set if the file is from a prepared run. A simulated store then starts in the same way, so that the run repeats. */
+  readonly prepared?: true | undefined;
   readonly faults: readonly ScriptedFault[];
 }
 

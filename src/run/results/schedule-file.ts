@@ -39,6 +39,7 @@ export const plannedSchedule: v.GenericSchema<unknown, PlannedSchedule> = v.obje
 
 const schema = v.object({
   timesFrom,
+  prepared: v.optional(v.boolean()),
   faults: v.array(
     v.object({
       fault,
@@ -61,7 +62,7 @@ const example =
  * Formats the faults of a run, sorted by start time. Times are nanoseconds since the start of the main phase. `begunAt`
  * and `endAt` are when injection and healing were requested. `primary` is the last known leader at `begunAt`.
  */
-export function formatSchedule(marks: readonly MarkEvent[]): string {
+export function formatSchedule(marks: readonly MarkEvent[], prepared?: true): string {
   const origin = mainPhaseStart(marks) ?? 0;
   const sinceMain = (time: number | null): number | null => (time === null || time === Infinity ? null : time - origin);
   const leaders = marks.flatMap(({ index, mark }) => (mark.mark === 'leader' ? [{ index, node: mark.node }] : []));
@@ -71,7 +72,7 @@ export function formatSchedule(marks: readonly MarkEvent[]): string {
     const primary = readPrimary(begin.targets) ?? leaders.findLast(({ index }) => index < requested)?.node;
     return { ...planned, primary, ...times, proof, healed };
   });
-  return `${JSON.stringify({ schema: 1, timesFrom: 'main-phase', faults }, null, 2)}\n`;
+  return `${JSON.stringify({ schema: 1, timesFrom: 'main-phase', prepared, faults }, null, 2)}\n`;
 }
 
 /**
@@ -129,7 +130,8 @@ function toSchedule(file: string, content: ScheduleFile, hasLiveness: boolean): 
         ...times,
       };
     });
-  return { file, ...(content.timesFrom === undefined ? {} : { timesFrom: content.timesFrom }), faults };
+  const origin = content.timesFrom === undefined ? {} : { timesFrom: content.timesFrom };
+  return { file, ...origin, ...(content.prepared === true && { prepared: true }), faults };
 }
 
 /** Decodes UTF-8, or UTF-16 with a byte order mark as written by PowerShell. The decoder strips the mark. */

@@ -186,6 +186,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     liveness: v.optional(v.boolean(), false),
     recoveryTime: v.optional(duration),
     upgradeFrom: v.optional(v.union([v.string(), v.literal(true)])),
+    prepared: v.optional(v.literal(true)),
     stopsEarly: v.optional(v.boolean()),
     promise: v.optional(v.picklist([...anyConsistencyModels, ...workloadProperties])),
     availability: v.optional(fraction),

@@ -25,6 +25,7 @@ import {
   displayPath,
   encodeInodes,
 } from './disk-events.ts';
+import { type FolderSnapshot, restoreSnapshot, takeSnapshot } from './folder-snapshot.ts';
 import { type NodePowerLoss, type PowerLossStyle, dropCache, losePower, unlockDirectories } from './power-loss.ts';
 import { UnsyncedChanges } from './unsynced-changes.ts';
 import { WrittenBytes } from './written-bytes.ts';
@@ -44,6 +45,11 @@ export interface ServerDiskOptions {
   /** Called when a write has left unsynced data, and when a sync has started. */
   readonly onActivity: (kind: 'write' | 'sync') => void;
   readonly onCall?: ((call: DiskCall) => void) | undefined;
+}
+
+export interface SavedDisk {
+  readonly snapshot: FolderSnapshot;
+  readonly maxInodeNumber: number;
 }
 
 export type TimedCall = 'write' | 'sync';
@@ -182,6 +188,18 @@ export class ServerDisk {
   /** Makes everything durable that has been written so far. */
   flush(): void {
     this.#changes.flush();
+  }
+
+  /** Copies the files, with their virtual inode numbers and timestamps. The server must be down. */
+  save(): SavedDisk {
+    const snapshot = takeSnapshot(this.#options.folder, (inode) => this.#changes.files.get(inode)?.status ?? null);
+    return { snapshot, maxInodeNumber: this.#maxInodeNumber };
+  }
+
+  /** Replaces the files before the server's first start. They count as synced. */
+  restore({ snapshot, maxInodeNumber }: SavedDisk): void {
+    restoreSnapshot(snapshot, this.#options.folder, (inode, status) => this.#changes.updateStatus({ inode, status }));
+    this.#maxInodeNumber = maxInodeNumber;
   }
 
   /** Returns the files whose changes could not be tracked, at most one of each kind. */

@@ -9,7 +9,7 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import { type Json, sameJson } from '../../../core/json.ts';
 import type { Random } from '../../../core/random.ts';
-import { type Cancel, type Duration, milliseconds, seconds } from '../../../core/time.ts';
+import { type Cancel, type Duration, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
 import type { NodeContext, Protocol, ProtocolTypes } from '../../../protocol/protocol.ts';
 import type { ServiceLaunch, ServiceNode } from '../../../protocol/service.ts';
 import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
@@ -18,6 +18,7 @@ import { wakeTimer } from '../program/program-node.ts';
 import { supervise } from '../../supervisor/supervised-process.ts';
 import { eventKinds } from '../../supervisor/supervisor-channel.ts';
 import { unlockDirectories } from './power-loss.ts';
+import type { PreparedFolders } from './prepared-folders.ts';
 import { ServerDisk, findUnusedVolumes } from './server-disk.ts';
 import { ServerNode } from './server-node.ts';
 import type { StreamHost } from './host-links.ts';
@@ -56,6 +57,8 @@ export interface ServersOptions {
   readonly system: ServiceSystem;
   readonly deployment: Deployment;
   readonly images: StoreImages;
+  /** If set, the nodes start from these folders, as after a restart. */
+  readonly prepared: PreparedFolders | undefined;
   readonly timeline: Timeline;
   readonly network: SimulatedNetwork;
   readonly messages: MessageObserver | undefined;
@@ -138,6 +141,7 @@ export class Servers {
   constructor(options: ServersOptions) {
     const { system, deployment, timeline, network, messages, random, clock } = options;
     this.#options = options;
+    for (const path of options.prepared?.executed ?? []) this.#executed.add(path);
     const [{ project }, { nodes }] = [system, deployment];
     const addresses = assignAddresses(nodes.length, project);
     const clientHost = { name: 'clients', address: addresses.clients, isNode: false };
@@ -195,19 +199,23 @@ export class Servers {
    * event loop must keep running during the call, and must let promises settle after each event.
    */
   async start(signal: AbortSignal): Promise<StoreFacts> {
-    const { system, deployment } = this.#options;
+    const { system, deployment, prepared, timeline } = this.#options;
     const { nodes, options, source } = deployment;
     const addresses = Object.fromEntries([...this.#servers].map(([node, { host }]) => [node, host.address]));
     this.#clients.load({ system: system.name, source, project: system.project, options, addresses });
     const startNode = (node: NodeId): Promise<void> =>
       this.#project?.startNode(node, () => this.#startNode(node)) ?? this.#startNode(node);
-    const first = system.startFirst ?? [];
-    await startService({ system, nodes, first, world: this.world, control: this.control, startNode }, signal).catch(
-      (error: unknown) => {
-        const explained = this.#explainFailedSetup(error);
-        throw this.#project?.explainFailedStart(explained) ?? explained;
-      },
-    );
+    const isRestart = prepared !== undefined;
+    if (isRestart) {
+      await new Promise<void>((resume) => void timeline.after(nanoseconds(prepared.stoppedAt), resume));
+      this.#restartHook.enable(system);
+    }
+    const first = isRestart ? [] : (system.startFirst ?? []);
+    const start = { system, nodes, first, isRestart, world: this.world, control: this.control, startNode };
+    await startService(start, signal).catch((error: unknown) => {
+      const explained = this.#explainFailedSetup(error);
+      throw this.#project?.explainFailedStart(explained) ?? explained;
+    });
     const facts = await queryStore(system, this.control, nodes, signal);
     // Flush the disks. A store must tolerate losing its own unsynced writes, but need not tolerate losing the files of
     // its installation.
@@ -248,6 +256,15 @@ export class Servers {
     };
     finishAfter(defaultStop.gracePeriod, false);
     machine.terminate(() => finishAfter(seconds(0), true));
+  }
+
+  /** Copies the folders for a prepared run. All nodes must be down. */
+  saveFolders(): PreparedFolders {
+    const { node, timeline } = this.#options;
+    const nodes = [...this.#servers].map(
+      ([id, { disk }]) => [id, { disk: disk.save(), incarnations: node(id).incarnation }] as const,
+    );
+    return { nodes: new Map(nodes), stoppedAt: timeline.now(), executed: [...this.#executed] };
   }
 
   /** Makes the node run the new version from its next start on. */
@@ -529,10 +546,13 @@ export class Servers {
   }
 
   #startIncarnation(context: NodeContext): ServerNode {
-    const { self, nodes, life, random } = context;
+    const { self, nodes, random } = context;
+    const prepared = this.#options.prepared?.nodes.get(self);
+    const life = context.life + (prepared?.incarnations ?? 0);
     const server = this.#server(self);
     const { host, container, disk } = server;
     const { launch, events } = this.#prepareLaunch(self, life);
+    if (prepared !== undefined && context.life === 1) disk.restore(prepared.disk);
     const seeds = { random: random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
     const preemption = preemptionPeriods[seeds.random % preemptionPeriods.length] ?? 0;
     const network = {

@@ -118,7 +118,7 @@ export class UnsyncedChanges {
     return false;
   }
 
-  updateStatus({ inode, status }: InodeUpdate): void {
+  updateStatus({ inode, status }: Pick<InodeUpdate, 'inode' | 'status'>): void {
     const [file, oldStatuses] = [this.#find(inode), this.journal.at(-1)?.oldStatuses];
     if (oldStatuses?.has(file) === false) oldStatuses.set(file, file.status);
     file.status = status;

@@ -161,7 +161,7 @@ export class ContainerRoot {
       copyFileSync(from, to, constants.COPYFILE_FICLONE);
       hash?.update(status.size > maxHashedBytes ? `${status.size}` : readFileSync(from));
       chmodSync(to, status.mode & 0o777);
-      utimesSync(to, copyTime, copyTime);
+      markAsCopy(to);
     } else if (status.isDirectory()) {
       mkdirSync(to);
       chmodSync(to, (status.mode & 0o1777) | 0o700);
@@ -172,7 +172,9 @@ export class ContainerRoot {
 }
 
 /** Whether a file of the disk is a copy that the server has not changed. */
-export const isUnchangedCopy = (path: string): boolean => lstatSync(path).mtimeMs === copyTime.getTime();
+export const isUnchangedCopy = (path: string | Buffer): boolean => lstatSync(path).mtimeMs === copyTime.getTime();
+
+export const markAsCopy = (path: string | Buffer): void => utimesSync(path, copyTime, copyTime);
 
 const isDisk = (kind: MountKind): boolean => kind === 'disk' || kind === 'sharedDisk';
 

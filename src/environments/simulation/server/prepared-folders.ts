@@ -1,0 +1,55 @@
+/**
+ * The data folders from which the nodes of a prepared run start, so that many runs share one installation. A separate
+ * simulation starts the store, runs its setup, and stops the nodes gracefully. That simulation sees only the fields of
+ * `FirstStart`, so a replay builds the same folders again.
+ */
+import { Interruption, StartupError, UnsupportedError, messageOf } from '../../../core/errors.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { MachineError } from '../../../core/machine-error.ts';
+import type { Instant } from '../../../core/time.ts';
+import { projectOf } from '../../../protocol/system.ts';
+import type { Deployment } from '../../environment.ts';
+import type { SavedDisk } from './server-disk.ts';
+
+export interface PreparedFolders {
+  /** `incarnations` is how often the node has started. */
+  readonly nodes: ReadonlyMap<NodeId, { readonly disk: SavedDisk; readonly incarnations: number }>;
+  /** When the last node stopped. A prepared run starts its nodes no earlier, or their clocks would go backward. */
+  readonly stoppedAt: Instant;
+  /** The real paths of the executables that the nodes have started, such as an installer. */
+  readonly executed: readonly string[];
+}
+
+/** The seed must be that of the run, because a definition may derive a password from it. */
+type FirstStart = Pick<
+  Deployment,
+  'system' | 'source' | 'options' | 'bug' | 'nodes' | 'seed' | 'upgradeFrom' | 'directory'
+>;
+
+/** The folders that this thread has used last, oldest first. A sweep and its shrinking use a few node counts. */
+const cache = new Map<string, PreparedFolders>();
+const maxCached = 4;
+
+/** Returns the cached folders, or else calls `prepare`. Rejects with a UsageError if they cannot be prepared. */
+export async function provideFolders(
+  { system, source, options, bug, nodes, seed, upgradeFrom }: Deployment,
+  prepare: (first: FirstStart) => Promise<PreparedFolders>,
+): Promise<PreparedFolders> {
+  // Such a service would have lost its own data, and a job would run a second time.
+  const other = projectOf(system)?.services.find(({ node }) => node === null);
+  if (other !== undefined)
+    throw new UnsupportedError(`The data folders cannot be prepared, because the service ${other.name} is not a node.`);
+  const key = JSON.stringify([system.name, source?.path, options, nodes, seed, upgradeFrom, projectOf(system)]);
+  const folders =
+    cache.get(key) ??
+    (await prepare({ system, source, options, bug, nodes, seed, upgradeFrom, directory: null }).catch(explainFailure));
+  cache.delete(key);
+  cache.set(key, folders);
+  for (const old of [...cache.keys()].slice(0, -maxCached)) cache.delete(old);
+  return folders;
+}
+
+function explainFailure(cause: unknown): never {
+  if (cause instanceof Interruption || cause instanceof MachineError) throw cause;
+  throw new StartupError(`The data folders could not be prepared. ${messageOf(cause)}`, { cause });
+}
