@@ -7,6 +7,7 @@ import { findFirstIndex } from '../../../core/binary-search.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { crashOf } from '../../../environments/faults.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
+import { hasWritten } from '../../judge/fault-reports.ts';
 import { valueId } from '../../judge/value-id.ts';
 import type { MarkEvent } from '../../results/marks.ts';
 import { type KeyHistory, findLostWrites } from './anomalies.ts';
@@ -34,12 +35,13 @@ export function findMissedWrites(
 ): MissedWrites {
   const historyOf = keyHistories(marks, keyedOperations(operations));
   const [stale, lost]: [MissedWrite[], MissedWrites['lost'][number][]] = [[], []];
+  const writes = groupBy(operations.filter(hasWritten), ({ node }) => node);
   for (const own of operationsByKey(operations)) {
     const missed = findStaleReads(own);
     const key = missed[0]?.read.key;
     if (key === undefined) continue;
     for (const one of missed) stale.push(one);
-    for (const one of findLosses(missed, historyOf(key), faults)) lost.push(one);
+    for (const one of findLosses(missed, historyOf(key), faults, writes)) lost.push(one);
   }
   return {
     stale: stale.toSorted((one, other) => one.read.called - other.read.called),
@@ -47,11 +49,15 @@ export function findMissedWrites(
   };
 }
 
+/** The acknowledged writes of all keys, in the order of their invocation. */
+type WritesByNode = ReadonlyMap<string | undefined, readonly Operation[]>;
+
 /** Returns the lost writes of one key, given its stale reads. */
 function findLosses(
   stale: readonly MissedWrite[],
   history: KeyHistory,
   faults: readonly LoggedFault[],
+  writes: WritesByNode,
 ): MissedWrites['lost'] {
   const lastReads = findLastReads(history.operations);
   const lagging = findLaggingNodes(stale, lastReads);
@@ -70,7 +76,7 @@ function findLosses(
       Math.max(seenAt(one.write), successorReads.get(valueWritten(one.write)) ?? 0) < one.read.invokedAt &&
       !finals.has(valueWritten(one.write)) &&
       !lagging.has(one.read.node) &&
-      hasForgotten(one, faults),
+      hasForgotten(one, faults, writes),
   );
   const lost = new Set([
     ...witnesses.flatMap((read) => findLostWrites(read, history)),
@@ -100,17 +106,26 @@ function findSuccessorReads(
   return times;
 }
 
-/** Whether the nodes of the write and of the read have both restarted in between. A later write then only hides the loss. */
-const hasForgotten = ({ read, write }: MissedWrite, faults: readonly LoggedFault[]): boolean =>
-  [write.node, read.node].every((node = '') =>
-    faults.some(
+/**
+ * Whether the nodes of the write and of the read have both restarted in between, and the latter has acknowledged a new
+ * write since. Before that, it may still be replaying its log. A later write to the key then only hides the loss.
+ */
+function hasForgotten({ read, write }: MissedWrite, faults: readonly LoggedFault[], writes: WritesByNode): boolean {
+  const findCrash = (node = ''): LoggedFault | undefined =>
+    faults.findLast(
       ({ begin, begunAt, endedAt }) =>
-        begunAt <= read.invokedAt &&
+        begunAt <= read.completedAt &&
         (endedAt ?? Infinity) >= write.completedAt &&
         crashOf(begin.fault) !== null &&
         begin.nodes.includes(node),
-    ),
-  );
+    );
+  const crash = findCrash(read.node);
+  if (crash === undefined || findCrash(write.node) === undefined) return false;
+  const own = writes.get(read.node) ?? [];
+  const after = Math.max(crash.begunAt, write.completedAt);
+  const next = own[findFirstIndex(own.length, (index) => (own[index] as Operation).invokedAt > after)];
+  return next !== undefined && next.completedAt < read.invokedAt;
+}
 
 /** Returns a function that looks up the operations and the final values of a key. */
 export function keyHistories(

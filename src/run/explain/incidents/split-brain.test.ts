@@ -7,15 +7,15 @@ import { Aftermaths } from './extent.ts';
 import { findMissedWrites } from './missed-writes.ts';
 import { findSplitBrain } from './split-brain.ts';
 
-/** Each step is a node, a function and a value, as in `n1 write 1`. The steps are a second apart. */
+/** Each step is a node, a function and a value, as in `n1 write 1`, and may end with a key. The steps are a second apart. */
 function analyze(
   steps: string,
   leaders: readonly RoleChange[] = [leads('n1'), leads('n2')],
   faults: readonly LoggedFault[] = [],
 ) {
   const events = steps.split(', ').flatMap((step, at) => {
-    const [node, f, text] = step.split(' ') as [string, string, string];
-    const [value, call] = [JSON.parse(text) as number, { process: at, f, key: 'k', node }];
+    const [node, f, text, key = 'k'] = step.split(' ') as [string, string, string, string?];
+    const [value, call] = [JSON.parse(text) as number, { process: at, f, key, node }];
     return [
       {
         ...call,
@@ -111,12 +111,17 @@ it('keeps a split brain whole when another fault starts during it', () => {
 });
 
 it('counts a write as lost if its node misses it after a restart, although the next write hides that', () => {
-  const steps = 'n1 write 1, n1 read null, n1 write 2, n1 read 2';
+  const steps = 'n1 write 1, n1 write 9 other, n1 read null, n1 write 2, n1 read 2';
   expect([[kill('n1', 5e8)], []].map((faults) => analyze(steps, [], faults).lost.length)).toEqual([1, 0]);
 });
 
+it('does not count a write as lost if its node has acknowledged no write since the restart', () => {
+  const { stale, lost } = analyze('n1 write 1, n1 read null, n1 write 2, n1 read 2', [], [kill('n1', 5e8)]);
+  expect([stale.length, lost.length]).toEqual([1, 0]);
+});
+
 it('does not count a write as lost if a later read shows a cas that built on it', () => {
-  const steps = 'n1 write 1, n1 cas [1,2], n1 cas [2,3], n1 read null, n1 read 3';
+  const steps = 'n1 write 1, n1 cas [1,2], n1 cas [2,3], n1 write 9 other, n1 read null, n1 read 3';
   const { operations } = analyze(steps);
   const pending = operations.map((one) =>
     one.f === 'cas' ? { ...one, type: 'info' as const, returned: Infinity, completedAt: Infinity } : one,
