@@ -11,15 +11,16 @@ import type { TempProject } from './temp-project.ts';
 /** Installs files of each kind, and prints what it finds at each start. */
 const startScript = `
 describe() { stat -c '%N %i %a %h %s %y' . plain link symlink sparse; od -c sparse; }
+random=$(od -N 16 /dev/urandom)
 cd "$1"; mkdir -p installed; cd installed
 if [ ! -e manifest ]; then
   echo "fact: installing"; sleep 5
   echo text >plain; ln plain link; ln -s plain symlink; chmod 640 plain; chmod 750 .
   truncate -s 200000 sparse; echo end >>sparse; truncate -s 400000 sparse
-  head -c 16 /dev/urandom >id; date +%s >time; touch manifest; describe >manifest; echo edited >../provided
+  echo "$random" >id; date +%s >time; touch manifest; describe >manifest; echo edited >../provided
 else
   describe | cmp -s - manifest && echo "fact: same files"
-  head -c 16 /dev/urandom | cmp -s - id || echo "fact: new random numbers"
+  echo "$random" | cmp -s - id || echo "fact: new random numbers"
   [ $(date +%s) -ge $(cat time) ] && echo "fact: later time"
   echo "fact: life $LIFE, $(cat ../provided), $(cat ../stopped)"
 fi
