@@ -35,6 +35,16 @@ export interface DiskCall {
   readonly end: number;
 }
 
+/** A disk call as an observer of the run sees it. */
+export interface ObservedCall extends DiskCall {
+  /** The system call, such as `pwrite64`. Empty if it has no path or descriptor of the file, as `msync` has not. */
+  readonly systemCall: string;
+  /** The id of the thread, which is unique within an incarnation. */
+  readonly thread: number;
+  /** Set if a fault has affected the call. A number is the length of a short write. The innermost frame is first. */
+  readonly injected?: { readonly result: 'ENOSPC' | 'EIO' | 'crash' | number; readonly frames: readonly string[] };
+}
+
 /**
  * - `kill`, `power` and `power-data` crash the node right after the call. A kill keeps all unsynced changes, `power`
  *   loses them all, and `power-data` loses the data but keeps the changes to names and sizes.

@@ -3,7 +3,7 @@
  * or in containers. It can also attach to a cluster that is already running.
  */
 import type { Choices } from '../core/choices.ts';
-import type { DiskCall } from '../core/disk-calls.ts';
+import type { ObservedCall } from '../core/disk-calls.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { RoleChange } from '../core/inspection.ts';
 import type { Observation, ObservationOf } from '../core/observations.ts';
@@ -119,7 +119,7 @@ export interface Deployment {
   /** Called for each line that a node program reads or writes. */
   readonly onProgramLine?: ((line: ProgramLine) => void) | undefined;
   /** Called before each call with which a simulated server or node program changes its disk. */
-  readonly onDiskCall?: ((node: NodeId, at: Instant, call: DiskCall) => void) | undefined;
+  readonly onDiskCall?: ((node: NodeId, at: Instant, call: ObservedCall) => void) | undefined;
   /** The faults that take effect during the first start, before the schedule injects them. Simulation only. */
   readonly startFaults?: readonly Fault[] | undefined;
   /** Records or overrides the random choices of the run. Simulation only. */

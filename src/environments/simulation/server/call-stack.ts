@@ -19,14 +19,24 @@ const interpreterSymbol = /^(_?PyEval_|_ZN2v8|_ZN4node2fs|uv__fs_work)/;
 const runtimeFunction =
   /^(__|_IO_|new_do_write$|_start$|start_thread$|clone3?$|(std|core|alloc|tokio)::|golang\.org\/x\/sys\/|(archive|bufio|bytes|compress|encoding|fmt|internal|io|log|net|os|path|reflect|runtime|strings|sync|syscall|time)[./])/;
 
-export function readStack(text: string): CallStack {
+/** Returns the frames up to an interpreter, whose frames change as it optimizes the program. */
+function parseFrames(text: string): readonly Frame[] {
   const all = text.split('\n').flatMap((line) => {
     const [binary = '', offset, file = '', symbol = ''] = line.split('\t');
     return offset === undefined ? [] : [{ binary, offset, file, symbol }];
   });
-  // The stack ends at an interpreter, whose frames change as it optimizes the program.
   const interpreters = new Set(all.filter(({ symbol }) => interpreterSymbol.test(symbol)).map(({ file }) => file));
-  const native = takeUntil(all, (file) => interpreters.has(file) || interpreterFile.test(file));
+  return takeUntil(all, (file) => interpreters.has(file) || interpreterFile.test(file));
+}
+
+/** Returns the frames outside the standard libraries, each with its offset in its file, for a reader. */
+export const listFrames = (text: string): readonly string[] =>
+  parseFrames(text)
+    .filter(({ file, symbol }) => !runtimeFile.test(file) && !runtimeFunction.test(demangle(symbol)))
+    .map(({ file, offset, symbol }) => `${demangle(symbol) || '?'} (${file}+0x${offset})`);
+
+export function readStack(text: string): CallStack {
+  const native = parseFrames(text);
   const below = takeUntil(native, (file) => extensionFile.test(file));
   const hasExtension = below.length < native.length;
   // An extension's frames may fill the stack so far that no symbol marks the interpreter.

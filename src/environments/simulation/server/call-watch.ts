@@ -1,9 +1,9 @@
 /** Answers the questions that a supervisor asks before each call that changes a node's disk (`disk-watch.c`). */
 import { constants } from 'node:os';
 import type { Cancel } from '../../../core/time.ts';
-import { type CallSite, type DiskCall, diskCallKinds } from '../../../core/disk-calls.ts';
+import { type CallSite, type DiskCall, type ObservedCall, diskCallKinds } from '../../../core/disk-calls.ts';
 import type { Answerer } from '../../supervisor/supervisor-channel.ts';
-import { readStack } from './call-stack.ts';
+import { listFrames, readStack } from './call-stack.ts';
 
 export type Intervention =
   | { readonly kind: 'fail'; readonly error: 'ENOSPC' | 'EIO' }
@@ -17,19 +17,21 @@ export type CallWatcher = (call: DiskCall) => Intervention | null;
 export class CallWatch {
   readonly #watchers = new Set<CallWatcher>();
   readonly #onFailure: () => void;
+  readonly #onCall: ((call: ObservedCall) => void) | undefined;
   /** The threads and asynchronous requests whose next sync fails. */
   readonly #failingSyncs = new Set<number>();
   #onHalt: (() => void)[] = [];
   #previous = '';
 
-  /** `onFailure` is called whenever a call fails or is shortened. */
-  constructor(onFailure: () => void) {
+  /** `onFailure` is called whenever a call fails or is shortened, and `onCall` before every call. */
+  constructor(onFailure: () => void, onCall?: (call: ObservedCall) => void) {
+    this.#onCall = onCall;
     this.#onFailure = onFailure;
   }
 
   /** The argument for the supervisor's next step. */
   get answerer(): Answerer | undefined {
-    return this.#watchers.size === 0 ? undefined : (question) => this.#answer(question);
+    return this.#watchers.size === 0 && this.#onCall === undefined ? undefined : (question) => this.#answer(question);
   }
 
   /** If several watchers intervene in a call, the first one decides, and the others do not see the call. */
@@ -62,11 +64,13 @@ export class CallWatch {
     const [call = 'write', file] = [diskCallKinds[kind], generalizePath(path)];
     const site: CallSite = { call, file, ...readStack(texts[2] ?? ''), previous: this.#previous };
     this.#previous = `${call} ${file}`;
-    for (const watcher of this.#watchers) {
-      const intervention = watcher({ site, path, target, size, start, end });
-      if (intervention !== null) return this.#intervene(intervention, call === 'sync' ? requester : null);
-    }
-    return { result: 0, halts: false };
+    const asked = { site, path, target, size, start, end };
+    let intervention: Intervention | null = null;
+    for (const watcher of this.#watchers) intervention ??= watcher(asked);
+    const injected = intervention && { result: resultOf(intervention), frames: listFrames(texts[2] ?? '') };
+    this.#onCall?.({ ...asked, systemCall: texts[3] ?? '', thread: requester, ...(injected && { injected }) });
+    if (intervention === null) return { result: 0, halts: false };
+    return this.#intervene(intervention, call === 'sync' ? requester : null);
   }
 
   #intervene(intervention: Intervention, syncRequester: number | null): ReturnType<Answerer> {
@@ -80,6 +84,9 @@ export class CallWatch {
     return { result, halts: false };
   }
 }
+
+const resultOf = (intervention: Intervention): NonNullable<ObservedCall['injected']>['result'] =>
+  intervention.kind === 'halt' ? 'crash' : intervention.kind === 'fail' ? intervention.error : intervention.length;
 
 /** Replaces sequence numbers, hashes and the random parts of temporary names by `*`. */
 export const generalizePath = (path: string): string =>

@@ -4,7 +4,7 @@
  */
 import type { Observation } from '../../../core/observations.ts';
 import { constants } from 'node:os';
-import type { DiskCall } from '../../../core/disk-calls.ts';
+import type { ObservedCall } from '../../../core/disk-calls.ts';
 import { assertSimulation } from '../../../core/errors.ts';
 import type { Random } from '../../../core/random.ts';
 import { type Cancel, type Duration, microseconds, milliseconds, nanoseconds } from '../../../core/time.ts';
@@ -44,7 +44,7 @@ export interface ServerDiskOptions {
   readonly send: (event: RequestEvent) => void;
   /** Called when a write has left unsynced data, and when a sync has started. */
   readonly onActivity: (kind: 'write' | 'sync') => void;
-  readonly onCall?: ((call: DiskCall) => void) | undefined;
+  readonly onCall?: ((call: ObservedCall) => void) | undefined;
 }
 
 export interface SavedDisk {
@@ -93,9 +93,7 @@ export class ServerDisk {
   readonly #written: WrittenBytes;
   readonly #options: ServerDiskOptions;
   readonly #changes = new UnsyncedChanges();
-  readonly #calls = new CallWatch(() => {
-    this.#hasFailed = true;
-  });
+  readonly #calls: CallWatch;
   readonly #maxQuickWrites: number;
   readonly #quickWriteTime: Duration;
   /** The timers of the current incarnation's requests. */
@@ -119,8 +117,9 @@ export class ServerDisk {
     this.#written = new WrittenBytes(options.folder);
     this.#maxQuickWrites = options.random.pick(quickRuns);
     this.#quickWriteTime = this.#draw(quickWriteTime);
-    const { onCall } = options;
-    if (onCall !== undefined) this.#calls.watch((call) => onCall(call) ?? null);
+    this.#calls = new CallWatch(() => {
+      this.#hasFailed = true;
+    }, options.onCall);
   }
 
   /** The argument for the supervisor's next step. */

@@ -4,15 +4,31 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/syscall.h>
 
 static bool is_halted;
+
+// Returns the name of the thread's system call, or "" if a tracer could not select that call by the path of its file.
+static const char *name_call(const Thread *thread) {
+#define NAME(call) [SYS_##call] = #call
+  static const char *const names[CALL_TABLE_SIZE] = {
+      NAME(write),    NAME(writev),   NAME(pwrite64),  NAME(pwritev),  NAME(pwritev2),  NAME(copy_file_range),
+      NAME(sendfile), NAME(fsync),    NAME(fdatasync), NAME(truncate), NAME(ftruncate), NAME(fallocate),
+      NAME(open),     NAME(openat),   NAME(creat),     NAME(mkdir),    NAME(mkdirat),   NAME(link),
+      NAME(linkat),   NAME(symlink),  NAME(symlinkat), NAME(unlink),   NAME(unlinkat),  NAME(rmdir),
+      NAME(rename),   NAME(renameat), NAME(renameat2)};
+#undef NAME
+  const char *name = names[call_number(thread)];
+  return name != NULL ? name : "";
+}
 
 long watch_call(Thread *thread, DiskCall call) {
   if (!channel_takes_questions()) return 0;
   const uint32_t requester = call.requester != 0 ? call.requester : (uint32_t)thread->id;
   char numbers[128];
   snprintf(numbers, sizeof numbers, "%d %u %ld %ld %ld", call.kind, requester, call.size, call.start, call.end);
-  const char *parts[] = {numbers, call.path, call.target != NULL ? call.target : "", stack_describe(thread)};
+  const char *parts[] = {numbers, call.path, call.target != NULL ? call.target : "", stack_describe(thread),
+                         name_call(thread)};
   static Buffer question;
   question.length = 0;
   for (size_t i = 0; i < COUNT(parts); i++) buffer_append(&question, parts[i], strlen(parts[i]) + 1);
