@@ -470,6 +470,8 @@ export interface ServiceSystem extends SystemBase {
   clock?(connection: ServiceConnection): Promise<number>;
   /** The maintenance tasks that `--nemesis admin` runs, by name. */
   readonly admin?: ReadonlyMap<string, (connection: ServiceConnection) => Promise<void>>;
+  /** Returns the source text of the definition's `client`, `setup` and `afterRestart`, and of `admin.NAME`. */
+  sources?(): { readonly [name: string]: string };
   /** Present if the service supports membership changes. `all` lists every node, including non-members. */
   readonly membership?: {
     /** Returns this node's view of the membership. */

@@ -1,7 +1,6 @@
 /**
  * Builds the GitHub job summary of a command: a table of all runs, followed by details of the runs that did not pass.
  */
-import { printable } from 'knossos-ts';
 import { capitalize, formatCount, pluralize } from '../../../src/core/format.ts';
 import type { Change, VerdictChange } from '../../../src/report/changes.ts';
 import type { CommandRecord, RunSummary } from '../../../src/report/run-summary.ts';
@@ -10,6 +9,7 @@ import { clip, testedLines } from '../../wording.ts';
 import { briefLine, formatHeading, statusMark, formatSentence } from '../brief.ts';
 import { describeChanges, describeVerdictChange } from '../describe-changes.ts';
 import { type GapGroup, gapHeading, gapLabel, listGaps, groupGaps } from '../gaps.ts';
+import { codeBlock, escapeMarkdown } from '../markdown.ts';
 
 export type Changes = ReadonlyMap<RunSummary, Change>;
 
@@ -183,24 +183,4 @@ const rowLabel = ({ title, nemesis, bug }: RunSummary): string =>
 function formatCell(rows: readonly RunSummary[]): string {
   const worst = [1, 2, 0].flatMap((code) => rows.find(({ exitCode }) => exitCode === code) ?? [])[0];
   return worst === undefined ? '' : statusMark(worst);
-}
-
-/** Matches Markdown and HTML syntax, and characters that GitHub turns into links, mentions or emoji. */
-const special = /[\\`*_{}[\]<>&|~!$]|[@#:](?=[\w/+-])|(?<=\bwww)\./gi;
-
-/** Escapes text so that GitHub shows it literally, on one line. */
-const escapeMarkdown = (text: string): string =>
-  printable(text).replace(special, (mark) => `&#${mark.charCodeAt(0)};${/[@#:]/.test(mark) ? wordJoiner : ''}`);
-
-/**
- * An invisible character that prevents autolinking. Escaping is not enough, because GitHub also looks for links in the
- * rendered page.
- */
-const wordJoiner = '&#8288;';
-
-/** Wraps text in a code block whose fence is longer than any run of backticks in the text. */
-function codeBlock(text: string): string {
-  const longest = Math.max(2, ...[...text.matchAll(/`+/g)].map(([marks]) => marks.length));
-  const fence = '`'.repeat(longest + 1);
-  return `${fence}sh\n${printable(text)}\n${fence}`;
 }

@@ -23,13 +23,15 @@ export const scriptName: RegExp = /\.(?:py|[cm]?[jt]s|sh|rb|pl|lua|java)$/;
  * the server starts in the working directory of harness instead, as local processes do.
  */
 export function toProgramLaunch({ command, environment = {} }: ServiceLaunch, directory: string): ProgramLaunch {
-  const words = splitWords([...command, ...Object.values(environment)].join(' '));
-  const start = words.some((word) => isRelativePath(word)) ? process.cwd() : '.';
+  const start = hasRelativePath({ command, environment }) ? process.cwd() : '.';
   const args = ['-c', 'cd "$0" && unset OLDPWD && exec "$@"', start, ...command.map(String)];
   const runtimes = findRuntimes(splitWords(command.join(' ')), process.env['PATH'] ?? '');
   const variables = { HOME: homeLink, PYTHONUNBUFFERED: '1', ...environment };
   return { path: '/bin/sh', args, directory, variables, runtimes };
 }
+
+export const hasRelativePath = ({ command, environment = {} }: ServiceLaunch): boolean =>
+  splitWords([...command, ...Object.values(environment)].join(' ')).some((word) => isRelativePath(word));
 
 /**
  * Returns the language runtimes that a command names. Returns undefined if the command runs a script, which may start

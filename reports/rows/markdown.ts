@@ -1,0 +1,29 @@
+/** Keeps text from users and their programs literal in Markdown. */
+import { printable } from 'knossos-ts';
+
+/** Matches Markdown and HTML syntax, and characters that GitHub turns into links, mentions or emoji. */
+const special = /[\\`*_{}[\]<>&|~!$]|[@#:](?=[\w/+-])|(?<=\bwww)\./gi;
+
+/** Escapes text so that GitHub shows it literally, on one line. */
+export const escapeMarkdown = (text: string): string =>
+  printable(text).replace(special, (mark) => `&#${mark.charCodeAt(0)};${/[@#:]/.test(mark) ? wordJoiner : ''}`);
+
+/**
+ * An invisible character that prevents autolinking. Escaping is not enough, because GitHub also looks for links in the
+ * rendered page.
+ */
+const wordJoiner = '&#8288;';
+
+/** Wraps a line or several lines in a code block whose fence is longer than any run of backticks in the text. */
+export function codeBlock(text: string | readonly string[], language = 'sh'): string {
+  const body = [text].flat().map(printable).join('\n');
+  const longest = Math.max(2, ...[...body.matchAll(/`+/g)].map(([marks]) => marks.length));
+  const fence = '`'.repeat(longest + 1);
+  return `${fence}${language}\n${body}\n${fence}`;
+}
+
+/** Wraps text in a code span. Unlike escaped text, it is also readable in the Markdown source. */
+export function codeSpan(text: string): string {
+  const marks = '`'.repeat(1 + Math.max(0, ...[...text.matchAll(/`+/g)].map(([run]) => run.length)));
+  return [marks, printable(text), marks].join(marks.length > 1 ? ' ' : '');
+}

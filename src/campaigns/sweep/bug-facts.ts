@@ -1,0 +1,180 @@
+/** Collects what a store's maintainers need to know about one case of a sweep. `bug-report.ts` words it. */
+import { readFileSync, realpathSync } from 'node:fs';
+import { basename } from 'node:path';
+import { type HistoryEvent, type Operation, pairOperations } from 'knossos-ts';
+import { type CallProblem, type ObservedCall, identifySite } from '../../core/disk-calls.ts';
+import { ignoreErrors } from '../../core/errors.ts';
+import type { NodeId } from '../../core/ids.ts';
+import { type LogLine, isLifecycleLine, teardownText } from '../../core/log-lines.ts';
+import { imageFolder } from '../../environments/simulation/server/container/store-images.ts';
+import { describeServer } from '../../environments/simulation/server/server-addresses.ts';
+import { hasRelativePath, scriptName } from '../../environments/simulation/server/server-command.ts';
+import type { ServiceLaunch } from '../../protocol/service.ts';
+import type { Survival } from '../../protocol/system.ts';
+import type { Binary, RunReport } from '../../report/run-report.ts';
+import type { FinishedRun } from '../../run/finish.ts';
+import { type Test, survivalOf, systemOptionsOf } from '../../run/plan/plan.ts';
+import { marksOf } from '../../run/results/marks.ts';
+import { createLogReader } from '../../run/results/node-logs.ts';
+
+export interface TimedCall extends ObservedCall {
+  readonly node: NodeId;
+  /** Nanoseconds since the start of the run, like all times here. */
+  readonly at: number;
+}
+
+export interface NodeStart extends Pick<ServiceLaunch, 'command' | 'environment' | 'files' | 'image'> {
+  readonly node: string;
+  /** The folder to which the paths of disk calls are relative. Empty in a container. */
+  readonly folder: string;
+  readonly service?: string;
+  /** Whether the command must run in the folder of the test, instead of the node's. */
+  readonly isRelative?: boolean;
+}
+
+/** What made the node issue the call: its start, an admin function or a client's call. */
+export type Trigger = { readonly at: number } & (
+  | { readonly kind: 'start' | 'client' }
+  | { readonly kind: 'admin'; readonly name: string }
+);
+
+export interface BugFacts {
+  readonly report: Pick<RunReport, 'outcome' | 'incidents' | 'faults' | 'refusedToStart' | 'plan' | 'versions'>;
+  readonly isProgram: boolean;
+  /** Whether the nodes started from the folders of an earlier first start. */
+  readonly isPrepared: boolean;
+  readonly claims: readonly string[];
+  readonly survives: Survival;
+  readonly problem: CallProblem;
+  /** The first call that the fault has affected. It is one of `calls`. */
+  readonly hit: TimedCall;
+  /** The calls of that node. */
+  readonly calls: readonly TimedCall[];
+  readonly trigger: Trigger;
+  readonly starts: readonly NodeStart[];
+  /** The executables, without the scripts and the shell that starts them. */
+  readonly binaries: readonly Binary[];
+  readonly operations: readonly (Operation & { readonly error?: string })[];
+  /** The output of each incarnation since the fault, of the node that refused to start or else of `hit.node`. */
+  readonly logs: readonly (readonly LogLine[])[];
+  /** The scripts and the functions of the definition, by path or name. */
+  readonly sources: { readonly [name: string]: string };
+}
+
+/** Returns null if the fault has affected no call. */
+export async function collectBugFacts(
+  test: Test,
+  { report, history, folder }: FinishedRun,
+  problem: CallProblem,
+  all: readonly TimedCall[],
+): Promise<BugFacts | null> {
+  const affected = all.filter(({ injected }) => injected !== undefined);
+  const crashed = report.faults.flatMap(({ effects = [] }) => effects).filter(({ kind }) => kind === 'crashed');
+  const ended = [...(report.refusedToStart ?? []), ...crashed.map(({ node }) => node)];
+  const hit = affected.find(({ node }) => ended.includes(node)) ?? affected[0];
+  if (hit === undefined) return null;
+  const calls = all.filter(({ node }) => node === hit.node);
+  const operations = pairOperations(history).map((one) => ({ ...one, ...findError(history, one) }));
+  const logs: LogLine[][] = [[]];
+  const logged = report.refusedToStart?.[0] ?? hit.node;
+  await createLogReader(
+    folder?.path ?? null,
+    [logged],
+    report.startedAt,
+  )((line) => {
+    // Log times are rounded to microseconds.
+    if (line.at < hit.at - 1000 || line.text === teardownText) return;
+    if (line.role?.role === 'down') logs.push([]);
+    else if (!isLifecycleLine(line.text)) logs.at(-1)?.push(line);
+  });
+  const shell = realpathSync('/bin/sh');
+  const { binaries = [] } = report.versions;
+  return {
+    report,
+    isProgram: test.system.kind === 'program',
+    isPrepared: test.plan.prepared === true,
+    claims: report.models.filter(({ claimed }) => claimed).map(({ model }) => model),
+    survives: survivalOf(test),
+    problem,
+    hit,
+    calls,
+    trigger: findTrigger(hit, calls, operations, { report, history }),
+    starts: test.plan.nodes.map((node) => describeStart(test, node)),
+    binaries: binaries.filter(({ path }) => path !== shell && !scriptName.test(path) && !/\.ya?ml$/.test(path)),
+    operations,
+    logs,
+    sources: listSources(test, report),
+  };
+}
+
+function findError(history: readonly HistoryEvent[], { id, process, type }: Operation): { error?: string } {
+  const error = type === 'ok' ? undefined : history.find((one) => one.index > id && one.process === process)?.error;
+  return error === undefined ? {} : { error: error.text };
+}
+
+function findTrigger(
+  hit: TimedCall,
+  calls: readonly TimedCall[],
+  operations: readonly Operation[],
+  { report: { faults }, history }: Pick<FinishedRun, 'report' | 'history'>,
+): Trigger {
+  const restart = marksOf(history).findLast(
+    ({ at, mark }) => at <= hit.at && mark.mark === 'end' && mark.kind === 'kill',
+  );
+  const startedAt = restart?.at ?? 0;
+  const since = operations.filter(({ invokedAt }) => invokedAt >= startedAt && invokedAt <= hit.at);
+  const served = since.find(({ type, completedAt }) => type === 'ok' && completedAt <= hit.at);
+  const isAtSite = ({ site }: TimedCall): boolean => identifySite(site) === identifySite(hit.site);
+  if (served === undefined && (restart !== undefined || since.length === 0)) return { kind: 'start', at: startedAt };
+  // An admin function may only start background work, so it counts unless the clients alone have reached the site.
+  const admin = faults.filter(({ kind, begunAt }) => kind === 'admin' && begunAt >= startedAt && begunAt <= hit.at);
+  const [first, last] = [admin[0], admin.at(-1)];
+  const isRoutine = calls.some(
+    (one) => one.at > (served?.invokedAt ?? 0) && one.at < (first?.begunAt ?? 0) && isAtSite(one),
+  );
+  if (last !== undefined && !isRoutine) return { kind: 'admin', name: last.variant, at: last.begunAt };
+  return { kind: 'client', at: since.findLast(({ completedAt }) => completedAt >= hit.at)?.invokedAt ?? hit.at };
+}
+
+/** Builds the node's command again, with a folder and loopback addresses that work on any machine. */
+function describeStart({ system, plan }: Test, node: NodeId): NodeStart {
+  const [folder, options, { nodes }] = [`/tmp/data/${node}`, systemOptionsOf(plan), plan];
+  if (system.kind === 'program')
+    return {
+      node,
+      folder,
+      command: [system.command.path, ...system.command.args, ...(system.optionArgs?.(options) ?? [])],
+    };
+  if (system.kind !== 'service') return { node, folder, command: [] };
+  const service = system.project?.services.find((one) => one.node === node)?.service;
+  if (service !== undefined) return { node, folder: '', command: [], service };
+  const addressOf = (one: NodeId): string => `127.0.0.${nodes.indexOf(one) + 1}`;
+  const clientOf = (one: NodeId): string => describeServer(system, one, addressOf(one)).client;
+  const peerOf = (one: NodeId): string => describeServer(system, one, addressOf(one)).peer;
+  const context = { self: node, nodes, joins: false, options, life: 1, addressOf, clientOf, peerOf };
+  const launch = system.launch({ ...context, directory: folder });
+  if ((launch.image ?? launch.build) === undefined)
+    return { ...launch, node, folder, isRelative: hasRelativePath(launch) };
+  const inImage = system.launch({ ...context, directory: imageFolder });
+  return { ...inImage, node, folder: '', image: launch.image ?? launch.build ?? '' };
+}
+
+const maxFileBytes = 8192;
+
+/** Returns the short scripts of the test, and the functions that the run has called unless a script contains them. */
+function listSources({ system }: Test, { versions: { binaries = [] }, faults }: RunReport): BugFacts['sources'] {
+  const service = system.kind === 'service' ? system : undefined;
+  const named = [...(system.kind === 'program' ? [system.command.path] : []), ...binaries.map(({ path }) => path)];
+  const paths = [...(service?.project?.files ?? []), ...named.filter((path) => scriptName.test(path))];
+  const files = paths.flatMap((path) => {
+    const text = ignoreErrors(() => readFileSync(path, 'utf8'));
+    return text === null || text.length > maxFileBytes ? [] : [[basename(path), text] as const];
+  });
+  const wasCalled = (name: string): boolean =>
+    !name.startsWith('admin.') || faults.some(({ variant }) => name === `admin.${variant}`);
+  // Only the first line is compared, because the loader rewrites the uses of imports.
+  const functions = Object.entries(service?.sources?.() ?? {}).filter(
+    ([name, code]) => wasCalled(name) && !files.some(([, text]) => text.includes(code.split('\n', 1).join(''))),
+  );
+  return Object.fromEntries([...functions, ...files]);
+}

@@ -1,0 +1,316 @@
+/** Words one case of a sweep as Markdown for the store's maintainers, who have neither harness nor the run's files. */
+import { type Operation, effectsOf } from 'knossos-ts';
+import { codeBlock, codeSpan, escapeMarkdown } from '../../../reports/rows/markdown.ts';
+import { clip } from '../../../reports/wording.ts';
+import type { CallEffect } from '../../core/disk-calls.ts';
+import { formatCount, pluralize } from '../../core/format.ts';
+import { groupBy } from '../../core/group-by.ts';
+import { isErrorLine } from '../../core/log-message.ts';
+import { isSecretName, redact } from '../../core/secrets.ts';
+import { formatExactTime } from '../../core/time-format.ts';
+import { findCrash } from '../../environments/crash-excerpt.ts';
+import type { FaultReport } from '../../report/run-report.ts';
+import { quote } from '../../run/plan/command.ts';
+import type { BugFacts, NodeStart, TimedCall } from './bug-facts.ts';
+import { describeStrace } from './strace-recipe.ts';
+
+const limits = {
+  frames: 12,
+  callsBefore: 8,
+  callsAfter: 6,
+  admin: 3,
+  operations: 3,
+  errors: 2,
+  logLines: 4,
+  crashLines: 16,
+  width: 300,
+};
+
+/** The fault, as it precedes the name of the system call. */
+const faultNames: { readonly [Effect in CallEffect]: string } = {
+  kill: 'a kill right after',
+  power: 'a power loss (all unsynced changes are lost) right after',
+  'power-data': 'a power loss (unsynced data is lost, but names and sizes are kept) right after',
+  enospc: 'ENOSPC from',
+  eio: 'EIO from',
+  short: 'a short',
+};
+
+export function formatBugReport(facts: BugFacts): string {
+  const { report, problem, hit, calls } = facts;
+  const { title, seen, expected } = describeResult(facts);
+  const fault = `${faultNames[problem.effect]} ${codeSpan(hit.systemCall || hit.site.call)} on ${codeSpan(hit.path || '.')}`;
+  const nodes = report.faults.flatMap(({ effects = [] }) => effects.filter(({ kind }) => kind === 'affected-call'));
+  const lasting = problem.persists === true ? ' Later calls on that file failed too, until the restart.' : '';
+  const index = calls.indexOf(hit);
+  const around = calls.slice(Math.max(0, index - limits.callsBefore), index + 1 + limits.callsAfter);
+  const frames = hit.injected?.frames.slice(0, limits.frames) ?? [];
+  return `${[
+    `# ${escapeMarkdown(report.plan.system)}: ${title} after ${fault}`,
+    [
+      `- **Fault:** ${fault}, injected on ${nodes.map(({ node }) => node).join(', ') || hit.node} of ${pluralize(facts.starts.length, 'node')}.${lasting}`,
+      `- **Seen:** ${seen}`,
+      `- **Expected:** ${expected}`,
+      `- **Version:** ${describeVersion(facts)}`,
+    ].join('\n'),
+    'This is one run of the unmodified programs, with a simulated clock, network and disk. The cause was not analyzed.',
+    '## Steps',
+    ...describeStarts(facts),
+    describeWorkload(facts),
+    textBlock(listSteps(facts)),
+    '## The disk call',
+    `The calls of ${hit.node} that change the disk, around the fault, with paths in its ${facts.starts.some(({ folder }) => folder === '') ? 'container' : 'data folder'}:`,
+    textBlock(around.map((call) => `${formatExactTime(call.at)}  ${describeCall(call)}`)),
+    ...(frames.length === 0 ? [] : ['The stack of the call, innermost first:', textBlock(frames)]),
+    ...describeLogs(facts),
+    '## Injecting the fault with strace',
+    ...describeStrace(facts),
+    ...describeSources(facts),
+  ].join('\n\n')}\n`;
+}
+
+/** Also hides private keys, and values that are named like credentials, because the report is meant to be published. */
+const hideSecrets = (text: string): string =>
+  redact(text)
+    .replaceAll(/(-----BEGIN [A-Z ]*PRIVATE KEY-----)[^]*?(?=-----END)/gi, '$1[redacted]')
+    .replaceAll(/(?<![\w-])([\w-]+)(["']?(?: *[:=] *| +)["']?)(?=([^\s"',;]))/g, (all, name: string) =>
+      isSecretName(name) ? `${all}\0` : all,
+    )
+    .replaceAll(/\0[^\s"',;]+/gu, '[redacted]');
+
+const textBlock = (lines: readonly string[]): string =>
+  codeBlock(
+    lines.map((line) => clip(redact(line).replaceAll('\t', '  '), limits.width)),
+    'text',
+  );
+
+const sourceBlock = (text: string, language = ''): string =>
+  codeBlock(hideSecrets(text).replaceAll('\t', '  ').trimEnd().split(/\r?\n/), language);
+
+function describeResult({ report, claims, survives }: BugFacts): Record<'title' | 'seen' | 'expected', string> {
+  const { outcome, incidents: [incident] = [], refusedToStart = [], faults } = report;
+  const guarantee = `The test assumes ${claims.length === 0 ? '' : `the guarantee ${claims.map(codeSpan).join(' and ')}, and `}that acknowledged writes survive ${survives === 'power' ? 'a power loss' : 'a kill'}.`;
+  if (outcome.exitCode === 1) {
+    const lost = incident?.lostWrites?.count ?? 0;
+    const extent = lost > 1 ? ` At least ${formatCount(lost)} acknowledged writes were lost.` : '';
+    const [sentence = ''] = (incident?.summary ?? outcome.headline).split('\n');
+    return {
+      title: escapeMarkdown(incident?.anomaly ?? 'failure'),
+      seen: escapeMarkdown(sentence) + extent,
+      expected: guarantee,
+    };
+  }
+  if (refusedToStart.length > 0)
+    return {
+      title: 'no restart',
+      seen: `${refusedToStart.join(', ')} did not start again, although the disk worked by then. Whether a manual repair recovers the data was not tested.`,
+      expected:
+        'The node starts again. This is a bug only if the store is meant to recover from such a fault by itself.',
+    };
+  const crashed = faults.flatMap(({ effects = [] }) => effects.filter(({ kind }) => kind === 'crashed'));
+  if (crashed.length === 0) return { title: 'no failure', seen: escapeMarkdown(outcome.headline), expected: guarantee };
+  return {
+    title: 'crash',
+    seen: `${crashed.map(({ node }) => node).join(', ')} crashed; see the log below. No loss of data was seen after the restart.`,
+    expected: 'The node reports the error, or exits deliberately.',
+  };
+}
+
+function describeVersion({ report: { versions }, binaries }: BugFacts): string {
+  if (typeof versions.store === 'string') return escapeMarkdown(versions.store);
+  const distinct = [...groupBy(binaries, ({ sha256 }) => sha256).values()].slice(0, 3);
+  return [
+    'not reported.',
+    ...distinct.map(([{ path, sha256 }]) => `${codeSpan(path)} has the SHA-256 ${sha256}.`),
+  ].join(' ');
+}
+
+function formatStart({
+  node,
+  folder,
+  command,
+  environment = {},
+  image,
+  service,
+  isRelative,
+}: NodeStart): readonly string[] {
+  if (service !== undefined) return [`# ${node} is the service ${service} of the Compose project.`];
+  const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
+  const words = [...(variables.length === 0 ? [] : ['env', ...variables]), ...command.map(String)].map(quote).join(' ');
+  if (image !== undefined) return [`# ${node}, in a container of ${image}, with a volume at /data`, words];
+  return [`mkdir -p ${folder} && ${isRelative === true ? '' : `cd ${folder} && `}${words}`];
+}
+
+function describeStarts({ starts, isProgram, isPrepared }: BugFacts): readonly string[] {
+  const how = starts.some(({ service }) => service !== undefined)
+    ? 'the Compose project with empty volumes'
+    : 'each node in a shell of its own, with an empty data folder';
+  const again = isPrepared ? ' Once the nodes are set up, stop them with SIGTERM, and start them again.' : '';
+  const protocol = isProgram ? " Each node speaks Maelstrom's protocol on its standard input and output." : '';
+  return [
+    `Start ${how}.${again} The run itself had other folders and addresses.${protocol}`,
+    sourceBlock(starts.flatMap(formatStart).join('\n'), 'sh'),
+    ...starts.flatMap(({ folder, node, files = {} }) =>
+      Object.entries(files).flatMap(([path, text]) => [
+        `Before that, ${node} needs ${codeSpan(`${folder || '/data'}/${path}`)}:`,
+        sourceBlock(text),
+      ]),
+    ),
+  ];
+}
+
+const countCalls = (some: readonly Operation[]): string =>
+  [...groupBy(some, ({ f }) => f)].map(([f, own]) => `${formatCount(own.length)} × ${codeSpan(f)}`).join(' and ') ||
+  'nothing';
+
+function describeWorkload({ operations, hit, report: { plan }, sources }: BugFacts): string {
+  const before = operations.filter(({ invokedAt }) => invokedAt <= hit.at);
+  const keys = new Set(before.flatMap(({ key }) => (key === null ? [] : JSON.stringify(key)))).size;
+  const bytes = Number(plan.workloadOptions['value-bytes'] ?? 0);
+  return [
+    `${pluralize(plan.concurrency, 'concurrent client')} called ${countCalls(before)}${keys === 0 ? '' : ` on ${pluralize(keys, 'key')}`} before the fault,`,
+    `and ${countCalls(operations.slice(before.length))} after it.`,
+    ...(bytes > 0 ? [`Each written number was padded to a string of ${formatCount(bytes)} digits.`] : []),
+    ...(Object.keys(sources).length > 0 ? ['The code of the test is at the end.'] : []),
+    'These are the main events:',
+  ].join(' ');
+}
+
+function describeOperation({
+  process,
+  f,
+  key,
+  input,
+  output,
+  type,
+  node,
+  error = 'no reply',
+}: BugFacts['operations'][number]): string {
+  const call = `${f}(${[key, input].flatMap((value) => (value === null ? [] : JSON.stringify(value))).join(', ')})`;
+  const isEcho = input !== null && JSON.stringify(output) === JSON.stringify(input);
+  const outcome = type !== 'ok' ? `error: ${error}` : isEcho ? 'ok' : JSON.stringify(output);
+  return `process ${process} calls ${call}${node === undefined ? '' : ` at ${node}`} -> ${outcome}`;
+}
+
+type Step = readonly [at: number, text: string];
+
+function listFaultSteps(
+  { kind, nodes, begunAt, endedAt, proof, healed }: FaultReport,
+  isError: boolean,
+): readonly Step[] {
+  if (kind === 'admin') return [[begunAt, `admin function: ${proof.text}`]];
+  const restart: readonly Step[] =
+    endedAt === null
+      ? []
+      : [
+          [
+            endedAt,
+            `${kind === 'disk' && isError ? 'kill -9 if still running, and ' : ''}start again (${healed.text})`,
+          ],
+        ];
+  return kind === 'disk' ? restart : [[begunAt, `kill -9 ${nodes.join(', ')}`], ...restart];
+}
+
+function listSteps({ report, operations, hit }: BugFacts): readonly string[] {
+  const { faults, incidents: [incident] = [], refusedToStart = [] } = report;
+  const evidence = incident !== undefined && 'operations' in incident.evidence ? incident.evidence.operations : [];
+  const later = operations.filter(({ completedAt }) => completedAt >= hit.at);
+  const restartAt = faults.find(({ kind }) => kind === 'disk')?.endedAt ?? Infinity;
+  const failed = later.filter(({ type, invokedAt }) => type !== 'ok' && invokedAt < restartAt);
+  const errors = [...groupBy(failed, ({ error }) => error?.replaceAll(/\d+/g, '')).values()];
+  const next = later.find((one) => one.type === 'ok' && one.invokedAt > hit.at && !effectsOf(one).readOnly);
+  const chosen = [
+    ...evidence.slice(-2 * limits.operations),
+    ...later.filter(({ invokedAt }) => invokedAt <= hit.at).slice(-limits.operations),
+    ...errors.slice(0, limits.errors).map(([first]) => first),
+    ...(next === undefined ? [] : [next]),
+  ].map(({ id }) => id);
+  const earlier = faults.filter(({ kind, begunAt }) => kind === 'admin' && begunAt <= hit.at).slice(0, -limits.admin);
+  const isError = hit.injected?.result !== 'crash';
+  const steps: readonly Step[] = [
+    ...earlier
+      .slice(0, 1)
+      .map(({ begunAt }): Step => [
+        begunAt,
+        `earlier admin functions: ${earlier.map(({ targets }) => targets).join(', ')}`,
+      ]),
+    ...faults.filter((one) => !earlier.includes(one)).flatMap((one) => listFaultSteps(one, isError)),
+    ...operations.filter(({ id }) => chosen.includes(id)).map((one): Step => [one.invokedAt, describeOperation(one)]),
+    [hit.at, `FAULT on ${hit.node}: ${describeCall(hit)}`],
+  ];
+  return [
+    ...steps.toSorted(([one], [other]) => one - other).map(([at, text]) => `${formatExactTime(at)}  ${text}`),
+    ...refusedToStart.map((node) => `In the end, ${node} is not serving. Its log is below.`),
+  ];
+}
+
+function describeCall({ systemCall, site: { call }, path, target, size, start, end, injected }: TimedCall): string {
+  const details = {
+    write: `, ${pluralize(end - start, 'byte')} at offset ${formatCount(start)}`,
+    truncate: `, from ${formatCount(size)} to ${pluralize(end, 'byte')}`,
+    allocate: `, up to offset ${formatCount(end)}`,
+    rename: ` to ${target}`,
+    create: ' (create)',
+    sync: systemCall.includes('write') ? ' (its sync)' : '',
+    remove: '',
+  };
+  const result = injected?.result;
+  const outcome =
+    typeof result === 'number'
+      ? `only ${pluralize(result, 'byte')} written`
+      : result === 'crash'
+        ? 'completes, then the node dies'
+        : result;
+  return `${systemCall || call} ${path || '.'}${details[call]}${outcome === undefined ? '' : `  <-- ${outcome}`}`;
+}
+
+function describeLogs({ logs, report, hit }: BugFacts): readonly string[] {
+  const [first = [], ...later] = logs.map((lines) => lines.map(({ text }) => text));
+  const hasEnded = report.faults.some(({ effects = [] }) =>
+    effects.some(({ kind, node }) => node === hit.node && (kind === 'crashed' || kind === 'exited')),
+  );
+  const last = later.findLast((lines) => lines.length > 0) ?? [];
+  const lastWords = (lines: readonly string[]): readonly string[] =>
+    findCrash(lines.join('\n'), limits.crashLines).lines;
+  const errors = (lines: readonly string[]): readonly string[] =>
+    [...new Set(lines.filter(isErrorLine))].slice(0, limits.logLines);
+  const ending = hasEnded ? lastWords(first) : errors(first);
+  const beginning = first.slice(0, limits.logLines).filter((line) => !ending.includes(line));
+  const isDown =
+    report.refusedToStart !== undefined ||
+    report.incidents?.some(({ evidence }) => !('operations' in evidence)) === true;
+  const excerpts = [
+    [
+      'after the fault',
+      hasEnded
+        ? [...beginning, ...ending]
+        : [...new Set(first)].filter((line) => [...beginning, ...ending].includes(line)),
+    ],
+    ['after the restart', isDown ? lastWords(last) : errors(last)],
+  ] as const;
+  const node = report.refusedToStart?.[0] ?? hit.node;
+  const shown = excerpts.flatMap(([when, lines]) =>
+    lines.length === 0 ? [] : [`From the log of ${node} ${when}:`, textBlock(lines)],
+  );
+  return shown.length === 0 ? [] : ['## Log', ...shown];
+}
+
+const maxFunctionLines = 30;
+
+/** Reduces a long `client` function to its members with these names, by their indentation. */
+function excerptClient(code: string, names: ReadonlySet<string>): string {
+  const members = [...code.matchAll(/^([ \t]+)(?:async )?(\w+)[(:].*(?:\n\1[\s)}].*)*/gm)];
+  return members.flatMap(([text, , name = '']) => (names.has(name) ? text : [])).join('\n');
+}
+
+function describeSources({ sources, operations, isProgram }: BugFacts): readonly string[] {
+  const called = new Set(operations.map(({ f }) => f));
+  const blocks = Object.entries(sources).flatMap(([name, code]) => {
+    const excerpt = name === 'client' && code.split('\n').length > maxFunctionLines ? excerptClient(code, called) : '';
+    return [`${codeSpan(name)}${excerpt === '' ? '' : ', in part'}:`, sourceBlock(excerpt || code)];
+  });
+  const about = isProgram
+    ? 'This is the program under test.'
+    : 'This code shows what was sent; you need not run it. `client` makes the calls of the clients, `admin` has the admin functions, and any `setup` ran once after the first start.';
+  return blocks.length === 0 ? [] : ['## The code of the test', about, ...blocks];
+}
