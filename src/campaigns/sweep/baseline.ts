@@ -36,6 +36,7 @@ export interface Baseline {
   /** When all nodes are killed, since the start of the main phase. */
   readonly killedAt: number;
   readonly pace: Pace;
+  readonly prefersLarge: boolean;
   readonly run: FinishedRun;
   /** The wall-clock time from the first disk call to the end of the run, which is an estimate for each case. */
   readonly seconds: number;
@@ -79,6 +80,10 @@ export async function runBaseline(setup: Setup, signal: AbortSignal): Promise<Ba
     );
   return short;
 }
+
+/** Runs a baseline again, from data folders that an earlier first start has prepared. */
+export const runPrepared = (setup: Setup, { prefersLarge }: Baseline, signal: AbortSignal): Promise<Baseline> =>
+  runAtPace({ ...setup, request: { ...setup.request, prepared: true } }, prefersLarge, signal);
 
 function addsLargeValues(setup: Setup): boolean {
   const test = planTest(setup, setup.request.seed);
@@ -174,7 +179,7 @@ async function listCalls(setup: Setup, prefersLarge: boolean, pace: Pace, signal
     .flatMap((one) => (one.type === 'ok' && !effectsOf(one).readOnly ? one.completedAt - mainAt : []))
     .toSorted((one, other) => one - other);
   const time = { killedAt, pace, seconds: (performance.now() - startedAt) / 1000 };
-  return { request: request(), nodes: test.plan.nodes, calls, acknowledgedAt, ...time, run: finished };
+  return { request: request(), nodes: test.plan.nodes, calls, acknowledgedAt, prefersLarge, ...time, run: finished };
 }
 
 function measurePace({ run: { report, history }, pace }: Baseline): Pace {
