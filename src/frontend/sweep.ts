@@ -1,10 +1,13 @@
 /** Runs `explore --sweep`, prints its events and its result, and records the result. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { outcomeLabels, statusMark, summarizeRun } from '../../reports/index.ts';
 import type { Observer } from '../campaigns/events.ts';
 import { writeShardResult } from '../campaigns/explore/shard-result.ts';
 import { formatRunCommand } from '../campaigns/run-test.ts';
 import { emptyTotals } from '../campaigns/seeds/seed-totals.ts';
 import { type CaseResult, type SweepResults, failsSweep, isFinding, judgeSweep } from '../campaigns/sweep/results.ts';
+import { bugReportFile } from '../campaigns/sweep/save-case.ts';
 import { type SweepEvent, type SweepResult, sweep } from '../campaigns/sweep/sweep.ts';
 import { describeServices } from '../catalogue/compose-store.ts';
 import type { Definitions } from '../catalogue/configuration.ts';
@@ -154,9 +157,15 @@ function formatResult(result: SweepResult, outcome: RunOutcome): string {
     const [failure] = savedFailures(own, locateShrunkRun(setup.store, smaller?.summary), smaller?.run.report).values();
     if (failure === undefined) return [];
     const explanation = first.outcome === 'failed' ? failure.explanation?.filter(([label]) => label !== 'fault') : [];
-    return formatSavedFailure({ ...failure, explanation }, runCommand);
+    return [...formatSavedFailure({ ...failure, explanation }, runCommand), ...formatBugReportPath(failure.path)];
   };
   return formatSweep(results, outcome, seconds, details);
+}
+
+/** Returns the line that points to the report for the store's maintainers, if the run has one. */
+export function formatBugReportPath(runFolder: string): readonly string[] {
+  const path = join(runFolder, bugReportFile);
+  return existsSync(path) ? [field('bug report', path)] : [];
 }
 
 const needsSync = ({ effect, site }: CaseResult): boolean => effect.startsWith('power') || site.call === 'sync';

@@ -14,6 +14,11 @@ const name = 'truncate-then-write';
 const sweep = (project: TempProject, flags: string) =>
   project.harness(...`explore --system ${name} --sweep --seed 1 ${flags}`.split(' '));
 
+const readSweep = (project: TempProject, file: string): SweepResults =>
+  (JSON.parse(readFileSync(project.path(file), 'utf8')) as { sweep: SweepResults }).sweep;
+
+const listRuns = async (project: TempProject) => JSON.parse((await project.harness('runs', '--json')).out) as unknown;
+
 function rebuild(project: TempProject, from: string, to: string): void {
   replaceText(project, `${name}.c`, from, to);
   execFileSync('cc', ['-o', name, `${name}.c`], { cwd: project.folder });
@@ -28,6 +33,7 @@ it('leads with the call, and shrinks to a script that finds its site in another 
   ]);
   const [, folder = ''] = /harness replay (\S+)/.exec(out) ?? [];
   expect(readFileSync(project.path(folder, 'index.html'), 'utf8')).toContain('was killed right after its truncation');
+  expect(await listRuns(project)).toMatchObject([{ exitCode: 1, shrunk: { folder: folder.replace('store/', '') } }]);
   rebuild(project, '  int fd = open(mistake', '  getpid();\n  int fd = open(mistake');
   expect((await project.harness('replay', `${folder}/script.json`)).code).toBe(1);
 });
@@ -45,7 +51,20 @@ it('runs each case in exactly one shard, and merges the shards into one verdict'
     code: 0,
     out: expect.stringContaining(`✓ No failure in ${whole.length} cases at 1 call site.`),
   });
-  expect((await project.harness('merge', 'a', '--store', 'half')).code).toBe(2);
+  const statuses = async (...folders: string[]) => {
+    const { code } = await project.harness(
+      'merge',
+      ...folders,
+      '--store',
+      folders.join('-and-') + '-merged',
+      '--json=all.json',
+    );
+    return [code, ...new Set(readSweep(project, 'all.json').stages?.map(({ status }) => status))];
+  };
+  expect([await statuses('a', 'b'), await statuses('a')]).toEqual([
+    [0, 'complete'],
+    [2, 'incomplete'],
+  ]);
 });
 
 it('neither blames nor passes a store that cannot start after a fault in its first start', async () => {

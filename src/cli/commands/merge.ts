@@ -38,7 +38,7 @@ import { linkRuns } from '../../run/results/run-folders.ts';
 import { mergeFlags } from '../flag-definitions.ts';
 import { readString } from '../flag-values.ts';
 import { showMatrix } from './matrix.ts';
-import { formatSweep, sweepRow } from '../../frontend/sweep.ts';
+import { formatBugReportPath, formatSweep, sweepRow } from '../../frontend/sweep.ts';
 
 export async function mergeCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   const stores = parseInputs(flags['stores']);
@@ -159,7 +159,10 @@ function showSweep({ results, outcome, asked, row }: JudgedSweep, { rows, timing
   const details = ({ siteId, folder }: CaseResult): readonly string[] =>
     folder === undefined
       ? [field('repeat', repeat(siteId))]
-      : [field('replay', formatRunCommand('replay', join(store, folder), { store }))];
+      : [
+          field('replay', formatRunCommand('replay', join(store, folder), { store })),
+          ...formatBugReportPath(join(store, folder)),
+        ];
   if (json === null) rows.print(formatSweep(results, outcome, timing.seconds, details));
   else json(JSON.stringify({ schema: 1, outcome, ...results, seconds: timing.seconds }, null, 2));
   rows.addToJsonFile({ sweep: results });
