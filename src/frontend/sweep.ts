@@ -157,15 +157,20 @@ function formatResult(result: SweepResult, outcome: RunOutcome): string {
     const [failure] = savedFailures(own, locateShrunkRun(setup.store, smaller?.summary), smaller?.run.report).values();
     if (failure === undefined) return [];
     const explanation = first.outcome === 'failed' ? failure.explanation?.filter(([label]) => label !== 'fault') : [];
-    return [...formatSavedFailure({ ...failure, explanation }, runCommand), ...formatBugReportPath(failure.path)];
+    return [
+      ...formatSavedFailure({ ...failure, explanation }, runCommand),
+      ...formatBugReportPath(failure.shrunk?.path, failure.path),
+    ];
   };
   return formatSweep(results, outcome, seconds, details);
 }
 
-/** Returns the line that points to the report for the store's maintainers, if the run has one. */
-export function formatBugReportPath(runFolder: string): readonly string[] {
-  const path = join(runFolder, bugReportFile);
-  return existsSync(path) ? [field('bug report', path)] : [];
+/** Returns the line that points to the report for the store's maintainers, in the first of the runs that has one. */
+export function formatBugReportPath(...runFolders: readonly (string | undefined)[]): readonly string[] {
+  const path = runFolders
+    .flatMap((folder) => (folder === undefined ? [] : join(folder, bugReportFile)))
+    .find(existsSync);
+  return path === undefined ? [] : [field('bug report', path)];
 }
 
 const needsSync = ({ effect, site }: CaseResult): boolean => effect.startsWith('power') || site.call === 'sync';

@@ -33,6 +33,8 @@ it('leads with the call, and shrinks to a script that finds its site in another 
   ]);
   const [, folder = ''] = /harness replay (\S+)/.exec(out) ?? [];
   expect(readFileSync(project.path(folder, 'index.html'), 'utf8')).toContain('was killed right after its truncation');
+  expect(out).toContain(`${folder}/bug-report.md`);
+  expect(readFileSync(project.path(folder, 'bug-report.md'), 'utf8')).toContain('These are all writes');
   expect(await listRuns(project)).toMatchObject([{ exitCode: 1, shrunk: { folder: folder.replace('store/', '') } }]);
   rebuild(project, '  int fd = open(mistake', '  getpid();\n  int fd = open(mistake');
   expect((await project.harness('replay', `${folder}/script.json`)).code).toBe(1);

@@ -33,7 +33,7 @@ const fault = (ms: number, kind: string, proof: string, healed: string): FaultRe
   nemesis: kind,
   variant: 'compact',
   kind,
-  targets: 'n1',
+  targets: kind === 'admin' ? 'compact on n1' : 'n1',
   nodes: [node],
   begunAt: ms * 1e6,
   endedAt: (ms + 100) * 1e6,

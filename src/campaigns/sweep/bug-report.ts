@@ -1,4 +1,5 @@
 /** Words one case of a sweep as Markdown for the store's maintainers, who have neither harness nor the run's files. */
+import { basename } from 'node:path';
 import { type Operation, effectsOf } from 'knossos-ts';
 import { codeBlock, codeSpan, escapeMarkdown } from '../../../reports/rows/markdown.ts';
 import { clip } from '../../../reports/wording.ts';
@@ -20,6 +21,7 @@ const limits = {
   callsAfter: 6,
   admin: 3,
   operations: 3,
+  allWrites: 15,
   errors: 2,
   logLines: 4,
   crashLines: 16,
@@ -92,7 +94,8 @@ function describeResult({ report, claims, survives }: BugFacts): Record<'title' 
   const guarantee = `The test assumes ${claims.length === 0 ? '' : `the guarantee ${claims.map(codeSpan).join(' and ')}, and `}that acknowledged writes survive ${survives === 'power' ? 'a power loss' : 'a kill'}.`;
   if (outcome.exitCode === 1) {
     const lost = incident?.lostWrites?.count ?? 0;
-    const extent = lost > 1 ? ` At least ${formatCount(lost)} acknowledged writes were lost.` : '';
+    const extent =
+      lost > 1 ? ` At least ${formatCount(lost)} acknowledged writes were lost, counting overwritten ones.` : '';
     const [sentence = ''] = (incident?.summary ?? outcome.headline).split('\n');
     return {
       title: escapeMarkdown(incident?.anomaly ?? 'failure'),
@@ -112,7 +115,7 @@ function describeResult({ report, claims, survives }: BugFacts): Record<'title' 
   return {
     title: 'crash',
     seen: `${crashed.map(({ node }) => node).join(', ')} crashed; see the log below. No loss of data was seen after the restart.`,
-    expected: 'The node reports the error, or exits deliberately.',
+    expected: 'After the error, the node keeps running or exits deliberately.',
   };
 }
 
@@ -141,14 +144,21 @@ function formatStart({
   return [`mkdir -p ${folder} && ${isRelative === true ? '' : `cd ${folder} && `}${words}`];
 }
 
-function describeStarts({ starts, isProgram, isPrepared }: BugFacts): readonly string[] {
+function describeStarts({ starts, isProgram, isPrepared, sources }: BugFacts): readonly string[] {
   const how = starts.some(({ service }) => service !== undefined)
     ? 'the Compose project with empty volumes'
     : 'each node in a shell of its own, with an empty data folder';
   const again = isPrepared ? ' Once the nodes are set up, stop them with SIGTERM, and start them again.' : '';
   const protocol = isProgram ? " Each node speaks Maelstrom's protocol on its standard input and output." : '';
+  const scripts = Object.keys(sources).filter((name) =>
+    starts.some(({ command }) => command.some((word) => basename(String(word)) === name)),
+  );
+  const save =
+    scripts.length === 0
+      ? ''
+      : ` Save ${scripts.map(codeSpan).join(' and ')} from the end of this report, and adjust the path.`;
   return [
-    `Start ${how}.${again} The run itself had other folders and addresses.${protocol}`,
+    `Start ${how}.${again}${save} The run itself had other folders and addresses, on a private network.${protocol}`,
     sourceBlock(starts.flatMap(formatStart).join('\n'), 'sh'),
     ...starts.flatMap(({ folder, node, files = {} }) =>
       Object.entries(files).flatMap(([path, text]) => [
@@ -163,6 +173,11 @@ const countCalls = (some: readonly Operation[]): string =>
   [...groupBy(some, ({ f }) => f)].map(([f, own]) => `${formatCount(own.length)} × ${codeSpan(f)}`).join(' and ') ||
   'nothing';
 
+const isWrite = (one: Operation): boolean => !effectsOf(one).readOnly;
+
+const hasFewWrites = (operations: readonly Operation[]): boolean =>
+  operations.filter(isWrite).length <= limits.allWrites;
+
 function describeWorkload({ operations, hit, report: { plan }, sources }: BugFacts): string {
   const before = operations.filter(({ invokedAt }) => invokedAt <= hit.at);
   const keys = new Set(before.flatMap(({ key }) => (key === null ? [] : JSON.stringify(key)))).size;
@@ -172,7 +187,7 @@ function describeWorkload({ operations, hit, report: { plan }, sources }: BugFac
     `and ${countCalls(operations.slice(before.length))} after it.`,
     ...(bytes > 0 ? [`Each written number was padded to a string of ${formatCount(bytes)} digits.`] : []),
     ...(Object.keys(sources).length > 0 ? ['The code of the test is at the end.'] : []),
-    'These are the main events:',
+    hasFewWrites(operations) ? 'These are all writes, and the other main events:' : 'These are the main events:',
   ].join(' ');
 }
 
@@ -195,10 +210,10 @@ function describeOperation({
 type Step = readonly [at: number, text: string];
 
 function listFaultSteps(
-  { kind, nodes, begunAt, endedAt, proof, healed }: FaultReport,
+  { kind, targets, nodes, begunAt, endedAt, proof, healed }: FaultReport,
   isError: boolean,
 ): readonly Step[] {
-  if (kind === 'admin') return [[begunAt, `admin function: ${proof.text}`]];
+  if (kind === 'admin') return [[begunAt, `start the admin function ${targets} (${proof.text})`]];
   const restart: readonly Step[] =
     endedAt === null
       ? []
@@ -218,8 +233,12 @@ function listSteps({ report, operations, hit }: BugFacts): readonly string[] {
   const restartAt = faults.find(({ kind }) => kind === 'disk')?.endedAt ?? Infinity;
   const failed = later.filter(({ type, invokedAt }) => type !== 'ok' && invokedAt < restartAt);
   const errors = [...groupBy(failed, ({ error }) => error?.replaceAll(/\d+/g, '')).values()];
-  const next = later.find((one) => one.type === 'ok' && one.invokedAt > hit.at && !effectsOf(one).readOnly);
+  const next = later.find((one) => one.type === 'ok' && one.invokedAt > hit.at && isWrite(one));
+  const writes = operations.filter(isWrite);
   const chosen = [
+    ...(hasFewWrites(operations)
+      ? writes
+      : writes.filter(({ completedAt }) => completedAt < hit.at).slice(-limits.operations)),
     ...evidence.slice(-2 * limits.operations),
     ...later.filter(({ invokedAt }) => invokedAt <= hit.at).slice(-limits.operations),
     ...errors.slice(0, limits.errors).map(([first]) => first),

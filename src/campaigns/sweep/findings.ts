@@ -9,7 +9,7 @@ import type { SeedResult } from '../seeds/seed-result.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import type { SweepCase } from './cases.ts';
 import { type CaseResult, caseOutcomes, identifyFinding, isFinding } from './results.ts';
-import { saveCase, saveOnlyPlan } from './save-case.ts';
+import { reportShrunkCase, saveCase, saveOnlyPlan } from './save-case.ts';
 
 export interface SavedCase extends SavedRun {
   readonly first: CaseResult;
@@ -64,6 +64,8 @@ export class SavedFindings {
     const { first, request, result, run } = saved;
     const { plan } = planTest({ ...this.#setup, request }, request.seed);
     const name = `the failure at site ${first.siteId}`;
-    return await shrinkFailure(this.#setup, { name, result, run, plan, pool, budget: 'explore' }, signal);
+    const shrunk = await shrinkFailure(this.#setup, { name, result, run, plan, pool, budget: 'explore' }, signal);
+    if (shrunk !== null) await reportShrunkCase(this.#setup, shrunk.run, signal);
+    return shrunk;
   }
 }

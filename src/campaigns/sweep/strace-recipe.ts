@@ -58,7 +58,12 @@ function formatCommands(input: Input, paths: readonly string[]): readonly string
     trigger.kind === 'start' ? 'COMMAND &' : '-p PID &',
   ].join(' ');
   const stop = effect === 'kill' ? "kill -9 $(awk '/DELAYED/ { print $1 }' strace.log)" : 'kill $!';
-  return [strace, ...(holdsThread(input) ? [`until grep -qs DELAYED strace.log; do sleep 0.01; done; ${stop}`] : [])];
+  return [
+    strace,
+    ...(holdsThread(input)
+      ? [`timeout 60 sh -c 'until grep -qs DELAYED strace.log; do sleep 0.01; done'; ${stop}`]
+      : []),
+  ];
 }
 
 /** Returns Markdown paragraphs. */
@@ -92,18 +97,18 @@ export function describeStrace(input: Input): readonly string[] {
       'strace fails all later calls of this kind, and no others. Stop it before the restart.',
     ],
     [
-      hit.site.call === 'sync',
+      hit.site.call === 'sync' && problem.effect === 'eio',
       "Like Linux, the simulation drops a file's dirty pages after a failed sync; the steps say if any were lost. strace keeps them, so it cannot repeat a result that needs that loss.",
     ],
     [
       holdsThread(input) && problem.effect !== 'kill',
-      'The delay holds the thread until strace has detached, so that only one call fails.',
+      'The delay holds the thread until strace has detached, so that the error does not recur on another thread.',
     ],
   ];
   return [
     trigger.kind === 'start'
       ? `The call is part of ${trigger.at > 0 ? 'the restart' : input.isPrepared ? 'the second start' : 'the first start'} of ${hit.node}. For that start, run its command under strace, and then follow the remaining steps:`
-      : `Follow the steps before the one that leads to the fault. Then attach to the process of ${hit.node}${folder === '' ? ' in its container' : ''}, ${next} from another shell, and follow the remaining steps:`,
+      : `Follow the steps before the one that leads to the fault. Then attach to the process of ${hit.node}${folder === '' ? ' in its container' : ''}, ${next} from another shell at once, and follow the remaining steps:`,
     codeBlock(formatCommands(input, paths)),
     notes.flatMap(([applies, text]) => (applies ? `- ${text}` : [])).join('\n'),
   ];
