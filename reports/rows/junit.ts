@@ -40,7 +40,15 @@ function rowCase(row: RunSummary, store: string): string {
   const tag = exitCode === 1 ? 'failure' : 'error';
   return element('testcase', attributes, [
     ...(exitCode === 0 ? [] : [textElement(tag, { message: formatSentence(row), type: brief }, briefText(row, store))]),
-    textElement('system-out', {}, [...testedLines([row]), formatNextStep(row)].join('\n')),
+    textElement(
+      'system-out',
+      {},
+      [
+        ...(exitCode === 0 && row.sentence !== null ? [formatSentence(row)] : []),
+        ...testedLines([row]),
+        formatNextStep(row),
+      ].join('\n'),
+    ),
   ]);
 }
 

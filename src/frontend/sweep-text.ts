@@ -71,9 +71,16 @@ export const formatEstimate = (seconds: number): string =>
 
 export function formatCosts(stages: readonly StageCost[], options: Pick<ExploreOptions, 'for'>): string {
   const lines = stages.map(({ stage, cases, sites, seconds, isSkipped }) => {
-    const cost = `${pluralize(cases, 'case')} at ${pluralize(sites, 'site')}, about ${formatEstimate(seconds)}`;
+    const cost =
+      cases === 0
+        ? 'no case in this shard'
+        : `${pluralize(cases, 'case')} at ${pluralize(sites, 'site')}, about ${formatEstimate(seconds)}`;
     return field(`stage ${stage}`, `${stageNames[stage]}: ${cost}${isSkipped ? ' (skipped)' : ''}`);
   });
+  if (stages.some(({ isPrepared }) => isPrepared))
+    lines.push(
+      'The store is installed once. Stages 1 and 2 start from copies of its data folders, and stage 3 from empty ones.',
+    );
   const [first, second] = stages.filter(({ isSkipped }) => !isSkipped);
   const advice = second === undefined ? '' : ` To stop after it, add --stages ${first?.stage}.`;
   const limit = options.for === undefined ? advice : ` The sweep ends after ${options.for.text}.`;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { outcomeLabels, statusMark, summarizeRun } from '../../reports/index.ts';
 import type { Observer } from '../campaigns/events.ts';
 import { writeShardResult } from '../campaigns/explore/shard-result.ts';
+import { defaultResultsFolder } from '../campaigns/options.ts';
 import { formatRunCommand } from '../campaigns/run-test.ts';
 import { emptyTotals } from '../campaigns/seeds/seed-totals.ts';
 import { type CaseResult, type SweepResults, failsSweep, isFinding, judgeSweep } from '../campaigns/sweep/results.ts';
@@ -42,8 +43,8 @@ export async function showSweep(view: View, signal: AbortSignal): Promise<Result
   const repeat = formatCommand('explore', workFlags, { seed: setup.request.seed, shard: shard && formatShard(shard) });
   const [worst] = saved;
   if (options.json === true) {
-    // If a site has several findings, the worst one is the last entry, and so is kept.
-    const runs = Object.fromEntries(saved.toReversed().map(({ first, folder }) => [first.siteId, folder.path]));
+    const failures = saved.filter(({ first }) => first.outcome === 'failed');
+    const runs = Object.fromEntries(failures.map(({ first, folder }) => [first.siteId, folder.path]));
     const shrunkRun = locateShrunkRun(setup.store, shrunk?.summary) ?? null;
     const whole = { schema: 1, seed: setup.request.seed, outcome, ...results, saved: runs, shrunk: shrunkRun, seconds };
     terminal.print(JSON.stringify(whole, null, 2));
@@ -60,7 +61,7 @@ export async function showSweep(view: View, signal: AbortSignal): Promise<Result
   const own = summarizeRun(shown.report, shown.folder?.name ?? null);
   const row = { ...own, title: `${own.system}, sweep`, plan: `sweep ${own.system}`, repeat, seconds };
   rows.add(sweepRow(shrunk === null ? row : { ...row, shrunk: shrunk.summary }, results, outcome));
-  rows.addToJsonFile({ sweep: results });
+  rows.setJsonDetails({ sweep: results });
   if (shard !== undefined) {
     const none = { wanted: 0, keepGoing: true, checksDeterminism: false, totals: emptyTotals, commands: {} };
     // A shard may also have no cases because there are more shards than cases.
@@ -86,7 +87,8 @@ export function sweepRow(row: RunSummary, { cases }: SweepResults, outcome: RunO
   const whole = others.length === 0 ? row : { ...row, others };
   if (exitCode === 0) return { ...whole, kind, exitCode, brief: outcomeLabels[kind], sentence: headline };
   if (exitCode === row.exitCode) return whole;
-  return { ...whole, kind, exitCode, brief: outcomeLabels[kind], sentence: reasons[0] ?? headline };
+  const seeds = { ...row.seeds, failed: exitCode === 1 ? 1 : 0 };
+  return { ...whole, kind, exitCode, seeds, holds: [], brief: outcomeLabels[kind], sentence: reasons[0] ?? headline };
 }
 
 function judge({ baseline, results }: SweepResult): RunOutcome {
@@ -106,6 +108,7 @@ async function observe({ options, definitions, terminal, rows }: View): Promise<
     if (result.folder !== undefined) {
       progress.found++;
       terminal.note(`${formatFinding(result, options)} (case ${progress.done}, site ${result.siteId})`);
+      terminal.note(field('saved', join(options.store ?? defaultResultsFolder, result.folder)));
     }
     if (performance.now() < progress.next || progress.done === progress.total) return;
     progress.next = performance.now() + Math.max(rows.progressEvery, 30_000);
@@ -135,7 +138,7 @@ async function observe({ options, definitions, terminal, rows }: View): Promise<
         Object.assign(progress, { stage, total, done: 0, found: 0, next: performance.now() + 2 * rows.progressEvery });
       } else if (event.type === 'case-finished') onCase(event);
       else if (event.type !== 'stage-ended') show(event);
-      else if (!event.isLast) {
+      else {
         const outcome = judgeSweep(event.results);
         announce(`${statusMark(outcome)} Stage ${event.stage}: ${outcome.headline}`);
       }

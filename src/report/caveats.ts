@@ -1,4 +1,4 @@
-/** The reasons why a passing run could hardly have shown a violation. They never affect the verdict. */
+/** The warnings of a passing run, mostly on why it could hardly have shown a violation. They never affect the verdict. */
 import { formatCount, pluralize } from '../core/format.ts';
 
 export type Caveat =
@@ -18,6 +18,8 @@ export type Caveat =
       readonly partitions: number;
       readonly nodes: readonly string[];
     }
+  /** `evidence` says how the nodes ended. */
+  | { readonly kind: 'crash-after-disk-error'; readonly evidence: string }
   | { readonly kind: 'invisible-loss' }
   | { readonly kind: 'invisible-stale-read' }
   /** Only `visible` acknowledged increments would have pushed a later read over its upper bound if applied twice. */
@@ -29,6 +31,7 @@ export type Caveat =
     };
 
 export function describeCaveat(caveat: Caveat): string {
+  if (caveat.kind === 'crash-after-disk-error') return `After a disk error, ${caveat.evidence}.`;
   if (caveat.kind === 'invisible-loss')
     return 'A lost write could hardly have shown: no write from the second before a fault was read afterward.';
   if (caveat.kind === 'invisible-stale-read')

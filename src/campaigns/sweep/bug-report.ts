@@ -7,12 +7,12 @@ import type { CallEffect } from '../../core/disk-calls.ts';
 import { formatCount, pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
 import { isErrorLine } from '../../core/log-message.ts';
-import { isSecretName, redact } from '../../core/secrets.ts';
 import { formatExactTime } from '../../core/time-format.ts';
 import { findCrash } from '../../environments/crash-excerpt.ts';
 import type { FaultReport } from '../../report/run-report.ts';
 import { quote } from '../../run/plan/command.ts';
 import type { BugFacts, NodeStart, TimedCall } from './bug-facts.ts';
+import { hideCredentials } from './hide-credentials.ts';
 import { describeStrace } from './strace-recipe.ts';
 
 const limits = {
@@ -50,7 +50,7 @@ export function formatBugReport(facts: BugFacts): string {
   return `${[
     `# ${escapeMarkdown(report.plan.system)}: ${title} after ${fault}`,
     [
-      `- **Fault:** ${fault}, injected on ${nodes.map(({ node }) => node).join(', ') || hit.node} of ${pluralize(facts.starts.length, 'node')}.${lasting}`,
+      `- **Fault:** ${fault}, injected on ${nodes.map(({ node }) => node).join(', ') || hit.node}${facts.starts.length === 1 ? '' : ` (of ${facts.starts.length} nodes)`}.${lasting}`,
       `- **Seen:** ${seen}`,
       `- **Expected:** ${expected}`,
       `- **Version:** ${describeVersion(facts)}`,
@@ -71,23 +71,14 @@ export function formatBugReport(facts: BugFacts): string {
   ].join('\n\n')}\n`;
 }
 
-/** Also hides private keys, and values that are named like credentials, because the report is meant to be published. */
-const hideSecrets = (text: string): string =>
-  redact(text)
-    .replaceAll(/(-----BEGIN [A-Z ]*PRIVATE KEY-----)[^]*?(?=-----END)/gi, '$1[redacted]')
-    .replaceAll(/(?<![\w-])([\w-]+)(["']?(?: *[:=] *| +)["']?)(?=([^\s"',;]))/g, (all, name: string) =>
-      isSecretName(name) ? `${all}\0` : all,
-    )
-    .replaceAll(/\0[^\s"',;]+/gu, '[redacted]');
-
 const textBlock = (lines: readonly string[]): string =>
   codeBlock(
-    lines.map((line) => clip(redact(line).replaceAll('\t', '  '), limits.width)),
+    lines.map((line) => clip(hideCredentials(line).replaceAll('\t', '  '), limits.width)),
     'text',
   );
 
 const sourceBlock = (text: string, language = ''): string =>
-  codeBlock(hideSecrets(text).replaceAll('\t', '  ').trimEnd().split(/\r?\n/), language);
+  codeBlock(hideCredentials(text).replaceAll('\t', '  ').trimEnd().split(/\r?\n/), language);
 
 function describeResult({ report, claims, survives }: BugFacts): Record<'title' | 'seen' | 'expected', string> {
   const { outcome, incidents: [incident] = [], refusedToStart = [], faults } = report;
@@ -151,7 +142,7 @@ function describeStarts({ starts, isProgram, isPrepared, sources }: BugFacts): r
   const again = isPrepared ? ' Once the nodes are set up, stop them with SIGTERM, and start them again.' : '';
   const protocol = isProgram ? " Each node speaks Maelstrom's protocol on its standard input and output." : '';
   const scripts = Object.keys(sources).filter((name) =>
-    starts.some(({ command }) => command.some((word) => basename(String(word)) === name)),
+    starts.some(({ command }) => command.some((word) => basename(word) === name)),
   );
   const save =
     scripts.length === 0
@@ -183,7 +174,7 @@ function describeWorkload({ operations, hit, report: { plan }, sources }: BugFac
   const keys = new Set(before.flatMap(({ key }) => (key === null ? [] : JSON.stringify(key)))).size;
   const bytes = Number(plan.workloadOptions['value-bytes'] ?? 0);
   return [
-    `${pluralize(plan.concurrency, 'concurrent client')} called ${countCalls(before)}${keys === 0 ? '' : ` on ${pluralize(keys, 'key')}`} before the fault,`,
+    `${pluralize(plan.concurrency, 'client', 'concurrent clients')} called ${countCalls(before)}${keys === 0 ? '' : ` on ${pluralize(keys, 'key')}`} before the fault,`,
     `and ${countCalls(operations.slice(before.length))} after it.`,
     ...(bytes > 0 ? [`Each written number was padded to a string of ${formatCount(bytes)} digits.`] : []),
     ...(Object.keys(sources).length > 0 ? ['The code of the test is at the end.'] : []),

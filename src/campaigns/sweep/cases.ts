@@ -31,6 +31,8 @@ export interface SweepCase {
   readonly isOtherContext: boolean;
   /** Equal for crashes that probably leave the same files and acknowledged writes. Null for errors. */
   readonly crashState: string | null;
+  /** Whether another case has the same fault, but starts from prepared data folders. */
+  readonly hasPreparedCopy?: boolean;
   /** The estimated wall-clock time. */
   readonly seconds: number;
 }

@@ -1,7 +1,5 @@
 /** Saves the first case of each finding of a sweep, and shrinks the first failure. */
 import type { RunFolder } from '../../run/results/run-folders.ts';
-import { note } from '../events.ts';
-import { pluralize } from '../../core/format.ts';
 import { type Setup, planTest } from '../run-test.ts';
 import { type SavedRun, saveRuns } from '../seeds/campaign.ts';
 import type { SeedPool } from '../seeds/seed-pool.ts';
@@ -17,38 +15,43 @@ export interface SavedCase extends SavedRun {
   readonly folder: RunFolder;
 }
 
-export class SavedFindings {
+export class SavedFindings implements AsyncDisposable {
   readonly #setup: Setup;
+  readonly #signal: AbortSignal;
   readonly #saved = new Map<string, SavedCase>();
-  /** The findings that have only their plan so far. */
-  readonly #new: SavedCase[] = [];
+  /** The cases are repeated one at a time, while the sweep goes on in the worker threads. */
+  #saving = Promise.resolve();
 
-  constructor(setup: Setup) {
+  constructor(setup: Setup, signal: AbortSignal) {
     this.#setup = setup;
+    this.#signal = signal;
   }
 
   /** Returns the case, with its folder if it is saved. Its plan is saved at once, so that it survives an interruption. */
   add({ request }: SweepCase, one: CaseResult, result: SeedResult): CaseResult {
     if (!isFinding(one) || this.#saved.has(identifyFinding(one))) return one;
     const folder = saveOnlyPlan(this.#setup, request);
-    const first = { ...one, folder: folder.name };
-    const saved = { first, request, folder, result, run: null, error: null, unfinished: folder };
-    this.#saved.set(identifyFinding(first), saved);
-    this.#new.push(saved);
-    return first;
+    const saved = { first: { ...one, folder: folder.name }, request, folder, result, run: null, error: null };
+    this.#saved.set(identifyFinding(one), { ...saved, unfinished: folder });
+    this.#saving = this.#saving.then(() => this.#repeat(saved));
+    return saved.first;
   }
 
-  /** Repeats the cases that were added since the last call, to write their reports. */
-  async saveNew(signal: AbortSignal): Promise<void> {
-    if (this.#new.length > 0 && !signal.aborted)
-      note(this.#setup.observer, `Saving ${pluralize(this.#new.length, 'result')}.`);
-    for (const { first, request, folder, result } of this.#new.splice(0)) {
-      if (signal.aborted) return;
-      const [attempt] = await saveRuns([result], () => saveCase(this.#setup, request, folder, signal));
-      const { run = null, error = null } = attempt ?? {};
-      const saved = { first, request, folder, result, run, error, ...(run === null && { unfinished: folder }) };
-      this.#saved.set(identifyFinding(first), saved);
-    }
+  async #repeat(saved: SavedCase): Promise<void> {
+    if (this.#signal.aborted) return;
+    const { first, request, folder, result } = saved;
+    const [attempt] = await saveRuns([result], () => saveCase(this.#setup, request, folder, this.#signal));
+    const { run = null, error = null } = attempt ?? {};
+    this.#saved.set(identifyFinding(first), { ...saved, run, error, ...(run === null && { unfinished: folder }) });
+  }
+
+  /** Waits until the reports of all cases so far are written. */
+  async finish(): Promise<void> {
+    await this.#saving;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.finish();
   }
 
   /** Returns the saved cases with the worst outcome first. */
@@ -58,14 +61,14 @@ export class SavedFindings {
     );
   }
 
-  async shrinkFirst(pool: SeedPool, signal: AbortSignal): Promise<ShrunkFailure | null> {
+  async shrinkFirst(pool: SeedPool): Promise<ShrunkFailure | null> {
     const [saved] = this.list();
     if (saved?.first.outcome !== 'failed' || saved.run === null) return null;
     const { first, request, result, run } = saved;
     const { plan } = planTest({ ...this.#setup, request }, request.seed);
     const name = `the failure at site ${first.siteId}`;
-    const shrunk = await shrinkFailure(this.#setup, { name, result, run, plan, pool, budget: 'explore' }, signal);
-    if (shrunk !== null) await reportShrunkCase(this.#setup, shrunk.run, signal);
+    const shrunk = await shrinkFailure(this.#setup, { name, result, run, plan, pool, budget: 'explore' }, this.#signal);
+    if (shrunk !== null) await reportShrunkCase(this.#setup, shrunk.run, this.#signal);
     return shrunk;
   }
 }

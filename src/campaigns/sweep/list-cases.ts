@@ -35,8 +35,8 @@ async function listOwn(setup: Setup, empty: Baseline, signal: AbortSignal): Prom
   if (prepared === null) return cases;
   const fast = planCases(prepared, keepsUnsynced).filter(({ problem }) => problem.atStart !== true);
   const covered = new Set(fast.map(identifyFault));
-  // The first start needs empty folders, and so do the calls that only the first incarnation makes.
-  return [...fast, ...cases.filter((one) => one.problem.atStart === true || !covered.has(identifyFault(one)))];
+  // The first incarnation may behave differently at the same site, so its cases are only postponed.
+  return [...fast, ...cases.map((one) => ({ ...one, hasPreparedCopy: covered.has(identifyFault(one)) }))];
 }
 
 /** Whether most disk calls belong to the first start. Unlike a time, their number is the same in every shard. */

@@ -74,7 +74,7 @@ test('the headline counts the sites of crashes and refusals, and --fail-on makes
   expect(judged.slice(0, 2).map(({ headline }) => headline)).toMatchInlineSnapshot(`
     [
       "No failure in 4 cases at 2 call sites, but a node crashed at 2 sites and refused to start again at 1 site.",
-      "In 4 cases at 2 call sites, a node crashed at 2 sites and refused to start again at 1 site.",
+      "A node crashed at 2 sites and refused to start again at 1 site, in a sweep of 4 cases.",
     ]
   `);
 });
@@ -89,6 +89,7 @@ const stagedShard = (count: 1 | 2): { sweep: SweepResults } => ({
   sweep: {
     cases: ([1, 2] as const).slice(0, count).map((stage) => ({ ...result('passed'), stage })),
     planned: 2,
+    listId: 'abc',
     isOutOfTime: count < 2,
     stages: [
       { stage: 1, planned: 1, status: 'complete' },
@@ -121,10 +122,20 @@ test('a merged stage is complete only if every shard has completed it', () => {
   `);
 });
 
-test('shards without stages merge with each other, but do not pass beside a shard with stages', () => {
+test('older shards merge with each other, but shards with different lists of cases do not pass', () => {
   const old = { sweep: { cases: [result('passed')], planned: 1, isOutOfTime: false } };
-  expect([old, stagedShard(2)].map((other) => mergeSweeps([old, other], 2).outcome.kind)).toEqual([
-    'valid',
-    'inconclusive',
-  ]);
+  const other = { sweep: { ...stagedShard(2).sweep, listId: 'def' } };
+  const pairs = [
+    [old, old],
+    [old, other],
+    [stagedShard(2), other],
+  ];
+  expect(pairs.map((pair) => mergeSweeps(pair, 2).outcome.kind)).toEqual(['valid', 'inconclusive', 'inconclusive']);
+});
+
+test('a stage is complete only for the selected sites and the shard', () => {
+  const { headline } = judgeSweep({ ...stagedShard(2).sweep, selectsSites: true, shard: { index: 1, count: 2 } });
+  expect(headline).toMatchInlineSnapshot(
+    `"No failure in 2 cases at 1 call site. Stages 1 and 2 are complete for the selected sites in shard 1/2. Stage 3 was not run (5 cases)."`,
+  );
 });

@@ -3,6 +3,8 @@ import type { CallProblem, CallSite } from '../../core/disk-calls.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
+import type { Shard } from '../../report/run-summary.ts';
+import { formatShard } from '../../run/plan/shard.ts';
 import type { SweepReaction } from '../options.ts';
 import { minConclusiveFraction } from '../seeds/batch.ts';
 import { type SeedResult, isConclusive, isFailing } from '../seeds/seed-result.ts';
@@ -50,6 +52,11 @@ export interface SweepResults {
   readonly isOutOfTime: boolean;
   /** The stages that have cases. Missing in the results of older shards. */
   readonly stages?: readonly StageResult[] | undefined;
+  /** A hash of the cases of all shards. Missing in the results of older shards. */
+  readonly listId?: string | undefined;
+  /** Whether `--site` or `--skip-site` was given. */
+  readonly selectsSites?: boolean | undefined;
+  readonly shard?: Shard | undefined;
   readonly failOn?: readonly SweepReaction[] | undefined;
 }
 
@@ -73,7 +80,7 @@ export function toCaseResult({ siteId, problem, scope, stage }: StagedCase, resu
 /** A first start that is not completed has no data to check. It counts neither for nor against the store. */
 export const isUnstarted = ({ outcome, atStart }: CaseResult): boolean => outcome === 'refused' && atStart === true;
 
-const findingOutcomes: readonly CaseOutcome[] = ['failed', 'crashed', 'refused'];
+const findingOutcomes: readonly CaseOutcome[] = caseOutcomes.slice(0, caseOutcomes.indexOf('undecided'));
 
 /** Whether the case may show a bug. */
 export const isFinding = (one: CaseResult): boolean => findingOutcomes.includes(one.outcome) && !isUnstarted(one);
@@ -110,7 +117,8 @@ function describeReactions(findings: readonly Finding[]): string {
 }
 
 /** Returns sentences such as `Stage 1 is complete. Stages 2 and 3 were not run (2,093 cases).` */
-function describeStages({ cases, stages = [] }: SweepResults): readonly string[] {
+function describeStages({ cases, stages = [], selectsSites, shard }: SweepResults): readonly string[] {
+  const part = `${selectsSites === true ? ' for the selected sites' : ''}${shard === undefined ? '' : ` in shard ${formatShard(shard)}`}`;
   const hasRun = ({ stage }: StageResult): boolean => cases.some((one) => one.stage === stage);
   const states = groupBy(stages, (one) => (one.status === 'complete' || hasRun(one) ? one.status : 'skipped'));
   return Array.from(states, ([status, own]) => {
@@ -119,7 +127,7 @@ function describeStages({ cases, stages = [] }: SweepResults): readonly string[]
     const name = isOne ? `Stage ${numbers[0]}` : `Stages ${numbers.slice(0, -1).join(', ')} and ${numbers.at(-1)}`;
     const planned = pluralize(sum(own.map((one) => one.planned)), 'case');
     if (status === 'skipped') return `${name} ${isOne ? 'was' : 'were'} not run (${planned}).`;
-    return `${name} ${isOne ? 'is' : 'are'} ${status}.`;
+    return `${name} ${isOne ? 'is' : 'are'} ${status}${status === 'complete' ? part : ''}.`;
   });
 }
 
@@ -149,7 +157,7 @@ function judgeCases(results: SweepResults, gap: string | undefined): RunOutcome 
       exitCode: 1,
       headline:
         failed.length === 0
-          ? `In ${ran} at ${sites}, a node ${reaction}.`
+          ? `A node ${reaction}, in a sweep of ${ran}.`
           : `${pluralize(failed.length, 'case')} failed, at ${countSites(failed)} of ${sites}.${also}`,
       reasons: failing.map(([{ fault, text }]) => `${fault ?? ''}. ${text}`),
     };
@@ -192,19 +200,22 @@ export function mergeSweeps(
     sweeps.flatMap((sweep) => sweep.stages ?? []),
     ({ stage }) => stage,
   );
+  // A shard that never got to its cases has no list.
+  const isMixed = new Set(shards.flatMap(({ sweep, neverWorked }) => (neverWorked ? [] : [sweep?.listId]))).size > 1;
   const results: SweepResults = {
     cases: sweeps.flatMap(({ cases }) => cases),
     planned: sum(sweeps.map(({ planned }) => planned)),
     isOutOfTime: sweeps.some(({ isOutOfTime }) => isOutOfTime),
     stages: Array.from(stages, ([stage, own]) => {
-      const isComplete = own.filter(({ status }) => status === 'complete').length === shardCount;
+      const isComplete = !isMixed && own.filter(({ status }) => status === 'complete').length === shardCount;
       const status = own[0].status === 'skipped' ? 'skipped' : isComplete ? 'complete' : 'incomplete';
       return { stage, planned: sum(own.map(({ planned }) => planned)), status };
     }),
+    selectsSites: sweeps[0]?.selectsSites,
     failOn: sweeps[0]?.failOn,
   };
-  const isMixed = stages.size > 0 && sweeps.some((sweep) => sweep.stages === undefined);
-  const mixed = 'The shards were run by versions of harness that divide the cases differently. Rerun the older ones.';
+  const mixed =
+    'The shards listed different cases, so some were not run. Give all of them the same harness and the same build of the store.';
   const judged = judgeSweep(results, gap ?? (isMixed ? mixed : undefined));
   const [unstarted = judged] = shards.flatMap(({ neverWorked }) => neverWorked ?? []);
   return { results, outcome: judged.exitCode === 1 ? judged : unstarted };

@@ -66,17 +66,33 @@ test('temporary files with one stack do not run in a row', () => {
   expect(cases.slice(0, 4).map(({ problem }) => problem.site.file)).toEqual(['a', 'log', 'b', 'c']);
 });
 
-const sweep = assignStages(plan(1, [call('n1', -5, 'create', 'id'), call('n1', 9, 'write'), call('n1', 10, 'sync')]));
+const sweep = plan(1, [call('n1', -5, 'create', 'id'), call('n1', 9, 'write'), call('n1', 10, 'sync')]);
 
 test('shards divide every stage, in the same way with and without --stages', () => {
   const shards = (stages?: number): readonly (readonly StagedCase[])[] =>
-    [1, 2].map((index) => planStages(sweep, { shard: { index, count: 2 }, stages }).flatMap(({ cases }) => cases));
+    [1, 2].map((index) =>
+      planStages(sweep, { shard: { index, count: 2 }, stages }).plans.flatMap(({ cases }) => cases),
+    );
   expect(shards().map((own) => [...new Set(own.map(({ stage }) => stage))].join())).toEqual(['1,2,3', '1,2,3']);
-  expect(new Set(shards().flat())).toEqual(new Set(sweep));
+  expect(new Set(shards().flat())).toEqual(new Set(assignStages(sweep)));
   expect(shards(1)).toEqual(shards());
 });
 
 test('--site finds a site of a later stage, and says so if --stages leaves it out', () => {
-  expect(planStages(sweep, { site: ['create id'] }).map(({ stage }) => stage)).toEqual([3]);
+  expect(planStages(sweep, { site: ['create id'] }).plans.map(({ stage }) => stage)).toEqual([3]);
   expect(() => planStages(sweep, { site: ['create id'], stages: 1 })).toThrow('in stage 3');
+});
+
+test('a selected site keeps its crashes in the first stage, even if another site has the same', () => {
+  const [first] = planStages(sweep, { site: ['sync log'] }).plans;
+  expect(first?.cases.map(name)).toContain('power sync');
+});
+
+test('a case from empty folders waits for the last stage if it has a copy from prepared ones', () => {
+  const cases = plan(1, [call('n1', 9, 'remove')]).slice(0, 1);
+  const staged = assignStages([...cases.map((one) => ({ ...one, hasPreparedCopy: true })), ...cases]);
+  expect(staged.map(({ stage, hasPreparedCopy }) => [stage, hasPreparedCopy])).toEqual([
+    [1, undefined],
+    [3, true],
+  ]);
 });

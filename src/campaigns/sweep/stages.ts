@@ -1,9 +1,13 @@
 /** Divides the cases of a sweep into stages, orders them, and selects those that a command asks for. */
+import { createHash } from 'node:crypto';
 import { UsageError } from '../../core/errors.ts';
 import type { ExploreOptions } from '../options.ts';
 import type { SweepCase } from './cases.ts';
 
-/** 1: every call site after the first start. 2: the other cases after the first start. 3: the first start. */
+/**
+ * 1: every call site after the first start. 2: the other cases after the first start. 3: the first start, and
+ * the cases from empty folders that the earlier stages have run from prepared ones.
+ */
 export const stageNumbers = [1, 2, 3] as const;
 
 export type Stage = (typeof stageNumbers)[number];
@@ -15,16 +19,20 @@ export interface StagedCase extends SweepCase {
 /** What is added to the rank of a case for each earlier one with the same kind of call, and the same file or stack. */
 const repetitionPenalty = 0.25;
 
+const isLast = ({ problem, hasPreparedCopy }: SweepCase): boolean =>
+  problem.atStart === true || hasPreparedCopy === true;
+
 const byRank = (one: SweepCase, other: SweepCase): number => one.rank - other.rank;
 
 /** Returns all cases in the order in which they run. */
 export function assignStages(cases: readonly SweepCase[]): readonly StagedCase[] {
   const ranked = cases.toSorted(byRank);
-  const running = ranked.filter(({ problem }) => problem.atStart !== true);
+  const running = ranked.filter((one) => !isLast(one));
   const sitesOfOneNode = new Set(running.flatMap(({ scope, siteId }) => (scope === 'alone' ? siteId : [])));
   const crashStates = new Set<string>();
-  const stageOf = ({ problem, scope, siteId, isOtherContext, crashState }: SweepCase): Stage => {
-    if (problem.atStart === true) return 3;
+  const stageOf = (one: SweepCase): Stage => {
+    const { scope, siteId, isOtherContext, crashState } = one;
+    if (isLast(one)) return 3;
     if (isOtherContext || (scope !== 'alone' && (scope !== 'all' || sitesOfOneNode.has(siteId)))) return 2;
     if (crashState === null) return 1;
     const isNew = !crashStates.has(crashState);
@@ -63,11 +71,11 @@ export interface StagePlan {
   readonly isSkipped: boolean;
 }
 
-/** Applies `--site`, `--skip-site`, `--shard` and `--stages`. Returns the stages that have cases in any shard. */
+/** Applies `--site`, `--skip-site`, `--shard` and `--stages`. Returns the stages that have cases in any shard, and a hash of the cases of all shards. */
 export function planStages(
-  all: readonly StagedCase[],
+  all: readonly SweepCase[],
   { site, skipSite = [], shard, stages = Infinity }: Pick<ExploreOptions, 'site' | 'skipSite' | 'shard' | 'stages'>,
-): readonly StagePlan[] {
+): { readonly plans: readonly StagePlan[]; readonly listId: string } {
   if (all.length === 0)
     throw new UsageError(
       'The nodes changed no file in their data folders, so there is nothing to sweep. Keep the data in me.folder, or in a volume of a Compose project.',
@@ -77,8 +85,11 @@ export function planStages(
     throw new UsageError(
       `No call site matches "${unknown}". Give a site from the table of a sweep, or a part of its call, file or functions.`,
     );
-  const selected = all.filter(
-    (one) => (site?.some((text) => matches(one, text)) ?? true) && !skipSite.some((text) => matches(one, text)),
+  // Select the sites first, because a crash at another site may otherwise stand in for theirs.
+  const selected = assignStages(
+    all.filter(
+      (one) => (site?.some((text) => matches(one, text)) ?? true) && !skipSite.some((text) => matches(one, text)),
+    ),
   );
   const [first] = selected;
   if (first !== undefined && first.stage > stages)
@@ -86,7 +97,15 @@ export function planStages(
       `The first case of these call sites is in stage ${first.stage}. Raise --stages, or remove it.`,
     );
   const own = selected.filter((_, index) => shard === undefined || index % shard.count === shard.index - 1);
-  return stageNumbers
+  const plans = stageNumbers
     .filter((stage) => selected.some((one) => one.stage === stage))
     .map((stage) => ({ stage, cases: own.filter((one) => one.stage === stage), isSkipped: stage > stages }));
+  const names = selected.map(({ stage, scope, problem }) => [
+    stage,
+    scope,
+    problem.effect,
+    problem.site.call,
+    problem.site.file,
+  ]);
+  return { plans, listId: createHash('sha256').update(JSON.stringify(names)).digest('hex').slice(0, 8) };
 }

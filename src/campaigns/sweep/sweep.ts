@@ -24,7 +24,7 @@ import { type SavedCase, SavedFindings } from './findings.ts';
 import { listCases } from './list-cases.ts';
 import { type CaseResult, type StageResult, type SweepResults, countSites, toCaseResult } from './results.ts';
 import { saveCase, saveOnlyPlan } from './save-case.ts';
-import { type Stage, type StagePlan, type StagedCase, assignStages, planStages } from './stages.ts';
+import { type Stage, type StagePlan, type StagedCase, planStages } from './stages.ts';
 
 /** The times are estimates of the wall-clock time, in seconds. */
 export type SweepEvent =
@@ -32,13 +32,15 @@ export type SweepEvent =
   | { readonly type: 'listed'; readonly stages: readonly StageCost[] }
   | { readonly type: 'stage-started'; readonly cost: StageCost }
   | { readonly type: 'case-finished'; readonly result: CaseResult; readonly secondsLeft: number }
-  /** The results of this stage alone. Saving its findings comes next. */
-  | { readonly type: 'stage-ended'; readonly stage: Stage; readonly results: SweepResults; readonly isLast: boolean };
+  /** The results of this stage alone. It is not emitted for the last stage that runs. */
+  | { readonly type: 'stage-ended'; readonly stage: Stage; readonly results: SweepResults };
 
 export interface StageCost extends Pick<StagePlan, 'stage' | 'isSkipped'> {
   readonly cases: number;
   readonly sites: number;
   readonly seconds: number;
+  /** Whether some cases start from prepared data folders. */
+  readonly isPrepared: boolean;
 }
 
 export interface SweepResult {
@@ -72,53 +74,68 @@ export async function sweep(
     const results = { cases: [], planned: 0, isOutOfTime: false, stages: [] };
     return { setup, results, baseline, saved: [], shrunk: null, seconds: secondsSince(start) };
   }
-  const plans = planStages(assignStages(await listCases(setup, whole, options, signal)), options);
+  const { plans, listId } = planStages(await listCases(setup, whole, options, signal), options);
   const jobs = Math.min(options.jobs ?? Infinity, availableParallelism());
   await using pool = new SeedPool(setup.chosen.reason, jobs);
-  const findings = new SavedFindings(setup);
-  const runner = { pool, findings, observer, isOutOfTime, signal };
-  const { failOn } = options;
-  const cases: CaseResult[] = [];
-  const stages: StageResult[] = [];
+  await using findings = new SavedFindings(setup, signal);
+  const { failOn, shard, site, skipSite } = options;
+  const cases = await runStages(plans, { pool, jobs, findings, observer, failOn, isOutOfTime, signal });
+  const results = {
+    cases,
+    planned: plans.flatMap((plan) => (plan.isSkipped ? [] : plan.cases)).length,
+    isOutOfTime: isOutOfTime?.() === true,
+    stages: plans.map((plan) => judgeStage(plan, cases)),
+    listId,
+    selectsSites: (site ?? skipSite) !== undefined,
+    shard,
+    failOn,
+  };
+  await findings.finish();
+  const seconds = secondsSince(start);
+  const shrunk = options.shrink === false ? null : await findings.shrinkFirst(pool);
+  return { setup, results, baseline: whole.run, saved: findings.list(), shrunk, seconds };
+}
+
+function judgeStage({ stage, cases, isSkipped }: StagePlan, results: readonly CaseResult[]): StageResult {
+  const isComplete = results.filter((one) => one.stage === stage).length === cases.length;
+  return { stage, planned: cases.length, status: isSkipped ? 'skipped' : isComplete ? 'complete' : 'incomplete' };
+}
+
+async function runStages(plans: readonly StagePlan[], runner: StageRunner): Promise<readonly CaseResult[]> {
+  const { jobs, observer, failOn, isOutOfTime, signal } = runner;
   /** The measured time of the cases so far, and their estimated time. */
   const pace = { measured: 1 / jobs, estimated: 1 };
-  const estimate = ({ cases: own, ...plan }: StagePlan): StageCost => {
-    const seconds = (sumEstimates(own) * pace.measured) / pace.estimated;
-    return { ...plan, cases: own.length, sites: countSites(own), seconds };
-  };
+  const estimate = ({ cases, ...plan }: StagePlan): StageCost => ({
+    ...plan,
+    cases: cases.length,
+    sites: countSites(cases),
+    seconds: (sumEstimates(cases) * pace.measured) / pace.estimated,
+    isPrepared: cases.some(({ request }) => request.prepared === true),
+  });
   observer.emit({ type: 'listed', stages: plans.map(estimate) });
   const wanted = plans.filter((plan) => !plan.isSkipped && plan.cases.length > 0);
-  let hasEnded = false;
+  const all: CaseResult[] = [];
   for (const plan of wanted) {
-    if (hasEnded) break;
     observer.emit({ type: 'stage-started', cost: estimate(plan) });
     const startedAt = performance.now();
-    const own = await runStage(plan.cases, runner);
+    const cases = await runStage(plan.cases, runner);
     pace.measured += secondsSince(startedAt);
     pace.estimated += sumEstimates(plan.cases);
-    cases.push(...own);
-    const results = { cases: own, planned: plan.cases.length, isOutOfTime: isOutOfTime?.() === true, failOn };
-    hasEnded = own.length < results.planned || results.isOutOfTime || signal.aborted || plan === wanted.at(-1);
-    observer.emit({ type: 'stage-ended', stage: plan.stage, results, isLast: hasEnded });
-    await findings.saveNew(signal);
+    all.push(...cases);
+    const results = { cases, planned: plan.cases.length, isOutOfTime: isOutOfTime?.() === true, failOn };
+    if (cases.length < results.planned || results.isOutOfTime || signal.aborted || plan === wanted.at(-1)) break;
+    observer.emit({ type: 'stage-ended', stage: plan.stage, results });
   }
-  for (const { stage, cases: own, isSkipped } of plans) {
-    const isComplete = cases.filter((one) => one.stage === stage).length === own.length;
-    stages.push({ stage, planned: own.length, status: isSkipped ? 'skipped' : isComplete ? 'complete' : 'incomplete' });
-  }
-  const planned = wanted.flatMap((plan) => plan.cases).length;
-  const results = { cases, planned, isOutOfTime: isOutOfTime?.() === true, stages, failOn };
-  const seconds = secondsSince(start);
-  const shrunk = options.shrink === false ? null : await findings.shrinkFirst(pool, signal);
-  return { setup, results, baseline: whole.run, saved: findings.list(), shrunk, seconds };
+  return all;
 }
 
 const secondsSince = (start: number): number => (performance.now() - start) / 1000;
 
 const sumEstimates = (cases: readonly StagedCase[]): number => cases.reduce((sum, { seconds }) => sum + seconds, 0);
 
-interface StageRunner {
+interface StageRunner extends Pick<SweepResults, 'failOn'> {
   readonly pool: SeedPool;
+  readonly jobs: number;
   readonly findings: SavedFindings;
   readonly observer: Observer<SweepEvent>;
   readonly isOutOfTime: (() => boolean) | undefined;

@@ -165,7 +165,7 @@ function showSweep({ results, outcome, asked, row }: JudgedSweep, { rows, timing
         ];
   if (json === null) rows.print(formatSweep(results, outcome, timing.seconds, details));
   else json(JSON.stringify({ schema: 1, outcome, ...results, seconds: timing.seconds }, null, 2));
-  rows.addToJsonFile({ sweep: results });
+  rows.setJsonDetails({ sweep: results });
   return sweepRow({ ...row, repeat: repeat() }, results, outcome);
 }
 

@@ -8,6 +8,7 @@ import {
   environmentNames,
   sweepReactions,
 } from '../../campaigns/options.ts';
+import { stageNumbers } from '../../campaigns/sweep/stages.ts';
 import type { Selection } from '../../catalogue/selection.ts';
 import { topologyNames } from '../../protocol/maelstrom/topologies.ts';
 import { splitNetwork } from '../../run/plan/network.ts';
@@ -306,9 +307,13 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): FlagsFor
   }),
   ...inGroup('Sweep', {
     sweep: toggle('instead of random faults, crash or fail each disk call of a store or a node program once'),
-    stages: withCount('end the sweep after this stage; the first of the three is small, and covers every call site'),
+    stages: withReader(
+      asCount(1, stageNumbers.length),
+      'N',
+      'end the sweep after this stage; the first of the three is small, and covers every call site',
+    ),
     'fail-on': withReader(
-      (given, flag) => asNames(given, flag).map((name) => asOneOf('result', sweepReactions)(name, flag)),
+      (given, flag) => asNames(given, flag).map((name) => asOneOf('value of --fail-on', sweepReactions)(name, flag)),
       'crash,down',
       'fail the sweep too if a node crashes after a disk error, or refuses to start again',
     ),

@@ -77,8 +77,8 @@ export class CommandRows {
     for (const reporter of this.#settings.reporters) reporter.row(row, details);
   }
 
-  /** Adds fields to the file of `--json=FILE`, but not to the record in the results folder. */
-  addToJsonFile(details: object): void {
+  /** Sets the fields that the file of `--json=FILE` has beyond the record in the results folder. */
+  setJsonDetails(details: object): void {
     this.#details = details;
   }
 

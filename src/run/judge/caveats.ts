@@ -48,7 +48,10 @@ export function describePass(test: Test, run: Run): Pick<RunReport, 'settings' |
     ),
   };
   // A script makes only the calls that it lists.
-  const caveats = plan.pattern.kind === 'script' ? [] : findCaveats(run, context);
+  const coverage = plan.pattern.kind === 'script' ? [] : findCaveats(run, context);
+  const crash = run.faults.find(({ effects }) => effects.some(({ kind }) => kind === 'crashed'));
+  const caveats: readonly Caveat[] =
+    crash === undefined ? coverage : [{ kind: 'crash-after-disk-error', evidence: crash.healed.text }, ...coverage];
   return {
     ...(Object.keys(settings ?? {}).length > 0 && settings && { settings }),
     ...(caveats.length > 0 && { caveats }),

@@ -534,7 +534,8 @@ function findStarvedRead({ operations, finalFrom, clients }: FinalReadsInput): O
 function finalReadsServed(input: CoverageInput): Coverage {
   const name = 'served after healing';
   const { planned, ok, nodes, failed } = tallyFinalReads(input);
-  if (planned === 0) return { name, met: false, text: 'The run ended before the final reads. Run it again.' };
+  if (planned === 0)
+    return { name, met: false, text: 'The run ended before the final reads.', advice: [{ text: 'Run it again.' }] };
   const count = `${formatCount(ok)} of ${formatCount(planned)} final reads succeeded.`;
   const starved = input.mayFailOften === true ? findStarvedRead(input) : undefined;
   if (starved !== undefined) {

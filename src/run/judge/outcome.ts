@@ -140,8 +140,11 @@ function judgeCoverage(
     return inconclusive(`${midSentence(subject)} has no claim to check.`, [{ kind: 'no-claim' }, ...gaps, ...notes]);
   if (judged.length === 0 && !isScript && (hasResults || gaps.length === 0))
     gaps.unshift({ kind: 'unclaimed', subject, functions: unclaimed });
-  if ((gaps.length > 0 || input.hasFailedFirstStart === true) && refusedToStart.length > 0)
-    return inconclusive(`${refusedToStart.join(', ')} refused to start again.`, [...notes, ...gaps]);
+  if ((gaps.length > 0 || input.hasFailedFirstStart === true) && refusedToStart.length > 0) {
+    // The gaps follow from the refusal, so their own advice would not help.
+    const effects = gaps.map((gap) => (gap.kind === 'coverage' ? { ...gap, advice: [] } : gap));
+    return inconclusive(`${refusedToStart.join(', ')} refused to start again.`, [...notes, ...effects]);
+  }
   if (gaps.length === 0) return passedOutcome(input, judged, notes);
   const unserved = describeUnserved(input);
   const { unserving = null } = input;

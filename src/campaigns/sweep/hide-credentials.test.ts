@@ -1,0 +1,16 @@
+import { expect, test } from 'vitest';
+import { hideCredentials } from './hide-credentials.ts';
+
+test.each([
+  ['db --password hunter2 --port 1', 'db --password [redacted] --port 1'],
+  ["['db', '--password', 'hunter2', '--port']", "['db', '--password', '[redacted]', '--port']"],
+  ["env 'DB_PASSWORD=one two;three' db", "env 'DB_PASSWORD=[redacted]' db"],
+  ['{ "token": "one two", "a": 1 }', '{ "token": "[redacted]", "a": 1 }'],
+  ['started with password=hunter2, port=1', 'started with password=[redacted], port=1'],
+  ['ENCRYPTION_KEY=abc', 'ENCRYPTION_KEY=[redacted]'],
+  ['postgres://app:hunter2@db/x', 'postgres://app:[redacted]@db/x'],
+  ['authorization: Bearer abc.def.ghi', 'authorization: Bearer [redacted]'],
+  ['const token = String(1 + 1);', 'const token = String(1 + 1);'],
+])('%s', (text, expected) => {
+  expect(hideCredentials(text)).toBe(expected);
+});

@@ -1,0 +1,31 @@
+/** Redacts a text that is meant to be published. Beyond the known secrets, it can only guess, by names and formats. */
+import { isSecretName, redact } from '../../core/secrets.ts';
+
+const mask = '[redacted]';
+
+/** A name, what separates it from its value, and the value: in quotes, or else one word that is not a call. */
+const assignment =
+  /(["']?)(?<![\w-])([\w-]+)(["']? *[:=] *|["'], *(?=["'])|["']? +(?![:=]))(?=("[^"\n]*"|'[^'\n]*'|[^\s"',;()]+(?![^\s"',;)])))/g;
+
+const isCredential = (name: string): boolean =>
+  isSecretName(name) || /(?:encryption|private|access)[-_]?key$/i.test(name);
+
+export function hideCredentials(text: string): string {
+  const masked = redact(text)
+    .replaceAll(/(-----BEGIN [A-Z ]*PRIVATE KEY-----)[^]*?(?=-----END)/gi, `$1${mask}`)
+    .replaceAll(/(:\/\/[^\s:/@]*:)[^\s/@]+(?=@)/gi, `$1${mask}`)
+    .replaceAll(/\b(Bearer|Basic) [\w+/.~=-]{8,}/gi, `$1 ${mask}`);
+  let [result, from] = ['', 0];
+  for (const { index, 0: head, 1: quote = '', 2: name = '', 3: separator = '', 4: value = '' } of masked.matchAll(
+    assignment,
+  )) {
+    if (index < from || !isCredential(name)) continue;
+    const start = index + head.length;
+    // In `'NAME=two words'`, the value ends at the closing quote.
+    const closing = quote === '' || separator.startsWith(quote) ? -1 : masked.indexOf(quote, start);
+    const own = /^["']/.exec(value)?.[0] ?? '';
+    result += `${masked.slice(from, start)}${own}${mask}${own}`;
+    from = Math.max(closing, start + value.length);
+  }
+  return result + masked.slice(from);
+}
