@@ -67,6 +67,8 @@ export interface CallProblem {
   readonly effect: CallEffect;
   /** Whether later calls on the same file fail too, until the fault is healed. */
   readonly persists?: true;
+  /** Whether writing the rest of a short write fails, but later writes do not, as when a full disk gets space again. */
+  readonly failsRetry?: true;
   /** Whether calls are counted from the first start of the node, which precedes the injection. */
   readonly atStart?: true;
 }
@@ -131,8 +133,8 @@ const effectNames: { readonly [Effect in CallEffect]: string } = {
 };
 
 /** Returns a noun phrase such as ``ENOSPC on the write to `*.cpd`, in `makeupDiff` ``. */
-export function describeCallProblem({ site, effect, persists, atStart }: CallProblem): string {
+export function describeCallProblem({ site, effect, persists, failsRetry, atStart }: CallProblem): string {
   const call = site === undefined ? 'a disk call' : `the ${nameCall(site, site.file)}`;
-  const when = atStart === true ? ' at the first start' : '';
+  const when = `${failsRetry === true ? ' with ENOSPC for the rest' : ''}${atStart === true ? ' at the first start' : ''}`;
   return `${persists === true ? 'persistent ' : ''}${effectNames[effect]} ${call}${when}${site === undefined ? '' : nameFunctions(site)}`;
 }

@@ -57,12 +57,12 @@ const scopeNames: { readonly [Name in Scope]: string } = {
 
 const maxRemarks = 8;
 
-const nameCase = ({ effect, persists, atStart, scope }: CaseResult): string =>
-  `${persists === true ? 'persistent ' : ''}${effect === 'power-data' ? effect : columnOf[effect]}${atStart === true ? ' at the first start' : ''} ${scopeNames[scope]}`;
+const nameCase = ({ effect, persists, failsRetry, atStart, scope }: CaseResult): string =>
+  `${persists === true ? 'persistent ' : ''}${effect === 'power-data' ? effect : columnOf[effect]}${failsRetry === true ? ' followed by ENOSPC' : ''}${atStart === true ? ' at the first start' : ''} ${scopeNames[scope]}`;
 
 const stageNames: { readonly [Number in Stage]: string } = {
   1: 'every call site',
-  2: 'more crashes, previous calls and sets of nodes',
+  2: 'more faults, previous calls and sets of nodes',
   3: 'the first start',
 };
 

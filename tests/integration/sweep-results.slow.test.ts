@@ -57,6 +57,14 @@ describe('a sweep', needs(whyNoServers), () => {
     expect(codes).toEqual([1, 0]);
   });
 
+  it('keeps the logs of a store that does not start', async () => {
+    using project = fragileStore('puts("no configuration"); exit(3);');
+    const { code, err } = await project.harness(...`explore --system ${name} --sweep`.split(' '));
+    const [, folder = ''] = /files are in (\S+)/.exec(err) ?? [];
+    const log = readFileSync(project.path(folder, 'nodes/n1/node.log'), 'utf8');
+    expect([code, log]).toEqual([254, expect.stringContaining('no configuration')]);
+  });
+
   it('starts from prepared folders if the store has an installer, and keeps the cases of its first start', async () => {
     using project = fragileStore(installer);
     const { prepared, stages = [] } = await sweep(project, '--stages 1 --site rename,installed');

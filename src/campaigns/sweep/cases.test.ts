@@ -11,6 +11,7 @@ test('a store that survives only kills gets no power loss and no fault that may 
   const cases = plan(1, [call('n1', 100, 'write'), call('n1', 101, 'sync'), call('n1', 102, 'rename')], false);
   expect(cases.map(name)).toEqual([
     'enospc write',
+    'short write, then enospc',
     'kill rename',
     'kill write',
     'persistent short write',

@@ -37,7 +37,7 @@ export interface SweepCase {
   readonly seconds: number;
 }
 
-type Effect = Pick<CallProblem, 'effect' | 'persists'>;
+type Effect = Pick<CallProblem, 'effect' | 'persists' | 'failsRetry'>;
 type Ranks = { readonly [Call in CallSite['call']]?: number };
 
 /**
@@ -51,6 +51,7 @@ const effects: readonly (Effect & { readonly ranks: Ranks })[] = [
   { effect: 'eio', ranks: { sync: 0, rename: 1, truncate: 2, remove: 2 } },
   { effect: 'short', persists: true, ranks: { write: 1 } },
   { effect: 'short', ranks: { write: 1 } },
+  { effect: 'short', failsRetry: true, ranks: { write: 0 } },
   { effect: 'power', ranks: { sync: 2, write: 2 } },
   { effect: 'enospc', persists: true, ranks: { write: 2 } },
   { effect: 'eio', persists: true, ranks: { sync: 2 } },
@@ -159,7 +160,9 @@ function planCase(
   const problem = { type: 'call', site: first.site, occurrence, ...effect, ...(atStart && { atStart }) } as const;
   const nodes = targets.map(({ node }) => node).toSorted();
   // After an error, the admin call that it may have hit must be able to finish.
-  const until = Math.max(pause, latest.at) + pause + (isCrashEffect(effect.effect) ? 0 : pace.admin);
+  const settling = pause + (isCrashEffect(effect.effect) ? 0 : pace.admin);
+  // A partial record may swallow only the next one, so restart before the clients overwrite that.
+  const until = Math.max(pause, latest.at) + (effect.failsRetry === true ? pause / 4 : settling);
   const fault = schedule({ kind: 'disk', nodes, trouble: problem }, atStart ? 0 : from, until);
   const faults = [
     ...(request.schedule?.faults ?? []).filter(({ at }) => at <= latest.at),

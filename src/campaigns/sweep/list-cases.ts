@@ -43,7 +43,7 @@ async function listOwn(setup: Setup, empty: Baseline, signal: AbortSignal): Prom
 const hasInstaller = ({ calls }: Baseline): boolean => 2 * calls.filter(({ at }) => at <= 0).length > calls.length;
 
 const identifyFault = ({ siteId, scope, problem }: SweepCase): string =>
-  [siteId, scope, problem.effect, problem.persists].join();
+  [siteId, scope, problem.effect, problem.persists, problem.failsRetry].join();
 
 function canPlan(setup: Setup): boolean {
   try {

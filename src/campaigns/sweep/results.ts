@@ -19,7 +19,7 @@ export const caseOutcomes = ['failed', 'crashed', 'refused', 'undecided', 'misse
 
 export type CaseOutcome = (typeof caseOutcomes)[number];
 
-export interface CaseResult extends Pick<CallProblem, 'effect' | 'persists' | 'atStart'> {
+export interface CaseResult extends Pick<CallProblem, 'effect' | 'persists' | 'failsRetry' | 'atStart'> {
   readonly siteId: string;
   readonly site: Pick<CallSite, 'call' | 'file' | 'functions'>;
   readonly scope: Scope;
@@ -61,7 +61,7 @@ export interface SweepResults {
 }
 
 export function toCaseResult({ siteId, problem, scope, stage }: StagedCase, result: SeedResult): CaseResult {
-  const { site, effect, persists, atStart } = problem;
+  const { site, effect, persists, failsRetry, atStart } = problem;
   const { call, file, functions } = site;
   const { kind, headline, reasons, affectedCall } = result;
   const { evidence: fault = null, reaction = '', effects = [] } = affectedCall ?? {};
@@ -73,7 +73,12 @@ export function toCaseResult({ siteId, problem, scope, stage }: StagedCase, resu
     const ending = (['crashed', 'exited'] as const).find((one) => effects.some((found) => found.kind === one));
     return [ending ?? 'passed', reaction];
   })();
-  const options = { effect, ...(persists && { persists }), ...(atStart && { atStart }) };
+  const options = {
+    effect,
+    ...(persists && { persists }),
+    ...(failsRetry && { failsRetry }),
+    ...(atStart && { atStart }),
+  };
   return { siteId, site: { call, file, functions }, ...options, scope, stage, outcome, kind, fault, text };
 }
 

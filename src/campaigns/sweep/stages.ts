@@ -31,9 +31,14 @@ export function assignStages(cases: readonly SweepCase[]): readonly StagedCase[]
   const sitesOfOneNode = new Set(running.flatMap(({ scope, siteId }) => (scope === 'alone' ? siteId : [])));
   const crashStates = new Set<string>();
   const stageOf = (one: SweepCase): Stage => {
-    const { scope, siteId, isOtherContext, crashState } = one;
+    const { problem, scope, siteId, isOtherContext, crashState } = one;
     if (isLast(one)) return 3;
-    if (isOtherContext || (scope !== 'alone' && (scope !== 'all' || sitesOfOneNode.has(siteId)))) return 2;
+    if (
+      problem.failsRetry === true ||
+      isOtherContext ||
+      (scope !== 'alone' && (scope !== 'all' || sitesOfOneNode.has(siteId)))
+    )
+      return 2;
     if (crashState === null) return 1;
     const isNew = !crashStates.has(crashState);
     crashStates.add(crashState);

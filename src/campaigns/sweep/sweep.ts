@@ -4,7 +4,7 @@
  */
 import { availableParallelism } from 'node:os';
 import { type Definitions, listReadySystems } from '../../catalogue/configuration.ts';
-import { UsageError, messageOf } from '../../core/errors.ts';
+import { StartupError, UsageError, messageOf } from '../../core/errors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Test, survivalOf } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
@@ -13,7 +13,7 @@ import { type Observer, note } from '../events.ts';
 import { startClock } from '../explore/time-budget.ts';
 import { type ExploreOptions, defaultResultsFolder } from '../options.ts';
 import { buildRequest } from '../request.ts';
-import { type Setup, planTest } from '../run-test.ts';
+import { type Setup, planTest, runTest } from '../run-test.ts';
 import { runInOrder } from '../seeds/run-in-order.ts';
 import { SeedPool } from '../seeds/seed-pool.ts';
 import type { SeedResult } from '../seeds/seed-result.ts';
@@ -65,7 +65,11 @@ export async function sweep(
   const start = performance.now();
   const { setup, test } = planSweep(options, definitions, observer);
   observer.emit({ type: 'planned', test });
-  const whole = await runBaseline(setup, signal);
+  const whole = await runBaseline(setup, signal).catch(async (error: unknown) => {
+    // Repeat a failed start as a saved run, whose error points to the logs.
+    if (error instanceof StartupError) await runTest(setup, test, signal);
+    throw error;
+  });
   if (whole.run.report.outcome.exitCode !== 0 || signal.aborted) {
     const { request } = whole;
     const again = signal.aborted ? whole.run : await saveCase(setup, request, saveOnlyPlan(setup, request), signal);

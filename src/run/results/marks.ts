@@ -180,6 +180,7 @@ const diskFault = v.variant('type', [
     occurrence: whole(1),
     effect: v.picklist(callEffects),
     persists: flag,
+    failsRetry: flag,
     atStart: flag,
   }),
 ]);

@@ -25,5 +25,5 @@ export function plan(
   return planCases(baseline, keepsUnsynced).toSorted((one, other) => one.rank - other.rank);
 }
 
-export const name = ({ problem: { effect, persists, site } }: SweepCase): string =>
-  `${persists === true ? 'persistent ' : ''}${effect} ${site.call}`;
+export const name = ({ problem: { effect, persists, failsRetry, site } }: SweepCase): string =>
+  `${persists === true ? 'persistent ' : ''}${effect} ${site.call}${failsRetry === true ? ', then enospc' : ''}`;

@@ -47,6 +47,16 @@ describe('a fault at a call', () => {
     ]);
   });
 
+  test('can fail the rest of a short write, and no later write', () => {
+    const calls = [append(0, 5000), append(4096, 904), append(4096, 904), append(4096, 10)];
+    expect(intervene({ site, occurrence: 1, effect: 'short', failsRetry: true }, calls).results).toEqual([
+      { kind: 'shorten', length: 4096 },
+      noSpace,
+      noSpace,
+      null,
+    ]);
+  });
+
   test('persists only for the file that it has hit', () => {
     const calls = [append(4000, 200), append(4096, 104, { stack: 'b' }), append(0, 10, {}, '2.log')];
     expect(intervene({ site, occurrence: 1, effect: 'short', persists: true }, calls).results).toEqual([

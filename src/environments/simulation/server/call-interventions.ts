@@ -35,22 +35,23 @@ function describe(node: string, { site, path, target, start, end }: DiskCall, in
  */
 export function interveneAtCall(
   node: string,
-  { site, occurrence, effect, persists }: CallProblem,
+  { site, occurrence, effect, persists, failsRetry }: CallProblem,
   isOverdue: () => boolean,
   onFired: OnFired,
 ): CallWatcher {
   const seen = new Set<string | number>();
-  let failedPath: string | null = null;
+  let hit: DiskCall | null = null;
   const error: Intervention = effect === 'eio' ? { kind: 'fail', error: 'EIO' } : noSpace;
   return (call) => {
-    if (failedPath !== null)
-      return persists === true && call.path === failedPath && canAffect(effect === 'eio' ? effect : 'enospc', call)
-        ? error
-        : null;
+    if (hit !== null) {
+      const isRetry = call.start === firstCut(hit) && call.end === hit.end;
+      const lasts = persists === true || (failsRetry === true && isRetry);
+      return lasts && call.path === hit.path && canAffect(effect === 'eio' ? effect : 'enospc', call) ? error : null;
+    }
     if (!canAffect(effect, call) || (site !== undefined && !isAtSite(call.site, site))) return null;
     seen.add(site === undefined ? identifySite(call.site) : seen.size);
     if (seen.size < occurrence && !(site === undefined && isOverdue())) return null;
-    failedPath = call.path;
+    hit = call;
     if (isCrashEffect(effect)) {
       const halt: Intervention = { kind: 'halt', onHalt: () => onFired(describe(node, call, halt)) };
       return halt;
