@@ -209,6 +209,20 @@ describe('the disk of a server', needs(whyNoServers), () => {
   });
 
   it.each([
+    ['d', 'write 0 b 3', 'f=aacbb'],
+    ['s', 'writev 0 b 3', 'f=aacbb'],
+    ['d', 'pwrite 0 b 3 0', 'f=bbc'],
+    ['da', 'write 0 b 3', 'f=aabbbc'],
+  ])('keeps the position of a file opened with %s if the sync of %s fails', (flags, write, files) => {
+    const probed = create(1);
+    probed.run(`open 0 f ${flags}, write 0 a 2`);
+    const heal = probed.disk.fail('sync', () => {});
+    expect(probed.run(write)).toEqual([-EIO]);
+    heal();
+    expect([probed.run('write 0 c 1'), describeFiles(probed)]).toEqual([[1], files]);
+  });
+
+  it.each([
     ['fallocate 0 8192', 'write 0 a 8192, aio_write 0 a 10, fallocate 0 8192', 'pwrite 0 a 2 8191'],
     ['posix_fallocate 0 8192', 'pwrite 0 a 10 4096', 'fallocate 0 8193'],
     ['reserve 0 8192', 'write 0 a 8000, write 0 a 192', 'write 0 a 1'],

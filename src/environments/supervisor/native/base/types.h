@@ -151,6 +151,7 @@ struct Thread {
   size_t messages; // The progress of sendmmsg or recvmmsg.
   bool waited_for_disk;
   int disk_error;
+  off_t position_before, position_after; // The file position around a write that waits for its sync.
   bool halts_after_call;
 };
 

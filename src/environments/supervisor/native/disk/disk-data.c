@@ -24,9 +24,16 @@ static void await_sync(Thread *thread, ino_t inode) {
 // Performs a write, and returns the result of the call.
 typedef long Writer(Thread *thread, int file);
 
+// If the sync of a write fails, Linux keeps the data but does not advance the file position. A position that another
+// thread has moved in the meantime stays.
+static void restore_position(const Thread *thread, int file) {
+  if (file >= 0 && lseek(file, 0, SEEK_CUR) == thread->position_after) lseek(file, thread->position_before, SEEK_SET);
+}
+
 // A write takes effect once its simulated latency has elapsed. With O_SYNC or O_DSYNC, a sync follows.
 static bool handle_write(Thread *thread, int index, Writer *writer) {
   if (thread->wake != WAKE_NONE && thread->written > 0 && thread->waited_for_disk) {
+    if (thread->disk_error != 0) restore_position(thread, disk_descriptor(thread, index));
     call_return(thread, thread->disk_error != 0 ? -thread->disk_error : (long)thread->written);
     return true;
   }
@@ -39,9 +46,12 @@ static bool handle_write(Thread *thread, int index, Writer *writer) {
     return descriptor_cached(thread->process, (int)argument(thread, index)).kind <= DESCRIPTOR_DISK;
   }
   if (!thread->waited_for_disk) return false;
+  bool syncs = file >= 0 && contents_needs_sync(file, write_options(thread));
+  if (syncs) thread->position_before = lseek(file, 0, SEEK_CUR);
   long result = file < 0 ? -EBADF : writer(thread, file);
-  if (result > 0 && contents_needs_sync(file, write_options(thread))) {
+  if (result > 0 && syncs) {
     thread->written = result;
+    thread->position_after = lseek(file, 0, SEEK_CUR);
     watch_file_call(thread, file, (DiskCall){.kind = CALL_SYNC});
     await_sync(thread, status_of(file).st_ino);
   } else {
