@@ -58,7 +58,7 @@ const scopeNames: { readonly [Name in Scope]: string } = {
 const maxRemarks = 8;
 
 const nameCase = ({ effect, persists, failsRetry, atStart, scope }: CaseResult): string =>
-  `${persists === true ? 'persistent ' : ''}${effect === 'power-data' ? effect : columnOf[effect]}${failsRetry === true ? ' followed by ENOSPC' : ''}${atStart === true ? ' at the first start' : ''} ${scopeNames[scope]}`;
+  `${persists === true ? 'persistent ' : ''}${effect === 'power-data' ? 'power (names kept)' : columnOf[effect]}${failsRetry === true ? ' followed by ENOSPC' : ''}${atStart === true ? ' at the first start' : ''} ${scopeNames[scope]}`;
 
 const stageNames: { readonly [Number in Stage]: string } = {
   1: 'every call site',

@@ -13,6 +13,7 @@ import { type SweepEvent, type SweepResult, sweep } from '../campaigns/sweep/swe
 import { describeServices } from '../catalogue/compose-store.ts';
 import type { Definitions } from '../catalogue/configuration.ts';
 import { formatCount, pluralize } from '../core/format.ts';
+import { groupBy } from '../core/group-by.ts';
 import { formatRunTime } from '../core/time-format.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 import type { RunSummary } from '../report/run-summary.ts';
@@ -44,7 +45,8 @@ export async function showSweep(view: View, signal: AbortSignal): Promise<Result
   const [worst] = saved;
   if (options.json === true) {
     const failures = saved.filter(({ first }) => first.outcome === 'failed');
-    const runs = Object.fromEntries(failures.map(({ first, folder }) => [first.siteId, folder.path]));
+    const bySite = groupBy(failures, ({ first }) => first.siteId);
+    const runs = Object.fromEntries(Array.from(bySite, ([site, [{ folder }]]) => [site, folder.path]));
     const shrunkRun = locateShrunkRun(setup.store, shrunk?.summary) ?? null;
     const whole = { schema: 1, seed: setup.request.seed, outcome, ...results, saved: runs, shrunk: shrunkRun, seconds };
     terminal.print(JSON.stringify(whole, null, 2));
@@ -194,7 +196,9 @@ export function formatSweep(
   const failed = cases.filter((one) => one.outcome === 'failed');
   const survival =
     failed.length > 0 && failed.every(needsSync)
-      ? ["Only power losses and failed syncs did harm. If the store need not survive those, declare survives: 'kill'."]
+      ? [
+          "Only power losses and failed syncs did harm. They are bugs if the store claims to sync before it acknowledges. Otherwise, declare survives: 'kill'.",
+        ]
       : [];
   const table = cases.length === 0 ? [] : formatSiteTable(cases);
   return [...formatFindings(results, details), ...table, '', ran + advice, ...survival, verdict].join('\n');

@@ -194,7 +194,8 @@ function describeOperation({
 }: BugFacts['operations'][number]): string {
   const call = `${f}(${[key, input].flatMap((value) => (value === null ? [] : JSON.stringify(value))).join(', ')})`;
   const isEcho = input !== null && JSON.stringify(output) === JSON.stringify(input);
-  const outcome = type !== 'ok' ? `error: ${error}` : isEcho ? 'ok' : JSON.stringify(output);
+  const outcome =
+    type !== 'ok' ? `error: ${error.trim().replaceAll(/\s*\n\s*/g, ' ')}` : isEcho ? 'ok' : JSON.stringify(output);
   return `process ${process} calls ${call}${node === undefined ? '' : ` at ${node}`} -> ${outcome}`;
 }
 

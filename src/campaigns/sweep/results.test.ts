@@ -139,3 +139,11 @@ test('a stage is complete only for the selected sites and the shard', () => {
     `"No failure in 2 cases at 1 call site. Stages 1 and 2 are complete for the selected sites in shard 1/2. Stage 3 was not run (5 cases)."`,
   );
 });
+
+test('failures at one site are listed once per headline', () => {
+  const cases = ['Stale read.', 'Lost write.', 'Stale read.'].map((text) => ({ ...result('failed'), text }));
+  expect(judgeSweep({ cases, planned: 3, isOutOfTime: false }).reasons).toEqual([
+    'a write failed. Stale read.',
+    'a write failed. Lost write.',
+  ]);
+});

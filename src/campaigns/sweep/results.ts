@@ -90,9 +90,11 @@ const findingOutcomes: readonly CaseOutcome[] = caseOutcomes.slice(0, caseOutcom
 /** Whether the case may show a bug. */
 export const isFinding = (one: CaseResult): boolean => findingOutcomes.includes(one.outcome) && !isUnstarted(one);
 
-export const identifyFinding = ({ outcome, siteId }: CaseResult): string => `${outcome} ${siteId}`;
+/** Failures also differ by their headline, so that a stale read does not hide a lost write at the same site. */
+export const identifyFinding = ({ outcome, siteId, text }: CaseResult): string =>
+  `${outcome} ${siteId} ${outcome === 'failed' ? text : ''}`;
 
-/** The cases with one outcome at one site. */
+/** The cases with the same result at one site. */
 export type Finding = readonly [first: CaseResult, ...CaseResult[]];
 
 /** Returns the findings with the worst outcome first, and otherwise in the order of their first cases. */
