@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { ProcessId } from '../src/core/ids.ts';
 import type { Json } from '../src/core/json.ts';
-import { nodeNames } from '../src/core/ids.ts';
-import { nanoseconds } from '../src/core/time.ts';
+import { nodeId, nodeNames } from '../src/core/ids.ts';
+import { seeded } from '../src/core/random.ts';
+import { instant, nanoseconds } from '../src/core/time.ts';
 import { homeOf } from '../src/generators/interpreter.ts';
 import { fail, functionsOf, info, invoked, ok, play, type PlayedEvent } from '../src/generators/testing/play.ts';
 import type { OptionValues } from '../src/generators/workload.ts';
@@ -216,4 +217,27 @@ test('the final phase reads the newest keys at every node and every key somewher
   expect(new Set(final.map(({ call }) => call.f))).toEqual(new Set(['read']));
   expect(homes(newest).size).toBe(5);
   expect(new Set(final.map(({ call }) => call.key))).toEqual(new Set(mainCalls(events).map(({ call }) => call.key)));
+});
+
+test('after a new epoch, the read-only thread reads each replaced key once, and the writers use new keys', () => {
+  const values = { ...defaults, keys: 2 };
+  let generator = register.generator({ values, rate: 100, timeLimit: nanoseconds(1), nodeCount: 1, concurrency: 2 });
+  const threads = [0, 1].map((index) => ({ index, process: index as ProcessId, home: nodeId('n1') }));
+  const random = seeded(1);
+  const keysOf = (thread: number, keyEpoch: number, count: number): readonly string[] =>
+    Array.from({ length: count }, () => {
+      const step = generator.next({
+        now: instant(0),
+        free: threads.slice(thread, thread + 1),
+        threads,
+        random,
+        keyEpoch,
+      });
+      if (step.kind !== 'call') throw new Error('expected a call');
+      generator = step.rest;
+      return step.call.key;
+    });
+  expect(new Set(keysOf(1, 0, 20))).toEqual(new Set(['k1', 'k2']));
+  expect(new Set(keysOf(1, 1, 20))).toEqual(new Set(['k3', 'k4']));
+  expect(keysOf(0, 1, 3)).toEqual(['k1', 'k2', expect.stringMatching(/k[34]/)]);
 });

@@ -108,21 +108,29 @@ interface Settings {
 class RegisterCalls implements Generator {
   readonly #settings: Settings;
   readonly #keys: KeyRotation<Register>;
+  /** The keys that the last epoch has replaced. Each is read once more, because a restart may repair the damage. */
+  readonly #replaced: readonly string[];
 
-  constructor(settings: Settings, keys: KeyRotation<Register>) {
+  constructor(settings: Settings, keys: KeyRotation<Register>, replaced: readonly string[] = []) {
     this.#settings = settings;
     this.#keys = keys;
+    this.#replaced = replaced;
   }
 
   next({ free, random, keyEpoch }: GeneratorContext): GeneratorStep {
     const { weights, readers, hotFraction, scans } = this.#settings;
     const thread = random.pick(free);
     const keys = this.#keys.inEpoch(keyEpoch);
+    const replaced = keys === this.#keys ? this.#replaced : this.#keys.keys.filter((one) => !keys.keys.includes(one));
+    if (thread.index < readers && replaced[0] !== undefined) {
+      const rest = new RegisterCalls(this.#settings, keys, replaced.slice(1));
+      return { kind: 'call', process: thread.process, call: { f: 'read', key: replaced[0], value: null }, rest };
+    }
     const { key, state } = keys.draw(random, hotFraction);
     const f = thread.index < readers ? 'read' : drawFunction(weights, random);
     const { call, state: next } =
       f === 'read' && scans ? { call: { f: 'scan', key, value: keys.keys }, state } : makeCall(f, key, state, random);
-    const rest = new RegisterCalls(this.#settings, keys.use(key, next));
+    const rest = new RegisterCalls(this.#settings, keys.use(key, next), replaced);
     return { kind: 'call', process: thread.process, call, rest };
   }
 
@@ -133,7 +141,7 @@ class RegisterCalls implements Generator {
     const keys = this.#keys.learn(event.call.key, (state) =>
       state.seen === seen ? state : { issued: state.issued, seen },
     );
-    return keys === this.#keys ? this : new RegisterCalls(this.#settings, keys);
+    return keys === this.#keys ? this : new RegisterCalls(this.#settings, keys, this.#replaced);
   }
 }
 
