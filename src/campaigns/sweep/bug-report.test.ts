@@ -1,10 +1,14 @@
-import { describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, vi } from 'vitest';
 import type { CallProblem, CallSite } from '../../core/disk-calls.ts';
 import { nodeId } from '../../core/ids.ts';
 import type { FaultReport, RunPlanSummary } from '../../report/run-report.ts';
 import type { BugFacts, TimedCall } from './bug-facts.ts';
-import { formatBugReport } from './bug-report.ts';
 import { describeStrace } from './strace-recipe.ts';
+
+// Other test files in this thread may have added secrets.
+vi.resetModules();
+const { formatBugReport } = await import('./bug-report.ts');
+afterAll(() => void vi.resetModules());
 
 const node = nodeId('n1');
 

@@ -1,5 +1,10 @@
-import { expect, test } from 'vitest';
-import { hideCredentials } from './hide-credentials.ts';
+import { afterAll, expect, test, vi } from 'vitest';
+
+// Other test files in this thread may have added secrets.
+vi.resetModules();
+const { addSecrets } = await import('../../core/secrets.ts');
+const { hideCredentials } = await import('./hide-credentials.ts');
+afterAll(() => void vi.resetModules());
 
 test.each([
   ['db --password hunter2 --port 1', 'db --password [redacted] --port 1'],
@@ -13,4 +18,9 @@ test.each([
   ['const token = String(1 + 1);', 'const token = String(1 + 1);'],
 ])('%s', (text, expected) => {
   expect(hideCredentials(text)).toBe(expected);
+});
+
+test('a known secret that is also the name of a credential does not uncover its value', () => {
+  addSecrets(['passphrase']);
+  expect(hideCredentials('db --passphrase hunter2')).toBe('db --[redacted] [redacted]');
 });

@@ -11,7 +11,7 @@ const isCredential = (name: string): boolean =>
   isSecretName(name) || /(?:encryption|private|access)[-_]?key$/i.test(name);
 
 export function hideCredentials(text: string): string {
-  const masked = redact(text)
+  const masked = text
     .replaceAll(/(-----BEGIN [A-Z ]*PRIVATE KEY-----)[^]*?(?=-----END)/gi, `$1${mask}`)
     .replaceAll(/(:\/\/[^\s:/@]*:)[^\s/@]+(?=@)/gi, `$1${mask}`)
     .replaceAll(/\b(Bearer|Basic) [\w+/.~=-]{8,}/gi, `$1 ${mask}`);
@@ -27,5 +27,6 @@ export function hideCredentials(text: string): string {
     result += `${masked.slice(from, start)}${own}${mask}${own}`;
     from = Math.max(closing, start + value.length);
   }
-  return result + masked.slice(from);
+  // The known secrets come last, because one of them may be the word `password`.
+  return redact(result + masked.slice(from));
 }
