@@ -21,6 +21,8 @@ type WriterBug = (fault: FaultId, skew: ClockSkew | null) => readonly [FaultId, 
 class FakeNode implements Disposable {
   readonly faults: ClockFaults;
   readonly file: ClockFile;
+  /** How long the response with the machine's time takes, in milliseconds. */
+  delayMs = 0;
   readonly #folder = mkdtempSync(join(tmpdir(), 'clock-'));
 
   constructor(bug: WriterBug = (fault, skew) => [fault, skew]) {
@@ -32,7 +34,11 @@ class FakeNode implements Disposable {
         const done = bug(fault, skew);
         if (done !== null) this.file.set(...done);
       },
-      clock: async (): Promise<number> => epoch + performance.now(),
+      clock: async (): Promise<number> => {
+        const now = epoch + performance.now();
+        if (this.delayMs > 0) await sleep(this.delayMs);
+        return now;
+      },
       ahead: async (): Promise<number> => ahead(),
     };
     this.faults = new ClockFaults({
@@ -119,6 +125,41 @@ function feeble(fault: FaultId, skew: ClockSkew | null): readonly [FaultId, Cloc
   if (skew.type === 'drift') return [fault, { ...skew, rate: skew.rate / 100 }];
   return [fault, { ...skew, by: milliseconds(skew.by / 1e8) }];
 }
+
+describe.concurrent('on a busy machine', () => {
+  const busy = {
+    ok: false,
+    error: expect.stringMatching(/^the machine was too busy to measure n1's wall clock/) as string,
+  };
+
+  test('a bump that exceeds the uncertainty is confirmed and healed', async () => {
+    using stage = new FakeNode();
+    stage.delayMs = 100;
+    const hour = skewed({ type: 'bump', by: milliseconds(3_600_000) });
+    expect(await stage.faults.inject(1, hour)).toMatchObject({ ok: true });
+    expect(await stage.faults.heal(1, hour)).toMatchObject({ ok: true });
+  });
+
+  test('an ignored bump is reported as such if it exceeds the uncertainty', async () => {
+    using stage = new FakeNode(forgetful);
+    stage.delayMs = 100;
+    expect(await stage.faults.inject(1, skewed({ type: 'bump', by: milliseconds(3_600_000) }))).toEqual({
+      ok: false,
+      error: expect.stringMatching(/^n1's wall clock is .* ± .*; expected .* ahead$/) as string,
+    });
+  });
+
+  // The delay alone makes the node's clock appear 100 ms ahead.
+  test.each<ClockSkew>([
+    { type: 'bump', by: milliseconds(100) },
+    { type: 'strobe', by: milliseconds(100), period: milliseconds(20) },
+    { type: 'drift', rate: 0.01 },
+  ])('a slow round trip does not confirm an ignored $type', async (skew) => {
+    using stage = new FakeNode(forgetful);
+    stage.delayMs = 200;
+    expect(await stage.faults.inject(1, skewed(skew))).toEqual(busy);
+  });
+});
 
 describe.concurrent('a bug in writing the clock file is detected', () => {
   test.each(all)('when it ignores a %s', async (_, fault) => {

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { formatElapsed } from '../../core/time-format.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { onEachNode, type Result, type ClockSkew, type Fault, type FaultId, failure, success } from '../faults.ts';
-import { type Range, type Span, precisionMs, ClockModel } from './clock-model.ts';
+import { type Range, type Sample, type Span, precisionMs, ClockModel } from './clock-model.ts';
 import type { FaultHandler, RealParts } from './real-faults.ts';
 import { poll } from '../os/timeouts.ts';
 
@@ -37,14 +37,8 @@ export interface ClockParts {
   readonly timeoutMs?: number;
 }
 
-/** A reading of a node's clock, and when it was taken. */
-interface Sample extends Span {
-  /** Milliseconds ahead of the machine's clock. */
-  readonly ahead: number;
-}
-
-/** A reading reported by the node itself. `wall` is in milliseconds since 1970. */
-type NodeSample = Span & { readonly wall: number };
+/** The time that a clock showed, in milliseconds since 1970, at some moment of a round trip. */
+type Reading = Span & { readonly wall: number };
 
 /**
  * Turns the current clock model into an alternative model, such as one in which healing failed. The observed offset is
@@ -55,6 +49,8 @@ type Expectation = (present: ClockModel) => ClockModel;
 const defaultTimeoutMs = 8_000;
 /** The minimum time over which a rate is measured, in milliseconds. */
 const minMeasureMs = 250;
+/** A reading with at most this round trip, in milliseconds, is not repeated. */
+const fastRoundTripMs = 2;
 /** After a strobe is healed, the clock must show its normal offset in this many samples. */
 const steadySamples = 10;
 /**
@@ -109,7 +105,7 @@ export class ClockFaults implements FaultHandler {
       const seen = await this.#awaitOffset(node, unended);
       return typeof seen === 'string'
         ? failure(seen)
-        : success(`${node}'s wall clock ${still} ${formatOffset(seen.ahead)} (before: ${formatOffset(before.ahead)})`);
+        : success(`${node}'s wall clock ${still} ${formatSample(seen)} (before: ${formatSample(before)})`);
     });
   }
 
@@ -120,8 +116,8 @@ export class ClockFaults implements FaultHandler {
     if (skew.type !== 'bump') return await this.#confirmRate(node, without);
     const seen = await this.#awaitOffset(node, without);
     if (typeof seen === 'string') return failure(seen);
-    const then = before === null ? '' : ` (before: ${formatOffset(before.ahead)})`;
-    return success(`${node}'s wall clock is ${formatOffset(seen.ahead)}${then}`);
+    const then = before === null ? '' : ` (before: ${formatSample(before)})`;
+    return success(`${node}'s wall clock is ${formatSample(seen)}${then}`);
   }
 
   /**
@@ -130,15 +126,17 @@ export class ClockFaults implements FaultHandler {
    */
   async #awaitOffset(node: NodeId, otherwise: Expectation): Promise<Sample | string> {
     let error = '';
+    let mismatch: string | null = null;
     const seen = await poll(this.#timeoutMs, async () => {
       const sample = await this.#sample(node);
       const present = this.#model(node);
-      const { ahead } = sample;
       const wanted = present.possibleOffsets(sample).map(formatRange).join(' or ');
-      error = `${node}'s wall clock is ${formatOffset(ahead)}; expected ${wanted}`;
-      if (!present.allows(ahead, sample)) return null;
-      error += ', which is indistinguishable from no change';
-      return otherwise(present).allows(ahead, sample) ? null : sample;
+      const text = `${node}'s wall clock is ${formatSample(sample)}; expected ${wanted}`;
+      if (!present.allows(sample)) error = mismatch = text;
+      else if (!otherwise(present).allows(sample)) return sample;
+      else if (isPrecise(sample)) error = `${text}, which is indistinguishable from no change`;
+      else error = mismatch ?? tooBusy(node, sample);
+      return null;
     });
     return seen ?? error;
   }
@@ -146,30 +144,32 @@ export class ClockFaults implements FaultHandler {
   /** Confirms a strobe by observing the clock at both of its offsets. */
   async #confirmStrobe(node: NodeId, id: FaultId, by: number): Promise<Result<string>> {
     const text = `${node}'s wall clock`;
-    const seen: number[] = [];
-    let home: number | null = null;
-    let away: number | null = null;
+    const seen: Sample[] = [];
+    let home: Sample | null = null;
+    let away: Sample | null = null;
     const both = await poll(this.#timeoutMs, async () => {
       const sample = await this.#sample(node);
-      seen.push(sample.ahead);
+      seen.push(sample);
       const side = this.#classify(sample, this.#model(node).without(id), by);
-      if (side === 'home') home = sample.ahead;
-      if (side === 'away') away = sample.ahead;
+      if (side === 'home') home = sample;
+      if (side === 'away') away = sample;
       return home === null || away === null ? null : ([home, away] as const);
     });
-    if (both !== null) return success(`${text} jumps back and forth between ${both.map(formatOffset).join(' and ')}`);
-    const observed = seen.slice(0, 6).map(formatOffset).join(', then ');
-    return failure(`${text} does not jump back and forth by ${formatElapsed(by)}: it was ${observed}`);
+    if (both !== null) return success(`${text} jumps back and forth between ${both.map(formatSample).join(' and ')}`);
+    const observed = seen.slice(0, 6).map(formatSample).join(', then ');
+    const error = `${text} does not jump back and forth by ${formatElapsed(by)}: it was ${observed}`;
+    return failure(explainTooFew(node, seen) ?? error);
   }
 
   /** Confirms that a strobe has stopped by observing the same offset often enough to rule out coincidence. */
   async #confirmSteady(node: NodeId, by: number, period: number, before: Sample): Promise<Result<string>> {
     const text = `${node}'s wall clock`;
+    const seen: Sample[] = [];
     let [home, away] = [0, 0];
-    let last = before;
     await poll(this.#timeoutMs, async () => {
-      last = await this.#sample(node);
-      const side = this.#classify(last, this.#model(node), by);
+      const sample = await this.#sample(node);
+      seen.push(sample);
+      const side = this.#classify(sample, this.#model(node), by);
       if (side === 'home') home++;
       // One sample at the strobe's other offset is tolerated, because another fault may be in the middle of being
       // injected.
@@ -178,18 +178,18 @@ export class ClockFaults implements FaultHandler {
       await sleep(period * sampleSpacing);
       return null;
     });
-    if (away <= 1 && home >= steadySamples)
-      return success(`${text} is steady again, ${formatOffset(last.ahead)} (before: ${formatOffset(before.ahead)})`);
+    const last = formatSample(seen.at(-1) ?? before);
     if (away > 1) return failure(`${text} still jumps back and forth`);
-    return failure(`${text} is ${formatOffset(last.ahead)} and could not be confirmed to be steady`);
+    if (home >= steadySamples) return success(`${text} is steady again, ${last} (before: ${formatSample(before)})`);
+    return failure(explainTooFew(node, seen) ?? `${text} is ${last} and could not be confirmed to be steady`);
   }
 
   /**
    * Determines which of the strobe's two offsets a sample shows: `home` is the normal offset, and `away` is shifted by
-   * `by`. Returns null if the sample fits both or neither, which other faults can cause.
+   * `by`. Returns null if the sample fits both or neither, which other faults and slow round trips can cause.
    */
   #classify(sample: Sample, still: ClockModel, by: number): 'home' | 'away' | null {
-    const [home, away] = [sample.ahead, sample.ahead - by / 1e6].map((ahead) => still.allows(ahead, sample));
+    const [home, away] = [sample.ahead, sample.ahead - by / 1e6].map((ahead) => still.allows({ ...sample, ahead }));
     if (home === away) return null;
     return home === true ? 'home' : 'away';
   }
@@ -201,7 +201,7 @@ export class ClockFaults implements FaultHandler {
     const last = await this.#awaitOffset(node, otherwise);
     if (typeof last === 'string') return failure(last);
     const present = this.#model(node);
-    this.#models.set(node, present.narrowed(last.ahead));
+    this.#models.set(node, present.narrowed(last));
     const gained = last.ahead - first.ahead;
     const change =
       present.rate === 0 ? 'gained no time' : `${gained < 0 ? 'lost' : 'gained'} ${formatMs(Math.abs(gained))}`;
@@ -212,45 +212,32 @@ export class ClockFaults implements FaultHandler {
     const clock = this.#lookUp(node);
     const own = await this.#sampleNode(node);
     const from = performance.now();
-    if (own === null) return { ahead: await clock.ahead(), from, to: performance.now() };
-    const machine = await clock.clock();
-    const at = (from + performance.now()) / 2;
+    // The helper process compares the two clocks itself, so the round trip adds no uncertainty.
+    if (own === null) return { ahead: await clock.ahead(), uncertainty: 0, from, to: performance.now() };
+    const machine = await fastestReading(() => clock.clock());
     // The node's clock and the machine's clock were read at different times, so compare each with the harness's
-    // monotonic clock.
-    return { ahead: own.wall - (own.from + own.to) / 2 - (machine - at), from: own.from, to: own.to };
+    // monotonic clock. Each was read at most half of its round trip away from the middle of that round trip.
+    const ahead = own.wall - (own.from + own.to) / 2 - (machine.wall - (machine.from + machine.to) / 2);
+    return { ahead, uncertainty: (roundTrip(own) + roundTrip(machine)) / 2, from: own.from, to: own.to };
   }
 
   /**
    * Reads the node's own clock. Returns null if the node is down or paused, or if it does not respond and `mustRespond`
    * is false.
    */
-  async #sampleNode(node: NodeId): Promise<NodeSample | null> {
-    const { nodes, mustRespond = false } = this.#parts;
+  async #sampleNode(node: NodeId): Promise<Reading | null> {
+    const { nodes, control, epoch, mustRespond = false } = this.#parts;
+    const read = async (): Promise<number> => (await control.wallClock(node)) / 1e6 + epoch;
     const isWell = (): boolean => nodes.get(node)?.isHealthy === true;
     if (!isWell()) return null;
     let failed: unknown = null;
     // A store that has just started may take a while to respond.
     const seen = await poll(mustRespond ? this.#timeoutMs : 0, async () => {
-      const own = await this.#fastestSample(node).catch((error: unknown) => ((failed = error), null));
+      const own = await fastestReading(read).catch((error: unknown) => ((failed = error), null));
       return own ?? (isWell() ? null : 'down');
     });
     if (seen === null && mustRespond) throw failed;
     return seen === 'down' ? null : seen;
-  }
-
-  /**
-   * Reads the clock several times and keeps the sample with the fastest response, because the time of that reading is
-   * known most precisely.
-   */
-  async #fastestSample(node: NodeId): Promise<NodeSample> {
-    let best: NodeSample = { wall: 0, from: Number.NEGATIVE_INFINITY, to: 0 };
-    for (let look = 0; look < 3; look++) {
-      const from = performance.now();
-      const wall = (await this.#parts.control.wallClock(node)) / 1e6 + this.#parts.epoch;
-      const to = performance.now();
-      if (to - from < best.to - best.from) best = { wall, from, to };
-    }
-    return best;
   }
 
   /** Applies the skew, and returns the time interval within which it took effect. */
@@ -267,6 +254,29 @@ export class ClockFaults implements FaultHandler {
   #lookUp(node: NodeId): SkewedClock {
     return this.#parts.clocks.get(node) as SkewedClock;
   }
+}
+
+const roundTrip = ({ from, to }: Span): number => to - from;
+
+/** Reads a clock up to three times, and keeps the fastest reading, because its time is known most precisely. */
+async function fastestReading(read: () => Promise<number>): Promise<Reading> {
+  let best: Reading = { wall: 0, from: Number.NEGATIVE_INFINITY, to: 0 };
+  for (let attempt = 0; attempt < 3 && roundTrip(best) > fastRoundTripMs; attempt++) {
+    const reading = { from: performance.now(), wall: await read(), to: performance.now() };
+    if (roundTrip(reading) < roundTrip(best)) best = reading;
+  }
+  return best;
+}
+
+const isPrecise = ({ uncertainty }: Sample): boolean => uncertainty <= precisionMs;
+
+const tooBusy = (node: NodeId, { uncertainty }: Sample): string =>
+  `the machine was too busy to measure ${node}'s wall clock, whose reading was uncertain by ${formatMs(uncertainty)}`;
+
+/** Blames the machine if slow round trips left too few precise samples to judge a strobe. Otherwise returns null. */
+function explainTooFew(node: NodeId, samples: readonly Sample[]): string | null {
+  const slow = samples.findLast((sample) => !isPrecise(sample));
+  return slow !== undefined && samples.filter(isPrecise).length < steadySamples ? tooBusy(node, slow) : null;
 }
 
 function validateSkew(skew: ClockSkew): string | null {
@@ -287,6 +297,9 @@ function formatOffset(ahead: number): string {
   const size = Math.abs(ahead);
   return size < 0.5 ? 'in sync' : `${formatMs(size)} ${ahead < 0 ? 'behind' : 'ahead'}`;
 }
+
+const formatSample = (sample: Sample): string =>
+  `${formatOffset(sample.ahead)}${isPrecise(sample) ? '' : ` ± ${formatMs(sample.uncertainty)}`}`;
 
 const formatRange = ([min, max]: Range): string =>
   max - min < 1 ? formatOffset(max) : `between ${formatOffset(min)} and ${formatOffset(max)}`;

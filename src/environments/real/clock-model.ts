@@ -10,6 +10,14 @@ export interface Span {
   readonly to: number;
 }
 
+/** A reading of a node's clock, and when it was taken. */
+export interface Sample extends Span {
+  /** Milliseconds ahead of the machine's clock. */
+  readonly ahead: number;
+  /** The maximum error of `ahead`, in milliseconds, that the round trips of the reading can have caused. */
+  readonly uncertainty: number;
+}
+
 /** A range of offsets from the machine's clock, in milliseconds. */
 export type Range = readonly [min: number, max: number];
 
@@ -19,7 +27,7 @@ interface Active {
   readonly since: Span;
 }
 
-/** The tolerance for comparing the clocks of busy processes. */
+/** The tolerance for comparing clocks, in addition to the uncertainty of a sample. */
 export const precisionMs = 12;
 /** The maximum time by which a clock step can be late on a busy machine. */
 const maxStepDelayMs = 100;
@@ -65,13 +73,14 @@ export class ClockModel {
    * Narrows the range of the offset that healed drifts have left, using an observed offset. The range exists because
    * the start and end of a drift are not known exactly. Has no effect while a fault is moving the clock.
    */
-  narrowed(ahead: number): ClockModel {
+  narrowed(sample: Sample): ClockModel {
     let steady = 0;
     for (const { skew } of this.#active)
       if (skew.type === 'bump') steady += skew.by / 1e6;
       else return this;
-    const min = Math.max(this.#gained[0], ahead - steady - precisionMs);
-    const max = Math.min(this.#gained[1], ahead - steady + precisionMs);
+    const [low, high] = tolerated(sample);
+    const min = Math.max(this.#gained[0], low - steady);
+    const max = Math.min(this.#gained[1], high - steady);
     return min > max ? this : new ClockModel(this.#active, [min, max]);
   }
 
@@ -87,8 +96,9 @@ export class ClockModel {
   }
 
   /** Reports whether an observed offset matches the model, within the tolerance. */
-  allows(ahead: number, seen: Span): boolean {
-    return this.possibleOffsets(seen).some(([min, max]) => min - precisionMs <= ahead && ahead <= max + precisionMs);
+  allows(sample: Sample): boolean {
+    const [low, high] = tolerated(sample);
+    return this.possibleOffsets(sample).some(([min, max]) => min <= high && low <= max);
   }
 
   /** The rate at which the clock gains time, as a fraction. Negative if it loses time. */
@@ -119,6 +129,12 @@ function effects({ skew, since }: Active, seen: Span): readonly Range[] {
     return [offset, offset];
   });
 }
+
+/** Returns the true offsets that can have led to a sample. */
+const tolerated = ({ ahead, uncertainty }: Sample): Range => [
+  ahead - uncertainty - precisionMs,
+  ahead + uncertainty + precisionMs,
+];
 
 const plus = (one: Range, other: Range): Range => [one[0] + other[0], one[1] + other[1]];
 
