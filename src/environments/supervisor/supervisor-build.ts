@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { UnsupportedError } from '../../core/errors.ts';
+import { UnsupportedError, ignoreErrors } from '../../core/errors.ts';
 import { cacheFolders, isOwnFolder } from '../os/cache-folders.ts';
 import { canAccess } from '../os/file-access.ts';
 
@@ -51,6 +51,9 @@ export class SupervisorUnavailable extends UnsupportedError {
 const installCompiler =
   'Install gcc and the C library headers, on Debian or Ubuntu with: sudo apt-get install gcc libc6-dev';
 
+const noCompiler = (): SupervisorUnavailable =>
+  new SupervisorUnavailable('the supervisor needs a C compiler, and `cc` could not be started', installCompiler);
+
 export const isSupportedPlatform = (): boolean =>
   process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch);
 
@@ -71,15 +74,43 @@ export function buildSupervisor(extraFlags: readonly string[] = []): string {
   for (const folder of folders) {
     if (!isOwnFolder(folder)) continue;
     const path = join(folder, name);
-    const isCached = (statSync(path, { throwIfNoEntry: false })?.size ?? 0) > 0;
-    if (!isCached && canAccess(folder, constants.W_OK))
-      compile([...flags, ...names.filter((source) => source.endsWith('.c'))], path);
+    if (!isCached(path) && canAccess(folder, constants.W_OK))
+      compileOnce([...flags, ...names.filter((source) => source.endsWith('.c'))], path);
     if (canAccess(path, constants.X_OK)) return path;
   }
   throw new SupervisorUnavailable(
     `harness cannot keep an executable in ${folders.join(' or ')}`,
     'Set XDG_CACHE_HOME to a folder of your own that has free space and allows executables',
   );
+}
+
+const isCached = (path: string): boolean => (statSync(path, { throwIfNoEntry: false })?.size ?? 0) > 0;
+
+/** How long to wait for the compilation of another process, which may be suspended. */
+const lockTimeoutMs = 180_000;
+
+/**
+ * Compiles, or waits for the result of another thread or process that is already compiling. The lock belongs to
+ * the open file, so it outlasts `flock`, and the kernel releases it if this process is killed. If locking fails, each
+ * process compiles for itself, which only costs time.
+ */
+function compileOnce(args: readonly string[], path: string): void {
+  const searchPath = (process.env['PATH'] ?? '').split(':');
+  if (!searchPath.some((folder) => canAccess(join(folder, 'cc'), constants.X_OK))) throw noCompiler();
+  const lock = ignoreErrors(() => openSync(`${path}.lock`, 'w'));
+  try {
+    const isHeldElsewhere = lock !== null && spawnSync('flock', ['-n', '0'], { stdio: [lock] }).status === 1;
+    if (isHeldElsewhere) {
+      process.stderr.write("Waiting for another command to compile the simulation's supervisor.\n");
+      spawnSync('flock', ['0'], { stdio: [lock], timeout: lockTimeoutMs });
+    }
+    if (isCached(path)) return;
+    process.stderr.write("Compiling the simulation's supervisor. This is done once, and takes about 10 s.\n");
+    compile(args, path);
+  } finally {
+    if (lock !== null) closeSync(lock);
+    if (isCached(path)) rmSync(`${path}.lock`, { force: true });
+  }
 }
 
 /**
@@ -94,11 +125,7 @@ function compile(args: readonly string[], path: string): void {
       encoding: 'utf8',
       env: { ...process.env, LC_ALL: 'C' },
     });
-    if (error !== undefined)
-      throw new SupervisorUnavailable(
-        'the supervisor needs a C compiler, and `cc` could not be started',
-        installCompiler,
-      );
+    if (error !== undefined) throw noCompiler();
     if (status !== 0) {
       if (/No space left on device|Disk quota exceeded/.test(stderr)) return;
       const lines = stderr.trim().split('\n');
