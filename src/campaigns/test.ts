@@ -4,7 +4,7 @@ import { UsageError } from '../core/errors.ts';
 import { includesAll } from '../core/nemesis-list.ts';
 import { resolvePullPolicy } from '../environments/docker/images/pull-policy.ts';
 import type { EnvironmentName } from '../environments/environment.ts';
-import { type PlanRequest, expand } from '../run/plan/expand.ts';
+import { type PlanRequest, expand, listOmittedVariants } from '../run/plan/expand.ts';
 import { type RunPlan, type Test, defaultsOf, scheduleIn } from '../run/plan/plan.ts';
 import { timeLimitFor } from '../run/plan/scheduled-faults.ts';
 import { readSchedule } from '../run/results/schedule-file.ts';
@@ -57,6 +57,12 @@ export async function test(
   const setup = { request, chosen, catalogue, store, keepData, observer, onProgramLine };
   const opened = planTest(setup, request.seed);
   if (includesAll(request.nemesis)) observer.emit({ type: 'nemeses-selected', test: opened });
+  const omitted = listOmittedVariants(opened, catalogue);
+  if (omitted.length > 0)
+    note(
+      observer,
+      `Left out: ${omitted.join(', ')}. Name a variant with --nemesis to inject it, or to see why it is unsupported.`,
+    );
 
   return seeds === 1 ? await runOnce(setup, opened, signal) : await runMany(setup, seeds, signal);
 }

@@ -36,6 +36,14 @@ describe('a simulated run', () => {
     ]);
   });
 
+  it.each([
+    ['packets', 'Left out: packets:rate. Name a variant with --nemesis to inject it, or to see why it is unsupported.'],
+    ['packets:delay,kill,clock', ''],
+  ])('with --nemesis %s names the variants that it leaves out', async (nemesis, note) => {
+    const { err } = await simulated('--nemesis', nemesis, '--time-limit', '5', '--rate', '1', '--store', 'variants');
+    expect(err).toBe(note);
+  });
+
   it('that tested nothing is inconclusive, and exits 2', async () => {
     const { code, out } = await simulated('--time-limit', '0.1', '--rate', '1', '--store', 'idle', '--seed', '1');
     expect(out).toContain('? Inconclusive: this run did not test Raft thoroughly enough.');

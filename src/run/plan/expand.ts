@@ -45,6 +45,7 @@ import {
   claimsOf,
   defaultNodeCount,
   derivableTimes,
+  hasFixedFaults,
   ownClaims,
   rateLimits,
 } from './plan.ts';
@@ -257,6 +258,27 @@ function findWorkload(name: string, system: System, { workloads }: Catalogue): T
 export function nemesesFor(system: System, { nemeses }: Catalogue): Catalogue['nemeses'] {
   const known = withRoles(nemeses, system.roles, system.roleOf?.bind(system));
   return system.kind === 'service' ? forStore(known, adminFunctions(system)) : known;
+}
+
+/**
+ * Lists the variants that a nemesis without a named variant stands for, but that the run does not inject. Variants that
+ * make no sense for the system, such as `kill:zone` without zones, are not listed.
+ */
+export function listOmittedVariants({ plan, system, selections }: Test, catalogue: Catalogue): readonly string[] {
+  if (hasFixedFaults(plan)) return [];
+  const known = nemesesFor(system, catalogue);
+  const used = new Set(
+    selections.flatMap(({ nemesis, variants }) => variants.map(({ name }) => `${nemesis.name}:${name}`)),
+  );
+  return plan.nemeses.flatMap((nemesis) =>
+    (known[nemesis]?.variants ?? [])
+      .filter(
+        ({ byNameOnly, ofZones, needs }) =>
+          byNameOnly !== true && ofZones === undefined && needs !== 'clock:within-bound',
+      )
+      .map(({ name }) => `${nemesis}:${name}`)
+      .filter((name) => !used.has(name)),
+  );
 }
 
 const nemesesInSchedule = (schedule: PlannedSchedule | undefined): NemesisList | undefined =>
