@@ -6,7 +6,7 @@ import { MachineError } from '../../core/machine-error.ts';
 import { type Capabilities, type FaultSupport, supported, unsupported, unusable } from '../capabilities.ts';
 import { dial } from '../real/tcp-probes.ts';
 import { engineMessage } from './engine-failure.ts';
-import { type Engine, type EngineFacts, probeEngine, abortable } from './engine.ts';
+import { type Engine, type EngineFacts, probeEngine, abortable, pauseAdvice } from './engine.ts';
 import { type Images, ensureImages } from './images/images.ts';
 import type { PullPolicy } from './images/pull-policy.ts';
 import { reapDeadRuns } from './leftovers.ts';
@@ -75,15 +75,12 @@ async function tryFaults(trial: Trial, facts: EngineFacts, images: Images): Prom
     supported('membership', 'only for systems that support membership changes'),
     ...(await tryShaping(trial)),
     unsupported('packets:loss', 'TCP masks lost, duplicated and reordered packets', simulationAdvice),
-    unsupported(
-      'power',
-      "containers share the disk of the engine's host",
-      'Use --env local, where each node of a store gets its own disk.',
-    ),
-    unsupported('disk', 'disk faults are not implemented for containers', 'Use --env sim, or --env local for stores.'),
+    unsupported('power', "containers share the disk of the engine's host", diskAdvice),
+    unsupported('disk', 'disk faults are not implemented for containers', diskAdvice),
   ];
 }
 
+const diskAdvice = 'Use --env sim. A store also gets its own disks with --env local, which needs root on Linux.';
 const simulationAdvice = 'Use --env sim, which supports all faults.';
 const restartAdvice = "Check docker info and the engine's log. Restarting the engine often helps.";
 
@@ -170,11 +167,8 @@ async function tryKill(trial: Trial): Promise<FaultSupport> {
 
 const engineLogAdvice = "Check the engine's log.";
 
-async function tryPause(trial: Trial, { rootless, cgroup }: EngineFacts): Promise<FaultSupport> {
-  const advice =
-    rootless && cgroup === 1
-      ? 'A rootless engine needs cgroup v2 to pause containers. Boot with systemd.unified_cgroup_hierarchy=1.'
-      : "Pausing needs the cgroup freezer. Check that it exists in /sys/fs/cgroup on the engine's host.";
+async function tryPause(trial: Trial, facts: EngineFacts): Promise<FaultSupport> {
+  const advice = pauseAdvice(facts);
   try {
     await trial.node.pause();
     const paused = await trial.request();

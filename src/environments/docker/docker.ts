@@ -10,7 +10,8 @@ import { basicFaultKinds } from '../real/real-faults.ts';
 import { discover } from './compose/discover.ts';
 import { confinement, attachedStdio } from './container-streams.ts';
 import { DockerCluster } from './docker-cluster.ts';
-import { awaitEngine, type Engine } from './engine.ts';
+import { engineMessage } from './engine-failure.ts';
+import { awaitEngine, type Engine, pauseAdvice } from './engine.ts';
 import { type ImageOptions, ensureImages, type Images } from './images/images.ts';
 import { packageRoot } from './images/package-root.ts';
 import { resolvePullPolicy } from './images/pull-policy.ts';
@@ -24,8 +25,8 @@ export interface DockerOptions extends Omit<ImageOptions, 'program'> {
   readonly limits?: Partial<NodeLimits>;
   readonly reach?: Reach;
   /**
-   * Whether to detect which packet faults the kernel supports. Detection takes a second. If unset, no packet faults are
-   * offered.
+   * Whether to detect which packet faults the kernel supports. Detection takes a second. If unset, packet faults may
+   * not be offered.
    */
   readonly tryPackets?: boolean;
 }
@@ -45,13 +46,20 @@ export async function openDocker(engine: Engine, nodeProgram: URL, options: Dock
   const { pull = resolvePullPolicy(undefined) } = options;
   const images = await ensureImages(engine, { ...options, program, pull });
   const { memory = null, cpus = null } = options.limits ?? {};
-  const capabilities = options.tryPackets === true ? await detectCapabilities(engine, images) : null;
+  // The facts of a rootless engine do not show whether its containers get the cgroups that a pause needs.
+  const needsTrial = options.tryPackets === true || engine.facts.rootless;
+  const capabilities = needsTrial ? await detectCapabilities(engine, images) : null;
   const canShape = capabilities !== null && (capabilities.rate || capabilities.delay);
   const faults = new Set<FaultKind>([
     ...basicFaultKinds,
     ...(images.faketime === null ? [] : ['clock' as const]),
     ...(canShape ? ['packets' as const] : []),
   ]);
+  const limitations = new Map(packetLimitations(capabilities));
+  if (capabilities !== null && capabilities.whyNoPause !== null) {
+    faults.delete('pause');
+    limitations.set('pause', capabilities.whyNoPause);
+  }
   const limits = { memory, cpus };
   const parts: DockerParts = {
     engine,
@@ -66,7 +74,7 @@ export async function openDocker(engine: Engine, nodeProgram: URL, options: Dock
   return {
     name: 'docker',
     faults,
-    limitations: packetLimitations(capabilities),
+    limitations,
     deploy: async (deployment, signal) => {
       // Each client may connect to every node. The engine needs a few connections per container.
       requireOpenFiles(((deployment.clients ?? 0) + 6) * deployment.nodes.length + 30);
@@ -98,8 +106,13 @@ function withPermissionAdvice(error: unknown): unknown {
   return new UsageError(`${error.message}\n${advice}`, { cause: error });
 }
 
-/** Detects the packet faults that the engine's kernel supports, using a temporary network sidecar. */
-async function detectCapabilities({ docker }: Engine, images: Images): Promise<SidecarCapabilities> {
+interface EngineCapabilities extends SidecarCapabilities {
+  /** Explains in whole sentences why the engine cannot pause containers. Null if it can. */
+  readonly whyNoPause: string | null;
+}
+
+/** Detects whether the engine supports packet faults and pauses, using a temporary network sidecar. */
+async function detectCapabilities({ docker, facts }: Engine, images: Images): Promise<EngineCapabilities> {
   const run = randomBytes(4).toString('hex');
   try {
     const sidecar = await Sidecar.create(docker, `harness-${run}-trial`, '', {
@@ -112,8 +125,13 @@ async function detectCapabilities({ docker }: Engine, images: Images): Promise<S
     });
     await sidecar.start();
     const capabilities = await sidecar.capabilities();
+    const container = docker.getContainer(sidecar.id);
+    const whyNoPause = await container.pause().then(
+      () => container.unpause().then(() => null),
+      (error: unknown) => `The engine cannot pause containers (${engineMessage(error)}). ${pauseAdvice(facts)}`,
+    );
     sidecar.close();
-    return capabilities;
+    return { ...capabilities, whyNoPause };
   } finally {
     await removeRun(docker, run);
   }

@@ -155,6 +155,15 @@ function toFacts(endpoint: string, { Version, ApiVersion, Components }: EngineVe
   };
 }
 
+/** Explains in whole sentences what an engine that cannot pause containers needs. */
+export function pauseAdvice({ rootless, cgroup }: EngineFacts): string {
+  if (!rootless)
+    return "Pausing needs the cgroup freezer. Check that it exists in /sys/fs/cgroup on the engine's host.";
+  return cgroup === 1
+    ? 'A rootless engine needs cgroup v2 to pause containers. Boot with systemd.unified_cgroup_hierarchy=1, or use --env local.'
+    : 'A rootless engine needs a cgroup delegated by systemd to pause containers. Install dbus-user-session, log in again and start the engine with systemctl --user, or use --env local.';
+}
+
 /** Converts an architecture from the notation of uname, which Docker uses, to that of `process.arch`. */
 export function toNodeArchitecture(machine: string): string {
   const known: { readonly [machine: string]: string } = { x86_64: 'x64', amd64: 'x64', aarch64: 'arm64' };
