@@ -65,12 +65,12 @@ function packetSupport(): readonly FaultSupport[] {
 }
 
 function clockSupport(): FaultSupport {
-  const reason = whyNoNamespaces() ?? whyNoClockFaults();
+  const reason = whyNoClockFaults();
   if (reason !== null)
     return unsupported(
       'clock',
       'not available for local processes on this machine',
-      `Use --env docker or sim. ${reason}`,
+      `${reason} For built-in systems, use --env docker or sim.`,
     );
   return supported('clock', 'only for stores that work with libfaketime; use --env docker or sim for built-in systems');
 }
@@ -79,7 +79,7 @@ function clockSupport(): FaultSupport {
  * Checks which disk faults this machine supports for stores. Built-in systems have disk faults only in the simulation.
  */
 function diskSupport(): readonly FaultSupport[] {
-  const reason = whyNoNamespaces() ?? whyNoDiskFaults();
+  const reason = whyNoDiskFaults();
   if (reason !== null)
     return ['power', 'disk'].map((fault) =>
       unsupported(fault, 'nodes cannot get dedicated disks on this machine', reason),

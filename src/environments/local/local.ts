@@ -71,10 +71,10 @@ export function local(nodeProgram: URL): Environment {
         ['partition', whyNoNamespaces()],
         ['packets', whyNoShaping('rate')],
         ['packets:delay', whyNoShaping('delay')],
-        ['kill:power', whyNoNamespaces() ?? whyNoDiskFaults()],
-        ['disk', whyNoNamespaces() ?? whyNoDiskFaults()],
+        ['kill:power', whyNoDiskFaults()],
+        ['disk', whyNoDiskFaults()],
         ['disk:slow', whyNoIoLimits()],
-        ['clock', whyNoNamespaces() ?? whyNoClockFaults()],
+        ['clock', whyNoClockFaults()],
       ]);
       return new Map([...reasons].flatMap(([part, why]) => (why === null ? [] : [[part, why] as const])));
     },

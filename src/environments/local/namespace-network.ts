@@ -26,18 +26,24 @@ const trial =
 
 let cachedReason: string | null | undefined;
 
-/** Explains in whole sentences why network namespaces are unavailable, and what to do. Returns null if they work. */
-export const whyNoNamespaces = (): string | null =>
-  cachedReason === undefined ? (cachedReason = checkPrerequisites()) : cachedReason;
+/**
+ * Explains in whole sentences why network namespaces are unavailable, and what to do. Returns null if they work.
+ * `alternative` is an environment that supports the fault for which the namespaces are needed.
+ */
+export function whyNoNamespaces(alternative: 'docker' | 'sim' = 'docker'): string | null {
+  if (cachedReason === undefined) cachedReason = checkPrerequisites();
+  if (cachedReason === null) return null;
+  return `Each node of the store needs its own network namespace. ${cachedReason} use --env ${alternative}.`;
+}
 
+/** Returns the cause and its fix, as a text that continues with an alternative. */
 function checkPrerequisites(): string | null {
-  const needs = 'Each node of the store needs its own network namespace.';
-  if (process.platform !== 'linux') return `${needs} Only Linux has namespaces; use --env docker.`;
-  if (process.getuid?.() !== 0) return `${needs} Run harness as root, or use --env docker.`;
+  if (process.platform !== 'linux') return 'Only Linux has namespaces;';
+  if (process.getuid?.() !== 0) return 'Run harness as root, or';
   const { status, stderr, error } = spawnSync('unshare', ['--net', 'sh', '-c', trial], { encoding: 'utf8' });
   if (status === 0) return null;
   const why = (error?.message ?? stderr).trim().split('\n').at(-1);
-  return `${needs} Creating one failed (${why}). Install iproute2, iptables and util-linux, or use --env docker.`;
+  return `Creating one failed (${why}). Install iproute2, iptables and util-linux, or`;
 }
 
 const shapingReasons = new Map<string, string | null>();

@@ -4,10 +4,12 @@
 import type { ClockSkew, FaultId } from '../faults.ts';
 import type { SkewedClock } from '../real/clock-faults.ts';
 import { measureClockOffset, ClockFile, clockVariables, findFaketime } from '../real/faketime.ts';
+import { whyNoNamespaces } from './namespace-network.ts';
 
 /** Explains in whole sentences why clock faults are unavailable, and what to do. Returns null if they work. */
 export function whyNoClockFaults(): string | null {
-  if (process.platform === 'linux' && findFaketime() !== null) return null;
+  const reason = whyNoNamespaces('sim');
+  if (reason !== null || findFaketime() !== null) return reason;
   return 'Clock faults on a store require libfaketime, which is not installed. On Debian, run: apt-get install libfaketime.';
 }
 

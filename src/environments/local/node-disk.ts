@@ -12,7 +12,7 @@ import { copyData } from '../os/copy-data.ts';
 import { runTool } from '../real/run-tool.ts';
 import { withTimeout } from '../os/timeouts.ts';
 import type { IoGroup } from './io-group.ts';
-import type { Namespace } from './namespace-network.ts';
+import { type Namespace, whyNoNamespaces } from './namespace-network.ts';
 
 /** The size of the disk image. The file is sparse, so it takes only as much space as its content. */
 const size = '4G';
@@ -53,12 +53,12 @@ export const whyNoDiskFaults = (): string | null =>
 
 function checkPrerequisites(): string | null {
   const needs = 'Power failures, full disks and slow disks require a dedicated disk for each node.';
-  if (process.platform !== 'linux') return `${needs} This is supported only on Linux.`;
-  if (process.getuid?.() !== 0) return `${needs} Run harness as root.`;
+  if (process.platform !== 'linux') return `${needs} Only Linux supports this; use --env sim.`;
+  if (process.getuid?.() !== 0) return `${needs} Run harness as root, or use --env sim.`;
   const why = tryDisk();
   return why === null
-    ? null
-    : `${needs} Creating one failed (${why}). Check that loop devices, e2fsprogs and perl are available.`;
+    ? whyNoNamespaces('sim')
+    : `${needs} Creating one failed (${why}). Check that loop devices, e2fsprogs and perl are available, or use --env sim.`;
 }
 
 function tryDisk(): string | null {

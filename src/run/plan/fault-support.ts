@@ -59,7 +59,7 @@ export function faultSupport(system: System, environment: EnvironmentFaults): Ne
 
 const noCorruption = 'disk:corrupt works only for stores that harness starts. Choose another fault.';
 const noPowerLoss =
-  'Power loss is supported only for stores, with --env local or --env sim. For other systems in simulation, kill already discards unsynced writes.';
+  'Power loss is supported only for stores, with --env sim, or as root with --env local. For other systems in simulation, kill already discards unsynced writes.';
 const noSmallSteps = 'Clock steps within an error bound are too small to confirm on real nodes. Use --env sim.';
 const noTransfer = ({ name }: System): string =>
   `The system ${name} does not support leadership transfer. Choose another membership variant.`;
@@ -107,7 +107,7 @@ function storeSupport(system: ServiceSystem, environment: EnvironmentFaults): Su
   if (!all.has('disk') && serviceFaults?.has('disk') !== true)
     all.set(
       'disk',
-      'Disk faults of stores, except for disk:corrupt, are supported only with --env local or --env sim.',
+      'Disk faults of stores, except for disk:corrupt, are supported only with --env sim, or as root with --env local.',
     );
   if (system.clock === undefined)
     all.set(
@@ -115,7 +115,7 @@ function storeSupport(system: ServiceSystem, environment: EnvironmentFaults): Su
       `The clocks of ${system.name} cannot be changed on real nodes, where clock faults need a program that works with libfaketime and a store definition that reports the time (clock). Use --env sim.`,
     );
   else if (name !== 'local')
-    all.set('clock', 'Clock faults of stores are supported only with --env local or --env sim.');
+    all.set('clock', 'Clock faults of stores are supported only with --env sim, or as root with --env local.');
   all.set('clock:within-bound', noSmallSteps).set('membership:transfer', noTransfer(system));
   return { faults: [...faults, ...(serviceFaults ?? [])], limitations: all };
 }
