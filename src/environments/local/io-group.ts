@@ -3,38 +3,95 @@
  * process that syncs a file must wait for each write. The cgroup is a folder under /sys, and can be removed once it has
  * no processes.
  */
-import { existsSync, mkdirSync, rmdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { threadId } from 'node:worker_threads';
-import { messageOf } from '../../core/errors.ts';
+import { ignoreErrors, messageOf } from '../../core/errors.ts';
 
-/** Uses cgroup v1, because its limits were observed to slow down syncs. */
-const root = '/sys/fs/cgroup/blkio';
-const limits = 'blkio.throttle.write_iops_device';
+/** The kernel's interface for I/O limits in one version of cgroups. */
+interface Controller {
+  /** The root of the hierarchy. */
+  readonly root: string;
+  /** The file of a cgroup that holds its limits. */
+  readonly limits: string;
+  /** Formats a limit in writes per second. Null stands for no limit. */
+  readonly format: (writes: number | null) => string;
+}
+
+const v1: Controller = {
+  root: '/sys/fs/cgroup/blkio',
+  limits: 'blkio.throttle.write_iops_device',
+  format: (writes) => String(writes ?? 0),
+};
+
+/**
+ * In cgroup v2, only the root may both have processes and give a controller to its children. The nodes' cgroups are
+ * therefore children of the root, and not of the harness's own cgroup.
+ */
+const v2: Controller = {
+  root: '/sys/fs/cgroup',
+  limits: 'io.max',
+  format: (writes) => `wiops=${writes ?? 'max'}`,
+};
+
+const findController = (): Controller => (existsSync(join(v2.root, 'cgroup.controllers')) ? v2 : v1);
 
 let cachedReason: string | null | undefined;
 
 /** Explains in whole sentences why disks cannot be slowed down on this machine. Returns null if they can. */
 export function whyNoIoLimits(): string | null {
   if (cachedReason !== undefined) return cachedReason;
-  const needs = 'Slow disks require the blkio controller of cgroup v1';
   try {
     new IoGroup(`harness-trial-${process.pid}-${threadId}`).remove();
     cachedReason = null;
   } catch (error) {
-    cachedReason = `${needs}, which is not usable here (${messageOf(error)}). Use disk:full instead.`;
+    cachedReason =
+      `Slow disks require a cgroup with ${findController().limits}, and creating one failed (${messageOf(error)}). ` +
+      'Run harness as root outside a container, or use disk:full or --env sim.';
   }
   return cachedReason;
 }
 
+/**
+ * Removes the cgroups whose names start with `prefix`. Waits up to a second for each, because killed processes take a
+ * moment to leave.
+ */
+export function removeIoGroups(prefix: string): void {
+  const { root } = findController();
+  const names = ignoreErrors(() => readdirSync(root)) ?? [];
+  for (const path of names.filter((name) => name.startsWith(prefix)).map((name) => join(root, name)))
+    for (let round = 0; round < 100; round++) {
+      ignoreErrors(() => rmdirSync(path));
+      if (!existsSync(path)) break;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+    }
+}
+
+const enableIo = (cgroup: string): void => writeFileSync(join(cgroup, 'cgroup.subtree_control'), '+io');
+
 export class IoGroup {
   readonly path: string;
+  /** The cgroups to remove afterward, `path` among them. */
+  readonly created: string[] = [];
+  readonly #controller = findController();
 
-  /** @throws if the kernel lacks the blkio controller, or the harness may not create a cgroup. */
+  /** @throws if the kernel cannot limit I/O, or the harness may not create a cgroup. */
   constructor(name: string) {
-    if (!existsSync(join(root, limits))) throw new Error(`${join(root, limits)} does not exist`);
+    const { root, limits } = this.#controller;
     this.path = join(root, name);
-    mkdirSync(this.path);
+    try {
+      if (this.#controller === v2) {
+        // The controller stays enabled in the root afterward, because other cgroups may have started to use it.
+        enableIo(root);
+        // systemd disables it there when the last of its own units that uses it stops, which would drop the limits.
+        // The kernel refuses that while a child has it enabled too, and such a child cannot have processes.
+        enableIo(this.#create(`${this.path}-pin`));
+      }
+      if (!existsSync(join(this.#create(this.path), limits))) throw new Error('the kernel cannot throttle disks');
+    } catch (error) {
+      this.remove();
+      throw error;
+    }
   }
 
   /** Wraps a command so that it runs in this cgroup, keeping its PID. */
@@ -44,11 +101,18 @@ export class IoGroup {
 
   /** Limits the writes per second to a device such as `7:0`. Null removes the limit. */
   limit(device: string, writes: number | null): void {
-    writeFileSync(join(this.path, limits), `${device} ${writes ?? 0}`);
+    const { limits, format } = this.#controller;
+    writeFileSync(join(this.path, limits), `${device} ${format(writes)}`);
   }
 
-  /** Removes the cgroup, which must be empty. */
+  /** Removes the cgroups, which must be empty. */
   remove(): void {
-    rmdirSync(this.path);
+    for (const path of this.created) rmdirSync(path);
+  }
+
+  #create(path: string): string {
+    mkdirSync(path);
+    this.created.push(path);
+    return path;
   }
 }

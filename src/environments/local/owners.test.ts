@@ -10,10 +10,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { needs } from '../testing/needs.ts';
+import { IoGroup, whyNoIoLimits } from './io-group.ts';
 import type { Ownership } from './owners.ts';
 import { OwnerFile, reapDeadOwners } from './owners.ts';
 import type { ProcessIdentity } from '../real/process-table.ts';
@@ -65,6 +66,16 @@ describe('owner files', () => {
     expect(held()).toEqual({ ...ownership, processes: [] });
     file.remove();
     expect(readdirSync(owners)).toEqual([]);
+  });
+
+  test("let the next start remove a dead owner's cgroups, and no others", needs(whyNoIoLimits()), () => {
+    const { identity } = sleeper();
+    const folders = [written({ processes: [identity] }), written({ harness: me })];
+    const [left, used] = folders.map((folder) => new IoGroup(`${basename(folder)}-n1`)) as [IoGroup, IoGroup];
+    closing.push(() => used.remove());
+    writeFileSync(join(left.path, 'cgroup.procs'), String(identity.pid));
+    reapDeadOwners(owners);
+    expect([...left.created, ...used.created].filter((path) => existsSync(path))).toEqual(used.created);
   });
 
   test("let the next start kill a dead owner's processes, even stopped ones, and remove its folder", async () => {

@@ -20,6 +20,7 @@ import {
   pidScope,
 } from '../real/process-table.ts';
 import { temporaryError } from '../os/temporary-folder.ts';
+import { removeIoGroups } from './io-group.ts';
 
 export interface Ownership {
   readonly harness: ProcessIdentity;
@@ -111,7 +112,7 @@ export interface Reaped {
   readonly folders: readonly string[];
 }
 
-/** Kills the processes and removes the folders whose owner is dead. The call is cheap if there are none. */
+/** Kills the processes and removes the folders and cgroups whose owner is dead. The call is cheap if there are none. */
 export function reapDeadOwners(owners: string = ownersFolder(), scope: PidScope = pidScope()): Reaped {
   let processes = 0;
   const folders: string[] = [];
@@ -123,6 +124,7 @@ export function reapDeadOwners(owners: string = ownersFolder(), scope: PidScope 
     for (const left of ownership.processes) if (killProcess(left)) processes++;
     if (basename(ownership.folder).startsWith(folderPrefix) && dirname(ownership.folder) === dirname(owners)) {
       rmSync(ownership.folder, { recursive: true, force: true });
+      removeIoGroups(`${basename(ownership.folder)}-`);
       folders.push(ownership.folder);
     }
     rmSync(path, { force: true });

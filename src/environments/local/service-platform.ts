@@ -140,7 +140,7 @@ export class ServicePlatform extends LocalPlatform {
   #createGroup(node: NodeId): IoGroup | null {
     if (whyNoIoLimits() !== null) return null;
     const group = new IoGroup(`${basename(this.folder)}-${node}`);
-    this.janitor.register(group.path, { kind: 'cgroup', path: group.path });
+    for (const path of group.created) this.janitor.register(path, { kind: 'cgroup', path });
     return group;
   }
 
