@@ -6,15 +6,18 @@
 export interface Wait {
   /** Returns a phrase that follows "waiting for", or null if the wait has nothing to say at the moment. */
   readonly describe: () => string | null;
-  /** Set for a whole stage, such as the start of a cluster. It is named only if no other wait has something to say. */
-  readonly stage: 'start' | 'run' | undefined;
+  /**
+   * `start` and `run` are whole stages, which are named only if no other wait has something to say. A `problem`, such as a
+   * crash loop, is named first, and without waiting for a silence.
+   */
+  readonly kind: 'start' | 'run' | 'problem' | undefined;
 }
 
 const waits = new Set<Wait>();
 
 /** Registers a wait until the result is disposed. */
-export function waitingFor(what: string | Wait['describe'], stage?: Wait['stage']): Disposable {
-  const wait = { describe: typeof what === 'string' ? () => what : what, stage };
+export function waitingFor(what: string | Wait['describe'], kind?: Wait['kind']): Disposable {
+  const wait = { describe: typeof what === 'string' ? () => what : what, kind };
   waits.add(wait);
   return { [Symbol.dispose]: () => void waits.delete(wait) };
 }

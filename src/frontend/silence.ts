@@ -1,8 +1,11 @@
-/** Says what a command is waiting for whenever it has printed nothing for a while. */
+/** Says what a command is waiting for whenever it has printed nothing for a while, and when a problem appears. */
 import { type Wait, listWaits } from '../core/waits.ts';
 
 /** The silence after which a wait is reported, in seconds. The phases of a run are routine, so they get more. */
-const maxSilence = (stage: Wait['stage']): number => (stage === 'run' ? 30 : 10);
+const maxSilence = (kind: Wait['kind']): number => (kind === 'run' ? 30 : 10);
+
+/** How long a problem must last before it is reported, in seconds. A fast simulation gets past it sooner. */
+const problemDelay = 1;
 
 /** The silence after which an unchanged report is repeated, in seconds. */
 const repeatAfter = 60;
@@ -19,6 +22,7 @@ export function breakSilence(): void {
 /** Watches the waits of this thread until the result is disposed. */
 export function reportWaits(note: (text: string) => void): Disposable {
   const firstSeen = new WeakMap<Wait, number>();
+  const reportedProblems = new WeakSet<Wait>();
   let reported = '';
   const timer = setInterval(() => {
     const now = performance.now();
@@ -26,9 +30,14 @@ export function reportWaits(note: (text: string) => void): Disposable {
     const waits = listWaits();
     for (const wait of waits) if (!firstSeen.has(wait)) firstSeen.set(wait, now);
     const silence = (now - printedAt) / 1000;
-    const due = waits.find((wait) => Math.min(silence, secondsOf(wait)) >= maxSilence(wait.stage));
+    const problems = waits.filter((wait) => wait.kind === 'problem' && secondsOf(wait) >= problemDelay);
+    const isNew = problems.some((wait) => !reportedProblems.has(wait) && wait.describe() !== null);
+    const due = isNew ? waits[0] : waits.find((wait) => Math.min(silence, secondsOf(wait)) >= maxSilence(wait.kind));
     if (due === undefined) return;
-    const details = waits.flatMap(({ describe, stage }) => (stage === undefined ? (describe() ?? []) : []));
+    for (const wait of problems) reportedProblems.add(wait);
+    const details = [...problems, ...waits.filter(({ kind }) => kind === undefined)].flatMap(
+      ({ describe }) => describe() ?? [],
+    );
     const texts = [...new Set(details.length > 0 ? details : waits.flatMap(({ describe }) => describe() ?? []))];
     if (texts.length === 0) return;
     const more = texts.length > maxShown ? [`${texts.length - maxShown} more`] : [];

@@ -1,8 +1,5 @@
 /** A store runs under the supervisor. Its messages are opaque, and it may take long to start and to fail over. */
-import { randomBytes } from 'node:crypto';
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { InterruptedStart, StartupError, UnsupportedError } from '../../core/errors.ts';
+import { StartupError, UnsupportedError } from '../../core/errors.ts';
 import { inMilliseconds, inSeconds, milliseconds, seconds } from '../../core/time.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import {
@@ -16,6 +13,7 @@ import { describeRecoveryTime } from '../explore/draw-liveness.ts';
 import type { SearchPolicy } from '../explore/searches.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { type Setup, savingSettings } from '../run-test.ts';
+import { withStartLogs } from '../start-logs.ts';
 import type { Kind, Preparation } from './kind.ts';
 import { deadlinesOf, maxFailoverWait, minCallTimeout, roundTime } from '../../protocol/store-timing.ts';
 import { formatTiming, givenTiming } from '../../run/plan/timing.ts';
@@ -50,7 +48,9 @@ async function prepareSearch(setup: Setup, policy: SearchPolicy, signal: AbortSi
   using grace = new GracePeriod(signal, test.system);
   const settings = { test, completed, environment: grace.cuttingOff, signal };
   const method = { maxWait: whyNoFailover === null ? maxFailoverWait : seconds(0), isStore: true };
-  const observed = await observeWithLogs(setup, settings, method).catch((error: unknown) => {
+  const observed = await withStartLogs(setup, 'calibration', (logFolder) =>
+    observeElections({ ...settings, logFolder }, method),
+  ).catch((error: unknown) => {
     if (!(error instanceof StartupError || error instanceof UnsupportedError)) throw error;
     // Repeat the failed run to save its logs.
     return observeElections({ ...savingSettings(setup), ...settings }, method);
@@ -85,20 +85,6 @@ async function prepareSearch(setup: Setup, policy: SearchPolicy, signal: AbortSi
     moreTime,
     remarks: [...timeout, ...describeRecoveryTime(request, test, policy, measured)],
   };
-}
-
-/** Keeps the logs of the calibration only if its start is interrupted. */
-async function observeWithLogs({ store: results }: Setup, ...[settings, method]: Parameters<typeof observeElections>) {
-  const logFolder = join(results, `calibration-${randomBytes(4).toString('hex')}`);
-  let isKept = false;
-  try {
-    return await observeElections({ ...settings, logFolder }, method);
-  } catch (error) {
-    isKept = error instanceof InterruptedStart;
-    throw error;
-  } finally {
-    if (!isKept) rmSync(logFolder, { recursive: true, force: true });
-  }
 }
 
 /** Returns null if a failover of the store can be observed. */

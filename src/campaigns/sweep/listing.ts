@@ -12,6 +12,7 @@ import { note } from '../events.ts';
 import { unsavedRun } from '../explore/calibration.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { type Setup, planTest } from '../run-test.ts';
+import { withStartLogs } from '../start-logs.ts';
 
 export interface ListedCall extends DiskCall {
   readonly node: NodeId;
@@ -66,7 +67,8 @@ export async function runListing(
     onDiskCall: listsCalls ? (node, at, call) => add(calls, { ...call, node, at }) : undefined,
     onTcpMessage: listsMessages ? (message) => add(messages, message) : undefined,
   }));
-  const finished = await run({ ...unsavedRun, test, completed, environment, signal });
+  const runWith = (logFolder?: string) => run({ ...unsavedRun, test, completed, environment, logFolder, signal });
+  const finished = await (test.system.kind === 'service' ? withStartLogs(setup, 'sweep', runWith) : runWith());
   const mainAt = mainPhaseStart(marksOf(finished.history)) ?? Infinity;
   const rebase = <T extends { readonly at: number }>(list: readonly T[]): readonly T[] =>
     list.map((one) => ({ ...one, at: one.at - mainAt })).filter(({ at }) => at < end);

@@ -4,6 +4,7 @@ import { nodeNames } from '../../core/ids.ts';
 import type { Candidate } from '../../protocol/compose-project.ts';
 import { type ServiceEntry, defaultRole, formatEntry } from '../../protocol/service-entries.ts';
 import { type PermanentError, describePermanentError } from '../stores/permanent-errors.ts';
+import { isIdle, programsOf } from '../stores/processes.ts';
 import { adviseJob } from '../stores/service-start.ts';
 
 export interface Observation {
@@ -21,6 +22,8 @@ export interface Observation {
   /** Whether it is restarted even after it has exited with code 0, which shows that it is no job. */
   readonly restartsAlways?: boolean;
   readonly state: 'waiting' | 'running' | 'finished' | 'failed';
+  /** Whether it keeps exiting and being restarted. Its state is `failed` once that has lasted too long. */
+  readonly isLooping?: boolean;
   /** The command lines of its processes. */
   readonly processes: readonly string[];
   /** Its listening ports, the likeliest client port first. */
@@ -56,7 +59,7 @@ export type Decision =
   /** `needsMarkers` is set once no further service is expected to answer. */
   | { readonly kind: 'wait'; readonly reason: string; readonly needsMarkers: boolean }
   /** `failed` names a service whose exit is the cause. */
-  | { readonly kind: 'error'; readonly message: string; readonly failed?: string }
+  | { readonly kind: 'error'; readonly message: string; readonly failed?: string | undefined }
   | { readonly kind: 'found'; readonly entries: readonly ServiceEntry[]; readonly reasons: readonly string[] };
 
 /** How many seconds without a change to wait for a silent service, by the strength of the evidence that it is a node. */
@@ -84,7 +87,11 @@ const asEntry = ({ name, port }: Observation): ServiceEntry => ({ name, use: 'op
 const asFlag = (services: readonly Observation[]): string =>
   `--services ${services.map(asEntry).map(formatEntry).join()}`;
 
-function describe({ name, state, listening, problem, candidate }: Observation): string {
+const findLooping = (services: readonly Observation[]): string | undefined =>
+  services.find(({ isLooping }) => isLooping === true)?.name;
+
+export function describe({ name, state, listening, problem, candidate, isLooping }: Observation): string {
+  if (isLooping === true) return `${name} keeps exiting`;
   if (state === 'waiting') return `${name} waits for its dependencies`;
   if (state !== 'running') return `${name} has exited`;
   if (candidate === undefined) return `${name} is still running`;
@@ -98,6 +105,7 @@ function isFatal(one: Observation, answering: readonly Observation[], survey: Su
   if (isListed && one.candidate !== undefined) return true;
   if (answering.length > 0)
     return answering.some((other) => areAlike(one, other, 'image') || other.dependsOn.includes(one.name));
+  if (one.isLooping === true) return true;
   return quietFor >= timeouts.strong || candidates.every(({ state }) => state === 'failed' || state === 'finished');
 }
 
@@ -109,12 +117,14 @@ function awaitFirstAnswer(survey: Survey): Decision {
   const hasHope = candidates.some(({ state }) => state === 'waiting' || state === 'running');
   const states = services.filter((one) => one.candidate !== undefined || one.state === 'running').map(describe);
   const listening = candidates.filter((one) => one.listening.length > 0);
-  const mayNeedJob = quietFor > timeouts.strong && suggestJob(listening, survey) !== '';
+  const mayNeedJob =
+    findLooping(services) === undefined && quietFor > timeouts.strong && suggestJob(listening, survey) !== '';
   const hint = mayNeedJob ? '. If a manual step forms the cluster, add it as a job (docs/compose.md)' : '';
   if (hasHope && quietFor < startWithin) return { kind: 'wait', reason: states.join('; ') + hint, needsMarkers: false };
   const lines = states.map((state) => `  ${state}.\n`).join('');
   return {
     kind: 'error',
+    failed: findLooping(candidates),
     message: `The client works on no service${hasHope ? ` after ${startWithin} s (startWithin)` : ''}:\n${lines}Check the client and its credentials. A read of a missing key must return null.${suggestJob(listening, survey)}`,
   };
 }
@@ -136,19 +146,6 @@ const suggestJob = (nodes: readonly Observation[], { services, mayLackJob = true
   !mayLackJob || nodes.length === 0 || listJobs(services).length > 0
     ? ''
     : `\n${adviseJob(nodes.map(({ service }) => service))}`;
-
-/** Shells, init processes and idle commands, which do not identify a service. */
-const wrapper =
-  /^(?:(?:ba|da|a|z)?sh|sleep|tail|cat|tini|(?:dumb|docker)-init|catatonit|runc|su|runuser|runsv\w*|s6-.*)$/;
-const endlessWait = /^\S*(?:sleep (?:inf|\d{4}|\d+[hd])|tail .*-[fF]|cat$)/;
-
-const programsOf = ({ processes }: Observation): readonly string[] =>
-  processes.map((line) => line.replace(/[\s:].*/s, '').replace(/.*\//, '')).filter((name) => !wrapper.test(name));
-
-const isIdle = (one: Observation): boolean =>
-  one.processes.length > 0 &&
-  programsOf(one).length === 0 &&
-  (one.processes.some((line) => endlessWait.test(line)) || one.processes.every((line) => !line.includes(' ')));
 
 /** Whether the service works without listening, as a job does. */
 export const mayBeJob = (one: Observation): boolean =>
@@ -207,6 +204,7 @@ function missingReplicas(missing: readonly Observation[], members: readonly Obse
   const lines = missing.map((one) => `  ${describe(one)}.\n`).join('');
   return {
     kind: 'error',
+    failed: findLooping(missing),
     message: `The client works on ${names(members)}, but not on similar services within ${Math.round(survey.quietFor)} s:\n${lines}If they are slow, raise startWithin. To test without them, add ${asFlag(members)}.`,
   };
 }

@@ -3,10 +3,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError } from '../../core/errors.ts';
 import { formatEntry } from '../../protocol/service-entries.ts';
 import type { Discovery } from '../environment.ts';
-import { type Survey, decide } from './decide.ts';
+import type { CrashLoops } from '../stores/crash-loops.ts';
+import { type Observation, type Survey, decide, describe } from './decide.ts';
 import type { Prober } from './prober.ts';
 
 export interface WatchOptions extends Pick<Survey, 'isListed' | 'startWithin' | 'mayLackJob'> {
+  readonly loops: CrashLoops;
   /** Receives the reason why the nodes are not known yet. */
   onStatus(text: string): void;
   /** Called if the exit of this service ends the discovery. It may throw a better error. */
@@ -17,6 +19,7 @@ const roundIntervalMs = 300;
 
 /** @throws UsageError if the nodes are unclear. */
 export async function watchProject(prober: Prober, options: WatchOptions, signal: AbortSignal): Promise<Discovery> {
+  const { loops } = options;
   const startedAt = performance.now();
   const elapsed = (): number => (performance.now() - startedAt) / 1000;
   /** Each state counts as a change only once, so that a service that keeps restarting cannot prolong the wait. */
@@ -31,13 +34,18 @@ export async function watchProject(prober: Prober, options: WatchOptions, signal
     if (states.size > size) changedAt = elapsed();
     const decision = decide({
       ...options,
-      services,
+      services: services.map((one) => ({
+        ...one,
+        isLooping: loops.isLooping(one.name),
+        state: loops.isOverdue(one.name) ? 'failed' : one.state,
+      })),
       groups: prober.groups,
       changedAt,
       quietFor: elapsed() - changedAt,
     });
     if (decision.kind === 'found') return { services: decision.entries.map(formatEntry), reasons: decision.reasons };
     if (decision.kind === 'error') {
+      if (decision.failed !== undefined && loops.isLooping(decision.failed)) throw explainLoops(loops, services);
       if (decision.failed !== undefined) options.onExit?.(decision.failed);
       throw new UsageError(decision.message);
     }
@@ -45,4 +53,13 @@ export async function watchProject(prober: Prober, options: WatchOptions, signal
     if (decision.needsMarkers) await prober.advanceMarkers();
     await sleep(Math.min(1000, roundIntervalMs + 20 * elapsed()), null, { signal });
   }
+}
+
+/** Adds the servers on which the client fails, because the looping service may be unrelated to the test. */
+function explainLoops(loops: CrashLoops, services: readonly Observation[]): Error {
+  const error = loops.toError();
+  const servers = services.filter(({ name, listening }) => listening.length > 0 && !loops.isLooping(name));
+  if (servers.length > 0 && services.every(({ port }) => port === undefined))
+    error.message += `\nThe client works on no other service:${servers.map((one) => `\n  ${describe(one)}.`).join('')}`;
+  return error;
 }

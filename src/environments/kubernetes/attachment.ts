@@ -13,6 +13,7 @@ import { type Kubectl, slicesPath } from './kubectl.ts';
 import { NodePod } from './node-pod.ts';
 import type { EndpointSlice } from './objects.ts';
 import { Partitions } from './partitions.ts';
+import { watchCrashLoops } from './pod-crash-loops.ts';
 import { PodFaults } from './pod-faults.ts';
 import { PodLogs } from './pod-logs.ts';
 import type { Session } from './session.ts';
@@ -24,7 +25,7 @@ export async function attachToPods(
   kubectl: Kubectl,
   session: Session,
   system: ServiceSystem,
-  { nodes, directory }: Deployment,
+  { nodes, directory, timing }: Deployment,
 ): Promise<Attachment> {
   const memberOf = (node: NodeId): string => system.project?.services.find((one) => one.node === node)?.name ?? '';
   const pods = nodes.map(
@@ -42,6 +43,7 @@ export async function attachToPods(
     run: session.record.run,
     nodes: located,
     describe: memberOf,
+    watchCrashLoops: () => watchCrashLoops(kubectl, session, system, timing?.current.start),
     createFaults: (parts) =>
       new PodFaults({
         ...parts,

@@ -9,7 +9,9 @@ import { Prober, type RunningProject } from '../discovery/prober.ts';
 import { watchProject } from '../discovery/watch-project.ts';
 import type { Discovery, DiscoveryRequest } from '../environment.ts';
 import { listClientPorts } from './clean.ts';
-import { type Pod, declaredPorts, runningContainers } from './objects.ts';
+import type { Kubectl } from './kubectl.ts';
+import { type Pod, declaredPorts } from './objects.ts';
+import { listProcesses, readSockets, watchCrashLoops } from './pod-crash-loops.ts';
 import type { Session } from './session.ts';
 
 /** The pods already run, so they get less time than a project that has to start. In seconds. */
@@ -43,7 +45,12 @@ export const listEntries = (system: ServiceSystem): readonly string[] =>
   });
 
 /** `request.system` comes from `bindPods`. Closes the session. */
-export async function discover(session: Session, request: DiscoveryRequest, signal: AbortSignal): Promise<Discovery> {
+export async function discover(
+  kubectl: Kubectl,
+  session: Session,
+  request: DiscoveryRequest,
+  signal: AbortSignal,
+): Promise<Discovery> {
   const { options, start } = request;
   const system = request.system as ServiceSystem;
   let status = '';
@@ -51,11 +58,13 @@ export async function discover(session: Session, request: DiscoveryRequest, sign
   try {
     using _ = waitingFor(() => (status === '' ? null : `the nodes to be found: ${status}`));
     await Promise.all(system.project?.services.map(({ name }) => session.requireVisible(name)) ?? []);
+    using loops = watchCrashLoops(kubectl, session, system, start);
     const prober = new Prober(describeProject(session, system), session.gateway.adapt(system), options, start);
     const settings = {
       isListed: system.project?.open?.isListed === true,
       startWithin: start === undefined ? defaultWait : inSeconds(start),
       mayLackJob: false,
+      loops,
       onStatus: (text: string) => void (status = text),
     };
     const removeData = async (): Promise<void> => {
@@ -78,16 +87,8 @@ function describeProject(session: Session, { project }: ServiceSystem): RunningP
     run: record.run,
     // A pod that does not run counts as silent, so that it cannot hold up the discovery forever.
     stateOf: () => 'running',
-    async listProcesses({ name }) {
-      const reached = await session.reach(name);
-      const ids = [...runningContainers(reached?.pod).values()];
-      const lists = await Promise.all(ids.map(async (id) => (await reached?.agent.call('processes', id)) ?? ''));
-      return lists.flatMap((list) => list.split('\n').map((line) => line.trim())).filter((line) => line !== '');
-    },
-    async readSockets(node) {
-      const reached = await session.reach(memberOf(node));
-      return (await reached?.agent.call('sockets', reached.uid)) ?? null;
-    },
+    listProcesses: ({ name }) => listProcesses(session, name),
+    readSockets: (node) => readSockets(session, memberOf(node)),
     addressOf: (node) => namespace.members.lastPodOf(memberOf(node)).status.podIP ?? '',
     openPort: (node, port) => gateway.openPort(memberOf(node), port),
     aliases: () => gateway.addresses,

@@ -59,6 +59,7 @@ export async function kubernetes(
       const system = bindPods(request.system as ServiceSystem, pods, request.listed ?? []);
       if (system.project?.open === undefined) return { services: listEntries(system), reasons: [] };
       return await discover(
+        kubectl,
         await open(system, request.options, async () => pods, signal),
         { ...request, system },
         signal,

@@ -49,8 +49,9 @@ export class PodLogs {
     if (events !== null) writeFileSync(join(this.#directory, 'events.log'), lines.toSorted().join(''));
   }
 
-  async #follow(node: NodePod, { name, containerID, state }: ContainerStatus): Promise<void> {
-    if (containerID === undefined || state?.waiting !== undefined || this.#followed.has(containerID)) return;
+  async #follow(node: NodePod, { name, containerID, state, lastState }: ContainerStatus): Promise<void> {
+    const hasLog = state?.waiting === undefined || lastState?.terminated !== undefined;
+    if (containerID === undefined || !hasLog || this.#followed.has(containerID)) return;
     this.#followed.add(containerID);
     const { metadata } = node.lastPod;
     const isRunning = (): boolean =>

@@ -45,8 +45,8 @@ interface RunningProject {
   startInOrder(node: NodeId, start: () => Promise<void>): Promise<void>;
   /** Whether a job, a health check or a dependency is still pending. */
   isStarting(): Promise<boolean>;
-  /** Adds to the error of a failed start what else was not ready. */
-  explainFailedStart(error: Error): void;
+  /** Returns the error of a failed start, with what else was not ready. */
+  explainFailedStart(error: Error): Error;
   /** Called after the run. Resolves when a node that its policy restarts has recovered or stays down. */
   awaitRestarts(node: NodeId): Promise<void>;
 }
@@ -209,8 +209,7 @@ export class RealCluster implements Cluster {
       const first = system.startFirst ?? [];
       const start = { system, nodes, first, world, control: this.#control, startNode, hasFailed };
       await startService(start, signal).catch((error: unknown) => {
-        if (error instanceof UsageError) this.#platform.project?.explainFailedStart(error);
-        throw error;
+        throw error instanceof UsageError ? (this.#platform.project?.explainFailedStart(error) ?? error) : error;
       });
       this.#restartHook.enable(system);
     }

@@ -12,6 +12,7 @@ import { realClock } from '../os/clock.ts';
 import type { Cluster, Deployment, Finding, StoreCluster, World } from '../environment.ts';
 import type { Faults } from '../faults.ts';
 import { Control } from '../stores/control.ts';
+import type { CrashLoops } from '../stores/crash-loops.ts';
 import { bypassProxy } from '../real/proxy-bypass.ts';
 import { PermanentErrors, describePermanentError } from '../stores/permanent-errors.ts';
 import { RealWorld } from '../stores/real-world.ts';
@@ -30,6 +31,8 @@ export interface Attachment {
   readonly nodes: NodeLocations['nodes'];
   /** Returns the node's address or pod, for messages. */
   describe(node: NodeId): string;
+  /** Present if the nodes' exits are visible. `describe` then returns the name of the node's service. */
+  watchCrashLoops?(): CrashLoops;
   createFaults(parts: FaultParts): RunningFaults;
   observations?(): readonly Observation[];
   finalObservations?(): readonly Observation[];
@@ -122,12 +125,13 @@ class RunningCluster implements Cluster {
   /** Waits until every node is ready, and rejects on timeout. */
   async start(signal: AbortSignal): Promise<void> {
     const { nodes, world } = this;
-    const startNode = (node: NodeId): Promise<void> => this.#awaitReady(node, signal);
+    using loops = this.#attachment.watchCrashLoops?.();
+    const startNode = (node: NodeId): Promise<void> => this.#awaitReady(node, loops, signal);
     await startService({ system: this.#system, nodes, first: [], world, control: this.#control, startNode }, signal);
     this.#restartHook.enable(this.#system);
   }
 
-  async #awaitReady(node: NodeId, signal: AbortSignal): Promise<void> {
+  async #awaitReady(node: NodeId, loops: CrashLoops | undefined, signal: AbortSignal): Promise<void> {
     const within = inMilliseconds(startTimeoutOf(this.#system));
     const title = `${node} (${this.#attachment.describe(node)})`;
     let why = '';
@@ -137,6 +141,7 @@ class RunningCluster implements Cluster {
         () => true,
         async (error: unknown) => {
           if (this.#usageError !== null) throw this.#usageError;
+          loops?.requireNoneOverdue();
           const permanent = await this.#permanent.find(this.#addressOf(node));
           if (permanent !== null) throw new UsageError(describePermanentError(title, permanent));
           why = clauseOf(error);
@@ -144,6 +149,7 @@ class RunningCluster implements Cluster {
         },
       );
     });
+    if (ready === null && loops?.isLooping(this.#attachment.describe(node)) === true) throw loops.toError();
     // A server that demands TLS may close the connection without giving a reason.
     const tls = this.#system.options.some(({ name }) => name === 'tls') ? ', such as tls and tlsCert' : '';
     if (ready === null)

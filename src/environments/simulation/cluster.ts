@@ -431,6 +431,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
       logClient: logs === null ? undefined : (line) => logs.addClientLine(line),
       onRefusal: (node, call) => this.#refused(node, call),
       onFailure: (failure) => this.#fail(failure),
+      isStartDisturbed: () => this.faults.affectedAtStart.length > 0,
     });
   }
 

@@ -16,6 +16,7 @@ import { identify } from '../../real/process-table.ts';
 import type { NodeLauncher } from '../../real/real-node.ts';
 import { StartOrder } from '../../stores/compose-order.ts';
 import { Restarts } from '../../stores/compose-restarts.ts';
+import { CrashLoopError, CrashLoops, type StartExit } from '../../stores/crash-loops.ts';
 import { Roster, type ServiceMembers } from '../../stores/service-membership.ts';
 import { ServiceError, addStuckServices, startTimeoutOf } from '../../stores/service-start.ts';
 import type { ContainerOptions } from '../container-launcher.ts';
@@ -38,6 +39,7 @@ const reserved = new Map<string, AbortSignal>();
 export class ComposeContainers implements NodeContainers {
   readonly linkPorts = null;
   readonly members: ServiceMembers;
+  readonly loops: CrashLoops;
   readonly #context: RunContext;
   readonly #system: ServiceSystem;
   readonly #project: ComposeProject;
@@ -54,6 +56,11 @@ export class ComposeContainers implements NodeContainers {
   readonly #outdated = new Set<NodeId>();
   /** When the last node became ready. Restarts before that are routine. */
   #readyAt = Infinity;
+  readonly #started = new Set<NodeId>();
+  readonly #sidecars = new Map<string, LauncherOptions['sidecar']>();
+  #failStart: (error: unknown) => void = () => {};
+  /** Rejects when a crash loop ends the start. */
+  readonly #failedStart = new Promise<never>((_resolve, reject) => (this.#failStart = reject));
 
   constructor(context: RunContext, system: ServiceSystem, project: ComposeProject) {
     const { deployment, parts, closed, folder } = context;
@@ -61,6 +68,8 @@ export class ComposeContainers implements NodeContainers {
     this.#system = system;
     this.#project = project;
     this.#others = project.services.filter(({ node }) => node === null);
+    this.loops = new CrashLoops(system, { start: deployment.timing?.current.start, now });
+    this.#failedStart.catch(() => null);
     const { signal } = this.#stopped;
     setMaxListeners(0, signal);
     this.#order = new StartOrder(project.services, {
@@ -179,16 +188,35 @@ export class ComposeContainers implements NodeContainers {
       await this.#replaceIfOutdated(node);
       return '';
     };
+    this.#sidecars.set(this.#service(node).name, options.sidecar);
     return this.#add(this.#service(node), { ...options, prepare });
   }
 
   async startInOrder(node: NodeId, start: () => Promise<void>): Promise<void> {
-    await this.#order.startNode(this.#service(node), start).catch((error: unknown) => {
-      // A failed dependency is a better explanation than the node that waited for it.
-      for (const service of this.#others) if (this.#isNeeded(service)) this.container(service).requireNoFailure();
-      throw error;
-    });
+    await Promise.race([this.#order.startNode(this.#service(node), start), this.#failedStart]).catch(
+      (error: unknown) => {
+        if (error instanceof CrashLoopError) throw error;
+        // A failed dependency is a better explanation than the node that waited for it.
+        for (const service of this.#others) if (this.#isNeeded(service)) this.container(service).requireNoFailure();
+        throw error;
+      },
+    );
     this.#readyAt = now();
+    // In a discovery, the nodes have only been launched by now.
+    if (this.#started.add(node).size === this.#context.deployment.nodes.length && this.#project.open === undefined)
+      this.loops[Symbol.dispose]();
+  }
+
+  async #onExit(name: string, exit: StartExit): Promise<void> {
+    if (!this.loops.record(name, exit)) return;
+    const reading = this.#project.services.map(
+      async (one) => await this.container(one).readActivity(this.#sidecars.get(one.name)?.()),
+    );
+    // If the engine fails to answer, the next exit is judged instead.
+    const activities = await Promise.all(reading).catch(() => null);
+    if (activities === null) return;
+    this.loops.judge(name, activities);
+    this.loops.requireNoneOverdue();
   }
 
   async isStarting(): Promise<boolean> {
@@ -197,12 +225,15 @@ export class ComposeContainers implements NodeContainers {
     return (await Promise.all(pending)).includes(true);
   }
 
-  explainFailedStart(error: Error): void {
+  explainFailedStart(cause: Error): Error {
+    const error = this.loops.explain(cause);
+    if (error instanceof CrashLoopError) return error;
     const stuck = this.#others.flatMap((service) => {
       const text = this.container(service).describeStuck(isJob(service, this.#project.services));
       return text === null ? [] : [{ name: service.name, text }];
     });
     addStuckServices(error, stuck);
+    return error;
   }
 
   async awaitRestarts(node: NodeId): Promise<void> {
@@ -241,6 +272,7 @@ export class ComposeContainers implements NodeContainers {
 
   stop(): void {
     this.#stopped.abort();
+    this.loops[Symbol.dispose]();
     for (const service of this.#others) this.container(service).kill();
   }
 
@@ -260,6 +292,7 @@ export class ComposeContainers implements NodeContainers {
       node === null || this.#project.open !== undefined ? name : `${node} (${serviceLabel(name)})`,
       { ...options, container: () => this.#engineContainer(service) },
       new Restarts(service.restart, startTimeoutOf(this.#system)),
+      (exit) => void this.#onExit(name, exit).catch(this.#failStart),
     );
     this.#containers.set(name, container);
     return container;

@@ -6,6 +6,7 @@ import { UsageError, ignoreErrors, isUsageError, messageOf } from '../../../core
 import { inSeconds } from '../../../core/time.ts';
 import { waitingFor } from '../../../core/waits.ts';
 import type { ComposeProject } from '../../../protocol/compose-project.ts';
+import { StoreTiming } from '../../../protocol/store-timing.ts';
 import type { ServiceSystem } from '../../../protocol/system.ts';
 import { Prober, type RunningProject } from '../../discovery/prober.ts';
 import { type WatchOptions, watchProject } from '../../discovery/watch-project.ts';
@@ -23,7 +24,11 @@ export async function discover(request: DiscoveryRequest, parts: DockerParts, si
   const system = request.system as ServiceSystem;
   const { services } = system.project as ComposeProject;
   const nodes = services.flatMap(({ node }) => node ?? []);
-  const platform = new ContainerPlatform({ system, options, nodes, bug: null, seed: 0, directory: null }, parts);
+  const timing = new StoreTiming(start === undefined ? {} : { start });
+  const platform = new ContainerPlatform(
+    { system, options, nodes, timing, bug: null, seed: 0, directory: null },
+    parts,
+  );
   const stopped = new AbortController();
   const ended = AbortSignal.any([signal, stopped.signal]);
   setMaxListeners(0, ended);
@@ -41,6 +46,7 @@ export async function discover(request: DiscoveryRequest, parts: DockerParts, si
     const settings: WatchOptions = {
       isListed: system.project?.open?.isListed === true,
       startWithin: inSeconds(startTimeoutOf(system)),
+      loops: (platform.project as ComposeContainers).loops,
       onStatus: (text) => (status = text),
       // The container's own error quotes its log.
       onExit: (name) => platform.project?.container({ name }).requireNoFailure(),

@@ -1,20 +1,26 @@
 /** The container of one Compose service: starts it, and waits for the conditions of `depends_on`. */
 import type { Observation } from '../../../core/observations.ts';
+import { text as readText } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { UsageError } from '../../../core/errors.ts';
 import { type Duration, milliseconds } from '../../../core/time.ts';
 import type { ComposeDependency } from '../../../protocol/compose-project.ts';
+import { parseSockets } from '../../discovery/sockets.ts';
+import { withTimeout } from '../../os/timeouts.ts';
 import type { Exit } from '../../real/exit.ts';
 import { readLog, withLog } from '../../real/node-log.ts';
 import type { Incarnation, NodeLauncher } from '../../real/real-node.ts';
 import type { Restarts } from '../../stores/compose-restarts.ts';
+import type { Activity, StartExit } from '../../stores/crash-loops.ts';
 import { ServiceError } from '../../stores/service-start.ts';
 import { classifyExit, describeLikelyCause, describeProblem } from '../../stores/start-failure.ts';
 import { ContainerLauncher, type ContainerOptions } from '../container-launcher.ts';
+import type { Sidecar } from '../sidecar/sidecar.ts';
 import { RestartingIncarnation } from './restarting-incarnation.ts';
 
 const pollIntervalMs = 100;
+const socketsTimeoutMs = 5_000;
 
 export const now = (): number => milliseconds(performance.now());
 
@@ -24,6 +30,7 @@ export class ServiceContainer implements NodeLauncher {
   readonly #options: ContainerOptions;
   readonly #launcher: ContainerLauncher;
   readonly #restarts: Restarts;
+  readonly #onExit: (exit: StartExit) => void;
   #current: Incarnation | null = null;
   /** The exit of the current incarnation. */
   #exit: Exit | null = null;
@@ -32,8 +39,9 @@ export class ServiceContainer implements NodeLauncher {
   /** Until the run has ended, a fault may explain any exit. */
   #hasRunEnded = false;
 
-  /** `title` names the service in messages. */
-  constructor(title: string, options: ContainerOptions, restarts: Restarts) {
+  /** `title` names the service in messages. `onExit` is called whenever the container exits by itself. */
+  constructor(title: string, options: ContainerOptions, restarts: Restarts, onExit: (exit: StartExit) => void) {
+    this.#onExit = onExit;
     this.#title = title;
     this.#options = options;
     this.#launcher = new ContainerLauncher(options);
@@ -51,6 +59,7 @@ export class ServiceContainer implements NodeLauncher {
 
   #decide(exit: Exit, onRelaunch?: () => void): Duration | Exit {
     const { code } = exit;
+    this.#onExit({ code, how: describeHow(exit), log: readLog(this.#options.folder) ?? '' });
     const text = firstLine(this.#describe(exit));
     const delay = this.#restarts.decide({ at: now(), isSuccess: code === 0, isExpected: !this.#hasRunEnded, text });
     if (this.#restarts.isCrashLoop)
@@ -80,6 +89,26 @@ export class ServiceContainer implements NodeLauncher {
       .inspect()
       .catch(() => null);
     return details === null || details.State.Health?.Status === 'starting';
+  }
+
+  /** `sidecar` is that of a node. The sockets of another service are known only if its image has `cat`. */
+  async readActivity(sidecar?: Pick<Sidecar, 'sockets'>): Promise<Activity> {
+    if (this.state !== 'running') return { kind: 'down' };
+    const details = await this.#options.container().inspect();
+    const health = details.State.Health?.Status;
+    if (health === 'starting') return { kind: 'starting' };
+    const sockets = await withTimeout(
+      socketsTimeoutMs,
+      (sidecar?.sockets() ?? this.#readSockets()).catch(() => null),
+    );
+    if (health === 'healthy' || parseSockets(sockets ?? '').listening.length > 0) return { kind: 'listening' };
+    return { kind: 'silent', processes: await this.listProcesses() };
+  }
+
+  async #readSockets(): Promise<string> {
+    const command = { Cmd: ['cat', '/proc/net/tcp', '/proc/net/tcp6'], AttachStdout: true, Tty: true };
+    const exec = await this.#options.container().exec(command);
+    return await readText(await exec.start({ Tty: true }));
   }
 
   /** Returns the command lines of the container's processes, or none if the engine cannot list them. */

@@ -32,6 +32,7 @@ import type { Deployment, Executable, StoreFacts, World } from '../../environmen
 import { type Corruption, type Done, type Result, defaultStop, describeStop, failure, success } from '../../faults.ts';
 import { corruptFolder } from '../../corruption.ts';
 import { Control } from '../../stores/control.ts';
+import { CrashLoops } from '../../stores/crash-loops.ts';
 import { withOutput } from '../../program-error.ts';
 import { RestartHook } from '../../stores/restart-hook.ts';
 import {
@@ -75,6 +76,8 @@ export interface ServersOptions {
   readonly onRefusal: (node: string, call: string) => void;
   /** Called with a whole sentence if the clients or such a service can no longer run. */
   readonly onFailure: (failure: Observation) => void;
+  /** Whether a fault has hit a node during its first start. */
+  readonly isStartDisturbed: () => boolean;
 }
 
 interface Server {
@@ -177,6 +180,7 @@ export class Servers {
         containers,
         streams: this.#streams,
         startTimeout: startTimeoutOf(system),
+        loops: new CrashLoops(system, { start: deployment.timing?.current.start, now: () => timeline.now() }),
       });
     this.#clients = new StoreClients({
       host: clientHost,
@@ -422,6 +426,7 @@ export class Servers {
       hasFaults: hasFaults || recovery !== null,
       text: server.exit ?? '',
     };
+    if (server.failure !== null) this.#project?.onExit(node, server.failure);
     const backoff = recovery && seconds(Math.min(20, 1.5 ** (recovery.exits - 1)));
     const delay = this.#project?.restartDelay(node, exit) ?? backoff;
     server.isRestarted = delay !== null;
@@ -500,6 +505,7 @@ export class Servers {
       await new Promise<void>((resume) => void timeline.after(readinessInterval, resume));
       why = await this.control.ready(node).then(() => null, messageOf);
       if (this.#clients.mistake !== null) throw this.#clients.mistake;
+      if (why !== null) this.#project?.requireNoCrashLoop();
     }
     if (why === null && isAlive()) return;
     const error = new NodeStartError(

@@ -16,9 +16,11 @@ import type { Executable } from '../../../environment.ts';
 import type { ProgramEnd } from '../../../program-process.ts';
 import { StartOrder } from '../../../stores/compose-order.ts';
 import { Restarts } from '../../../stores/compose-restarts.ts';
+import { type Activity, CrashLoopError, type CrashLoops, commandOf } from '../../../stores/crash-loops.ts';
 import { ServiceError, addStuckServices } from '../../../stores/service-start.ts';
+import { type StartFailure, isTimeout } from '../../../stores/start-failure.ts';
 import type { Timeline } from '../../runtime/timeline.ts';
-import { explainServerEnd } from '../server-end.ts';
+import { explainServerEnd, toFailure } from '../server-end.ts';
 import type { StreamHost } from '../host-links.ts';
 import type { Streams } from '../streams.ts';
 import { AuxiliaryService } from './auxiliary-service.ts';
@@ -33,6 +35,8 @@ export interface ProjectOptions {
   readonly timeline: Timeline;
   readonly random: Random;
   readonly startTimeout: Duration;
+  readonly loops: CrashLoops;
+  readonly isStartDisturbed: () => boolean;
   readonly logService: ((name: string, line: string) => void) | undefined;
   readonly onRefusal: (name: string, call: string) => void;
   readonly onFailure: (failure: Observation) => void;
@@ -107,13 +111,45 @@ export class SimulatedProject {
       await this.#create(member).then(start);
       member.isReady = true;
     });
-    if (this.#members.every(({ isReady, host }) => isReady || !host.isNode))
-      this.#readyAt = this.#options.timeline.now();
+    if (this.#members.some(({ isReady, host }) => !isReady && host.isNode)) return;
+    this.#readyAt = this.#options.timeline.now();
+    this.#options.loops[Symbol.dispose]();
+  }
+
+  /** Must be called whenever a node's program has exited. */
+  onExit(node: NodeId, failure: StartFailure): void {
+    this.#recordExit(this.#node(node), failure);
+  }
+
+  /** @throws CrashLoopError if a crash loop has lasted too long. */
+  requireNoCrashLoop(): void {
+    this.#options.loops.requireNoneOverdue();
+  }
+
+  #recordExit({ service: { name } }: Member, { problem, log }: StartFailure): void {
+    const { loops, isStartDisturbed } = this.#options;
+    // After a fault, a failed start is a finding, so the store gets the whole start timeout.
+    if (isStartDisturbed()) loops[Symbol.dispose]();
+    if (!isTimeout(problem) && loops.record(name, { ...problem, log: log ?? '' }))
+      loops.judge(
+        name,
+        this.#members.map((member) => this.#activityOf(member)),
+      );
+  }
+
+  #activityOf(member: Member): Activity {
+    if (member.startedAt === null || this.#finished.includes(member)) return { kind: 'down' };
+    // A database may listen on loopback while it initializes.
+    const isReachable = this.#options.streams.listeners(member.host).some((one) => !/^(?:127\.|\[::1\])/.test(one));
+    if (isReachable) return { kind: 'listening' };
+    return { kind: 'silent', processes: [commandOf(member.service)].filter((line) => line !== '') };
   }
 
   /** Adds the stuck services and the skipped health checks to the error, as possible causes. */
-  explainFailedStart(error: unknown): unknown {
-    if (!(error instanceof UsageError) || error instanceof UnsupportedError) return error;
+  explainFailedStart(cause: unknown): unknown {
+    if (!(cause instanceof UsageError) || cause instanceof UnsupportedError) return cause;
+    const error = this.#options.loops.explain(cause);
+    if (error instanceof CrashLoopError) return error;
     const stuck = [...this.#auxiliaries].flatMap(([member, auxiliary]) => {
       const state = this.#describeStuck(member, auxiliary);
       return state === null ? [] : [{ name: member.service.name, text: auxiliary.describe(state) }];
@@ -161,6 +197,7 @@ export class SimulatedProject {
   }
 
   stop(): void {
+    this.#options.loops[Symbol.dispose]();
     for (const auxiliary of this.#auxiliaries.values()) auxiliary.stop();
   }
 
@@ -183,6 +220,7 @@ export class SimulatedProject {
     const { host } = member;
     for (;;) {
       await new Promise<void>((resume) => void timeline.after(pollInterval, resume));
+      this.requireNoCrashLoop();
       if (member.startedAt === null) continue;
       const uptime = timeline.now() - member.startedAt;
       const isDone = condition === 'service_started' || this.#finished.includes(member);
@@ -223,6 +261,8 @@ export class SimulatedProject {
   #onEnd(member: Member, auxiliary: AuxiliaryService, end: ProgramEnd, output: string): void {
     const [{ service, restarts }, { timeline, onFailure }] = [member, this.#options];
     const { kind, message: text } = explainServerEnd(service.name as NodeId, end, output, true);
+    const failure = toFailure(service.name as NodeId, end, output, true);
+    if (failure !== null) this.#recordExit(member, failure);
     const isSuccess = end.kind === 'exit' && end.code === 0;
     const mayRestart = end.kind === 'exit' && !(isSuccess && this.#isJob(member));
     const exit = { at: timeline.now(), isSuccess, isExpected: isSuccess, text: firstSentence(text) };
