@@ -61,3 +61,12 @@ test('a phase is named only after 30 s without other output', () => {
   pass(1);
   expect(lines).toEqual(['After 54 s, still waiting for the final reads']);
 });
+
+test('a problem is named first, within seconds and despite other output', () => {
+  wait('n1 to become ready');
+  pass(3);
+  wait('api to stay up', 'problem');
+  breakSilence();
+  pass(9);
+  expect(lines).toEqual(['After 4 s, still waiting for api to stay up\n  and for n1 to become ready']);
+});

@@ -65,6 +65,8 @@ export class CrashLoops implements Disposable {
   readonly #options: Options;
   readonly #limit: Duration;
   readonly #loops = new Map<string, Loop>();
+  /** How often each service has exited with code 0. A database may do that once, after it has initialized its data. */
+  readonly #successes = new Map<string, number>();
   readonly #waits = new Map<string, Disposable>();
   /** The services that have still exited after the limit. */
   readonly #overdue = new Set<string>();
@@ -85,7 +87,11 @@ export class CrashLoops implements Disposable {
     if (this.isClosed) return false;
     const [at, last] = [this.#options.now(), this.#loops.get(name)];
     // A one-shot service has done its work, even if its policy runs it again.
-    if (exit.code === 0 && !this.#servesClients(this.#named(name))) return (this.#loops.delete(name), false);
+    if (exit.code === 0 && !this.#servesClients(this.#named(name))) {
+      this.#successes.set(name, (this.#successes.get(name) ?? 0) + 1);
+      this.#loops.delete(name);
+      return false;
+    }
     const isAppended = last !== undefined && exit.log.length > last.log.length && exit.log.startsWith(last.log);
     this.#loops.set(name, {
       ...exit,
@@ -172,6 +178,7 @@ export class CrashLoops implements Disposable {
 
   /** In doubt, a service that does not listen is awaited, because it may be a database that starts slowly. */
   #isAwaited(service: ComposeService, activity: Activity): boolean {
+    if ((this.#successes.get(service.name) ?? 0) >= minExits) return false;
     if (activity.kind !== 'silent') return activity.kind === 'starting';
     return !isIdle(activity) && !this.#isWorker(service);
   }

@@ -93,7 +93,7 @@ export class ServiceContainer implements NodeLauncher {
 
   /** `sidecar` is that of a node. The sockets of another service are known only if its image has `cat`. */
   async readActivity(sidecar?: Pick<Sidecar, 'sockets'>): Promise<Activity> {
-    if (this.state !== 'running') return { kind: 'down' };
+    if (this.#current === null || this.#exit !== null) return { kind: 'down' };
     const details = await this.#options.container().inspect();
     const health = details.State.Health?.Status;
     if (health === 'starting') return { kind: 'starting' };

@@ -1,0 +1,26 @@
+import { describe, expect, test } from 'vitest';
+import { needs } from '../../src/environments/testing/needs.ts';
+import { TempProject } from '../integration/temp-project.ts';
+import { createNamespace, whyNoCluster } from './cluster.ts';
+import { allowed, images, targetFlags } from './store.ts';
+
+describe('a pod in CrashLoopBackOff', needs(whyNoCluster), () => {
+  test.for([[], ['--services', 'api:2379']])('is named with its last line, with the flags %j', async (flags) => {
+    await using namespace = await createNamespace(allowed);
+    using project = new TempProject();
+    const pod = ['run', 'api', `--image=${images.agentImage}`, '--image-pull-policy=Never', '--command', '--'];
+    await namespace.kubectl([...pod, 'sh', '-c', 'echo FATAL: bad FOO; exit 3']);
+    await namespace.kubectl([
+      'wait',
+      'pod/api',
+      '--for=jsonpath={.status.containerStatuses[0].lastState.terminated}',
+      '--timeout=120s',
+    ]);
+    const words = ['test', '--client', 'etcd', '--claim', 'linearizable', '--nemesis', 'none', ...flags];
+    const { code, err } = await project.harness(...words, ...targetFlags(namespace.name));
+    expect(err).toMatch(/waiting for api to stay up: it has exited \d+ times, last with "FATAL: bad FOO"/);
+    expect(err).toMatch(/^api keeps exiting .* code 3 \(Error\) in the container api: FATAL: bad FOO$/m);
+    expect(err).not.toContain('credentials');
+    expect(code).toBe(254);
+  });
+});
