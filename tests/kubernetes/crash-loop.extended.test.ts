@@ -5,7 +5,7 @@ import { createNamespace, whyNoCluster } from './cluster.ts';
 import { allowed, images, targetFlags } from './store.ts';
 
 describe('a pod in CrashLoopBackOff', needs(whyNoCluster), () => {
-  test.for([[], ['--services', 'api:2379']])('is named with its last line, with the flags %j', async (flags) => {
+  test.each(['test', 'test --services api:2379'])('is named with its last line by %s', async (command) => {
     await using namespace = await createNamespace(allowed);
     using project = new TempProject();
     const pod = ['run', 'api', `--image=${images.agentImage}`, '--image-pull-policy=Never', '--command', '--'];
@@ -16,7 +16,7 @@ describe('a pod in CrashLoopBackOff', needs(whyNoCluster), () => {
       '--for=jsonpath={.status.containerStatuses[0].lastState.terminated}',
       '--timeout=120s',
     ]);
-    const words = ['test', '--client', 'etcd', '--claim', 'linearizable', '--nemesis', 'none', ...flags];
+    const words = `${command} --client etcd --claim linearizable --nemesis none`.split(' ');
     const { code, err } = await project.harness(...words, ...targetFlags(namespace.name));
     expect(err).toMatch(/waiting for api to stay up: it has exited \d+ times, last with "FATAL: bad FOO"/);
     expect(err).toMatch(/^api keeps exiting .* code 3 \(Error\) in the container api: FATAL: bad FOO$/m);
