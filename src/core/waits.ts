@@ -8,7 +8,7 @@ export interface Wait {
   readonly describe: () => string | null;
   /**
    * `start` and `run` are whole stages, which are named only if no other wait has something to say. A `problem`, such as a
-   * crash loop, is named first, and without waiting for a silence.
+   * crash loop, is named first, and the first one without waiting for a silence.
    */
   readonly kind: 'start' | 'run' | 'problem' | undefined;
 }

@@ -22,7 +22,8 @@ export function breakSilence(): void {
 /** Watches the waits of this thread until the result is disposed. */
 export function reportWaits(note: (text: string) => void): Disposable {
   const firstSeen = new WeakMap<Wait, number>();
-  const reportedProblems = new WeakSet<Wait>();
+  // A command may start a store many times, so only its first problem is reported early.
+  let hasReportedProblem = false;
   let reported = '';
   const timer = setInterval(() => {
     const now = performance.now();
@@ -31,10 +32,10 @@ export function reportWaits(note: (text: string) => void): Disposable {
     for (const wait of waits) if (!firstSeen.has(wait)) firstSeen.set(wait, now);
     const silence = (now - printedAt) / 1000;
     const problems = waits.filter((wait) => wait.kind === 'problem' && secondsOf(wait) >= problemDelay);
-    const isNew = problems.some((wait) => !reportedProblems.has(wait) && wait.describe() !== null);
+    const isNew = !hasReportedProblem && problems.some(({ describe }) => describe() !== null);
     const due = isNew ? waits[0] : waits.find((wait) => Math.min(silence, secondsOf(wait)) >= maxSilence(wait.kind));
     if (due === undefined) return;
-    for (const wait of problems) reportedProblems.add(wait);
+    hasReportedProblem ||= isNew;
     const details = [...problems, ...waits.filter(({ kind }) => kind === undefined)].flatMap(
       ({ describe }) => describe() ?? [],
     );

@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
+import type { NodeId } from '../../core/ids.ts';
 import { type Duration, seconds } from '../../core/time.ts';
 import { listWaits } from '../../core/waits.ts';
 import { type ComposeService, outlineProject, outlineService } from '../../protocol/compose-project.ts';
@@ -11,7 +12,7 @@ type Scripted = Partial<ComposeService> & { readonly at: (second: number) => Act
 const listening: Activity = { kind: 'listening' };
 const silent = (process = 'db'): Activity => ({ kind: 'silent', processes: [process] });
 const needs = (service: string) => ({ dependencies: [{ service, condition: 'service_started' as const }] });
-const api = { node: 'n1', origin: 'app', command: ['api'], at: () => 1 } as Scripted;
+const api: Scripted = { node: 'n1' as NodeId, origin: 'app', command: ['api'], at: () => 1 };
 
 /** Plays up to 200 s of a start. Returns the second in which it fails, or null. */
 function play(scripted: { readonly [name: string]: Scripted }, start?: Duration) {
