@@ -1,0 +1,84 @@
+// push-images.mjs FOLDER: combines the layers that images.sh has written to the folder, and pushes the images to the
+// machine's registry. They stand in for the official images of the same names. Like those, each has several layers and
+// an index of two architectures.
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+
+const path = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+const Entrypoint = ['docker-entrypoint.sh'];
+const data = '/var/lib/postgresql/data';
+
+/** The images by name, which is also the name of their top layer. */
+const images = {
+  node: { tags: ['22-slim', '22-bookworm-slim'], config: { Entrypoint, Cmd: ['node'] } },
+  etcd: { tags: ['3'], config: { Cmd: ['etcd'], ExposedPorts: { '2379/tcp': {}, '2380/tcp': {} } } },
+  redis: {
+    tags: ['7'],
+    config: {
+      Entrypoint,
+      Cmd: ['redis-server'],
+      WorkingDir: '/data',
+      Volumes: { '/data': {} },
+      ExposedPorts: { '6379/tcp': {} },
+    },
+  },
+  postgres: {
+    tags: ['15'],
+    config: {
+      Entrypoint,
+      Cmd: ['postgres'],
+      Env: [`${path}:/usr/lib/postgresql/15/bin`, `PGDATA=${data}`],
+      Volumes: { [data]: {} },
+      ExposedPorts: { '5432/tcp': {} },
+      StopSignal: 'SIGINT',
+    },
+  },
+};
+
+const digestOf = (body) => `sha256:${createHash('sha256').update(body).digest('hex')}`;
+const mediaType = (type) => `application/vnd.oci.image.${type}`;
+const describe = (type, body) => ({ mediaType: mediaType(type), digest: digestOf(body), size: body.length });
+const exists = async (url, accept = '*/*') => (await fetch(url, { method: 'HEAD', headers: { accept } })).ok;
+
+async function put(url, body, type) {
+  const response = await fetch(url, { method: 'PUT', body, headers: { 'content-type': type } });
+  if (!response.ok) throw new Error(await response.text());
+}
+
+async function pushBlob(repository, type, body) {
+  const blob = describe(type, body);
+  const { headers } = await fetch(`${repository}/blobs/uploads/`, { method: 'POST' });
+  await put(`${headers.get('location')}&digest=${blob.digest}`, body, 'application/octet-stream');
+  return blob;
+}
+
+async function pushManifest(repository, type, content, tag) {
+  const body = JSON.stringify({ schemaVersion: 2, mediaType: mediaType(type), ...content });
+  const manifest = describe(type, body);
+  await put(`${repository}/manifests/${tag ?? manifest.digest}`, body, manifest.mediaType);
+  return manifest;
+}
+
+for (const [name, { tags, config: settings }] of Object.entries(images)) {
+  const repository = `http://127.0.0.1:5000/v2/library/${name}`;
+  if (await exists(`${repository}/manifests/${tags.at(-1)}`, mediaType('index.v1+json'))) continue;
+  const archives = ['debian', 'mirror', name].map((layer) => readFileSync(join(process.argv[2], `${layer}.tar.gz`)));
+  const layers = await Promise.all(archives.map((archive) => pushBlob(repository, 'layer.v1.tar+gzip', archive)));
+  const created = '2025-01-01T00:00:00Z';
+  const image = {
+    created,
+    config: { Env: [path], ...settings },
+    rootfs: { type: 'layers', diff_ids: archives.map((archive) => digestOf(gunzipSync(archive))) },
+    history: archives.map(() => ({ created })),
+  };
+  const manifests = [];
+  // Both entries have the host's files. The second one only makes the engine choose.
+  for (const architecture of ['arm64', 'amd64']) {
+    const platform = { architecture, os: 'linux' };
+    const config = await pushBlob(repository, 'config.v1+json', JSON.stringify({ ...platform, ...image }));
+    manifests.push({ ...(await pushManifest(repository, 'manifest.v1+json', { config, layers })), platform });
+  }
+  for (const tag of tags) await pushManifest(repository, 'index.v1+json', { manifests }, tag);
+}
