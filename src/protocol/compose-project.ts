@@ -59,6 +59,8 @@ export interface ComposeService {
   readonly user: string | null;
   readonly workdir: string | null;
   readonly mounts: readonly ComposeMount[];
+  /** The mounts that only the engine can provide, such as those of `type: image`. Unset if there are none. */
+  readonly engineMounts?: readonly { readonly type: string; readonly target: string }[];
   /** Whether the files outside the mounts are read-only. */
   readonly isReadOnly: boolean;
   /** Additional entries of /etc/hosts. An address may be `host-gateway`. */

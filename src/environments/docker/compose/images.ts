@@ -36,36 +36,43 @@ async function provideImages(
 ): Promise<ReadonlyMap<string, string>> {
   const model = projectModel(project);
   const provided = new Set<string>();
+  const run = (verb: string, failure: string, name: string, settings: object): Promise<void> =>
+    runGenerated(
+      'harness',
+      { services: { [name]: settings }, secrets: model.secrets },
+      { words: [verb], failure, engine, signal },
+    );
+  const pullIfMissing = async (name: string, image: string, platform: unknown): Promise<void> => {
+    if ((await hashImage(engine.docker, image)) !== null) return;
+    if (pull === 'never' || model.services[name]?.['pull_policy'] === 'never')
+      throw new UsageError(`The engine has no image ${image} for ${name}. ${pullAdvice(engine, image, pull)}`);
+    progress(`pulling ${image}`);
+    using _ = waitingFor(`${image} to be pulled`);
+    await run('pull', `The image of ${name} could not be pulled`, name, { image, platform });
+  };
   const provide = async (name: string): Promise<string> => {
     const own = model.services[name] as ServiceModel;
     const { image: tag = '', build, platform } = findBuilder(model, own) ?? own;
     const image = build === undefined ? tag : builtImageName([build, platform]);
     if (provided.has(image)) return image;
     provided.add(image);
-    const run = (verb: string, failure: string, settings: object = {}): Promise<void> =>
-      runGenerated(
-        'harness',
-        { services: { [name]: { image, platform, ...settings } }, secrets: model.secrets },
-        { words: [verb], failure, engine, signal },
-      );
-    if (build !== undefined) {
+    if (build === undefined) await pullIfMissing(name, image, platform);
+    else {
       const dockerfile = await replaceBaseImages(model, build, provide);
       progress(`building the image of ${name}`);
       using _ = waitingFor(`the image of ${name} to be built`);
       await withBuildSettings(build, dockerfile, (settings) =>
-        run('build', `The image of ${name} could not be built`, { build: settings }),
+        run('build', `The image of ${name} could not be built`, name, { image, platform, build: settings }),
       );
-    } else if ((await hashImage(engine.docker, image)) === null) {
-      if (pull === 'never' || own['pull_policy'] === 'never')
-        throw new UsageError(`The engine has no image ${image} for ${name}. ${pullAdvice(engine, image, pull)}`);
-      progress(`pulling ${image}`);
-      using _ = waitingFor(`${image} to be pulled`);
-      await run('pull', `The image of ${name} could not be pulled`);
     }
     return image;
   };
   const images = new Map<string, string>();
-  for (const { name, service } of project.services) images.set(name, await provide(service));
+  for (const { name, service } of project.services) {
+    images.set(name, await provide(service));
+    for (const { type, source = '' } of model.services[service]?.volumes ?? [])
+      if (type === 'image') await pullIfMissing(service, source, undefined);
+  }
   return images;
 }
 

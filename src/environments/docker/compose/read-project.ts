@@ -47,6 +47,9 @@ function describe(model: Model, service: string, name: string, replica: number):
   const build = findBuilder(model, own)?.build;
   const ports = (own.ports ?? []).filter(({ protocol = 'tcp' }) => protocol === 'tcp');
   const exposed = (own.expose ?? []).filter((port) => !port.endsWith('/udp')).map((port) => Number.parseInt(port, 10));
+  const engineMounts = (own.volumes ?? [])
+    .filter(({ type }) => !['bind', 'volume', 'tmpfs'].includes(type))
+    .map(({ type, target }) => ({ type, target }));
   return {
     name,
     service,
@@ -76,6 +79,7 @@ function describe(model: Model, service: string, name: string, replica: number):
     user: own.user ?? null,
     workdir: own.working_dir ?? null,
     mounts: listMounts(model, own),
+    ...(engineMounts.length === 0 ? {} : { engineMounts }),
     isReadOnly: own['read_only'] === true,
     extraHosts: listExtraHosts(own),
     sharingSettings: [

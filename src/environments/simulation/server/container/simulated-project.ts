@@ -69,9 +69,12 @@ const skipAdvice = (name: string): string => `If the store does not need ${name}
 
 const firstSentence = (text: string): string => `${text.split(/\.? ?\n|\. /, 1)[0]}.`;
 
-function requireNoSharing({ name, node, sharingSettings }: ComposeService): void {
-  if (sharingSettings.length === 0) return;
-  const text = `${name} shares resources with another service through ${sharingSettings.join(' and ')}, which the simulation does not support. Test on real time with --env docker.`;
+function requireSupport({ name, node, sharingSettings, engineMounts = [] }: ComposeService): void {
+  const unsupported = engineMounts.map(({ type, target }) => `has a mount of type ${type} at ${target}`);
+  if (sharingSettings.length > 0)
+    unsupported.push(`shares resources with another service through ${sharingSettings.join(' and ')}`);
+  if (unsupported.length === 0) return;
+  const text = `${name} ${unsupported.join(' and ')}, which the simulation does not support. Test on real time with --env docker.`;
   throw new UnsupportedError(node === null ? `${text} ${skipAdvice(name)}` : text);
 }
 
@@ -105,7 +108,7 @@ export class SimulatedProject {
 
   /** Calls `start` once the node's dependencies are met. Resolves when the node is ready and no job is awaited. */
   async startNode(node: NodeId, start: () => Promise<void>): Promise<void> {
-    for (const { service } of this.#members) requireNoSharing(service);
+    for (const { service } of this.#members) requireSupport(service);
     const member = this.#node(node);
     await this.#order.startNode(member.service, async () => {
       await this.#create(member).then(start);
