@@ -321,12 +321,12 @@ export interface Sequencer {
 
 /**
  * A program that a node has run: the path of a file, a script that the store's definition writes into the node's
- * folder, or an image with its digest.
+ * folder, or an image with its ID and the hash of its content.
  */
 export type Executable =
   | string
   | { readonly path: string; readonly text: string }
-  | { readonly path: string; readonly sha256: string };
+  | { readonly path: string; readonly sha256: string; readonly content?: string };
 
 export interface StoreFacts {
   /** The distinct versions, separated by commas. Null if no node reported a version. */

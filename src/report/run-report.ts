@@ -30,8 +30,10 @@ export interface Binary {
    * folder.
    */
   readonly path: string;
-  /** In hexadecimal. */
+  /** In hexadecimal. For an image, this is the engine's ID. */
   readonly sha256: string;
+  /** The hash of an image's layers and settings, which unlike its ID survives a rebuild. Older runs lack it. */
+  readonly content?: string;
 }
 
 export interface RunReport {

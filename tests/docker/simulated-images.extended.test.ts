@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { findChangedBinaries } from '../../src/campaigns/replay/changed-binaries.ts';
 import { requireEngine } from '../../src/environments/docker/engine.ts';
+import { hashImage } from '../../src/environments/docker/images/build.ts';
 import { replaceText, simulate } from '../integration/simulated-stores.ts';
 import { TempProject } from '../integration/temp-project.ts';
 import { decidedFields } from './compose-example.ts';
@@ -36,7 +37,7 @@ const shell = (script: string, fields: object = {}): object => ({
 });
 
 /** A service that runs the script and then the server of the kv example. */
-const kv = (script: string, volumes: readonly string[] = [], fields: object = {}): object =>
+const kv = (script: string, volumes: readonly (string | object)[] = [], fields: object = {}): object =>
   shell(`mkdir -p /var/lib/kv; ${script}; exec node /server.mjs`, {
     expose: ['8080'],
     volumes: ['./server.mjs:/server.mjs:ro', ...volumes],
@@ -52,7 +53,11 @@ it('etcd repeats in an image without a shell, and the run records the digest', a
   const { report, repeatable } = await run(one, '--nemesis power');
   const { Id } = await engine.docker.getImage(variables.ETCD_IMAGE).inspect();
   expect(report.outcome).toMatchObject({ exitCode: 0 });
-  expect(report.versions.binaries).toContainEqual({ path: variables.ETCD_IMAGE, sha256: Id.slice('sha256:'.length) });
+  expect(report.versions.binaries).toContainEqual({
+    path: variables.ETCD_IMAGE,
+    sha256: Id.slice('sha256:'.length),
+    content: await hashImage(engine.docker, variables.ETCD_IMAGE),
+  });
   expect((await run(other, '--nemesis power')).repeatable).toEqual(repeatable);
 }, 600_000);
 
@@ -209,6 +214,11 @@ it("subpath, extra_hosts and read_only apply, and a job sees a node's files and 
 
 it.each([
   ['through volumes_from', kv('true', [], { volumes_from: ['init'] }), shell('true')],
+  [
+    'kv has a mount of type image at /in',
+    kv('true', [{ type: 'image', source: variables.NODE_IMAGE, target: '/in' }]),
+    shell('true'),
+  ],
   ['through network_mode', kv('true'), shell('true', { network_mode: 'service:kv' })],
   ['init shares the volume data with kv', kv('true', ['data:/in']), shell('sleep 1; false', { volumes: ['data:/in'] })],
   ['does not run health checks, so init', kv('false', [], after('init', 'service_healthy')), shell('sleep 999')],

@@ -28,6 +28,7 @@ const scratch = new ScratchFolder();
 const [root, outside] = [scratch.subfolder('image'), scratch.subfolder('outside')];
 const image = {
   name: 'kv',
+  id: '',
   digest: '',
   root,
   entrypoint: ['sh', '-ec'],

@@ -19,6 +19,18 @@ test('a binary that has only moved has not changed, and a run without binaries i
   expect(findChangedBinaries({ harness: '1', node: '20' }, before)).toBeNull();
 });
 
+test('an image is the same if its content is, or its ID if the recorded run has only that', () => {
+  const image = (sha256: string, content?: string): RunReport['versions'] => ({
+    harness: '1',
+    node: '20',
+    binaries: [{ path: 'kv:1', sha256, ...(content === undefined ? {} : { content }) }],
+  });
+  expect(findChangedBinaries(image('aa', 'cc'), image('bb', 'cc'))).toEqual([]);
+  expect(findChangedBinaries(image('aa'), image('aa', 'cc'))).toEqual([]);
+  expect(findChangedBinaries(image('aa', 'cc'), image('bb', 'dd'))).toHaveLength(1);
+  expect(findChangedBinaries(image('aa'), image('bb'))).toHaveLength(1);
+});
+
 test('names each difference', () => {
   const before = versions('1', { '/a/etcd': 'aa', '/bin/sh': 'cc', '/bin/old': 'dd' });
   const now = { ...versions('2', { '/b/etcd': 'bb', '/bin/sh': 'cc', '/bin/new\n': 'ee' }), node: '22' };

@@ -37,7 +37,10 @@ const byName = (binaries: readonly Binary[]): ReadonlyMap<string, readonly Binar
   groupBy(binaries, ({ path }) => basename(path));
 
 const isAmong = (some: readonly Binary[] = [], all: readonly Binary[] = []): boolean =>
-  some.every(({ sha256 }) => all.some((other) => other.sha256 === sha256));
+  some.every((one) => all.some((other) => isSame(one, other)));
+
+const isSame = (one: Binary, other: Binary): boolean =>
+  one.sha256 === other.sha256 || (one.content !== undefined && one.content === other.content);
 
 const describe = (binaries: readonly Binary[]): string =>
   binaries.map(({ path, sha256 }) => `${path} (SHA-256 ${sha256.slice(0, 12)})`).join(' with ');

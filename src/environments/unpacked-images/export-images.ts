@@ -5,7 +5,7 @@ import type Docker from 'dockerode';
 import { UnsupportedError, UsageError } from '../../core/errors.ts';
 import { projectImages } from '../docker/compose/images.ts';
 import { type Engine, probeEngine } from '../docker/engine.ts';
-import type { BuildOptions } from '../docker/images/build.ts';
+import { type BuildOptions, hashContent } from '../docker/images/build.ts';
 import { serviceImage } from '../docker/images/service-image.ts';
 import { currentOwner, reapDeadRuns, runLabels } from '../docker/leftovers.ts';
 import { toGoArchitecture } from '../os/architecture.ts';
@@ -28,7 +28,7 @@ export const engineImages = (engine: Engine, architecture: string, options: Buil
     const names = await provideImages(engine, request, options);
     return await Promise.all(names.map((name) => describeImage(engine, name, toGoArchitecture(architecture))));
   },
-  read: ({ digest }) => exportFiles(engine, digest, options.signal),
+  read: ({ id }) => exportFiles(engine, id, options.signal),
 });
 
 async function provideImages(engine: Engine, request: ImageRequest, options: BuildOptions): Promise<readonly string[]> {
@@ -42,19 +42,20 @@ async function provideImages(engine: Engine, request: ImageRequest, options: Bui
 }
 
 async function describeImage({ docker }: Engine, name: string, needed: string): Promise<ImageDescription> {
-  const { Id: id, Os: os, Architecture: architecture, Config: config } = await docker.getImage(name).inspect();
+  const image = await docker.getImage(name).inspect();
+  const { Id: id, Os: os, Architecture: architecture, Config: config } = image;
   if (os !== 'linux' || architecture !== needed)
     throw new UnsupportedError(
       `The image ${name} is for ${os}/${architecture}, but the simulation on this machine needs linux/${needed}. Remove any platform setting, and run: docker pull --platform linux/${needed} ${name}\nIf there is no such image, test on real time with harness test --env docker.`,
     );
-  return { name, digest: id.replace(/^sha256:|[^\da-f]/g, ''), ...readSettings(config) };
+  return { name, id: id.replace(/^sha256:/, ''), digest: hashContent(image), ...readSettings(config) };
 }
 
 /** Exports a container that is never started, so that the engine merges the image's layers. */
-async function* exportFiles(engine: Engine, digest: string, signal: AbortSignal): AsyncIterable<Buffer> {
+async function* exportFiles(engine: Engine, id: string, signal: AbortSignal): AsyncIterable<Buffer> {
   await reapDeadRuns(engine);
   const container = await engine.docker.createContainer({
-    Image: `sha256:${digest}`,
+    Image: `sha256:${id}`,
     Entrypoint: ['/none'],
     Labels: runLabels(randomBytes(4).toString('hex'), currentOwner()),
     HostConfig: { NetworkMode: 'none' },
@@ -70,7 +71,7 @@ async function* exportFiles(engine: Engine, digest: string, signal: AbortSignal)
 /** The engine omits the settings that an image lacks, or reports them as null. */
 function readSettings(
   config: Partial<Docker.ImageInspectInfo['Config']> | null,
-): Omit<ImageDescription, 'name' | 'digest'> {
+): Omit<ImageDescription, 'name' | 'id' | 'digest'> {
   const variables = (config?.Env ?? []).map((text) => text.split(/=(.*)/s));
   return {
     entrypoint: [config?.Entrypoint ?? []].flat(),

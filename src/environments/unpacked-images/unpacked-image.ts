@@ -3,7 +3,9 @@ import type { ComposeProject } from '../../protocol/compose-project.ts';
 
 export interface ImageDescription {
   readonly name: string;
-  /** The image's ID: a SHA-256 digest in hexadecimal. */
+  /** The engine's ID of the image, in hexadecimal. Another build of the same content may have another ID. */
+  readonly id: string;
+  /** The SHA-256 hash of the image's layers and settings, in hexadecimal. */
   readonly digest: string;
   readonly entrypoint: readonly string[];
   readonly command: readonly string[];

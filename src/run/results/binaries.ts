@@ -19,11 +19,11 @@ const hashes = new Map<string, string>();
 export async function hashBinaries(files: readonly Executable[]): Promise<readonly Binary[]> {
   const binaries: Binary[] = [];
   for (const file of new Set(files)) {
-    const [path, sha256] =
-      typeof file === 'string'
-        ? [toLocalPath(file), await hashFile(file).catch(() => null)]
-        : [file.path, 'sha256' in file ? file.sha256 : createHash('sha256').update(file.text).digest('hex')];
-    if (sha256 !== null) binaries.push({ path, sha256 });
+    if (typeof file === 'string') {
+      const sha256 = await hashFile(file).catch(() => null);
+      if (sha256 !== null) binaries.push({ path: toLocalPath(file), sha256 });
+    } else if ('sha256' in file) binaries.push(file);
+    else binaries.push({ path: file.path, sha256: createHash('sha256').update(file.text).digest('hex') });
   }
   return binaries;
 }

@@ -24,19 +24,23 @@ interface EngineEvent {
 const buildTimeoutMs = 600_000;
 
 /**
- * Returns a hash of an image's content, or null if the engine does not have the image. The hash uses the digests of the
- * uncompressed layers. The image's `Id` is unsuitable because `docker save | docker load` can change it: Docker's
- * classic image store uses the digest of the configuration, whereas the containerd store uses the digest of the
- * manifest.
+ * Returns a hash of an image's uncompressed layers, and of the settings that affect its containers. The image's `Id`
+ * does not identify its content. The classic image store uses the digest of the configuration, whereas the containerd
+ * store uses the digest of the manifest, which changes with every build because of its attestations (moby#48391).
  */
+export function hashContent({ RootFS, Config }: Docker.ImageInspectInfo): string {
+  // Depending on the engine, an empty setting is null, empty or missing.
+  const { Env, User, WorkingDir, Volumes, Entrypoint, Cmd }: Partial<typeof Config> = Config ?? {};
+  const settings = [Env ?? [], User ?? '', WorkingDir ?? '', Object.keys(Volumes ?? {}), Entrypoint ?? [], Cmd ?? []];
+  return createHash('sha256')
+    .update(JSON.stringify([RootFS.Layers ?? [], ...settings]))
+    .digest('hex');
+}
+
+/** Returns the `hashContent` of an image, or null if the engine does not have the image. */
 export async function hashImage(docker: Docker, name: string): Promise<string | null> {
   try {
-    const image = await docker.getImage(name).inspect();
-    // Include these settings in the hash, because they affect derived images. Depending on the engine, an empty setting
-    // is null, empty or missing.
-    const { Env, User, WorkingDir, Volumes }: Partial<typeof image.Config> = image.Config ?? {};
-    const content = [image.RootFS.Layers ?? [], Env ?? [], User ?? '', WorkingDir ?? '', Object.keys(Volumes ?? {})];
-    return createHash('sha256').update(JSON.stringify(content)).digest('hex');
+    return hashContent(await docker.getImage(name).inspect());
   } catch (error) {
     if ((error as { readonly statusCode?: number }).statusCode === 404) return null;
     throw error;

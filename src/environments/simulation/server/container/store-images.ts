@@ -40,10 +40,10 @@ export async function provideImages(
 
 /** Returns the images, the Compose files, their resolved settings and the sources of bind mounts, which all determine a run. */
 export function listImageFiles(images: StoreImages, project: ComposeProject | undefined): readonly Executable[] {
-  const digests = new Map([...images.values()].map(({ name, digest }) => [name, digest]));
+  const byName = new Map([...images.values()].map((image) => [image.name, image]));
   const mounts = project?.services.flatMap((service) => service.mounts) ?? [];
   return [
-    ...Array.from(digests, ([path, sha256]) => ({ path, sha256 })),
+    ...Array.from(byName, ([path, { id, digest }]) => ({ path, sha256: id, content: digest })),
     ...(project === undefined
       ? []
       : [...project.files, { path: 'the Compose configuration', text: formatSettings(project) }]),
