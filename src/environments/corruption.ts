@@ -2,22 +2,13 @@
  * Damages one file in the data of a stopped node, as in Ganesan et al., "Redundancy Does Not Imply Fault Tolerance"
  * (FAST 2017). The damage starts at a nonzero byte, because most of a preallocated log is unused.
  */
-import {
-  chmodSync,
-  closeSync,
-  fsyncSync,
-  ftruncateSync,
-  openSync,
-  readFileSync,
-  readdirSync,
-  statSync,
-  writeSync,
-} from 'node:fs';
+import { closeSync, fsyncSync, ftruncateSync, openSync, readFileSync, readdirSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatCount } from '../core/format.ts';
 import { logName, startsWithText } from '../core/log-files.ts';
 import { type Random, seeded } from '../core/random.ts';
 import type { Corruption } from './faults.ts';
+import { withOwnerAccess } from './os/file-access.ts';
 
 export interface Damage {
   /** The path of the file, relative to the folder. */
@@ -48,7 +39,7 @@ export function corruptFolder(folder: string, { damage, draw }: Corruption, isDa
     random,
   );
   const real = join(folder, path);
-  const before = readFileSync(real);
+  const before = readContent(real);
   const start = random.pick(sectors);
   const offset =
     start +
@@ -59,7 +50,7 @@ export function corruptFolder(folder: string, { damage, draw }: Corruption, isDa
       ? ftruncateSync(file, offset)
       : writeSync(file, Buffer.of(before.readUInt8(offset) ^ (1 << bit)), 0, 1, offset),
   );
-  if (readFileSync(real).equals(before)) throw new Error(`${JSON.stringify(path)} did not change`);
+  if (readContent(real).equals(before)) throw new Error(`${JSON.stringify(path)} did not change`);
   const name = `${JSON.stringify(path)} (size ${formatCount(before.length)})`;
   return {
     path,
@@ -75,8 +66,10 @@ const listFiles = (folder: string, parent: string): readonly string[] =>
     return entry.isFile() ? path : [];
   });
 
+const readContent = (path: string): Buffer => withOwnerAccess(path, () => readFileSync(path));
+
 function scan(folder: string, path: string): DataFile {
-  const content = readFileSync(join(folder, path));
+  const content = readContent(join(folder, path));
   const sectors: number[] = [];
   for (let start = 0; start < content.length; start += sectorSize) {
     const end = Math.min(content.length, start + sectorSize);
@@ -96,14 +89,11 @@ function chooseFile(all: readonly DataFile[], random: Random): DataFile {
 
 /** Changes a file in place, even if it is read-only, and syncs it so that a power loss cannot undo the change. */
 function modify(path: string, change: (file: number) => unknown): void {
-  const { mode } = statSync(path);
-  chmodSync(path, mode | 0o200);
-  const file = openSync(path, 'r+');
+  const file = withOwnerAccess(path, () => openSync(path, 'r+'));
   try {
     change(file);
     fsyncSync(file);
   } finally {
     closeSync(file);
-    chmodSync(path, mode);
   }
 }

@@ -1,6 +1,5 @@
 /** Lists the files that a command in the control container reads and writes. */
 import { existsSync, mkdirSync, readdirSync, realpathSync, rmdirSync, statSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { findLibraries } from '../campaigns/installation.ts';
 import { defaultResultsFolder } from '../campaigns/options.ts';
@@ -12,6 +11,7 @@ import { projectOf } from '../protocol/system.ts';
 import { findOnPath } from '../run/find-on-path.ts';
 import type { Source } from '../run/plan/plan.ts';
 import type { PlacedOptions, Simulation } from './container-needed.ts';
+import { homeFolder } from '../environments/os/home-folder.ts';
 
 export interface SharedFiles extends SharedPaths, Disposable {
   readonly libraryFolders: readonly string[];
@@ -84,7 +84,7 @@ const listLinks = (folder: string): readonly string[] =>
   });
 
 /** An interpreter of the host would not run in the container, and an engine may not share its folder. */
-const isInstalled = (file: string): boolean => findOnPath(basename(file)) === file && !file.startsWith(homedir());
+const isInstalled = (file: string): boolean => findOnPath(basename(file)) === file && !file.startsWith(homeFolder());
 
 const listAncestors = (path: string): readonly string[] =>
   dirname(path) === path ? [] : [dirname(path), ...listAncestors(dirname(path))];

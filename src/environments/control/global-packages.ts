@@ -3,9 +3,10 @@
  * /opt/homebrew, which Docker Desktop and Colima do not share, so a copy in the cache is mounted at their path.
  */
 import { constants, cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cacheFolders, isOwnFolder } from '../os/cache-folders.ts';
+import { homeFolder } from '../os/home-folder.ts';
 import type { Mount } from './mounts.ts';
 
 /** Whether the path is in npm's global folder, where each package contains its own dependencies. */
@@ -16,7 +17,7 @@ export function copyGlobalPackages(planned: readonly Mount[]): { readonly mounts
   let folder: string | undefined;
   const remove = (): void => (folder === undefined ? undefined : rmSync(folder, { recursive: true, force: true }));
   const mounts = planned.map((mount, index) => {
-    if (mount.isWritable || !isGlobalPackage(mount.source) || mount.source.startsWith(join(homedir(), '/')))
+    if (mount.isWritable || !isGlobalPackage(mount.source) || mount.source.startsWith(join(homeFolder(), '/')))
       return mount;
     folder ??= mkdtempSync(join(cacheFolders().find(isOwnFolder) ?? tmpdir(), 'packages-'));
     const source = join(folder, String(index));

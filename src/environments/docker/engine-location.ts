@@ -4,11 +4,11 @@
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
-import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { ignoreErrors, UsageError } from '../../core/errors.ts';
 import { pathExists } from './images/package-root.ts';
+import { homeFolder } from '../os/home-folder.ts';
 
 /** Where and how to connect to an engine. It is plain data, so that it can be sent to the janitor process. */
 export interface EngineLocation {
@@ -153,8 +153,8 @@ function parseEndpoint(
 /** Returns the well-known sockets: Docker's default, then those of rootless Docker, Docker Desktop and Podman. */
 function knownSockets(variables: Variables): readonly string[] {
   if (process.platform === 'win32') return ['npipe:////./pipe/docker_engine'];
-  const home = variables['HOME'] || homedir();
-  const runtime = variables['XDG_RUNTIME_DIR'] || `/run/user/${userInfo().uid}`;
+  const home = variables['HOME'] || homeFolder();
+  const runtime = variables['XDG_RUNTIME_DIR'] || `/run/user/${process.getuid?.()}`;
   const others = [
     join(runtime, 'docker.sock'),
     join(home, '.docker/run/docker.sock'),
@@ -188,7 +188,7 @@ const contextSchema = v.object({
 
 /** Returns the configuration folder of the Docker CLI. */
 const dockerFolder = (variables: Variables): string =>
-  variables['DOCKER_CONFIG'] || join(variables['HOME'] || homedir(), '.docker');
+  variables['DOCKER_CONFIG'] || join(variables['HOME'] || homeFolder(), '.docker');
 
 /**
  * Returns the context selected with `docker context use`, or null for the default. Like Docker, it ignores an

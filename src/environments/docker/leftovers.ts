@@ -6,7 +6,7 @@
  * known to be dead.
  */
 import { existsSync, lstatSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { hostname, tmpdir, userInfo } from 'node:os';
+import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
@@ -248,9 +248,9 @@ export function reapFolders(parent: string = tmpdir(), here: PidScope = pidScope
   return folders.filter((folder) => {
     try {
       const stat = lstatSync(folder);
-      if (!stat.isDirectory() || stat.uid !== userInfo().uid) return false;
-      const { process, scope, host } = v.parse(ownerSchema, JSON.parse(readFileSync(join(folder, ownerFile), 'utf8')));
-      const owner = { process, scope: { ...scope, machine: scope.machine || host }, host };
+      if (!stat.isDirectory() || stat.uid !== process.getuid?.()) return false;
+      const stored = v.parse(ownerSchema, JSON.parse(readFileSync(join(folder, ownerFile), 'utf8')));
+      const owner = { ...stored, scope: { ...stored.scope, machine: stored.scope.machine || stored.host } };
       if (checkOwner(owner, { scope: here, remote: false }) !== 'dead' || isMounted(folder)) return false;
       rmSync(folder, { recursive: true, force: true });
       return true;

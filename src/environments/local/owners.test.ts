@@ -9,7 +9,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir, userInfo } from 'node:os';
+import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -129,7 +129,7 @@ describe('owner files', () => {
 
   test(
     'are ignored if their folder belongs to another user',
-    needs(userInfo().uid === 0 ? null : "Only root can change a folder's owner."),
+    needs(process.getuid?.() === 0 ? null : "Only root can change a folder's owner."),
     () => {
       const { identity } = sleeper();
       const folder = written({ processes: [identity] });

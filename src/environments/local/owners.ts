@@ -6,7 +6,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { lstatSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir, userInfo } from 'node:os';
+import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import * as v from 'valibot';
 import { HarnessError, ignoreErrors } from '../../core/errors.ts';
@@ -45,12 +45,12 @@ const schema = v.strictObject({
 });
 
 /** Returns the current user's folder for owner files, inside the system's temporary folder. */
-export const ownersFolder = (): string => join(resolve(tmpdir()), `harness-owners-${userInfo().uid}`);
+export const ownersFolder = (): string => join(resolve(tmpdir()), `harness-owners-${process.getuid?.()}`);
 
 /** Reports whether the path is a real folder (not a symbolic link) owned by this user. Throws if it does not exist. */
 function isOwn(owners: string): boolean {
   const stat = lstatSync(owners);
-  return stat.isDirectory() && stat.uid === userInfo().uid;
+  return stat.isDirectory() && stat.uid === process.getuid?.();
 }
 
 export class OwnerFile {

@@ -1,4 +1,4 @@
-import { accessSync } from 'node:fs';
+import { type PathLike, accessSync, chmodSync, constants, lstatSync } from 'node:fs';
 
 /** Whether this user may access the path. `mode` is a mask such as `constants.X_OK`. */
 export function canAccess(path: string, mode: number): boolean {
@@ -7,5 +7,21 @@ export function canAccess(path: string, mode: number): boolean {
     return true;
   } catch {
     return false;
+  }
+}
+
+/**
+ * Calls `use` while the owner may read and write the file, or list and change the directory, and then restores the
+ * mode. A server in an image may access every file, so it can leave files that an ordinary user could not open.
+ */
+export function withOwnerAccess<Result>(path: PathLike, use: () => Result): Result {
+  const status = lstatSync(path);
+  const needed = status.isDirectory() ? constants.S_IRWXU : constants.S_IRUSR | constants.S_IWUSR;
+  if ((status.mode & needed) === needed) return use();
+  chmodSync(path, status.mode | needed);
+  try {
+    return use();
+  } finally {
+    chmodSync(path, status.mode);
   }
 }

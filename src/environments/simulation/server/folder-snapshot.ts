@@ -1,5 +1,6 @@
 /** A copy of a node's folder in memory. Unlike a copy in the temporary folder, it needs no cleanup after a kill. */
 import * as fs from 'node:fs';
+import { withOwnerAccess } from '../../os/file-access.ts';
 import { isUnchangedCopy, markAsCopy } from './container/container-root.ts';
 
 type Contents =
@@ -55,8 +56,10 @@ export function takeSnapshot(folder: string, statusOf: (inode: bigint) => Buffer
     const real = locate(folder, path);
     const stats = fs.lstatSync(real, { bigint: true });
     if (stats.isSocket()) return;
-    entries.push({ path, mode: Number(stats.mode), status: statusOf(stats.ino), contents: read(path, real, stats) });
-    if (stats.isDirectory()) for (const name of fs.readdirSync(real, 'latin1')) visit(`${path}/${name}`);
+    withOwnerAccess(real, () => {
+      entries.push({ path, mode: Number(stats.mode), status: statusOf(stats.ino), contents: read(path, real, stats) });
+      if (stats.isDirectory()) for (const name of fs.readdirSync(real, 'latin1')) visit(`${path}/${name}`);
+    });
   };
   visit('');
   return entries;

@@ -20,6 +20,7 @@ import {
 import { assertSimulation } from '../../../core/errors.ts';
 import { pluralize } from '../../../core/format.ts';
 import type { Random } from '../../../core/random.ts';
+import { withOwnerAccess } from '../../os/file-access.ts';
 import { type Removal, type Resize, type Write, blockBytes, displayPath, groupByBlock } from './disk-events.ts';
 import type { JournalEntry, TrackedFile, UnsyncedChanges } from './unsynced-changes.ts';
 import { type DataLoss, describeLostAmounts } from '../../../core/fault-effects.ts';
@@ -322,14 +323,11 @@ export function unlockDirectories(folder: string, path = '.'): void {
 
 /** Opens a file for reading and writing, whatever its permissions. */
 function withFile(path: Buffer, use: (descriptor: number) => void): void {
-  const { mode } = lstatSync(path);
-  chmodSync(path, mode | constants.S_IRUSR | constants.S_IWUSR);
-  const descriptor = openSync(path, constants.O_RDWR | constants.O_NOFOLLOW);
+  const descriptor = withOwnerAccess(path, () => openSync(path, constants.O_RDWR | constants.O_NOFOLLOW));
   try {
     use(descriptor);
   } finally {
     closeSync(descriptor);
-    chmodSync(path, mode);
   }
 }
 

@@ -309,6 +309,7 @@ export class Servers {
     this.#server(node).recovery = null;
     // Flush first, so that no later power loss undoes writes to the damaged file.
     disk.flush();
+    if (container !== undefined) unlockDirectories(folder);
     try {
       const { evidence } = corruptFolder(folder, corruption, (path) => isData(join(folder, path)));
       this.#options.timeline.trace(node, 'corrupt', evidence);

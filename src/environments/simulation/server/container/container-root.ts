@@ -19,6 +19,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
+import { withOwnerAccess } from '../../../os/file-access.ts';
 import { type RequestEvent, eventKinds, mountKinds } from '../../../supervisor/supervisor-channel.ts';
 
 export type MountKind = keyof typeof mountKinds;
@@ -154,6 +155,13 @@ export class ContainerRoot {
     this.#copied.bytes += status.size;
     if (++this.#copied.files > maxCopied.files || this.#copied.bytes > maxCopied.bytes)
       throw new Error(`its mounts hold more than 1 GiB or 100,000 files, such as ${from}`);
+    // Another container of this run may have locked its files. The modes of the user's own files must never change.
+    if (from.startsWith(`${dirname(this.folder)}/`))
+      withOwnerAccess(from, () => this.#copyEntry(from, to, status, hash));
+    else this.#copyEntry(from, to, status, hash);
+  }
+
+  #copyEntry(from: string, to: string, status: Stats, hash: Hash | undefined): void {
     if (status.isSymbolicLink()) {
       symlinkSync(readlinkSync(from), to);
       hash?.update(readlinkSync(to));

@@ -115,6 +115,9 @@ static void mount_kernel_files(void) {
   static const char *const targets[] = {"root/proc",     "root/dev/null",   "root/dev/zero",
                                         "root/dev/full", "root/dev/random", "root/dev/urandom"};
   if (!mount_memory("root/dev") || !mount_memory("root/dev/shm")) fail("mount");
+  // A new tmpfs is sticky and writable for all. In such a folder, Linux refuses O_CREAT on another user's device, so
+  // `>/dev/null` would fail unless root runs harness.
+  if (chmod("root/dev", S_IRWXU | S_IRGRP | S_IXGRP | S_IROTH | S_IXOTH) != 0) fail("chmod");
   for (size_t i = 0; i < COUNT(targets); i++)
     if (!bind_path(targets[i] + strlen("root"), targets[i])) fail("mount");
   if (symlink("/proc/self/fd", "root/dev/fd") != 0 || symlink("fd/0", "root/dev/stdin") != 0 ||

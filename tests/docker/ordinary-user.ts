@@ -1,0 +1,83 @@
+/** Simulates a Compose project as root and as an ordinary user, so that a test can compare the two runs. */
+import { cpSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { execa, execaSync } from 'execa';
+import { requireEngine } from '../../src/environments/docker/engine.ts';
+import { findProgram } from '../../src/environments/docker/images/host-programs.ts';
+import { buildSupervisor } from '../../src/environments/supervisor/supervisor-build.ts';
+import { type StoreRun, replaceText, simulate } from '../integration/simulated-stores.ts';
+import { type CommandResult, TempProject } from '../integration/temp-project.ts';
+import { composeFlags, decidedFields } from './compose-example.ts';
+import { exampleImage } from './compose-images.ts';
+
+export const whyNoOtherUser: string | null = process.getuid?.() === 0 ? null : 'Only root can become another user.';
+
+const checkout = join(import.meta.dirname, '../..');
+/** This user has no entry in /etc/passwd, as in many CI containers. */
+const uid = 54_321;
+
+/** Runs the CLI without HOME, as a user whose only privilege is the group of the engine's socket. */
+class OrdinaryProject extends TempProject {
+  override async harness(...words: readonly string[]): Promise<CommandResult> {
+    const { endpoint } = (await requireEngine()).location;
+    // The checkout and the programs may be in root's home folder. They are mounted in a new mount namespace.
+    const tools = { harness: checkout, node: process.execPath, 'docker-compose': await findProgram('docker-compose') };
+    const mounts = Object.entries(tools).flatMap(([name, source]) => {
+      if (source === null) return [];
+      if (source === checkout) mkdirSync(this.path('.tools', name), { recursive: true });
+      else writeFileSync(this.path('.tools', name), '');
+      return `mount --bind '${source}' .tools/${name};`;
+    });
+    // A copy of root's supervisor saves compiling it again.
+    const supervisor = buildSupervisor();
+    cpSync(supervisor, this.path('.tmp', `harness-cache-${uid}`, basename(supervisor)));
+    execaSync('chown', ['-R', String(uid), this.folder]);
+    const group = statSync(new URL(endpoint).pathname).gid;
+    const script = `${mounts.join(' ')} umask 077; exec setpriv --reuid ${uid} --regid ${uid} --groups ${group} "$@"`;
+    const command = ['--mount', 'sh', '-ec', script, 'sh', 'node', '.tools/harness/bin/harness', ...words];
+    const env = {
+      PATH: `${this.path('.tools')}:/usr/local/bin:/usr/bin:/bin:/usr/sbin`,
+      DOCKER_HOST: endpoint,
+      HARNESS_BUILT: `${this.path('.tools/harness')}/`,
+      TMPDIR: this.path('.tmp'),
+    };
+    const options = { cwd: this.folder, reject: false, timeout: 280_000, extendEnv: false, env } as const;
+    const { exitCode, stdout, stderr } = await execa('unshare', command, options);
+    return { code: exitCode ?? -1, out: stdout, err: stderr };
+  }
+}
+
+export interface SimulatedProject {
+  /** The shell script that the node runs before it starts the server of the kv example. */
+  readonly script: string;
+  /** The shell script of a job that the node waits for. Both have the same volume at /var/lib/kv. */
+  readonly job?: string;
+  readonly replicas?: number;
+  readonly flags: string;
+  /** The content of the file schedule.json. */
+  readonly schedule?: object;
+}
+
+/** Returns root's run, and then the user's. */
+export async function simulateAsBoth(simulated: SimulatedProject): Promise<readonly StoreRun[]> {
+  const { script, job, replicas = 1, flags, schedule } = simulated;
+  const image = await exampleImage(await requireEngine(), 'NODE_IMAGE');
+  const volumes = [job === undefined ? '/var/lib/kv' : 'data:/var/lib/kv', './server.mjs:/server.mjs:ro'];
+  const service = (text: string): object => ({ image, command: ['sh', '-ec', text], volumes });
+  const kv = { ...service(`${script}; exec node /server.mjs`), expose: ['8080'], deploy: { replicas } };
+  const services =
+    job === undefined
+      ? { kv }
+      : { kv: { ...kv, depends_on: { init: { condition: 'service_completed_successfully' } } }, init: service(job) };
+  using asRoot = new TempProject();
+  using asUser = new OrdinaryProject();
+  const runs: StoreRun[] = [];
+  for (const project of [asRoot, asUser]) {
+    cpSync(join(checkout, 'examples/compose/kv'), project.folder, { recursive: true });
+    writeFileSync(project.path('compose.yaml'), JSON.stringify({ name: 'kv', services, volumes: { data: {} } }));
+    writeFileSync(project.path('schedule.json'), JSON.stringify(schedule ?? {}));
+    replaceText(project, 'client.mjs', 'claim:', `${decidedFields(services)} name: 'kv', claim:`);
+    runs.push(await simulate(project, `${composeFlags.join(' ')} --rate 25 --seed 1 ${flags}`, 'harness'));
+  }
+  return runs;
+}
