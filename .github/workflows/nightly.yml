@@ -229,8 +229,25 @@ jobs:
       # Simulated servers run in user namespaces, which Ubuntu restricts by default.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # Needs root to install missing packages and to inject network faults. The cluster of the part "kubernetes" needs
-      # cgroup v1, which the runners lack, so the next job runs that part.
-      - run: sudo env "PATH=$PATH" "SAMPLES=$SAMPLES" .ci/run --extended --except kubernetes
+      # cgroup v1, which the runners lack. That part and the long part "machine" have jobs of their own.
+      - run: sudo env "PATH=$PATH" "SAMPLES=$SAMPLES" .ci/run --extended --except kubernetes machine
+
+  machine:
+    name: containers as an ordinary user, with both image stores
+    needs: plan
+    if: needs.plan.outputs.weekly == 'true'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: sudo env "PATH=$PATH" .ci/run --extended machine
 
   kubernetes:
     name: Kubernetes tests on kind

@@ -74,11 +74,15 @@ test('every change is tested on each major version of Node that harness supports
 });
 
 test('the nightly workflow runs every part of the extended checks, and gives the part "kubernetes" a cluster', () => {
-  const { extended, kubernetes } = workflows.get(join(folder, 'nightly.yml'))?.jobs ?? {};
-  const commands = [extended, kubernetes].map((job) =>
+  const { extended, machine, kubernetes } = workflows.get(join(folder, 'nightly.yml'))?.jobs ?? {};
+  const commands = [extended, machine, kubernetes].map((job) =>
     job?.steps.flatMap(({ run = '' }) => /\.ci\/run .*/.exec(run) ?? []),
   );
-  expect(commands).toEqual([['.ci/run --extended --except kubernetes'], ['.ci/run --extended kubernetes']]);
+  expect(commands).toEqual([
+    ['.ci/run --extended --except kubernetes machine'],
+    ['.ci/run --extended machine'],
+    ['.ci/run --extended kubernetes'],
+  ]);
   expect(kubernetes).toMatchObject({ env: { KIND_CLUSTER_NAME: 'harness', HARNESS_TEST_CONTEXT: 'kind-harness' } });
 });
 
