@@ -59,6 +59,9 @@ it('etcd repeats in an image without a shell, and the run records the digest', a
     content: await hashImage(engine.docker, variables.ETCD_IMAGE),
   });
   expect((await run(other, '--nemesis power')).repeatable).toEqual(repeatable);
+  // With the containerd image store, another build of the same content has another ID.
+  replaceText(one, 'store/latest/test.json', Id.slice('sha256:'.length), '0'.repeat(64));
+  expect((await one.harness('replay', '--verbose')).out).toMatch(/binaries +the same as before/);
 }, 600_000);
 
 it('explore builds once, and finds the unsynced writes in a data folder', async () => {

@@ -162,7 +162,9 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     harness: v.string(),
     node: v.string(),
     store: v.exactOptional(v.nullable(v.string())),
-    binaries: v.exactOptional(v.array(v.object({ path: v.string(), sha256: v.string() }))),
+    binaries: v.exactOptional(
+      v.array(v.object({ path: v.string(), sha256: v.string(), content: v.exactOptional(v.string()) })),
+    ),
   }),
   command: v.string(),
   plan: v.object({
@@ -217,9 +219,9 @@ export const formatStoredPlan = (stored: StoredPlan, folder: string): string =>
 /** Formats a script file that will be saved in `folder`. Users commit such files, so it has no absolute paths. */
 export function formatScriptFile(stored: Omit<StoredPlan, 'command'>, script: Script, folder: string): string {
   const { schema: format, startedAt, versions, plan } = stored;
-  const binaries = versions.binaries?.map(({ path, sha256 }) => ({
+  const binaries = versions.binaries?.map(({ path, ...hashes }) => ({
     path: isAbsolute(path) ? basename(path) : path,
-    sha256,
+    ...hashes,
   }));
   const portable = {
     schema: format,
