@@ -28,7 +28,7 @@ describe('a rootless engine', needs(whyNoEngine), () => {
     await using proxy = await splittingProxy(path, (head) => head.replace('/pause', '/unpause'));
     const select = await openRootless(await requireEngine({ variables: { DOCKER_HOST: proxy.host } }));
     expect(() => select('pause')).toThrow(
-      /^The engine cannot pause containers \(.+\)\. A rootless engine needs a cgroup delegated by systemd/,
+      /^The engine cannot pause containers\. A rootless engine needs a cgroup delegated by systemd.*\nIts error: .*paused/,
     );
     expect(select('all')).toContain('kill');
     expect(select('all')).not.toContain('pause');

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { posix, relative, sep } from 'node:path';
-import { UsageError } from '../../core/errors.ts';
+import { UsageError, clauseOf } from '../../core/errors.ts';
+import { MachineError } from '../../core/machine-error.ts';
 import type { Environment, Limitations } from '../environment.ts';
 import type { FaultKind } from '../faults.ts';
 import { compiledPath } from '../os/compiled-path.ts';
@@ -124,11 +125,15 @@ async function detectCapabilities({ docker, facts }: Engine, images: Images): Pr
       HostConfig: { ...confinement(['NET_ADMIN']), NetworkMode: 'none' },
     });
     await sidecar.start();
-    const capabilities = await sidecar.capabilities();
+    const capabilities = await sidecar.capabilities().catch((cause: unknown) => {
+      const advice = 'If the machine is busy, try again later. Otherwise run harness doctor.';
+      throw new MachineError(`${clauseOf(cause)}. ${advice}`, { cause });
+    });
     const container = docker.getContainer(sidecar.id);
     const whyNoPause = await container.pause().then(
       () => container.unpause().then(() => null),
-      (error: unknown) => `The engine cannot pause containers (${engineMessage(error)}). ${pauseAdvice(facts)}`,
+      (error: unknown) =>
+        `The engine cannot pause containers. ${pauseAdvice(facts)}\nIts error: ${engineMessage(error)}`,
     );
     sidecar.close();
     return { ...capabilities, whyNoPause };
