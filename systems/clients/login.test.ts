@@ -25,6 +25,12 @@ test("a node may use another node's login, and options override it", async () =>
   await expect(connect({ ...address, options: { password: 'wrong' } })).rejects.toThrow('--set password=');
 });
 
+test('a login that a pod rejects names --secret, also if the pod mounts no Secret', async () => {
+  await expect(connect({ ...address, nodes: [], logins: [] })).rejects.toThrow(
+    'n2 rejected the login (denied). Set the right one with --secret NAME (a Secret in the namespace) or --set user=NAME,password=TEXT',
+  );
+});
+
 test.each([
   [false, 'tls=true if it demands TLS'],
   [true, 'tlsCert=FILE,tlsKey=FILE if it demands a certificate'],

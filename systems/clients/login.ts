@@ -61,7 +61,9 @@ export function authenticate<T>(method: Authentication<T>): (address: StoreAddre
       }
     const names = ['user', 'password', 'database'].filter((name) => name in address.options);
     const settings = names.map((name) => `${name}=${name === 'password' ? 'TEXT' : 'NAME'}`).join();
-    const advice = names.length === 0 ? '' : ` Set the right one with --set ${settings}`;
+    // Only pods have `logins`. An operator such as CloudNativePG keeps the login in a Secret that no pod mounts.
+    const secret = address.logins === undefined ? '' : '--secret NAME (a Secret in the namespace) or ';
+    const advice = names.length === 0 ? '' : ` Set the right one with ${secret}--set ${settings}`;
     // MariaDB reports a lack of TLS or of a client certificate as a wrong login.
     const lacking =
       tls === undefined ? 'tls=true if it demands TLS' : 'tlsCert=FILE,tlsKey=FILE if it demands a certificate';
