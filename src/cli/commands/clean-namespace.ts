@@ -24,7 +24,7 @@ export async function cleanNamespaceCommand(
     if (system?.kind !== 'service') return null;
     return { system, options: { bug: null, values: withFallbacks(system.options, set) } };
   };
-  const kubectl = new Kubectl(target.context);
+  const kubectl = await Kubectl.connect(target.context);
   await requireAccess(kubectl, target);
   const work = (signal: AbortSignal) => cleanNamespace(kubectl, target, findStore, signal);
   const cleanup = await interruptible(terminal, work, 'Interrupted: removing the agents.');

@@ -18,8 +18,8 @@ const effects = {
 };
 
 export async function kubernetesCapabilities(target: KubernetesTarget, signal: AbortSignal): Promise<Capabilities> {
-  const kubectl = new Kubectl(target.context);
   try {
+    const kubectl = await Kubectl.connect(target.context);
     await requireAccess(kubectl, target);
     if ((await new AgentNamespace(kubectl, target).findLeftovers(signal)) !== null)
       return unusable('kubernetes', 'An earlier run has not cleaned up.', 'Run harness clean with the same flags.');

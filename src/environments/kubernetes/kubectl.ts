@@ -28,27 +28,68 @@ export interface KubectlStream {
 /** Allows for a login in the browser. */
 const timeoutMs = 90_000;
 
-export class Kubectl {
-  readonly context: string;
+/** Turns off the user's kuberc, whose defaults, such as `delete --interactive`, would change what a call does. */
+const withoutKuberc = { KUBERC: 'off' };
 
-  constructor(context: string) {
-    this.context = context;
+async function runKubectl(args: readonly string[], env: { readonly KUBERC?: string }, input?: object): Promise<string> {
+  const { failed, code, stdout, stderr } = await execa('kubectl', args, {
+    reject: false,
+    timeout: timeoutMs,
+    env,
+    ...(input === undefined ? { stdin: 'inherit' } : { input: JSON.stringify(input) }),
+  });
+  if (code === 'ENOENT') throw new UsageError('--env kubernetes needs kubectl. Install it, and put it on the PATH.');
+  if (failed) throw new KubectlError(stderr);
+  return stdout;
+}
+
+function startKubectl(args: readonly string[], detached: boolean): KubectlStream {
+  const child = execa('kubectl', args, { reject: false, buffer: { stdout: false }, detached, env: withoutKuberc });
+  child.stdin.on('error', () => {});
+  return {
+    input: child.stdin,
+    output: child.stdout,
+    ended: child.then(({ stderr }) => new KubectlError(stderr)),
+    stop: () => void child.kill('SIGKILL'),
+  };
+}
+
+/** A cluster in a kubeconfig. */
+interface ClusterEntry {
+  readonly server: string;
+  readonly 'tls-server-name'?: string;
+}
+
+/** Every call names the server, so that all calls reach the same cluster even if the kubeconfig changes meanwhile. */
+export class Kubectl {
+  readonly #flags: readonly string[];
+  readonly #origin: string;
+  /** The path in the server's URL. A proxy such as Rancher selects the cluster by it. */
+  readonly #prefix: string;
+
+  private constructor(context: string, { server, 'tls-server-name': name = '' }: ClusterEntry) {
+    // --server resets the TLS name of the kubeconfig.
+    this.#flags = [`--context=${context}`, `--tls-server-name=${name}`];
+    const [, origin = '', prefix = ''] = /^((?:\w+:\/\/)?[^/]*)(.*?)\/*$/.exec(server) ?? [];
+    [this.#origin, this.#prefix] = [origin, prefix];
+  }
+
+  /** @throws UsageError if the context does not exist, or its login fails. */
+  static async connect(context: string): Promise<Kubectl> {
+    // A kuberc can also forbid credential plugins, so the first login uses it, with a command that has no options.
+    await runKubectl([`--context=${context}`, 'api-versions'], {});
+    const view = ['config', 'view', '--minify', '--output=jsonpath={.clusters[0].cluster}'];
+    const cluster = await runKubectl([`--context=${context}`, ...view], withoutKuberc);
+    return new Kubectl(context, JSON.parse(cluster) as ClusterEntry);
   }
 
   /** Returns the standard output. `input` is sent as JSON. */
   async run(args: readonly string[], input?: object): Promise<string> {
-    const { failed, code, stdout, stderr } = await execa('kubectl', [`--context=${this.context}`, ...args], {
-      reject: false,
-      timeout: timeoutMs,
-      ...(input === undefined ? { stdin: 'inherit' } : { input: JSON.stringify(input) }),
-    });
-    if (code === 'ENOENT') throw new UsageError('--env kubernetes needs kubectl. Install it, and put it on the PATH.');
-    if (failed) throw new KubectlError(stderr);
-    return stdout;
+    return await runKubectl(this.#withServer(args), withoutKuberc, input);
   }
 
   async get<T>(path: string): Promise<T> {
-    return JSON.parse(await this.run(['get', `--raw=${path}`])) as T;
+    return JSON.parse(await runKubectl(this.#rawGet(path), withoutKuberc)) as T;
   }
 
   /** Like `get`, but returns null for an object that does not exist. */
@@ -72,18 +113,21 @@ export class Kubectl {
     args: readonly string[],
     { survivesInterrupt = false }: { readonly survivesInterrupt?: boolean } = {},
   ): KubectlStream {
-    const child = execa('kubectl', [`--context=${this.context}`, ...args], {
-      reject: false,
-      buffer: { stdout: false },
-      detached: survivesInterrupt,
-    });
-    child.stdin.on('error', () => {});
-    return {
-      input: child.stdin,
-      output: child.stdout,
-      ended: child.then(({ stderr }) => new KubectlError(stderr)),
-      stop: () => void child.kill('SIGKILL'),
-    };
+    return startKubectl(this.#withServer(args), survivesInterrupt);
+  }
+
+  /** Like `get`, but streams the response, for at most that time. */
+  follow(path: string, maxSeconds: number): KubectlStream {
+    return startKubectl([...this.#rawGet(path), `--request-timeout=${maxSeconds}s`], false);
+  }
+
+  #withServer(args: readonly string[]): readonly string[] {
+    return [...this.#flags, `--server=${this.#origin}${this.#prefix}`, ...args];
+  }
+
+  /** `--raw` drops the server's path up to kubectl 1.33 and keeps it since 1.34, so the path moves into the request. */
+  #rawGet(path: string): readonly string[] {
+    return [...this.#flags, `--server=${this.#origin}`, 'get', `--raw=${this.#prefix}${path}`];
   }
 }
 

@@ -26,7 +26,7 @@ export async function kubernetes(
   services: readonly string[],
   client?: string,
 ): Promise<Environment> {
-  const kubectl = new Kubectl(target.context);
+  const kubectl = await Kubectl.connect(target.context);
   await requireAccess(kubectl, target);
   const names = services.map((entry) => parseEntry(entry).name);
   const findNodes = () => selectPods(kubectl, target, names);

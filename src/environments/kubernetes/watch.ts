@@ -57,7 +57,7 @@ export class Watch<Item extends Resource> {
 
   async #watch(version: string): Promise<void> {
     const url = `${this.#path}?watch=1&resourceVersion=${version}&timeoutSeconds=${watchSeconds}`;
-    this.#stream = this.#kubectl.stream(['get', `--raw=${url}`, `--request-timeout=${watchSeconds + 5}s`]);
+    this.#stream = this.#kubectl.follow(url, watchSeconds + 5);
     createInterface(this.#stream.output).on('line', (line) => {
       // The last line of a broken stream may be incomplete.
       const event = ignoreErrors(() => JSON.parse(line) as { readonly type: string; readonly object: Item });
