@@ -9,8 +9,8 @@ import { allowed, hasNamespace, images, targetFlags } from './store.ts';
 
 const etcdFlags = '--client etcd --claim linearizable --rate 20 --time-limit 8'.split(' ');
 
-/** Starts one member as a Deployment. It keeps its data in the container, and has an unused emptyDir. */
-async function deploySingle(namespace: Awaited<ReturnType<typeof createNamespace>>) {
+/** Starts clusters of one member as a Deployment. Each keeps its data in the container, and has an unused emptyDir. */
+async function deploySingle(namespace: Awaited<ReturnType<typeof createNamespace>>, replicas = 1) {
   const command =
     'etcd --data-dir=/etcd-data --listen-client-urls=http://0.0.0.0:2379 --advertise-client-urls=http://db:2379'.split(
       ' ',
@@ -24,7 +24,7 @@ async function deploySingle(namespace: Awaited<ReturnType<typeof createNamespace
   };
   const pod = { containers: [container], volumes: [{ name: 'logs', emptyDir: {} }], terminationGracePeriodSeconds: 1 };
   const labels = { app: 'db' };
-  const deployment = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } };
+  const deployment = { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } };
   const input = JSON.stringify({
     apiVersion: 'apps/v1',
     kind: 'Deployment',
@@ -122,6 +122,21 @@ describe('a namespace', needs(whyNoCluster), () => {
     using api = new ApiProject();
     const result = await api.evaluate(`return await test(${JSON.stringify({ ...options, ...intended, ...store })});`);
     expect(result).toMatchObject({ exitCode: 1 });
+  });
+
+  it('gets no partition from agents without iptables, but other faults', async () => {
+    await using namespace = await createNamespace(allowed);
+    await deploySingle(namespace, 2);
+    using project = new TempProject();
+    const flags = targetFlags(namespace.name).map((word) => word.replace(images.agentImage, 'localhost/no-rules:test'));
+    const run = (nemesis: string) =>
+      project.harness('test', ...flags, ...etcdFlags, '--services=db-1:2379,db-2:2379:faults', `--nemesis=${nemesis}`);
+    const cause = /the agent's\s+image\s+has\s+no\s+iptables\s+that\s+works[^]*command\s+not\s+found[^]*--agent-image/;
+
+    expect(await run('partition')).toMatchObject({ code: 254, err: expect.stringMatching(cause) });
+    expect(await hasNamespace(`harness-${namespace.name}`)).toBe(false);
+    expect((await project.harness('doctor', ...flags)).out).toMatch(cause);
+    expect((await run('pause')).out).toContain('confirmed and healed');
   });
 
   it('whose pods use the network of their machine is refused', async () => {

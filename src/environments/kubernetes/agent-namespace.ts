@@ -5,7 +5,7 @@ import { waitingFor } from '../../core/waits.ts';
 import type { KubernetesTarget } from '../environment.ts';
 import { poll } from '../os/timeouts.ts';
 import { agentNamespaceOf } from './access.ts';
-import { Agent, agentCommand } from './agent.ts';
+import { Agent, type FirewallProblem, agentCommand, readAgentScript } from './agent.ts';
 import { defaultImages } from './default-images.ts';
 import { type Kubectl, KubectlError, pathOf } from './kubectl.ts';
 import {
@@ -17,7 +17,8 @@ import {
   runningContainers,
   statusesOf,
 } from './objects.ts';
-import { Relay, relayWatchdog } from './relay.ts';
+import { Relay, relayProgram, relayWatchdog } from './relay.ts';
+import { programVariable } from './remote-program.ts';
 import { Watch } from './watch.ts';
 
 /** What another process needs to clean up after a run. While the record exists, no other run starts in the namespace. */
@@ -148,6 +149,12 @@ export class AgentNamespace {
     return agent;
   }
 
+  /** Returns the first problem that would keep an agent from injecting a partition, or null. */
+  async checkFirewalls(): Promise<FirewallProblem | null> {
+    const problems = await Promise.all([...this.#agents.values()].map(async (agent) => (await agent).checkFirewall()));
+    return problems.find((problem) => problem !== null) ?? null;
+  }
+
   disconnect(): void {
     this.#isClosed = true;
     this.#pods.close();
@@ -245,8 +252,8 @@ export class AgentNamespace {
   #agentPod(name: string, machine: string): Manifest {
     const container = {
       image: this.#target.agentImage ?? defaultImages.agent,
-      // Kubernetes would expand `$(NAME)` and `$$`.
-      command: agentCommand('watch').map((word) => word.replaceAll('$', '$$$$')),
+      command: agentCommand('watch'),
+      env: [programEntry(readAgentScript())],
       securityContext: { privileged: true, runAsUser: 0 },
       volumeMounts: [stateMount, { name: 'cgroups', mountPath: '/machine/cgroup' }],
     };
@@ -258,6 +265,7 @@ export class AgentNamespace {
     const container = {
       image: this.#target.relayImage ?? defaultImages.relay,
       command: relayWatchdog,
+      env: [programEntry(relayProgram())],
       securityContext: { runAsUser: 65_534, allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
       volumeMounts: [stateMount],
     };
@@ -278,6 +286,9 @@ interface Manifest {
 }
 
 const stateMount = { name: 'state', mountPath: '/state' };
+
+/** Kubernetes would expand `$(NAME)` and `$$` in the value. */
+const programEntry = (text: string): object => ({ name: programVariable, value: text.replaceAll('$', '$$$$') });
 
 /** Whether the pod cannot belong to an active run. */
 const isIdle = (pod: Pod): boolean => hasEnded(pod) || explainFailure(pod) !== null;

@@ -19,15 +19,21 @@ now() { printf '%(%s)T' -1; }
 
 # pids_matching PATTERN: prints the processes in a matching cgroup. CRI-O's conmon belongs to the machine.
 pids_matching() {
-  local file
+  local file status zombie=$'\nState:\tZ.*\nThreads:\t1\n'
   for file in $(grep -lsE "$1" /proc/[0-9]*/cgroup); do
+    # With cgroup v2, a zombie still shows its cgroup.
+    status=
+    read -r -d '' status 2>/dev/null <"${file%cgroup}status"
+    [[ -z $status || $status =~ $zombie ]] && continue
     grep -qs conmon "$file" || echo "${file//[^0-9]/}"
   done
 }
 
 # The systemd driver writes a pod's uid with underscores.
 pod_pids() { [[ $1 =~ ^[0-9a-f-]{36}$ ]] && pids_matching "pod${1//-/[-_]}"; }
-container_pids() { [[ $1 =~ ^[0-9a-f]{32,}$ ]] && pids_matching "[/:-]$1(\\.scope)?(/|$)"; }
+# The id ends the name of a container's cgroup. It also occurs within the names of systemd's mount units.
+container_pattern() { [[ $1 =~ ^[0-9a-f]{32,}$ ]] && echo "[/:-]$1(\\.scope)?(/|$)"; }
+container_pids() { local pattern && pattern=$(container_pattern "$1") && pids_matching "$pattern"; }
 
 # in_pod UID COMMAND...: runs a function or program in the pod's network namespace.
 in_pod() {
@@ -77,9 +83,10 @@ export -f find_iptables load_rules remove_rules try_connect
 
 # Prints the cgroup of a container that has a freezer, for version 1 or 2.
 freezer_of() {
-  local root=$cgroups
+  local root=$cgroups pattern
   [ -d $cgroups/freezer ] && root=$cgroups/freezer/
-  [[ $1 =~ ^[0-9a-f]{32,}$ ]] && find $root -type d -name "*$1*" ! -name '*conmon*' 2>/dev/null | grep -m 1 .
+  pattern=$(container_pattern "$1") || return
+  find $root -type d -name "*$1*" ! -name '*conmon*' 2>/dev/null | grep -m 1 -E "$pattern"
 }
 
 # set_frozen CGROUP FROZEN|THAWED 1|0
@@ -100,13 +107,14 @@ do_block() {
 do_unblock() { in_pod "$1" remove_rules && rm -f "$state/blocked/$1"; }
 
 do_freeze() {
-  local group
+  local group frozen
   group=$(freezer_of "$1") || return $gone
   touch "$state/frozen/$1"
   for _ in $(seq 50); do
     # With version 1, a process that is in a system call may need another attempt.
-    set_frozen "$group" FROZEN 1 || return
-    [ "$(do_frozen "$1")" = frozen ] && return
+    set_frozen "$group" FROZEN 1 || [ ! -d "$group" ] || return
+    frozen=$(do_frozen "$1") || return
+    [ -n "$frozen" ] && return
     sleep 0.1
   done
   echo 'the processes did not freeze within 5 s'
@@ -116,6 +124,8 @@ do_freeze() {
 do_frozen() {
   local group
   group=$(freezer_of "$1") || return $gone
+  # The kernel also reports an empty cgroup as frozen.
+  [ -n "$(container_pids "$1")" ] || return $gone
   if grep -qsxE 'FROZEN|frozen 1' "$group/freezer.state" "$group/cgroup.events"; then echo frozen; fi
 }
 
@@ -164,6 +174,20 @@ do_written() {
       if [ -f "$link" ]; then echo "$(stat -Lc %s "$link") $(readlink "$link")"; fi
     done
   done
+}
+
+# Tries rules without a target in the agent's own pod. If one fails, prints what is missing, and then the error.
+do_firewall() {
+  local program error
+  program=$(find_iptables iptables)
+  try_rule() { error=$("$program" -w -A INPUT "$@" 2>&1 && "$program" -w -D INPUT "$@" 2>&1); }
+  if try_rule; then
+    try_rule -m time || echo "xt_time $error"
+  elif [[ $error =~ nft|nf_tables ]] && ! hash iptables-legacy 2>/dev/null; then
+    echo "iptables-legacy $error"
+  else
+    echo "iptables $error"
+  fi
 }
 
 do_addresses() { nsenter --net=/proc/1/ns/net ip -o address; }

@@ -6,10 +6,10 @@ import { fileURLToPath } from 'node:url';
 import { HarnessError } from '../../core/errors.ts';
 import { withTimeout } from '../os/timeouts.ts';
 import type { Kubectl } from './kubectl.ts';
-import { type Conversation, RemoteProgram } from './remote-program.ts';
+import { type Conversation, RemoteProgram, programVariable } from './remote-program.ts';
 
 type Command =
-  | readonly ['addresses' | 'resolver' | 'api']
+  | readonly ['addresses' | 'resolver' | 'api' | 'firewall']
   | readonly ['unblock' | 'counters' | 'sockets', podUid: string]
   | readonly ['block', podUid: string, rulesInBase64: string]
   | readonly ['listener', podUid: string, port: number]
@@ -21,18 +21,29 @@ interface Answer {
   readonly output: string;
 }
 
+/** Why partitions cannot work on a machine, as a clause, and what to do about it. */
+export interface FirewallProblem {
+  readonly cause: string;
+  readonly advice: string;
+}
+
 const timeoutMs = 20_000;
 const noProcess = 3;
 
-/** Returns the command that runs the agent's script. The script is not compiled, so it stays in `src/`. */
-export function agentCommand(mode: 'watch' | 'serve'): readonly string[] {
+/** Returns the agent's script. It is not compiled, so it stays in `src/`. */
+export function readAgentScript(): string {
   const path = fileURLToPath(new URL('./agent.sh', import.meta.url));
-  const script = readFileSync(
-    path.replace(/[\\/]dist([\\/]src[\\/]environments[\\/]kubernetes[\\/][^\\/]+)$/, '$1'),
-    'utf8',
-  );
-  return ['bash', '-c', script, 'agent.sh', mode];
+  return readFileSync(path.replace(/[\\/]dist([\\/]src[\\/]environments[\\/]kubernetes[\\/][^\\/]+)$/, '$1'), 'utf8');
 }
+
+/** Returns the command that runs the script in an agent's pod. */
+export const agentCommand = (mode: 'watch' | 'serve'): readonly string[] => [
+  'bash',
+  '-c',
+  `eval "$${programVariable}"`,
+  'agent.sh',
+  mode,
+];
 
 class Commands implements Conversation {
   readonly #to: Writable;
@@ -67,7 +78,7 @@ export class Agent {
   readonly program: RemoteProgram<Commands>;
   readonly #machine: string;
 
-  constructor(kubectl: Kubectl, namespace: string, pod: string, machine: string) {
+  constructor(kubectl: Pick<Kubectl, 'stream'>, namespace: string, pod: string, machine: string) {
     this.#machine = machine;
     this.program = new RemoteProgram({
       kubectl,
@@ -86,5 +97,25 @@ export class Agent {
     if (answer?.status === noProcess) return null;
     const why = answer?.output.replaceAll(/\s+/g, ' ') ?? `no answer within ${timeoutMs / 1000} s`;
     throw new HarnessError(`the command ${command[0]} failed on the machine ${this.#machine}: ${why}`);
+  }
+
+  /** Returns null if the agent can install the rules of a partition. */
+  async checkFirewall(): Promise<FirewallProblem | null> {
+    const [missing, ...words] = (await this.call('firewall'))?.split(/\s+/) ?? [];
+    if (!missing) return null;
+    const [machine, error] = [`the machine ${this.#machine}`, words.join(' ')];
+    if (missing === 'xt_time')
+      return {
+        cause: `the kernel of ${machine} lacks the module xt_time, which makes the rules expire (${error})`,
+        advice: 'Use machines that have xt_time, and nft_compat if they use nftables, or use kill, stop or pause.',
+      };
+    const cause =
+      missing === 'iptables-legacy'
+        ? `the kernel of ${machine} lacks nftables, and the agent's image lacks iptables-legacy`
+        : `the agent's image has no iptables that works on ${machine}`;
+    return {
+      cause: `${cause} (${error})`,
+      advice: `Add --agent-image IMAGE with an image that has ${missing === 'iptables' ? 'iptables for that kernel' : missing}, or use kill, stop or pause.`,
+    };
   }
 }

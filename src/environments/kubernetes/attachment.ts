@@ -1,6 +1,7 @@
 /** Connects a run to the pods of a session. */
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { UnsupportedError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Observation, environmentError } from '../../core/observations.ts';
 
@@ -25,8 +26,11 @@ export async function attachToPods(
   kubectl: Kubectl,
   session: Session,
   system: ServiceSystem,
-  { nodes, directory, timing }: Deployment,
+  { nodes, directory, timing, hasPartitions }: Deployment,
 ): Promise<Attachment> {
+  const firewall = hasPartitions === true ? await session.agents.checkFirewalls() : null;
+  if (firewall !== null)
+    throw new UnsupportedError(`Partitions do not work, because ${firewall.cause}. ${firewall.advice}`);
   const memberOf = (node: NodeId): string => system.project?.services.find((one) => one.node === node)?.name ?? '';
   const pods = nodes.map(
     (node) => new NodePod({ node, member: memberOf(node), port: portsOf(system, node).clients, session, kubectl }),

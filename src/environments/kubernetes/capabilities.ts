@@ -25,9 +25,13 @@ export async function kubernetesCapabilities(target: KubernetesTarget, signal: A
       return unusable('kubernetes', 'An earlier run has not cleaned up.', 'Run harness clean with the same flags.');
     const pods = await selectPods(kubectl, target);
     const session = await Session.open(kubectl, { target, run: 'doctor', services: [], system: '' }, pods, signal);
-    const partition = await Promise.all([...pods.keys()].map((member) => session.requireVisible(member)))
-      .then(() => tryRules(session))
+    const problem = await Promise.all([...pods.keys()].map((member) => session.requireVisible(member)))
+      .then(() => session.agents.checkFirewalls())
       .finally(() => session.close(true));
+    const partition =
+      problem === null
+        ? supported('partition', 'every machine accepts rules that expire')
+        : unsupported('partition', problem.cause, problem.advice);
     const machines = new Set([...pods.values()].flatMap(({ spec }) => spec.nodeName ?? []));
     return {
       environment: 'kubernetes',
@@ -40,19 +44,6 @@ export async function kubernetesCapabilities(target: KubernetesTarget, signal: A
   } catch (error) {
     if (!isUsageError(error)) throw error;
     return unusable('kubernetes', 'The namespace cannot be tested.', error.message);
-  }
-}
-
-/** Installs and removes an empty set of rules in the pod of the relay. */
-async function tryRules({ agents }: Session): Promise<Capabilities['faults'][number]> {
-  const { metadata, spec } = agents.relayPod as Pod;
-  try {
-    const agent = await agents.agentOn(spec.nodeName ?? '');
-    await agent.call('block', metadata.uid, Buffer.from('#').toString('base64'));
-    await agent.call('unblock', metadata.uid);
-    return supported('partition', `the kernel of ${spec.nodeName} accepts rules that expire`);
-  } catch (error) {
-    return unsupported('partition', (error as Error).message, 'The machines need the kernel module xt_time.');
   }
 }
 

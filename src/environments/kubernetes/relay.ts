@@ -7,10 +7,12 @@ import { Duplex } from 'node:stream';
 import type { Endpoint } from '../../protocol/service.ts';
 import type { Kubectl } from './kubectl.ts';
 import { type Multiplexer, multiplex } from './multiplexer.ts';
-import { RemoteProgram } from './remote-program.ts';
+import { RemoteProgram, programVariable } from './remote-program.ts';
+
+const podHeartbeatFile = '/state/heartbeat';
 
 /** Returns the program that serves one session. It exits after 10 s without a heartbeat, which it passes on to a file. */
-export const relayProgram = (heartbeatFile: string): string => `
+export const relayProgram = (heartbeatFile: string = podHeartbeatFile): string => `
 const silence = setTimeout(() => process.exit(), 10000);
 process.stdin.on('end', () => process.exit());
 (${multiplex.toString()})(require('stream').Duplex, process.stdin, process.stdout, {
@@ -31,8 +33,6 @@ process.stdin.on('end', () => process.exit());
   },
 });`;
 
-const heartbeatFile = '/state/heartbeat';
-
 /** The main process of the relay's pod. It expires like that of an agent. */
 export const relayWatchdog: readonly string[] = [
   'node',
@@ -40,7 +40,7 @@ export const relayWatchdog: readonly string[] = [
   `process.on('SIGTERM', () => process.exit());
 const startedAt = Date.now();
 setInterval(() => {
-  const last = require('fs').statSync('${heartbeatFile}', { throwIfNoEntry: false })?.mtimeMs;
+  const last = require('fs').statSync('${podHeartbeatFile}', { throwIfNoEntry: false })?.mtimeMs;
   if (Date.now() > (last === undefined ? startedAt + 300000 : last + 30000)) process.exit();
 }, 1000);`,
 ];
@@ -53,7 +53,7 @@ export class Relay {
       kubectl,
       namespace,
       pod,
-      command: ['node', '-e', relayProgram(heartbeatFile)],
+      command: ['node', '-e', `eval(process.env.${programVariable})`],
       title: 'its relay',
       open: (from, to) => multiplex(Duplex, from, to),
     });

@@ -5,6 +5,12 @@ import { HarnessError } from '../../core/errors.ts';
 import { poll } from '../os/timeouts.ts';
 import type { Kubectl, KubectlStream } from './kubectl.ts';
 
+/**
+ * The variable of the pod that holds the program's text. The command of `kubectl exec` is part of a URL, which a proxy
+ * may limit: nginx accepts 8 kB by default.
+ */
+export const programVariable = 'HARNESS_PROGRAM';
+
 /** One connection to the program. */
 export interface Conversation {
   /** Sends something that the program answers at once. */
@@ -14,7 +20,7 @@ export interface Conversation {
 }
 
 export interface RemoteProgramOptions<C extends Conversation> {
-  readonly kubectl: Kubectl;
+  readonly kubectl: Pick<Kubectl, 'stream'>;
   readonly namespace: string;
   readonly pod: string;
   readonly command: readonly string[];

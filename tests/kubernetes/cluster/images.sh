@@ -7,6 +7,7 @@
 #
 #   pause     the sandbox of a pod
 #   tools     bash, and the programs that inject and confirm faults
+#   no-rules  the same without iptables
 #   node      Node
 #   etcd      etcd and etcdctl
 #   harness   Node and the given npm packages, installed globally; built only if there are packages
@@ -90,6 +91,7 @@ build_base() {
 build_tools() {
   local root=$work/tools command backend extensions
   copy_programs tools /usr/bin bash grep sed awk find xargs nsenter setsid flock ip ss tc ping socat openssl
+  pack no-rules base tools
   copy_programs tools /usr/sbin xtables-nft-multi xtables-legacy-multi
   for command in iptables ip6tables; do
     for backend in nft legacy; do
