@@ -43,7 +43,8 @@ test('the switch forbids the container, and has three values', async () => {
 test('a protocol is simulated without the container', async () => {
   using project = new TempProject({ ...mac, HARNESS_CONTROL_CONTAINER: 'always' });
   const result = await project.harness(...'test --env sim --system raft --time-limit 2 --seed 7 --seeds 2'.split(' '));
-  expect(result).toMatchObject({ code: 0, err: '' });
+  // A slow machine prints progress lines.
+  expect(result).toMatchObject({ code: 0, err: expect.not.stringMatching(/container/i) });
 });
 
 test.runIf(process.platform === 'linux').each([

@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 
+const [, , folder = '.'] = process.argv;
 const path = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const Entrypoint = ['docker-entrypoint.sh'];
 const data = '/var/lib/postgresql/data';
@@ -37,16 +38,24 @@ const images = {
   },
 };
 
-const digestOf = (body) => `sha256:${createHash('sha256').update(body).digest('hex')}`;
-const mediaType = (type) => `application/vnd.oci.image.${type}`;
-const describe = (type, body) => ({ mediaType: mediaType(type), digest: digestOf(body), size: body.length });
-const exists = async (url, accept = '*/*') => (await fetch(url, { method: 'HEAD', headers: { accept } })).ok;
+/** @typedef {Uint8Array<ArrayBuffer> | string} Body */
 
+/** @param {Body} body */
+const digestOf = (body) => `sha256:${createHash('sha256').update(body).digest('hex')}`;
+/** @param {string} type */
+const mediaType = (type) => `application/vnd.oci.image.${type}`;
+/** @param {string} type @param {Body} body */
+const describe = (type, body) => ({ mediaType: mediaType(type), digest: digestOf(body), size: body.length });
+/** @param {string} url @param {string} accept */
+const exists = async (url, accept) => (await fetch(url, { method: 'HEAD', headers: { accept } })).ok;
+
+/** @param {string} url @param {Body} body @param {string} type */
 async function put(url, body, type) {
   const response = await fetch(url, { method: 'PUT', body, headers: { 'content-type': type } });
   if (!response.ok) throw new Error(await response.text());
 }
 
+/** @param {string} repository @param {string} type @param {Body} body */
 async function pushBlob(repository, type, body) {
   const blob = describe(type, body);
   const { headers } = await fetch(`${repository}/blobs/uploads/`, { method: 'POST' });
@@ -54,6 +63,7 @@ async function pushBlob(repository, type, body) {
   return blob;
 }
 
+/** @param {string} repository @param {string} type @param {object} content @param {string} [tag] */
 async function pushManifest(repository, type, content, tag) {
   const body = JSON.stringify({ schemaVersion: 2, mediaType: mediaType(type), ...content });
   const manifest = describe(type, body);
@@ -64,7 +74,7 @@ async function pushManifest(repository, type, content, tag) {
 for (const [name, { tags, config: settings }] of Object.entries(images)) {
   const repository = `http://127.0.0.1:5000/v2/library/${name}`;
   if (await exists(`${repository}/manifests/${tags.at(-1)}`, mediaType('index.v1+json'))) continue;
-  const archives = ['debian', 'mirror', name].map((layer) => readFileSync(join(process.argv[2], `${layer}.tar.gz`)));
+  const archives = ['debian', 'mirror', name].map((layer) => readFileSync(join(folder, `${layer}.tar.gz`)));
   const layers = await Promise.all(archives.map((archive) => pushBlob(repository, 'layer.v1.tar+gzip', archive)));
   const created = '2025-01-01T00:00:00Z';
   const image = {
