@@ -39,8 +39,18 @@ describe('a simulated run', () => {
   it.each([
     ['packets', 'Left out: packets:rate. Name a variant with --nemesis to inject it, or to see why it is unsupported.'],
     ['packets:delay,kill,clock', ''],
+    ['kill --node-count 1', ''],
   ])('with --nemesis %s names the variants that it leaves out', async (nemesis, note) => {
-    const { err } = await simulated('--nemesis', nemesis, '--time-limit', '5', '--rate', '1', '--store', 'variants');
+    const { err } = await simulated(
+      '--nemesis',
+      ...nemesis.split(' '),
+      '--time-limit',
+      '5',
+      '--rate',
+      '1',
+      '--store',
+      'variants',
+    );
     expect(err).toBe(note);
   });
 

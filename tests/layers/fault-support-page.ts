@@ -78,7 +78,7 @@ export function faultSupportPage(): string {
     [
       '- `sim`: node programs and stores need Linux and a C compiler, or else Docker for the [control container](../control-container.md).',
       '- `local`: for a store, every fault but `kill`, `stop`, `upgrade`, `pause`, `admin`, `membership` and `disk:corrupt` needs root on Linux.',
-      '- `disk:slow` on local processes needs `io.max` of cgroup v2, or the `blkio` controller of v1. With v2, harness enables the `io` controller in the root cgroup. With any disk or power fault, the nodes then run in cgroups below that root, outside the limits of your session.',
+      '- `disk:slow` on local processes needs `io.max` of cgroup v2, or the `blkio` controller of v1. With v2, harness enables the `io` controller in the root cgroup. In runs with disk or power faults, each node then gets a top-level cgroup, so the CPU and memory limits of your session do not apply to it.',
       '- `clock` on real nodes needs libfaketime. A store must also define `clock`, and its server must get the time from the C library, which Go programs do not. If the machine is too busy to read a clock precisely enough, the fault stays unconfirmed.',
       '- In containers, and for a store on local processes, `packets:delay` needs netem in the kernel, and `packets:rate` needs htb.',
       '- `pause` on a rootless engine needs cgroup v2 and a cgroup delegated by systemd.',

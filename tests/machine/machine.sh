@@ -27,12 +27,17 @@ export MACHINE
 self=$(realpath "$0")
 here=$(dirname "$self")
 root=$MACHINE/root
-cgroup=$(findmnt --noheadings --types cgroup2 --output TARGET | head -n 1)/harness-machine-$(cksum <<<"$MACHINE" | cut -d ' ' -f 1)
+cgroups=$(findmnt --first-only --noheadings --types cgroup2 --output TARGET) || {
+  echo 'The machine needs a mount of cgroup v2.' >&2
+  exit 1
+}
+cgroup=$cgroups/harness-machine-$(cksum <<<"$MACHINE" | cut -d ' ' -f 1)
 clean_environment=(env -i HOME=/root LANG=C.UTF-8 PATH=/opt/node/bin:/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin)
 as_user=(setpriv --reuid=user --regid=user --init-groups env HOME=/home/user USER=user)
 
-# Prints the host's process ID of the machine's first process.
-find_init() { pgrep --parent "$(cat "$MACHINE/pid")"; }
+# Prints the host's process ID of the machine's first process. If the machine has died, the stored ID of its parent may
+# have been reused, so the process must also be in the machine's cgroup.
+find_init() { pgrep --parent "$(cat "$MACHINE/pid")" | grep -xF -f "$cgroup/init/cgroup.procs"; }
 
 build() {
   local packages=(docker.io docker-cli docker-buildx docker-compose docker-registry iptables iproute2 iputils-ping)
@@ -131,8 +136,10 @@ enter() {
 }
 
 online() {
+  local init
+  init=$(find_init)
   cp "${NODE_EXTRA_CA_CERTS:-/etc/ssl/certs/ca-certificates.crt}" "$root/etc/ssl/host.crt"
-  exec nsenter --target "$(find_init)" --mount --pid "${clean_environment[@]}" NODE_EXTRA_CA_CERTS=/etc/ssl/host.crt \
+  exec nsenter --target "$init" --mount --pid "${clean_environment[@]}" NODE_EXTRA_CA_CERTS=/etc/ssl/host.crt \
     "npm_config_registry=$(npm config get registry)" "${as_user[@]}" bash -c "cd; $1"
 }
 

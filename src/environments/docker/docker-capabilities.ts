@@ -81,7 +81,7 @@ async function tryFaults(trial: Trial, facts: EngineFacts, images: Images): Prom
 }
 
 const diskAdvice = 'Use --env sim. A store also gets its own disks with --env local, which needs root on Linux.';
-const simulationAdvice = 'Use --env sim, which supports all faults.';
+const simulationAdvice = 'Use --env sim.';
 const restartAdvice = "Check docker info and the engine's log. Restarting the engine often helps.";
 
 async function explainSilence(trial: Trial): Promise<string> {

@@ -47,7 +47,7 @@ export async function openDocker(engine: Engine, nodeProgram: URL, options: Dock
   const { pull = resolvePullPolicy(undefined) } = options;
   const images = await ensureImages(engine, { ...options, program, pull });
   const { memory = null, cpus = null } = options.limits ?? {};
-  // The facts of a rootless engine do not show whether its containers get the cgroups that a pause needs.
+  // A rootless engine does not report whether it can pause containers, so try it.
   const needsTrial = options.tryPackets === true || engine.facts.rootless;
   const capabilities = needsTrial ? await detectCapabilities(engine, images) : null;
   const canShape = capabilities !== null && (capabilities.rate || capabilities.delay);
@@ -124,6 +124,7 @@ async function detectCapabilities({ docker, facts }: Engine, images: Images): Pr
       Labels: { ...runLabels(run, currentOwner()) },
       HostConfig: { ...confinement(['NET_ADMIN']), NetworkMode: 'none' },
     });
+    using _ = { [Symbol.dispose]: () => sidecar.close() };
     await sidecar.start();
     const capabilities = await sidecar.capabilities().catch((cause: unknown) => {
       const advice = 'If the machine is busy, try again later. Otherwise run harness doctor.';
@@ -135,7 +136,6 @@ async function detectCapabilities({ docker, facts }: Engine, images: Images): Pr
       (error: unknown) =>
         `The engine cannot pause containers. ${pauseAdvice(facts)}\nIts error: ${engineMessage(error)}`,
     );
-    sidecar.close();
     return { ...capabilities, whyNoPause };
   } finally {
     await removeRun(docker, run);

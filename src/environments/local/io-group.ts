@@ -3,7 +3,7 @@
  * process that syncs a file must wait for each write. The cgroup is a folder under /sys, and can be removed once it has
  * no processes.
  */
-import { existsSync, mkdirSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { threadId } from 'node:worker_threads';
 import { ignoreErrors, messageOf } from '../../core/errors.ts';
@@ -36,13 +36,23 @@ const v2: Controller = {
 
 const findController = (): Controller => (existsSync(join(v2.root, 'cgroup.controllers')) ? v2 : v1);
 
+/** Whether `io` can be enabled in the root. A container's root has a type, and its processes would prevent that. */
+const offersIo = (): boolean =>
+  !existsSync(join(v2.root, 'cgroup.type')) && /\bio\b/.test(readFileSync(join(v2.root, 'cgroup.controllers'), 'utf8'));
+
 let cachedReason: string | null | undefined;
 
 /** Explains in whole sentences why disks cannot be slowed down on this machine. Returns null if they can. */
 export function whyNoIoLimits(): string | null {
   if (cachedReason !== undefined) return cachedReason;
   try {
-    new IoGroup(`harness-trial-${process.pid}-${threadId}`).remove();
+    const controller = findController();
+    const trial = join(controller.root, `harness-trial-${process.pid}-${threadId}`);
+    // This runs for every plan, so it must not enable a controller of v2, which would change the whole machine.
+    mkdirSync(trial);
+    const canLimit = existsSync(join(trial, controller.limits)) || (controller === v2 && offersIo());
+    rmdirSync(trial);
+    if (!canLimit) throw new Error('the kernel cannot throttle disks');
     cachedReason = null;
   } catch (error) {
     cachedReason =
@@ -75,19 +85,19 @@ export class IoGroup {
   readonly created: string[] = [];
   readonly #controller = findController();
 
-  /** @throws if the kernel cannot limit I/O, or the harness may not create a cgroup. */
+  /** Call it only if `whyNoIoLimits` returns null. */
   constructor(name: string) {
-    const { root, limits } = this.#controller;
+    const { root } = this.#controller;
     this.path = join(root, name);
     try {
       if (this.#controller === v2) {
         // The controller stays enabled in the root afterward, because other cgroups may have started to use it.
         enableIo(root);
         // systemd disables it there when the last of its own units that uses it stops, which would drop the limits.
-        // The kernel refuses that while a child has it enabled too, and such a child cannot have processes.
+        // An empty child cgroup with `io` enabled prevents that. It is separate, because it cannot hold processes.
         enableIo(this.#create(`${this.path}-pin`));
       }
-      if (!existsSync(join(this.#create(this.path), limits))) throw new Error('the kernel cannot throttle disks');
+      this.#create(this.path);
     } catch (error) {
       this.remove();
       throw error;

@@ -5,7 +5,7 @@ import { type Duration, plus } from '../../core/time.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { requireSupervisor, startSupervised } from '../supervisor/supervised-process.ts';
 import type { StepObserver } from './runtime/timeline.ts';
-import { type Capabilities, supported } from '../capabilities.ts';
+import { type Capabilities, supported, unsupported } from '../capabilities.ts';
 import type { Environment } from '../environment.ts';
 import { SimulatedCluster } from './cluster.ts';
 import { simulatedFaultKinds } from './faults.ts';
@@ -83,5 +83,8 @@ export const simulatedCapabilities = (): Capabilities => ({
   summary: 'Networks, clocks and disks are simulated. The reference systems need nothing else.',
   advice: null,
   facts: [],
-  faults: [...simulatedFaultKinds].map((kind) => supported(kind, 'simulated')),
+  faults: [
+    ...[...simulatedFaultKinds, 'power'].map((kind) => supported(kind, 'simulated')),
+    unsupported('packets:rate', 'the simulation cannot limit bandwidth', 'Use --env docker.'),
+  ],
 });

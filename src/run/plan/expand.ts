@@ -261,8 +261,8 @@ export function nemesesFor(system: System, { nemeses }: Catalogue): Catalogue['n
 }
 
 /**
- * Lists the variants that a nemesis without a named variant stands for, but that the run does not inject. Variants that
- * make no sense for the system, such as `kill:zone` without zones, are not listed.
+ * Lists the default variants of the requested nemeses that the run does not inject. Variants that make no sense for the
+ * system, such as `kill:zone` without zones or `kill:minority` with one node, are not listed.
  */
 export function listOmittedVariants({ plan, system, selections }: Test, catalogue: Catalogue): readonly string[] {
   if (hasFixedFaults(plan)) return [];
@@ -273,8 +273,11 @@ export function listOmittedVariants({ plan, system, selections }: Test, catalogu
   return plan.nemeses.flatMap((nemesis) =>
     (known[nemesis]?.variants ?? [])
       .filter(
-        ({ byNameOnly, ofZones, needs }) =>
-          byNameOnly !== true && ofZones === undefined && needs !== 'clock:within-bound',
+        ({ byNameOnly, ofZones, needs, minimumNodes }) =>
+          minimumNodes <= plan.nodes.length &&
+          byNameOnly !== true &&
+          ofZones === undefined &&
+          needs !== 'clock:within-bound',
       )
       .map(({ name }) => `${nemesis}:${name}`)
       .filter((name) => !used.has(name)),
