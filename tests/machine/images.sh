@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Creates the layers of the images in the machine's registry, and a mirror of the Debian packages that harness installs
-# in images. machine.sh calls this script, and push-images.mjs later combines the layers.
+# in images. machine.sh calls this script, and push-images.js later combines the layers.
 #
 #   images.sh WORK OUT
 #

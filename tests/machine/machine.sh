@@ -65,7 +65,7 @@ up() {
   for _ in $(seq 180); do
     sleep 1
     "$self" user 'docker info' >/dev/null 2>&1 || continue
-    cp "$here/push-images.mjs" "$root/srv"
+    cp "$here/push-images.js" "$root/srv/push-images.mjs"
     "$self" root 'node /srv/push-images.mjs /srv/images'
     return
   done

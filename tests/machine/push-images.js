@@ -1,4 +1,4 @@
-// push-images.mjs FOLDER: combines the layers that images.sh has written to the folder, and pushes the images to the
+// push-images.js FOLDER: combines the layers that images.sh has written to the folder, and pushes the images to the
 // machine's registry. They stand in for the official images of the same names. Like those, each has several layers and
 // an index of two architectures.
 import { createHash } from 'node:crypto';
