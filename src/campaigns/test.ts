@@ -77,7 +77,7 @@ async function runOnce(setup: Setup, planned: Test, signal: AbortSignal): Promis
   );
   const run = await unlessAborted(running, signal).finally(() => emit({ type: 'progress-ended' }));
   if (run === null) {
-    note(setup.observer, 'Interrupted before there was anything to check.');
+    note(setup.observer, 'There is no history to check.');
     return { kind: 'interrupted' };
   }
   await writeReports(run, 'result');

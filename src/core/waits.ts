@@ -8,7 +8,7 @@ export interface Wait {
   readonly describe: () => string | null;
   /**
    * `start` and `run` are whole stages, which are named only if no other wait has something to say. A `problem`, such as a
-   * crash loop, is named first, and the first one without waiting for a silence.
+   * crash loop, hides all other waits. A command's first problem is reported after 1 s, even if there is other output.
    */
   readonly kind: 'start' | 'run' | 'problem' | undefined;
 }

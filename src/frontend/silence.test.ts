@@ -62,11 +62,18 @@ test('a phase is named only after 30 s without other output', () => {
   expect(lines).toEqual(['After 54 s, still waiting for the final reads']);
 });
 
-test('a problem is named first, within seconds and despite other output', () => {
+test('a problem is named alone, within seconds and despite other output', () => {
   wait('n1 to become ready');
   pass(3);
   wait('api to stay up', 'problem');
   breakSilence();
   pass(9);
-  expect(lines).toEqual(['After 4 s, still waiting for api to stay up\n  and for n1 to become ready']);
+  expect(lines).toEqual(['After 4 s, still waiting for api to stay up']);
+});
+
+test('the other waits are named again once a problem is over', () => {
+  wait('n1 to become ready');
+  wait(() => null, 'problem');
+  pass(11);
+  expect(lines).toEqual(['After 10 s, still waiting for n1 to become ready']);
 });

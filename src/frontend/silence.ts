@@ -36,10 +36,10 @@ export function reportWaits(note: (text: string) => void): Disposable {
     const due = isNew ? waits[0] : waits.find((wait) => Math.min(silence, secondsOf(wait)) >= maxSilence(wait.kind));
     if (due === undefined) return;
     hasReportedProblem ||= isNew;
-    const details = [...problems, ...waits.filter(({ kind }) => kind === undefined)].flatMap(
-      ({ describe }) => describe() ?? [],
-    );
-    const texts = [...new Set(details.length > 0 ? details : waits.flatMap(({ describe }) => describe() ?? []))];
+    // A problem hides the other waits, which are usually its consequences.
+    const groups = [problems, waits.filter(({ kind }) => kind === undefined), waits];
+    const described = groups.map((group) => group.flatMap(({ describe }) => describe() ?? []));
+    const texts = [...new Set(described.find((group) => group.length > 0))];
     if (texts.length === 0) return;
     const more = texts.length > maxShown ? [`${texts.length - maxShown} more`] : [];
     const list = [...texts.slice(0, maxShown), ...more].join('\n  and for ');

@@ -2,6 +2,7 @@
 import { printableLines } from 'knossos-ts';
 import { withoutCommands } from '../../reports/index.ts';
 import { Interruption } from '../core/errors.ts';
+import { listWaits } from '../core/waits.ts';
 import { breakSilence } from './silence.ts';
 
 export interface Terminal {
@@ -69,14 +70,14 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const debounceMs = 500;
 
 /**
- * Runs `work`. The first signal aborts it and prints `message`, if any; a second signal exits the process immediately. A
+ * Runs `work`. The first signal aborts it and prints `message`, unless it is null; a second signal exits the process immediately. A
  * repeated SIGHUP is ignored, because a closing terminal sends two. Rejects with an Interruption if `work` fails
  * because of the abort.
  */
 export async function interruptible<T>(
   { note, signal: callerSignal }: Pick<Terminal, 'note' | 'signal'>,
   work: (signal: AbortSignal) => Promise<T>,
-  message: string | null = 'Interrupted: healing the faults, stopping the nodes, then checking the history so far.',
+  message?: string | null,
 ): Promise<T> {
   const controller = new AbortController();
   let receivedAt = 0;
@@ -88,7 +89,8 @@ export async function interruptible<T>(
     }
     receivedAt = performance.now();
     const event = signal === 'SIGINT' ? null : `The harness received ${signal}.`;
-    if (message !== null) note(`${event === null ? '' : `${event} `}${message} Interrupt again to exit immediately.`);
+    const text = message === undefined ? describeInterruption() : message;
+    if (text !== null) note(`${event === null ? '' : `${event} `}${text} Interrupt again to exit immediately.`);
     controller.abort(event === null ? undefined : new Interruption(event));
   };
   const abort = callerSignal ?? controller.signal;
@@ -101,6 +103,13 @@ export async function interruptible<T>(
   } finally {
     for (const signal of signals) process.off(signal, interrupt);
   }
+}
+
+function describeInterruption(): string {
+  const stages = new Set(listWaits().map(({ kind }) => kind));
+  return stages.has('start') && !stages.has('run')
+    ? 'Interrupted during the start: stopping the nodes.'
+    : 'Interrupted: healing the faults, stopping the nodes, then checking the history so far.';
 }
 
 const isAbort = (error: unknown, { aborted, reason }: AbortSignal): boolean =>

@@ -438,6 +438,8 @@ export interface ServiceSystem extends SystemBase {
   readonly project?: ComposeProject;
   /** How long a node may take to start. Default 30 s. */
   readonly startWithin?: Duration;
+  /** `startWithin`, if the definition sets it. Unlike the default, it extends the time limit of a crash loop. */
+  readonly declaredStartWithin?: Duration;
   /** Default: `power`. */
   survives?(options: SystemOptions): Survival;
   /** Whether a node may need a manual repair before it starts again after a crash. Default: false. */

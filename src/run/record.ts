@@ -70,7 +70,7 @@ async function deploy(environment: Environment, deployment: Deployment, signal: 
   return await environment.deploy(deployment, signal).catch((cause: unknown) => {
     const { directory } = deployment;
     if (!signal.aborted || directory === null || !ignoreErrors(() => readdirSync(directory).length)) throw cause;
-    throw new InterruptedStart(`Interrupted during the start. The logs are in ${directory}`, { cause });
+    throw new InterruptedStart(`The nodes had not finished starting. Their logs are in ${directory}`, { cause });
   });
 }
 

@@ -90,6 +90,7 @@ export function adaptStore<C extends StoreClient>(
     ...(store.packages === undefined ? {} : { packages: store.packages }),
     ...(store.upgradeFrom === undefined ? {} : { upgradeFrom: store.upgradeFrom }),
     startWithin: seconds(store.startWithin ?? 30),
+    ...(definition.startWithin === undefined ? {} : { declaredStartWithin: seconds(definition.startWithin) }),
     startFirst: store.order ?? [],
     survives: ({ values }) => claimedSurvival(store, values),
     mayNeedRepair: store.mayNeedRepair === true,

@@ -28,10 +28,15 @@ test.each(['test', 'test --services api:8080', 'test --env sim --services api:80
   '%s gives up on a crash loop, and names its cause',
   async (command) => {
     const db = shell(`exec node -e "net.createServer((socket) => socket.destroy()).listen(5432)"`);
-    using project = await withServices({ ...broken, db, seed: shell('true') });
+    // A discovery would keep waiting for db, which may be a node.
+    using project = await withServices({
+      ...broken,
+      ...(command.includes('--services') && { db }),
+      seed: shell('true'),
+    });
     const { code, err } = await project.harness(...wordsOf(command));
-    expect(err).toMatch(/^api keeps exiting \(\d+ times so far\)\. It last exited with code 1: FATAL: bad FOO$/m);
-    expect(err).toContain('The exits continued for 30 s');
+    expect(err).toMatch(/^api exited \d+ times during the start\. It last exited with code 1: FATAL: bad FOO$/m);
+    expect(err).toContain('api was still exiting after 30 s');
     expect(err).not.toMatch(/credentials|rs\.initiate/);
     expect(code).toBe(254);
   },
@@ -55,7 +60,7 @@ test.each([
   const client = readFileSync(project.path('client.mjs'), 'utf8');
   writeFileSync(project.path('client.mjs'), client.replace('claim:', 'startWithin: 3600, claim:'));
   const { err } = await project.interrupted('to stay up', ...wordsOf(command));
-  expect(err).toMatch(/waiting for api to stay up: it has exited \d+ times, last with "FATAL: bad FOO"/);
+  expect(err).toMatch(/waiting for api to stay up: it has exited \d+ times; its last line was "FATAL: bad FOO"/);
   const [, logs = ''] = /logs are in (\S+?)\.?$/m.exec(err) ?? [];
   expect(readFileSync(project.path(logs, folder, 'node.log'), 'utf8')).toContain('FATAL: bad FOO');
 });

@@ -21,7 +21,10 @@ export default {
   );
   const nodes = await startIdleServer();
   const { code, err } = await project.interrupted('polled', 'test', '--client', './kv.mjs', '--nodes', nodes);
-  const folder = /^Interrupted during the start\. The logs are in (.*)$/m.exec(err)?.[1] ?? 'no folder';
+  const folder = /^The nodes had not finished starting\. Their logs are in (.*)$/m.exec(err)?.[1] ?? 'no folder';
 
+  expect(err.match(/^Interrupted.*/gm)).toEqual([
+    'Interrupted during the start: stopping the nodes. Interrupt again to exit immediately.',
+  ]);
   expect([code, readFileSync(project.path(folder, 'client.log'), 'utf8')]).toEqual([2, 'still booting']);
 });

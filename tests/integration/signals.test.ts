@@ -20,6 +20,6 @@ test('SIGTERM to all processes of a run is inconclusive, and the partial history
   expect(out).toMatch(/^\? Inconclusive: /m);
   expect(out).toMatch(/n1 was killed by SIGTERM, which harness did not send \(\d+\.\d s into the run\)/);
   expect(out).toMatch(/✓ linearizable +holds \(claimed\)/);
-  expect(err).toContain('The harness received SIGTERM. Interrupted: ');
+  expect(err).toContain('The harness received SIGTERM. Interrupted');
   expect({ code, left }).toEqual({ code: 2, left: [] });
 });

@@ -18,8 +18,8 @@ describe('a pod in CrashLoopBackOff', needs(whyNoCluster), () => {
     ]);
     const words = `${command} --client etcd --claim linearizable --nemesis none`.split(' ');
     const { code, err } = await project.harness(...words, ...targetFlags(namespace.name));
-    expect(err).toMatch(/waiting for api to stay up: it has exited \d+ times, last with "FATAL: bad FOO"/);
-    expect(err).toMatch(/^api keeps exiting .* code 3 \(Error\) in the container api: FATAL: bad FOO$/m);
+    expect(err).toMatch(/waiting for api to stay up: it has exited \d+ times; its last line was "FATAL: bad FOO"/);
+    expect(err).toMatch(/^api exited \d+ times .* code 3 \(Error\) in the container api: FATAL: bad FOO$/m);
     expect(err).not.toContain('credentials');
     expect(code).toBe(254);
   });

@@ -176,3 +176,15 @@ test('gives faults to the workers of an application, without waiting for them to
   expect(outcome(withJob, { quietFor: 6 })).toMatch(/^wait: /);
   expect(outcome(withJob, { quietFor: 999 })).toBe(entries);
 });
+
+const exporter = service('exporter', 'exporter', [], { origin: 'exporter', state: 'failed', isLooping: true });
+
+test.each<[string, Observation, string]>([
+  ['does not listen yet', service('kv', 'kv', []), 'wait'],
+  ['listens, but does not answer yet', service('kv', 'kv', [8080]), 'wait'],
+  ['depends on the looping service', service('kv', 'kv', [8080], { dependsOn: ['exporter'] }), 'error'],
+  ['is idle', service('kv', 'sleep infinity', []), 'error'],
+  ['has finished', service('kv', 'kv', [], { state: 'finished' }), 'error'],
+])('a long crash loop next to a service that %s', (_title, other, kind) => {
+  expect(outcome([exporter, other], { quietFor: 60 }).split(':')[0]).toBe(kind);
+});

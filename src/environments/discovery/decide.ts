@@ -24,6 +24,8 @@ export interface Observation {
   readonly state: 'waiting' | 'running' | 'finished' | 'failed';
   /** Whether it keeps exiting and being restarted. Its state is `failed` once that has lasted too long. */
   readonly isLooping?: boolean;
+  /** Describes its last exit. Completes the sentence "api ...". */
+  readonly exit?: string | undefined;
   /** The command lines of its processes. */
   readonly processes: readonly string[];
   /** Its listening ports, the likeliest client port first. */
@@ -90,14 +92,17 @@ const asFlag = (services: readonly Observation[]): string =>
 const findLooping = (services: readonly Observation[]): string | undefined =>
   services.find(({ isLooping }) => isLooping === true)?.name;
 
-export function describe({ name, state, listening, problem, candidate, isLooping }: Observation): string {
+export function describe({ name, state, listening, problem, candidate, isLooping, exit }: Observation): string {
   if (isLooping === true) return `${name} keeps exiting`;
   if (state === 'waiting') return `${name} waits for its dependencies`;
-  if (state !== 'running') return `${name} has exited`;
+  if (state !== 'running') return `${name} ${exit ?? 'has exited'}`;
   if (candidate === undefined) return `${name} is still running`;
   if (listening.length === 0) return `${name} listens on no port that other containers can reach`;
   return `${name} listens on ${listening.join(', ')}${problem === undefined ? '' : ` (${problem.replace(/\n.*/s, '')})`}`;
 }
+
+const mayAnswer = (one: Observation): boolean =>
+  one.candidate?.isOpen === true && one.state === 'running' && !isIdle(one);
 
 function isFatal(one: Observation, answering: readonly Observation[], survey: Survey): boolean {
   const { services, isListed, quietFor } = survey;
@@ -105,7 +110,9 @@ function isFatal(one: Observation, answering: readonly Observation[], survey: Su
   if (isListed && one.candidate !== undefined) return true;
   if (answering.length > 0)
     return answering.some((other) => areAlike(one, other, 'image') || other.dependsOn.includes(one.name));
-  if (one.isLooping === true) return true;
+  // The looping service may be unrelated to the store, such as an exporter next to nodes that are slow to answer.
+  if (one.isLooping === true)
+    return candidates.every((other) => !mayAnswer(other) || other.dependsOn.includes(one.name));
   return quietFor >= timeouts.strong || candidates.every(({ state }) => state === 'failed' || state === 'finished');
 }
 
@@ -122,10 +129,13 @@ function awaitFirstAnswer(survey: Survey): Decision {
   const hint = mayNeedJob ? '. If a manual step forms the cluster, add it as a job (docs/compose.md)' : '';
   if (hasHope && quietFor < startWithin) return { kind: 'wait', reason: states.join('; ') + hint, needsMarkers: false };
   const lines = states.map((state) => `  ${state}.\n`).join('');
+  const advice = hasHope
+    ? 'Check the client and its credentials. A read of a missing key must return null.'
+    : 'A node must keep running in the foreground. Check the commands of the services.';
   return {
     kind: 'error',
     failed: findLooping(candidates),
-    message: `The client works on no service${hasHope ? ` after ${startWithin} s (startWithin)` : ''}:\n${lines}Check the client and its credentials. A read of a missing key must return null.${suggestJob(listening, survey)}`,
+    message: `The client works on no service${hasHope ? ` after ${startWithin} s (startWithin)` : ''}:\n${lines}${advice}${suggestJob(listening, survey)}`,
   };
 }
 

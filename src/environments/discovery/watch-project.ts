@@ -37,6 +37,7 @@ export async function watchProject(prober: Prober, options: WatchOptions, signal
       services: services.map((one) => ({
         ...one,
         isLooping: loops.isLooping(one.name),
+        exit: loops.describeExit(one.name),
         state: loops.isOverdue(one.name) ? 'failed' : one.state,
       })),
       groups: prober.groups,
@@ -55,11 +56,18 @@ export async function watchProject(prober: Prober, options: WatchOptions, signal
   }
 }
 
-/** Adds the servers on which the client fails, because the looping service may be unrelated to the test. */
+/**
+ * Adds the servers on which the client fails, because the looping service may be unrelated to the test. Its dependencies
+ * are omitted, because the client is expected to fail on the database of an application.
+ */
 function explainLoops(loops: CrashLoops, services: readonly Observation[]): Error {
-  const error = loops.toError();
-  const servers = services.filter(({ name, listening }) => listening.length > 0 && !loops.isLooping(name));
-  if (servers.length > 0 && services.every(({ port }) => port === undefined))
-    error.message += `\nThe client works on no other service:${servers.map((one) => `\n  ${describe(one)}.`).join('')}`;
-  return error;
+  const looping = services.filter(({ name }) => loops.isLooping(name));
+  const servers = services.filter((one) => one.listening.length > 0 && !looping.includes(one));
+  if (servers.length === 0 || services.some(({ port }) => port !== undefined)) return loops.toError();
+  const unrelated = servers.filter(({ name }) => !looping.some(({ dependsOn }) => dependsOn.includes(name)));
+  return loops.toError([
+    `The client works on no other service${unrelated.length === 0 ? '.' : ':'}`,
+    ...unrelated.map((one) => `  ${describe(one)}.`),
+    `If the store does not need ${looping.map(({ name }) => name).join(' and ')}, use skipServices, or list the nodes with --services.`,
+  ]);
 }

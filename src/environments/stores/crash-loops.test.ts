@@ -15,11 +15,14 @@ const needs = (service: string) => ({ dependencies: [{ service, condition: 'serv
 const api: Scripted = { node: 'n1' as NodeId, origin: 'app', command: ['api'], at: () => 1 };
 
 /** Plays up to 200 s of a start. Returns the second in which it fails, or null. */
-function play(scripted: { readonly [name: string]: Scripted }, start?: Duration) {
+function play(scripted: { readonly [name: string]: Scripted }, start?: Duration, system: Partial<ServiceSystem> = {}) {
   const services = Object.entries(scripted).map(([name, one]) => ({ ...outlineService(name), ...one }));
   const project = { ...outlineProject([], []), services };
   let second = 0;
-  const loops = new CrashLoops({ project } as unknown as ServiceSystem, { start, now: () => seconds(second) });
+  const loops = new CrashLoops({ ...system, project } as unknown as ServiceSystem, {
+    start,
+    now: () => seconds(second),
+  });
   onTestFinished(() => loops[Symbol.dispose]());
   for (; second < 200; second++) {
     const states = services.map(({ at }) => at(second));
@@ -39,22 +42,26 @@ function play(scripted: { readonly [name: string]: Scripted }, start?: Duration)
   return { failedAt: null, loops };
 }
 
-const worker = { origin: 'app', command: ['work'], at: () => silent('work') };
-
 test.each<[string, Parameters<typeof play>[0], number | null]>([
   ['no other service', {}, 31],
   ['a database that listens after 100 s', { db: { at: (second) => (second < 100 ? silent() : listening) } }, 130],
   ['a pending health check', { db: { at: (second) => (second < 60 ? { kind: 'starting' } : listening) } }, 90],
   ['a service that starts late', { db: { at: (second) => (second < 20 ? { kind: 'down' } : listening) } }, 50],
   ['an idle service', { db: { at: () => silent('sleep infinity') } }, 31],
-  ['a worker', { db: { at: () => listening }, worker: { ...worker, ...needs('db') } }, 31],
   [
-    'a silent service that declares a port',
-    { db: { at: () => listening }, worker: { ...worker, ...needs('db'), ports: [1] } },
-    null,
+    "a migration in the service's image",
+    {
+      db: { at: () => listening },
+      migrate: {
+        ...needs('db'),
+        origin: 'app',
+        command: ['migrate'],
+        at: (second) => (second < 50 ? silent('migrate') : { kind: 'down' }),
+      },
+    },
+    80,
   ],
-  ['a silent service that may be a database', { worker }, null],
-  ['a silent dependency', { api: { ...api, ...needs('worker') }, worker }, null],
+  ['a service that never listens', { db: { at: () => silent() } }, null],
   ['a running job', { job: { exits: true, at: (second) => (second < 70 ? silent() : { kind: 'down' }) } }, 100],
   ['a one-shot service that is restarted', { seed: { at: (second) => (second % 2 === 0 ? 0 : { kind: 'down' }) } }, 33],
   ['another crash loop', { db: { at: () => 1 } }, 31],
@@ -74,8 +81,10 @@ test('a service may exit until its database listens, and for as long as the user
     play({ api: until(129), db }),
     play({ api: until(150), db }),
     play({ api: until(150), db }, seconds(60)),
+    play({ api: until(150), db }, undefined, { declaredStartWithin: seconds(60) }),
+    play({ api: until(150), db }, undefined, { startWithin: seconds(300) }),
   ];
-  expect(starts.map(({ failedAt }) => failedAt)).toEqual([null, 130, null]);
+  expect(starts.map(({ failedAt }) => failedAt)).toEqual([null, 130, null, null, 130]);
 });
 
 test('a service that is not a node ends the start only if a node depends on it', () => {
@@ -84,18 +93,32 @@ test('a service that is not a node ends the start only if a node depends on it',
   expect(starts.map(({ failedAt }) => failedAt)).toEqual([null, 31]);
 });
 
+test('a service that has used up its restarts is no longer in a crash loop', () => {
+  const { loops } = play({ api });
+  loops.record('api', { code: 1, how: 'exited with code 1', log: 'no API key', isFinal: true });
+  expect([loops.isLooping('api'), listWaits().map(({ describe }) => describe())]).toEqual([false, [null]]);
+});
+
+test('the error names the service that a crash loop may be waiting for, and quotes a longer log', () => {
+  const { loops } = play({ api, db: { at: () => silent() } });
+  loops.record('api', { code: 1, how: 'exited with code 1', log: 'connecting\nno database' });
+  expect(loops.toError().message).toMatchInlineSnapshot(`
+    "api exited 201 times during the start. It last exited with code 1: no database
+    Its log ends with
+        connecting
+        no database
+    api may be waiting for db, which is not ready."
+  `);
+});
+
 test('the progress and the error name each service, its exits and its last line', () => {
   const { loops } = play({ api, db: { at: () => 2 } });
   expect([...listWaits().map(({ describe }) => describe()), loops.toError().message].join('\n')).toMatchInlineSnapshot(`
-    "api to stay up: it has exited 32 times, last with "api line 31"
-    db to stay up: it has exited 32 times, last with "db line 31"
-    api keeps exiting (32 times so far). It last exited with code 1: api line 31
-    Its log ends with
-        api line 31
-    db keeps exiting (32 times so far). It last exited with code 2: db line 31
-    Its log ends with
-        db line 31
-    The exits continued for 30 s after the other services had started. Fix their cause, or add --timing start=120s if the start needs more time."
+    "api to stay up: it has exited 32 times; its last line was "api line 31"
+    db to stay up: it has exited 32 times; its last line was "db line 31"
+    api exited 32 times during the start. It last exited with code 1: api line 31
+    db exited 32 times during the start. It last exited with code 2: db line 31
+    api and db were still exiting after 30 s. Fix the cause, or allow more time with startWithin or --timing start=120s."
   `);
   loops[Symbol.dispose]();
   expect(listWaits()).toEqual([]);

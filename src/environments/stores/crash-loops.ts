@@ -22,6 +22,8 @@ export interface StartExit {
   readonly log: string;
   /** The number of exits so far, if the environment counts them. */
   readonly count?: number;
+  /** Whether the service stays down, because its policy allows no further restart. */
+  readonly isFinal?: boolean;
 }
 
 /** The state of a service at one moment. */
@@ -67,28 +69,31 @@ export class CrashLoops implements Disposable {
   readonly #loops = new Map<string, Loop>();
   /** How often each service has exited with code 0. A database may do that once, after it has initialized its data. */
   readonly #successes = new Map<string, number>();
+  readonly #lastExits = new Map<string, StartExit>();
   readonly #waits = new Map<string, Disposable>();
-  /** The services that have still exited after the limit. */
+  /** The services that exited again after the time limit. */
   readonly #overdue = new Set<string>();
   /** The services that a crash loop may be waiting for. */
   #awaited: readonly string[] = [];
-  /** The names of the listening services, and since when no service has been awaited or has started to listen. */
+  /** When the time limit started, and which services were listening then. */
   #settled: { readonly listening: readonly string[]; readonly since: number } | null = null;
 
   constructor(system: ServiceSystem, options: Options) {
     this.#system = system;
     this.#services = system.project?.services ?? [];
     this.#options = options;
-    this.#limit = Math.max(minLimit, options.start ?? 0) as Duration;
+    this.#limit = Math.max(minLimit, options.start ?? 0, system.declaredStartWithin ?? 0) as Duration;
   }
 
   /** Must be called at each exit. Returns true if the service is in a crash loop, and `judge` must be called next. */
   record(name: string, exit: StartExit): boolean {
     if (this.isClosed) return false;
     const [at, last] = [this.#options.now(), this.#loops.get(name)];
+    this.#lastExits.set(name, exit);
     // A one-shot service has done its work, even if its policy runs it again.
-    if (exit.code === 0 && !this.#servesClients(this.#named(name))) {
-      this.#successes.set(name, (this.#successes.get(name) ?? 0) + 1);
+    const isDone = exit.code === 0 && !this.#servesClients(this.#named(name));
+    if (isDone) this.#successes.set(name, (this.#successes.get(name) ?? 0) + 1);
+    if (isDone || exit.isFinal === true) {
       this.#loops.delete(name);
       return false;
     }
@@ -130,7 +135,13 @@ export class CrashLoops implements Disposable {
     return now() < loop.recoversAt || isBackingOff?.(name) === true;
   }
 
-  /** All crash loops must have lasted too long, because one service may recover, and the others may be waiting for it. */
+  /** Returns a phrase such as `exited with code 0; its last line was "done"`, if the service has exited. */
+  describeExit(name: string): string | undefined {
+    const exit = this.#lastExits.get(name);
+    return exit && `${exit.how}; ${describeOutput(exit.log)}`;
+  }
+
+  /** Whether this loop and all others have exceeded the limit. A loop within its limit may recover and unblock the rest. */
   isOverdue(name: string): boolean {
     return (
       this.isLooping(name) && [...this.#loops.keys()].every((one) => this.#overdue.has(one) || !this.isLooping(one))
@@ -149,19 +160,22 @@ export class CrashLoops implements Disposable {
     return failure && service && isTimeout(failure.problem) && this.isLooping(service.name) ? this.toError() : error;
   }
 
-  /** Describes all crash loops, of which there must be at least one. */
-  toError(): CrashLoopError {
+  /** Describes all crash loops, of which there must be at least one. `details` are printed before the advice. */
+  toError(details: readonly string[] = []): CrashLoopError {
     const looping = [...this.#loops].filter(([name]) => this.isLooping(name));
-    const lines = looping.map(([name, { count, how, output }]) =>
-      withOutput(`${name} keeps exiting (${count} times so far). It last ${how}`, output),
-    );
-    const limit = inSeconds(this.#limit);
-    const advice = looping.some(([name]) => this.isOverdue(name))
-      ? `The exits continued for ${limit} s after the other services had started. Fix their cause, or add --timing start=${4 * limit}s if the start needs more time.`
+    const lines = looping.map(([name, { count, how, output }]) => {
+      const text = withOutput(`${name} exited ${count} times during the start. It last ${how}`, output);
+      const crash = findCrash(output, quotedLogLines);
+      const isOnlyCause = crash.lines.length === 1 && crash.lines[0]?.trim() === crash.cause;
+      return isOnlyCause ? text.replace(/\n.*/s, '') : text;
+    });
+    const [names, limit] = [looping.map(([name]) => name), inSeconds(this.#limit)];
+    const advice = names.some((name) => this.isOverdue(name))
+      ? `${names.join(' and ')} ${names.length === 1 ? 'was' : 'were'} still exiting after ${limit} s. Fix the cause, or allow more time with startWithin or --timing start=${4 * limit}s.`
       : this.#awaited.length > 0
-        ? `The cause may be that ${this.#awaited.join(' and ')} did not become ready in time.`
+        ? `${names.join(' and ')} may be waiting for ${this.#awaited.join(' and ')}, which ${this.#awaited.length === 1 ? 'is' : 'are'} not ready.`
         : 'Fix the cause of the exits.';
-    return new CrashLoopError([...lines, advice].join('\n'));
+    return new CrashLoopError([...lines, ...details, advice].join('\n'));
   }
 
   /** Must be called when the start has ended. Later calls of `record` have no effect. */
@@ -172,46 +186,25 @@ export class CrashLoops implements Disposable {
 
   #summarize(name: string): string {
     const { count, output } = this.#loops.get(name) as Loop;
-    const line = quoteCause(findCrash(output, quotedLogLines));
-    return `it has exited ${count} times, ${line === '' ? 'without any output' : `last with "${line}"`}`;
+    return `it has exited ${count} times; ${describeOutput(output)}`;
   }
 
-  /** In doubt, a service that does not listen is awaited, because it may be a database that starts slowly. */
+  /** A service that does not listen is awaited, because it may be a slow database or a migration. */
   #isAwaited(service: ComposeService, activity: Activity): boolean {
     if ((this.#successes.get(service.name) ?? 0) >= minExits) return false;
     if (activity.kind !== 'silent') return activity.kind === 'starting';
-    return !isIdle(activity) && !this.#isWorker(service);
+    return !isIdle(activity);
   }
 
-  /**
-   * A worker declares no port, and runs another command in the image of a looping service. It must also be missing from
-   * every `depends_on`, which means something only if one of the two services has that field.
-   */
-  #isWorker(service: ComposeService): boolean {
-    if (service.ports.length > 0 || this.#servesClients(service) || isJob(service, this.#services)) return false;
-    return (
-      this.#listDependents(service).length === 0 &&
-      this.#services.some(
-        (other) =>
-          this.isLooping(other.name) &&
-          other.origin === service.origin &&
-          commandOf(other) !== commandOf(service) &&
-          other.dependencies.length + service.dependencies.length > 0,
-      )
+  /** Whether a node or a job needs the service. The recursion ends because Compose rejects cycles. */
+  #isNeeded(service: ComposeService): boolean {
+    if (service.node !== null || isJob(service, this.#services)) return true;
+    return this.#services.some(
+      (one) => one.dependencies.some((dependency) => dependency.service === service.name) && this.#isNeeded(one),
     );
   }
 
-  /** Compose has rejected cyclic dependencies. */
-  #isNeeded(service: ComposeService): boolean {
-    if (service.node !== null || isJob(service, this.#services)) return true;
-    return this.#listDependents(service).some((one) => this.#isNeeded(one));
-  }
-
-  #listDependents({ name }: ComposeService): readonly ComposeService[] {
-    return this.#services.filter(({ dependencies }) => dependencies.some(({ service }) => service === name));
-  }
-
-  /** False for all services during a discovery. */
+  /** Whether clients send operations to the service. Always false during a discovery. */
   #servesClients({ node }: ComposeService): boolean {
     return node !== null && this.#system.project?.open === undefined && this.#system.servesClients?.(node) !== false;
   }
@@ -221,6 +214,7 @@ export class CrashLoops implements Disposable {
   }
 }
 
-/** Returns the command line that the Compose file gives, which is empty if the image decides it. */
-export const commandOf = ({ entrypoint, command }: ComposeService): string =>
-  [...(entrypoint ?? []), ...(command ?? [])].join(' ');
+function describeOutput(output: string): string {
+  const line = quoteCause(findCrash(output, quotedLogLines));
+  return line === '' ? 'it printed nothing' : `its last line was "${line}"`;
+}

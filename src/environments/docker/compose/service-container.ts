@@ -59,9 +59,9 @@ export class ServiceContainer implements NodeLauncher {
 
   #decide(exit: Exit, onRelaunch?: () => void): Duration | Exit {
     const { code } = exit;
-    this.#onExit({ code, how: describeHow(exit), log: readLog(this.#options.folder) ?? '' });
     const text = firstLine(this.#describe(exit));
     const delay = this.#restarts.decide({ at: now(), isSuccess: code === 0, isExpected: !this.#hasRunEnded, text });
+    this.#onExit({ code, how: describeHow(exit), log: readLog(this.#options.folder) ?? '', isFinal: delay === null });
     if (this.#restarts.isCrashLoop)
       return { code, how: `keeps exiting after all faults were healed. It ${describeHow(exit)}` };
     if (delay === null) return exit;

@@ -16,7 +16,7 @@ import type { Executable } from '../../../environment.ts';
 import type { ProgramEnd } from '../../../program-process.ts';
 import { StartOrder } from '../../../stores/compose-order.ts';
 import { Restarts } from '../../../stores/compose-restarts.ts';
-import { type Activity, CrashLoopError, type CrashLoops, commandOf } from '../../../stores/crash-loops.ts';
+import { type Activity, CrashLoopError, type CrashLoops } from '../../../stores/crash-loops.ts';
 import { ServiceError, addStuckServices } from '../../../stores/service-start.ts';
 import { type StartFailure, isTimeout } from '../../../stores/start-failure.ts';
 import type { Timeline } from '../../runtime/timeline.ts';
@@ -145,7 +145,8 @@ export class SimulatedProject {
     // A database may listen on loopback while it initializes.
     const isReachable = this.#options.streams.listeners(member.host).some((one) => !/^(?:127\.|\[::1\])/.test(one));
     if (isReachable) return { kind: 'listening' };
-    return { kind: 'silent', processes: [commandOf(member.service)].filter((line) => line !== '') };
+    const words = [...(member.service.entrypoint ?? []), ...(member.service.command ?? [])];
+    return { kind: 'silent', processes: words.length === 0 ? [] : [words.join(' ')] };
   }
 
   /** Adds the stuck services and the skipped health checks to the error, as possible causes. */
