@@ -28,12 +28,7 @@ test.each(['test', 'test --services api:8080', 'test --env sim --services api:80
   '%s gives up on a crash loop, and names its cause',
   async (command) => {
     const db = shell(`exec node -e "net.createServer((socket) => socket.destroy()).listen(5432)"`);
-    // A discovery would keep waiting for db, which may be a node.
-    using project = await withServices({
-      ...broken,
-      ...(command.includes('--services') && { db }),
-      seed: shell('true'),
-    });
+    using project = await withServices({ ...broken, db, seed: shell('true') });
     const { code, err } = await project.harness(...wordsOf(command));
     expect(err).toMatch(/^api exited \d+ times during the start\. It last exited with code 1: FATAL: bad FOO$/m);
     expect(err).toContain('api was still exiting after 30 s');

@@ -186,5 +186,9 @@ test.each<[string, Observation, string]>([
   ['is idle', service('kv', 'sleep infinity', []), 'error'],
   ['has finished', service('kv', 'kv', [], { state: 'finished' }), 'error'],
 ])('a long crash loop next to a service that %s', (_title, other, kind) => {
-  expect(outcome([exporter, other], { quietFor: 60 }).split(':')[0]).toBe(kind);
+  expect(outcome([exporter, other], { quietFor: 40 }).split(':')[0]).toBe(kind);
+});
+
+test('a crash loop ends the discovery once the other services have listened for a minute without answering', () => {
+  expect(outcome([exporter, service('db', 'db', [5432])], { quietFor: 60 }).split(':')[0]).toBe('error');
 });

@@ -110,9 +110,15 @@ function isFatal(one: Observation, answering: readonly Observation[], survey: Su
   if (isListed && one.candidate !== undefined) return true;
   if (answering.length > 0)
     return answering.some((other) => areAlike(one, other, 'image') || other.dependsOn.includes(one.name));
-  // The looping service may be unrelated to the store, such as an exporter next to nodes that are slow to answer.
+  // The looping service may be unrelated to the store, such as an exporter next to nodes that are slow to answer. More
+  // often it is the application, and the others are its databases, so those get only some more time.
   if (one.isLooping === true)
-    return candidates.every((other) => !mayAnswer(other) || other.dependsOn.includes(one.name));
+    return candidates.every(
+      (other) =>
+        !mayAnswer(other) ||
+        other.dependsOn.includes(one.name) ||
+        (other.listening.length > 0 && quietFor >= 2 * timeouts.strong),
+    );
   return quietFor >= timeouts.strong || candidates.every(({ state }) => state === 'failed' || state === 'finished');
 }
 
