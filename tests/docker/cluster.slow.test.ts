@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { messageOf } from '../../src/core/errors.ts';
 import type { NodeId } from '../../src/core/ids.ts';
 import { nodeNames } from '../../src/core/ids.ts';
 import { logReader } from '../../src/core/log-lines.ts';
@@ -156,9 +157,8 @@ describe('in containers', needs(whyNoEngine), () => {
     expect(existsSync(join(directory, 'n1/data/log'))).toBe(true);
   });
 
-  test('a node has no capabilities, a read-only root, no exposed ports, and the requested resource limits', async () => {
-    const limits = { memory: 128 * 2 ** 20, cpus: 0.5 };
-    const cluster = await deploy({}, await openDocker(engine, ledgerNode, { limits }));
+  test('a node has no capabilities, a read-only root, and no exposed ports', async () => {
+    const cluster = await deploy();
     const { HostConfig: node } = await container(cluster, 'n1').inspect();
     const { HostConfig: sidecar } = await container(cluster, 'n1-net').inspect();
     expect(node).toMatchObject({
@@ -166,9 +166,6 @@ describe('in containers', needs(whyNoEngine), () => {
       SecurityOpt: ['no-new-privileges'],
       ReadonlyRootfs: true,
       Privileged: false,
-      PidsLimit: 4_096,
-      Memory: limits.memory,
-      NanoCpus: 5e8,
     });
     expect(node.CapAdd ?? []).toEqual([]);
     const network = await engine.docker.getNetwork(`harness-${cluster.runName}`).inspect();
@@ -177,6 +174,29 @@ describe('in containers', needs(whyNoEngine), () => {
     for (const { PortBindings: bindings } of [node, sidecar])
       for (const published of Object.values((bindings ?? {}) as { [port: string]: { HostIp: string }[] }).flat())
         expect(published.HostIp).toBe('127.0.0.1');
+  });
+
+  test('a node gets the requested resource limits, unless the user is told that the engine lacks them', async () => {
+    const limits = { memory: 128 * 2 ** 20, cpus: 0.5 };
+    const lines: string[] = [];
+    const open = (cpus: number | null) =>
+      openDocker(engine, ledgerNode, { limits: { ...limits, cpus }, progress: (line) => lines.push(line) });
+    const {
+      MemoryLimit: hasMemory,
+      CpuCfsQuota: hasCpus,
+      PidsLimit: hasPids,
+    } = (await engine.docker.info()) as { [name: string]: boolean };
+    const refusal = await open(limits.cpus).then(() => null, messageOf);
+    const cluster = await deploy({}, await open(hasCpus ? limits.cpus : null));
+    const { HostConfig: node } = await container(cluster, 'n1').inspect();
+
+    expect(refusal).toEqual(hasCpus ? null : expect.stringContaining('Remove --node-cpus'));
+    expect(lines.join().includes('without the limit of --node-memory')).toBe(!hasMemory);
+    expect(node).toMatchObject({
+      Memory: hasMemory ? limits.memory : 0,
+      NanoCpus: hasCpus ? 5e8 : 0,
+      ...(hasPids && { PidsLimit: 4_096 }),
+    });
   });
 
   test('a deployment rejects with the log tail of a node that exits on startup', async () => {

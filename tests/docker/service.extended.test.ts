@@ -8,7 +8,7 @@ import { type NodeId, nodeNames } from '../../src/core/ids.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import type { DockerCluster } from '../../src/environments/docker/docker-cluster.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
-import type { Engine } from '../../src/environments/docker/engine.ts';
+import { type Engine, whyNoLimit } from '../../src/environments/docker/engine.ts';
 import { findProgram, withLibraries } from '../../src/environments/docker/images/host-programs.ts';
 import type { Cluster, Environment } from '../../src/environments/environment.ts';
 import type { Link } from '../../src/environments/faults.ts';
@@ -24,6 +24,7 @@ import { engine as possibleEngine, ledgers, whyNoEngine } from './engine.ts';
 import { failuresOf } from '../../src/environments/testing/failures.ts';
 
 const engine = possibleEngine as Engine;
+const whyNoMemoryLimit = possibleEngine && (await whyNoLimit(possibleEngine, 'memory'));
 const redisServer = await findProgram('redis-server');
 if (redisServer === null)
   process.stderr.write(
@@ -135,7 +136,7 @@ describe(
       expect(cluster?.findings()).toEqual([]);
     });
 
-    test('that exceeds its memory limit is a finding that states the limit', async () => {
+    test('that exceeds its memory limit is a finding that states the limit', needs(whyNoMemoryLimit), async () => {
       const memory = 64 * 2 ** 20;
       const testCluster = await deploy(system, 1, await openDocker(engine, ledgerNode, { limits: { memory } }));
       const asked = testCluster.request(n1, { type: 'write', key: 'k', value: 'x'.repeat(2 * memory) }, 30_000);

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { posix, relative, sep } from 'node:path';
-import { UsageError, clauseOf } from '../../core/errors.ts';
+import { UnsupportedError, UsageError, clauseOf } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
 import type { Environment, Limitations } from '../environment.ts';
 import type { FaultKind } from '../faults.ts';
@@ -12,7 +12,7 @@ import { discover } from './compose/discover.ts';
 import { confinement, attachedStdio } from './container-streams.ts';
 import { DockerCluster } from './docker-cluster.ts';
 import { engineMessage } from './engine-failure.ts';
-import { awaitEngine, type Engine, pauseAdvice } from './engine.ts';
+import { awaitEngine, type Engine, pauseAdvice, whyNoLimit } from './engine.ts';
 import { type ImageOptions, ensureImages, type Images } from './images/images.ts';
 import { packageRoot } from './images/package-root.ts';
 import { resolvePullPolicy } from './images/pull-policy.ts';
@@ -47,6 +47,11 @@ export async function openDocker(engine: Engine, nodeProgram: URL, options: Dock
   const { pull = resolvePullPolicy(undefined) } = options;
   const images = await ensureImages(engine, { ...options, program, pull });
   const { memory = null, cpus = null } = options.limits ?? {};
+  const whyNoCpus = cpus === null ? null : await whyNoLimit(engine, 'CPU');
+  if (whyNoCpus !== null) throw new UnsupportedError(`${whyNoCpus} Remove --node-cpus.`);
+  // The engine drops a memory limit without an error.
+  const whyNoMemory = memory === null ? null : await whyNoLimit(engine, 'memory');
+  if (whyNoMemory !== null) options.progress?.(`${whyNoMemory} The nodes run without the limit of --node-memory.`);
   // A rootless engine does not report whether it can pause containers, so try it.
   const needsTrial = options.tryPackets === true || engine.facts.rootless;
   const capabilities = needsTrial ? await detectCapabilities(engine, images) : null;

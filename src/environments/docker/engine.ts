@@ -155,6 +155,15 @@ function toFacts(endpoint: string, { Version, ApiVersion, Components }: EngineVe
   };
 }
 
+/** Explains why the engine cannot limit a resource of its containers. Returns null if it can, or does not say. */
+export async function whyNoLimit({ docker, facts }: Engine, resource: 'memory' | 'CPU'): Promise<string | null> {
+  if (facts.product !== 'Docker') return null;
+  const info = (await docker.info()) as { readonly MemoryLimit?: boolean; readonly CpuCfsQuota?: boolean };
+  return (resource === 'memory' ? info.MemoryLimit : info.CpuCfsQuota) === false
+    ? `The engine cannot limit the ${resource} of containers, because its cgroup lacks that controller.`
+    : null;
+}
+
 /** Explains in whole sentences what an engine that cannot pause containers needs. */
 export function pauseAdvice({ rootless, cgroup }: EngineFacts): string {
   if (!rootless)
