@@ -2,7 +2,7 @@
 import { realpathSync } from 'node:fs';
 import type { Engine } from '../../src/environments/docker/engine.ts';
 import { ensureImage } from '../../src/environments/docker/images/build.ts';
-import { findProgram, inImage, withLibraries } from '../../src/environments/docker/images/host-programs.ts';
+import { findProgram, hostNode, inImage, withLibraries } from '../../src/environments/docker/images/host-programs.ts';
 import type { ContextEntry } from '../../src/environments/docker/images/recipe.ts';
 
 const shell = ['sh', 'cat', 'chmod', 'chown', 'cp', 'mkdir', 'sleep'];
@@ -15,7 +15,12 @@ const images = {
 };
 
 async function programEntries(name: string): Promise<readonly ContextEntry[]> {
-  const found = name === 'node' ? process.execPath : await findProgram(name);
+  if (name === 'node') {
+    // Node stays at its own path, because some builds of it find their libraries relative to that.
+    const entries = await hostNode(null);
+    return entries.filter(({ kind, path }) => kind !== 'folder' && path !== inImage('/bin/sh'));
+  }
+  const found = await findProgram(name);
   if (found === null) throw new Error(`${name} is not installed.`);
   const from = realpathSync(found);
   const libraries = (await withLibraries([from])).filter((entry) => entry.kind !== 'copy' || entry.from !== from);
