@@ -25,6 +25,8 @@ export {
   /** @deprecated Use `WrittenFile`. */
   type WrittenFile as EdnFile,
 } from './file/written-file.ts';
+export { findFieldDoubt, type Rereading } from './file/rereadings.ts';
+export { mayMatter } from './formats/ignored-fields.ts';
 export { parseFieldName } from './formats/edn-values.ts';
 export { fileModels, type FileModel } from './invariants/catalogue.ts';
 export { checkEventualCounter, checkEventualSet } from './invariants/check-eventual.ts';

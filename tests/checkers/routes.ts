@@ -24,6 +24,7 @@ import { labWorkloads, programWorkloads, recordedWorkloads, workloads } from '..
 export interface Verdict {
   readonly valid: boolean | 'unknown' | 'refused';
   readonly why: string;
+  readonly ignoredFields?: readonly string[] | undefined;
 }
 
 export interface Input {
@@ -33,15 +34,17 @@ export interface Input {
   readonly path: string;
   /** Whether the history is only a prefix, like that of an interrupted run. */
   readonly isCut: boolean;
+  /** Changes each line of the file. */
+  readonly edit?: (line: string) => string;
 }
 
 type Route = (input: Input) => Promise<Verdict>;
 
 const fromFile =
   (check: (path: string) => Promise<Verdict>): Route =>
-  async ({ events, format, path }) => {
+  async ({ events, format, path, edit = (line) => line }) => {
     try {
-      writeFileSync(path, `${[...formatHistory(events, format)].join('\n')}\n`);
+      writeFileSync(path, `${[...formatHistory(events, format)].map(edit).join('\n')}\n`);
       return await check(path);
     } catch (error) {
       if (error instanceof HistoryError) return { valid: 'refused', why: error.message };
@@ -51,16 +54,20 @@ const fromFile =
 
 const byModel = (model?: (typeof fileModels)[number]): Route =>
   fromFile(async (path) => {
-    const { verdict, summary } = await checkFile(path, { workers: 0, ...(model && { model }) });
+    const { verdict, summary, ignoredFields } = await checkFile(path, { workers: 0, ...(model && { model }) });
     const why =
       verdict.valid === false ? verdict.counterexample.sentence : verdict.valid === true ? summary : verdict.detail;
-    return { valid: verdict.valid, why };
+    return { valid: verdict.valid, why, ignoredFields };
   });
 
 const byLevel = (model: (typeof modelsAndLevels)[number]): Route =>
   fromFile(async (path) => {
     const analysis = await checkModelsFile(path, { workers: 0, models: [model] });
-    return { valid: overallVerdict(analysis), why: JSON.stringify(analysis).slice(0, 600) };
+    return {
+      valid: overallVerdict(analysis),
+      why: JSON.stringify(analysis).slice(0, 600),
+      ignoredFields: analysis.ignoredFields,
+    };
   });
 
 const byWorkload = (workload: (typeof recordedWorkloads)[string]): Route =>

@@ -1,6 +1,7 @@
 /**
  * One property test for all checkers. A correct history passes, a history with a planted anomaly fails, and neither
- * verdict depends on how the history is spelled. A correct history is never violated when it shows less.
+ * verdict depends on how the history is spelled. A correct history is never violated when it shows less. If a value moves into an unknown field, a verdict that changes names
+ * that field.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,6 +11,7 @@ import { afterAll, expect, test } from 'vitest';
 import { sampleSize } from '../../knossos-ts/src/testing/sample-size.ts';
 import { type Random, seeded } from '../../src/core/random.ts';
 import { type Context, type Spelling, type Store, generate, hasTimeouts } from './histories.ts';
+import { moves } from './moved-fields.ts';
 import { type Input, routes } from './routes.ts';
 import * as stores from './stores.ts';
 
@@ -196,6 +198,15 @@ async function trial(subject: Subject, seed: number, problems: string[]): Promis
       const second = await check(rewritten);
       const mayRefuse = second.valid === 'refused' && allowedRefusals.some((one) => one.test(`${name}: ${rewrite}`));
       if (second.valid !== first.valid && !mayRefuse) report(rewrite, second);
+      if (name === 'detected' || name.startsWith('--model')) {
+        const [what, createMove] = random.pick(Object.entries(moves));
+        const { field, apply } = createMove(random.pick(['shelf', 'wing_b', 'Xyz']));
+        const edit = (line: string): string => JSON.stringify(apply(JSON.parse(line) as Parameters<typeof apply>[0]));
+        const moved = await check({ ...base, format: 'jsonl', edit });
+        const isNamed = moved.valid === 'refused' || moved.ignoredFields?.includes(field) === true;
+        if ((moved.valid !== first.valid && !isNamed) || (moved.valid === false && first.valid === true && !isBroken))
+          report(`${what} moved to ${field}`, moved);
+      }
       if (isBroken) continue;
       const source = mayRefuse ? base : rewritten;
       const isCut = random.chance(0.5);

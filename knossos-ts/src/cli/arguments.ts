@@ -30,6 +30,7 @@ const options = {
   'nil-reads-match-anything': { type: 'boolean' },
   'allow-negative-balances': { type: 'boolean' },
   'final-reads': { type: 'boolean' },
+  'ignore-fields': { type: 'string' },
   help: { type: 'boolean', short: 'h' },
   version: { type: 'boolean' },
 } as const satisfies ParseArgsConfig['options'];

@@ -43,6 +43,7 @@ export interface CheckFlags {
   readonly 'nil-reads-match-anything'?: boolean | undefined;
   readonly 'allow-negative-balances'?: boolean | undefined;
   readonly 'final-reads'?: boolean | undefined;
+  readonly 'ignore-fields'?: string | undefined;
 }
 
 export interface CheckContext {
@@ -185,6 +186,10 @@ export const parseReadFlags = (flags: CheckFlags): ReadOptions => ({
   ...optional('format', parseChoice('format', flags.format, formatNames)),
   ...optional('independent', flags.independent),
   ...optional('nilReadsMatchAnything', flags['nil-reads-match-anything']),
+  ...optional(
+    'ignoreFields',
+    flags['ignore-fields']?.split(',').map((name) => name.trim()),
+  ),
 });
 
 function parseModelFlags(flags: CheckFlags): CheckFileOptions {

@@ -39,6 +39,8 @@ ${formatLines.join('\n')}
       --allow-negative-balances
                          bank: accounts may be overdrawn
       --final-reads      sets, counters and queues: the reads after the last update are final, so they cannot be stale
+      --ignore-fields NAMES
+                         a comma-separated list of fields that are irrelevant to the verdict
 
 Exit codes: 0 valid, 1 violated, 2 undecided or nothing was tested, 254 bad arguments or a
 malformed history, 255 internal error. With --models: 0 all models hold, 1 at least one is broken.

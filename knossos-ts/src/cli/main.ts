@@ -6,6 +6,7 @@ import { TemporaryFileError } from '../file/temporary-file-error.ts';
 import { Interpretations } from '../formats/interpretations.ts';
 import { formatNames } from '../formats/catalogue.ts';
 import { printable, printableLines } from '../history/printable.ts';
+import { describeFields } from '../text/analysis-text.ts';
 import { tornWarning } from '../text/reading-notes.ts';
 import { parseRequest, type Flags, type Request } from './arguments.ts';
 import { checkCommand, parseReadFlags, withHistoryFile, type CheckContext } from './check-command.ts';
@@ -57,6 +58,8 @@ async function convertCommand(path: string, flags: Flags, terminal: Terminal): P
     withPlainFile(file, (plain) => convertFile(plain, options, to, print)),
   );
   for (const sentence of interpretations.sentences()) terminal.note(`Note: ${sentence}`);
+  if (interpretations.fields.length > 0)
+    terminal.note(`Warning: the output omits ${describeFields(interpretations.fields)}.`);
   if (torn !== undefined) terminal.note(tornWarning(torn));
   if (disorder !== undefined) terminal.note(`Warning: ${disorder}. The output is sorted by timestamp.`);
   return exitCodes.success;

@@ -48,17 +48,18 @@ test('each reader reports the data that it ignores or reinterprets', async () =>
   const found: { [name: string]: string } = {};
   for (const [name, history] of Object.entries(histories)) {
     const { code, out, err } = await run(['check', '-', '--output', 'json'], history);
-    const { interpretations = [] } = JSON.parse(out) as { interpretations?: string[] };
-    expect(interpretations.filter((sentence) => !err.includes(sentence))).toEqual([]);
-    found[name] = [code, ...interpretations].join(' ');
+    const { interpretations = [], ignoredFields = [] } = JSON.parse(out) as { [name: string]: string[] };
+    const reported = [...interpretations, ...ignoredFields];
+    expect(reported.filter((sentence) => !err.includes(sentence))).toEqual([]);
+    found[name] = [code, ...reported].join(' ');
   }
 
   expect(found).toMatchInlineSnapshot(`
     {
       "csv": "0 Operations without a clear outcome were taken as indeterminate, which may hide a violation; give them the status ok or fail (first on line 2).",
       "csvError": "0 Operations with the status ok and an error were taken as indeterminate, which may hide a violation; leave the error of a successful operation empty (first on line 3).",
-      "edn": "0 Unknown fields were ignored: "revision" (first on line 2).",
-      "json": "0 Unknown fields were ignored: "at" (first on line 2).",
+      "edn": "0 revision",
+      "json": "0 at",
       "lateFlag": "0 A final flag on a completion was ignored; put it on the invocation (first on line 4).",
       "lateFlagInJson": "0 A final flag on a completion was ignored; put it on the invocation (first on line 2).",
       "log": "0 Failures that reveal the state, such as a missing key or a rejected cas, were checked as observations (first on line 2).",
@@ -69,7 +70,7 @@ test('each reader reports the data that it ignores or reinterprets', async () =>
       "okWithError": "0 Operations of type ok that have an error were taken as successful (first on line 2).",
       "plain": "0",
       "process": "0 The events of named processes were ignored: "admin" (first on line 5).",
-      "shuffled": "0 Unknown fields were ignored: "table" (first on line 1).",
+      "shuffled": "0 table",
       "textFlag": "0 A final flag that is neither true nor false was ignored (first on line 1).",
       "textFlagInJson": "0 A final flag that is neither true nor false was ignored (first on line 1).",
       "versions": "0 Register values were read as [version value], and the versions were ignored, so a read of an old version with the current value goes unnoticed (first on line 1).",

@@ -16,7 +16,7 @@ import type { Counterexample, KeyVerdict, Verdict } from '../verdict.ts';
 import { detectionDoubt } from './detection-doubts.ts';
 import type { FileAnalysis } from './file-options.ts';
 import type { Usages } from './model-choice.ts';
-import { indeterminateTransactions, lenientRegister, reentrantLock, type Rewrite } from './variants.ts';
+import { indeterminate, lenientRegister, reentrantLock, type Rewrite } from './variants.ts';
 
 /** Further checks of the same file. */
 export interface Rechecks {
@@ -135,7 +135,8 @@ async function findInTransactions(
   }
   if (analysis.detected?.functions.length === 1) return [];
   const outside = await rechecks.rewritten(() => {
-    const [first, second] = [lenientRegister(usages), indeterminateTransactions()];
+    // Only the operations outside transactions can then cause a violation.
+    const [first, second] = [lenientRegister(usages), indeterminate(() => true)];
     return (event) => (event.f === 'txn' ? second(event) : first(event));
   });
   return violationsOn(outside ?? []);

@@ -24,7 +24,7 @@ import { keepCertainViolations, type Rechecks } from './certain-violations.ts';
 import { checkModelsFile } from './check-models-file.ts';
 import { UnwrittenReadFinder } from './unwritten-read.ts';
 import { ChangeFinder, isOfClient, rewriteReading, type ClientEvent } from './variants.ts';
-import { confirmAnalysis, unlessUntested } from './downgrade.ts';
+import { confirmAnalysis, downgradeViolations, unlessUntested } from './downgrade.ts';
 import { ObservationTracker } from './observations.ts';
 import type { CheckFileOptions, FileAnalysis, FileOptions } from './file-options.ts';
 import {
@@ -42,6 +42,7 @@ import type { Reading } from './ordered-file.ts';
 import { columnsFitInMemory, heapLimit } from './read-events.ts';
 import { checkParts, partitionByKey } from './partitioned-file.ts';
 import { withPlainFile } from './plain-file.ts';
+import { findFileDoubt } from './rereadings.ts';
 import { withCopy } from './temporary-file.ts';
 
 /**
@@ -68,7 +69,25 @@ async function checkPlain(path: string, options: CheckFileOptions, startedAt: nu
     choice.usages,
     createRechecks(path, options, first, choice.usages),
   );
-  return unlessUntested({ ...analysis, milliseconds: performance.now() - startedAt });
+  const doubt =
+    analysis.verdict.valid === false
+      ? await findDoubt(path, options, { ...analysis, milliseconds: performance.now() - startedAt })
+      : undefined;
+  const kept = doubt === undefined ? analysis : downgradeViolations(analysis, doubt);
+  return unlessUntested({ ...kept, milliseconds: performance.now() - startedAt });
+}
+
+/** Returns why a violation is uncertain, if an ignored field explains it. */
+function findDoubt(path: string, options: CheckFileOptions, analysis: FileAnalysis): Promise<string | undefined> {
+  const rename = renamer(vocabularyOf(analysis.model));
+  return findFileDoubt(path, analysis, async (createRewrite, milliseconds) => {
+    const rewrite = (reading: Reading): Reading => rewriteReading(reading, rename, createRewrite());
+    const again = { ...options, witness: false, budget: { ...options.budget, milliseconds }, rewrite };
+    const { verdict } = unlessUntested(
+      await checkModel(path, again, new ModelChoice(options.model), performance.now()),
+    );
+    return verdict.valid === true;
+  });
 }
 
 /**

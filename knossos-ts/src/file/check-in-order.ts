@@ -38,10 +38,7 @@ export interface Doubt {
   readonly holds: 'believed' | 'doubted';
 }
 
-const readingFacts = ({ hasRealTime, ignoredFields }: HistoryReading): ReadingFacts => ({
-  ...(hasRealTime ? {} : { realTime: false }),
-  ...(ignoredFields.length === 0 ? {} : { ignoredFields }),
-});
+const readingFacts = ({ hasRealTime }: HistoryReading): ReadingFacts => (hasRealTime ? {} : { realTime: false });
 
 export interface SourceOptions extends ReadOptions {
   readonly initial?: Value;
@@ -70,8 +67,12 @@ export async function judgeInOrder<Result extends object>(
 ): Promise<Result & ReadingFacts> {
   const found = new Interpretations();
   const result = await judgeSorted(path, { ...options, onInterpretation: found.add }, limits, check);
-  const interpretations = found.sentences();
-  return interpretations.length === 0 ? result : { ...result, interpretations };
+  const [interpretations, ignoredFields] = [found.sentences(), found.fields];
+  return {
+    ...result,
+    ...(interpretations.length > 0 && { interpretations }),
+    ...(ignoredFields.length > 0 && { ignoredFields }),
+  };
 }
 
 interface Limits {

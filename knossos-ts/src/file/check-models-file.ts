@@ -15,6 +15,7 @@ import {
   hasRealTimeViolation,
   confirmLevels,
   downgradeLevels,
+  downgradeViolatedModels,
   isRuledOutByTime,
   markModelsUntested,
   whyUntested,
@@ -26,7 +27,9 @@ import { judgeInOrder } from './check-in-order.ts';
 import { readPass, withTimeLeft, type Pass, type Undecided } from './file-pass.ts';
 import { heapLimit } from './read-events.ts';
 import { withPlainFile } from './plain-file.ts';
+import { findFileDoubt } from './rereadings.ts';
 import { withCopy } from './temporary-file.ts';
+import { type Rewrite, rewriteReading } from './variants.ts';
 
 export interface ModelsFileOptions extends ModelsOptions, ReadOptions {}
 
@@ -53,12 +56,36 @@ export async function checkModelsFile(path: string, options: ModelsFileOptions):
 }
 
 async function checkPlain(path: string, options: ModelsFileOptions, startedAt: number): Promise<ModelsFileAnalysis> {
+  const analysis = await checkRewritten(path, options, startedAt);
+  if (overallVerdict(analysis) !== false) return analysis;
+  const doubt = await findFileDoubt(path, analysis, async (createRewrite, milliseconds) => {
+    const limited = { ...options, budget: { ...options.budget, milliseconds } };
+    const { verdicts, levels } = await checkRewritten(path, limited, performance.now(), createRewrite);
+    const isCleared = <Name>(first: Verdicts<Name>, second: Verdicts<Name>): boolean =>
+      [...(first ?? [])].every(([name, { valid }]) => valid !== false || second?.get(name)?.valid === true);
+    return isCleared(analysis.verdicts, verdicts) && isCleared(analysis.levels, levels);
+  });
+  return doubt === undefined ? analysis : downgradeViolatedModels(analysis, doubt);
+}
+
+type Verdicts<Name> = ReadonlyMap<Name, { readonly valid: boolean | 'unknown' }> | undefined;
+
+async function checkRewritten(
+  path: string,
+  options: ModelsFileOptions,
+  startedAt: number,
+  createRewrite?: () => Rewrite,
+): Promise<ModelsFileAnalysis> {
+  const rewritten = (pass: Pass): Pass =>
+    createRewrite === undefined
+      ? pass
+      : { ...pass, open: () => rewriteReading(pass.open(), renamer(vocabularies['key-value']), createRewrite()) };
   const analysis = await judgeInOrder<ModelsFileAnalysis>(
     path,
     options,
     { startedAt },
     {
-      judge: (pass) => readAndCheck(pass, { ...options, initial: pass.initial }),
+      judge: (pass) => readAndCheck(rewritten(pass), { ...options, initial: pass.initial }),
       unread: (verdict, facts) => ({ ...unreadAnalysis(options, verdict), ...facts }),
       isViolated: (found) => hasRealTimeViolation(found) || isRuledOutByTime(found),
       confirmed: (found, other, doubt) => confirmLevels(confirmModels(found, other, doubt), other, doubt),

@@ -1,6 +1,6 @@
 /**
  * Downgrades verdicts to `unknown` if the file does not justify them. That is the case if the order of the events is
- * uncertain, or if the history could not have revealed a violation.
+ * uncertain, if an ignored field explains a violation, or if the history could not have revealed a violation.
  */
 import { buildAnalysis } from '../check/summary.ts';
 import { realTimeModels, type ConsistencyModel } from '../consistency/models.ts';
@@ -35,6 +35,29 @@ export function confirmAnalysis(analysis: Analysis, other: Analysis, { detail, h
     return isCertain ? one : { ...one, verdict: { valid: 'unknown', reason: 'error', detail } };
   });
   return buildAnalysis(keys, analysis.tied, analysis.milliseconds);
+}
+
+/** Downgrades every violation to `unknown`, and appends the sentence `why` to its explanation. */
+export function downgradeViolations<A extends Analysis>(analysis: A, why: string): A {
+  if (analysis.verdict.valid !== false) return analysis;
+  const keys = analysis.keys.map((one): KeyVerdict => {
+    if (one.verdict.valid !== false) return one;
+    const detail = `${one.verdict.counterexample.sentence} ${why}`;
+    return { ...one, verdict: { valid: 'unknown', reason: 'error', detail } };
+  });
+  return { ...analysis, ...buildAnalysis(keys, analysis.tied, analysis.milliseconds) };
+}
+
+/** Like `downgradeViolations`, for the violated models and isolation levels. */
+export function downgradeViolatedModels<A extends ModelsAnalysis>(analysis: A, why: string): A {
+  const verdicts = new Map(
+    [...analysis.verdicts].map(([model, one]) => [
+      model,
+      one.valid === false ? unknown(`${one.counterexample.sentence} ${why}`) : one,
+    ]),
+  );
+  const linearizability = analysis.linearizability && downgradeViolations(analysis.linearizability, why);
+  return downgradeLevels({ ...analysis, ...summarize(verdicts), linearizability }, why, (_level, valid) => !valid);
 }
 
 /**

@@ -3,14 +3,13 @@
  * The check starts with a guess and restarts when an operation rules that guess out, usually within the first few
  * events.
  */
-import { buildAnalysis } from '../check/summary.ts';
 import { partFunction } from '../data-types/cells.ts';
 import { renamer, canonicalName } from '../data-types/function-names.ts';
 import { partsIn } from '../history/results.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
 import { isInvariant, vocabularyOf, type FileModel } from '../invariants/catalogue.ts';
-import type { KeyVerdict } from '../verdict.ts';
+import { downgradeViolations } from './downgrade.ts';
 import type { FileAnalysis, Detection } from './file-options.ts';
 import type { RegisterVariant } from './variants.ts';
 
@@ -99,17 +98,6 @@ export class ModelChoice {
     const hasAdvice = judged.verdict.valid === 'unknown' && detected.fit !== 'partial';
     return { ...judged, model, ...(hasAdvice ? { suggested: detected.model } : {}) };
   }
-}
-
-/** Downgrades every violation to `unknown`, and appends the sentence `why` to its explanation. */
-function downgradeViolations(analysis: Judged, why: string): Judged {
-  if (analysis.verdict.valid !== false) return analysis;
-  const keys = analysis.keys.map((one): KeyVerdict => {
-    if (one.verdict.valid !== false) return one;
-    const detail = `${one.verdict.counterexample.sentence} ${why}`;
-    return { ...one, verdict: { valid: 'unknown', reason: 'error', detail } };
-  });
-  return { ...analysis, ...buildAnalysis(keys, analysis.tied, analysis.milliseconds) };
 }
 
 /** The kinds of values. Each kind is a bit, so a set of kinds fits in a number. */

@@ -119,14 +119,14 @@ export function reentrantLock(isNamed: boolean): Rewrite {
 
 const lockKey = (key: Value, name: Value): Value => (key === null ? name : [key, name]);
 
-/** Makes every transaction indeterminate, so that only the operations outside transactions can cause a violation. */
-export function indeterminateTransactions(): Rewrite {
+/** Makes operations indeterminate. `isChosen` must give the same answer for an invocation and for its completion. */
+export function indeterminate(isChosen: (event: ClientEvent) => boolean): Rewrite {
   const renumbered = new Map<number, number>();
   let next = Number.MAX_SAFE_INTEGER;
   return (event) => {
-    const { process, type, f } = event;
-    if (f !== 'txn') return event;
-    // A process cannot continue after an indeterminate operation, so each transaction needs its own process.
+    const { process, type } = event;
+    if (!isChosen(event)) return event;
+    // A process cannot continue after an indeterminate operation, so each such operation needs its own process.
     if (type === 'invoke') renumbered.set(process, next--);
     const moved = { ...event, process: renumbered.get(process) ?? process };
     return type === 'ok' ? { ...moved, type: 'info', value: null } : moved;

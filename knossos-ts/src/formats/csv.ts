@@ -77,10 +77,6 @@ class CsvReader implements EventReader {
     return this.#operations.line;
   }
 
-  get ignoredFields(): readonly string[] {
-    return this.#operations.ignoredFields;
-  }
-
   push(piece: Piece): Iterable<HistoryEvent> {
     for (const text of this.#lines.push(piece)) this.#read(text, false);
     return [];

@@ -4,6 +4,7 @@
  */
 import { HistoryError, lineError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
+import { showKey } from '../history/value.ts';
 import { EdnLineScanner } from './edn-line-scanner.ts';
 import { EdnMap, Keyword, Literal, Tagged, type Edn, EndOfText, readEdn } from './edn-text.ts';
 import { ednToValue, writeEdn } from './edn-values.ts';
@@ -155,8 +156,8 @@ function toJepsenMap({ entries, line }: EdnMap, options: ReaderOptions): JepsenM
   const ignored: string[] = [];
   const fields: { [name: string]: Value } & JepsenMap = { line };
   for (const [key, form] of entries) {
-    if (!(key instanceof Keyword)) continue;
-    if (!(allFields ? key.name !== 'line' : jepsenFields.has(key.name))) ignored.push(key.name);
+    if (!(key instanceof Keyword)) ignored.push(showKey(ednToValue(key)));
+    else if (!(allFields ? key.name !== 'line' : jepsenFields.has(key.name))) ignored.push(key.name);
     // Keep the time as text, so that none of its digits are lost.
     else if (key.name === 'time' && form instanceof Literal) fields.time = form.text;
     else fields[key.name] = ednToValue(form instanceof Tagged && isTuple(form) ? form.form : form);

@@ -17,7 +17,7 @@ export type FormatName =
   | 'csv'
   | 'plume';
 
-/** Properties that a file does not declare. Only Jepsen's formats, EDN and JSON, need them. */
+/** Properties that a file does not declare. */
 export interface FormatOptions {
   /**
    * Whether values are `[key value]` pairs, as created by jepsen.independent. Default: true. If true, a value that is
@@ -31,6 +31,8 @@ export interface FormatOptions {
    * ignore. Default false.
    */
   readonly nilReadsMatchAnything?: boolean;
+  /** The fields that are declared to be irrelevant. They are not reported, and cannot make a violation `unknown`. */
+  readonly ignoreFields?: readonly string[];
   /** Called wherever the reader ignores or reinterprets data in a way that could change the verdict. */
   readonly onInterpretation?: OnInterpretation;
 }
@@ -83,8 +85,6 @@ export interface EventReader {
    * present, all unmarked events have a key.
    */
   readonly hasKeylessEvents?: boolean;
-  /** The names of unrecognized fields that might affect the verdict. Available after `end`. */
-  readonly ignoredFields?: readonly string[];
   /** The source of the event order. Undefined if the events cannot be sorted. */
   readonly order?: LineOrder | 'index';
   /** Reads the next piece. @throws HistoryError with the malformed line and what was expected there. */

@@ -17,12 +17,13 @@ const sentences = {
   notFound: () => 'Reads with found: false were taken as reads of null, although they have a value',
   finalOnCompletion: () => 'A final flag on a completion was ignored; put it on the invocation',
   finalNotBoolean: () => 'A final flag that is neither true nor false was ignored',
-  fields: (names: string) => `Unknown fields were ignored: ${names}`,
+  errorInResult: () => 'Updates whose result holds an error were taken as indeterminate',
   processes: (names: string) => `The events of named processes were ignored: ${names}`,
   logLines: () => 'Log lines with an incomplete operation were ignored',
 } as const;
 
-export type Interpretation = keyof typeof sentences;
+/** `fields` reports an ignored field. It has no sentence, because the verdict itself names those fields. */
+export type Interpretation = keyof typeof sentences | 'fields';
 
 /** Reports an interpretation. `name` is that of a field or a process. */
 export type OnInterpretation = (kind: Interpretation, line: number, name?: string) => void;
@@ -41,10 +42,17 @@ export class Interpretations {
     this.#found.set(kind, found);
   };
 
+  /** The names of the ignored fields that could change the verdict. */
+  get fields(): readonly string[] {
+    return [...(this.#found.get('fields')?.names ?? [])];
+  }
+
   /** Returns one sentence for each kind, in line order. */
   sentences(): readonly string[] {
     return [...this.#found]
       .toSorted(([, one], [, other]) => one.line - other.line)
-      .map(([kind, { line, names }]) => `${sentences[kind](abridged([...names], showValue))} (first on line ${line}).`);
+      .flatMap(([kind, { line, names }]) =>
+        kind === 'fields' ? [] : `${sentences[kind](abridged([...names], showValue))} (first on line ${line}).`,
+      );
   }
 }

@@ -13,6 +13,7 @@ import { isCount, isType } from './event-rules.ts';
 import { ExactTimes, isNoTime, withWrittenTime } from './exact-times.ts';
 import { missingField, invalidFieldHint, missingValueHint } from './field-hints.ts';
 import type { EventFields, FormatOptions, ReaderOptions } from './format.ts';
+import { reportField } from './ignored-fields.ts';
 import { LineOrder } from './line-order.ts';
 import { isNonClient, mutators, keywordName, readers } from './names.ts';
 import { observed } from './observations.ts';
@@ -55,21 +56,18 @@ export const jepsenFields: ReadonlySet<string> = new Set([
   'final',
 ]);
 
-/** The fields that Jepsen adds for diagnosis, and `line`, which the readers add. */
-const remarkFields: ReadonlySet<string> = new Set(['exception', 'debug', 'trace', 'latency', 'line']);
-
 /** Reports the unknown fields of a client's event, or a named process other than the nemesis. */
 export function reportIgnored(
   process: Value | undefined,
   fields: readonly string[],
   line: number,
-  { onInterpretation }: FormatOptions,
+  options: FormatOptions,
 ): void {
   const named = keywordName(process);
-  if (named !== undefined && named !== 'nemesis') onInterpretation?.('processes', line, named);
+  if (named !== undefined && named !== 'nemesis') options.onInterpretation?.('processes', line, named);
   if (named !== undefined) return;
-  for (const name of fields)
-    if (!jepsenFields.has(name) && !remarkFields.has(name)) onInterpretation?.('fields', line, name);
+  // The readers add the field `line`.
+  for (const name of fields) if (!jepsenFields.has(name) && name !== 'line') reportField(name, line, options);
 }
 
 /** The fields that are parsed even with `asWritten`: the position, time, process and type of an event. */

@@ -8,6 +8,7 @@ import { isRecord } from '../history/value.ts';
 import { invalidEventError, isEvent, isType, type Fields } from './event-rules.ts';
 import { ExactTimes, withWrittenTime, writtenTime, type WrittenTime } from './exact-times.ts';
 import { maxValueDepth, type EventFields, type EventReader, type Format, type ReaderOptions } from './format.ts';
+import { reportField } from './ignored-fields.ts';
 import { reportIgnored } from './jepsen-events.ts';
 import { JsonLineScanner } from './json-line-scanner.ts';
 import { JsonObjects } from './json-objects.ts';
@@ -161,7 +162,7 @@ export class OwnEvents {
     reportIgnored(record['process'] as Value, Object.keys(record), line, this.#options);
     if (typeof (record['final'] ?? record['final?'] ?? false) !== 'boolean')
       this.#options.onInterpretation?.('finalNotBoolean', line);
-    if ('result' in record) this.#options.onInterpretation?.('fields', line, 'result');
+    if ('result' in record) reportField('result', line, this.#options);
     return this.areAsWritten ? { ...event, value: { ...record, time, line } as EventFields } : event;
   }
 

@@ -10,19 +10,13 @@ export const keywordName = (value: Value | undefined): string | undefined =>
 /** Functions whose completion must have a value. `count` and `elements` are exempt: a missing result means empty. */
 export const readers: Functions = withAliases(['read', 'get', 'dequeue'], ['count', 'elements']);
 
+const mutatorNames = 'write put append add remove enqueue insert delete acquire release'.split(' ');
+
 /** Functions that change an object and usually return nothing. */
-export const mutators: Functions = withAliases([
-  'write',
-  'put',
-  'append',
-  'add',
-  'remove',
-  'enqueue',
-  'insert',
-  'delete',
-  'acquire',
-  'release',
-]);
+export const mutators: Functions = withAliases(mutatorNames);
+
+/** Functions whose result says how the call went, and is not a value of the store. */
+export const updates: Functions = withAliases([...mutatorNames, 'cas', 'transfer']);
 
 const otherClientFunctions = withAliases('read dequeue contains cas txn drain transfer send poll'.split(' '));
 

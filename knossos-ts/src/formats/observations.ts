@@ -3,10 +3,12 @@
  * error has a name or a number. Any human-readable message in the error is not interpreted. An error such as "no such
  * key" observes the state just as a read does, and ignoring it would hide lost writes.
  */
-import { parseCasResult, parseInsertResult } from '../history/results.ts';
+import { errorIn, parseCasResult, parseInsertResult } from '../history/results.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
-import { isList, sameValue } from '../history/value.ts';
+import { isList, sameValue, showValue } from '../history/value.ts';
 import type { FormatOptions } from './format.ts';
+import { reportParts } from './ignored-fields.ts';
+import { keywordName, updates } from './names.ts';
 import { withValue } from './with-value.ts';
 
 type Finding = 'absent' | 'present' | 'refused' | 'empty';
@@ -94,17 +96,41 @@ export function observed(
   invocation: HistoryEvent,
   error: Value,
   line: number,
-  { onInterpretation }: FormatOptions,
+  options: FormatOptions,
 ): HistoryEvent {
   const { f, type } = event;
-  if (type === 'ok') return withValue(event, normalizeResult(f, event.value, invocation.value));
+  if (type === 'ok') {
+    reportParts(f, invocation.value, event.value, line, options);
+    // `withoutErrorResult` needs the result as it was written.
+    if (errorIn(event.value) !== undefined) return event;
+    return withValue(event, normalizeResult(f, event.value, invocation.value));
+  }
   // An indeterminate mutation may have taken effect before the store reported the error.
   if (error === null || (type === 'info' && f !== 'read' && f !== 'get')) return event;
   const value = impliedResult(error, f, invocation.value);
   if (value === undefined) return event;
-  onInterpretation?.('observation', line);
+  options.onInterpretation?.('observation', line);
   const { error: _, ...rest } = event;
   return { ...rest, type: 'ok', value };
+}
+
+/**
+ * Interprets an `ok` update whose result holds an error. The update is indeterminate, unless the error is an
+ * observation. Returns any other event unchanged.
+ */
+export function withoutErrorResult(
+  event: HistoryEvent,
+  { value: input }: HistoryEvent,
+  line: number,
+  options: FormatOptions,
+): HistoryEvent {
+  const { f, type, value } = event;
+  const error = type === 'ok' ? errorIn(value) : undefined;
+  if (error === undefined || !updates.has(f) || sameValue(value, input)) return event;
+  const implied = impliedResult(error, f, input);
+  options.onInterpretation?.(implied === undefined ? 'errorInResult' : 'observation', line);
+  if (implied !== undefined) return withValue(event, implied);
+  return { ...event, type: 'info', value: null, error: { code: null, text: keywordName(error) ?? showValue(error) } };
 }
 
 /** Normalizes a result. An unreadable result is returned unchanged, and the data type reports it. */

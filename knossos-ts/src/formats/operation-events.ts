@@ -5,12 +5,13 @@
 import { lineError } from '../history/history-error.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { overlappingCalls } from '../history/markers.ts';
-import { isRecord, showValue, valueKey, type ValueKey } from '../history/value.ts';
+import { showValue, valueKey, type ValueKey } from '../history/value.ts';
 import { withWrittenTime, type WrittenTime } from './exact-times.ts';
 import type { ReaderOptions } from './format.ts';
+import { mayMatter, reportField } from './ignored-fields.ts';
 import { JepsenEvents, jepsenFields, type JepsenMap } from './jepsen-events.ts';
 import { readers } from './names.ts';
-import { roleOf, type Written } from './operation-fields.ts';
+import { roleOf, type Unused, type Written } from './operation-fields.ts';
 import { OperationRecords, type RecordedOperation } from './operation-records.ts';
 import { isTransaction } from './transaction-values.ts';
 import { checkMemory } from './whole-file.ts';
@@ -25,8 +26,8 @@ interface Call {
    * be reused after the call.
    */
   isSpare: boolean;
-  /** The record as written. Kept only with the option `allFields`. */
-  readonly record: Written | undefined;
+  /** Kept only with the option `allFields`. */
+  readonly unused: Unused | undefined;
 }
 
 export class OperationEvents {
@@ -40,6 +41,8 @@ export class OperationEvents {
   /** The next unused process number. It is higher than the numbers of all clients. */
   #unused = 0;
   #hasOverlap = false;
+  /** The first ignored fields whose names have no meaning here. One of them may hold the key. */
+  readonly #unknown = new Set<string>();
   /** The line of the last event. */
   line = 0;
 
@@ -49,18 +52,26 @@ export class OperationEvents {
     this.#events = new JepsenEvents({ ...options, independent: false }, (name) => `"${name}"`);
   }
 
-  get ignoredFields(): readonly string[] {
-    return [...this.#records.names.ignored];
-  }
-
   /** Adds the record of one operation. @throws HistoryError with the line. */
   add(record: Written, line: number): void {
     const operation = this.#records.read(record, line);
     if (operation === undefined) return;
     const { client } = operation;
     if (isProcess(client)) this.#unused = Math.max(this.#unused, client + 1);
-    const kept = this.#options.allFields === true ? record : undefined;
-    checkMemory(this.#calls.push({ operation, process: 0, isOpen: false, isSpare: false, record: kept }), line);
+    const { unused } = this.#records;
+    for (const [name, value] of unused) {
+      if (value === undefined || value === null) continue;
+      reportField(name, line, this.#options);
+      if (
+        this.#unknown.size < 10 &&
+        !this.#unknown.has(name) &&
+        roleOf(name) === undefined &&
+        mayMatter(name, this.#options)
+      )
+        this.#unknown.add(name);
+    }
+    const kept = this.#options.allFields === true ? unused : undefined;
+    checkMemory(this.#calls.push({ operation, process: 0, isOpen: false, isSpare: false, unused: kept }), line);
   }
 
   /** Yields all events in time order. Call it after the last record. */
@@ -91,12 +102,13 @@ export class OperationEvents {
    * make all operations seem to use one object.
    */
   #checkKeys(): void {
-    const { ignoredFields } = this;
+    // A caller that gets all fields decides by itself which one is the key.
+    if (this.#options.allFields === true) return;
     const first = this.#calls.find(({ operation }) => operation.f !== 'txn')?.operation;
-    if (this.#records.hasKeys || ignoredFields.length === 0 || first === undefined) return;
+    if (this.#records.hasKeys || this.#unknown.size === 0 || first === undefined) return;
     throw lineError(
       first.line,
-      `found no field "key", and unknown fields: ${showValue(ignoredFields).slice(1, -1)}; rename the one that holds the key to "key", or remove them if there is only one object`,
+      `found no field "key", and unknown fields: ${showValue([...this.#unknown]).slice(1, -1)}; rename the one that holds the key to "key", or name them in --ignore-fields if there is only one object`,
     );
   }
 
@@ -137,9 +149,9 @@ export class OperationEvents {
   }
 
   #invocation(call: Call): HistoryEvent {
-    const { line, f, key, input, called, writtenCall } = call.operation;
+    const { line, f, key, input, isFinal, called, writtenCall } = call.operation;
     call.isOpen = true;
-    const map = { line, process: call.process, type: 'invoke', f, key, value: input };
+    const map = { line, process: call.process, type: 'invoke', f, key, value: input, final: isFinal || undefined };
     return this.#event(this.#withUnknownFields(map, call), called, writtenCall);
   }
 
@@ -167,14 +179,10 @@ export class OperationEvents {
       : this.#event(map, operation.returned, operation.writtenReturn);
   }
 
-  #withUnknownFields(map: JepsenMap, { record }: Call): JepsenMap {
-    if (record === undefined) return map;
-    const nested = Object.entries(record).find(([name]) => roleOf(name) === 'input')?.[1];
-    const isRequest = isRecord(nested) && this.#records.names.hasAny(nested, ['f', 'type', 'key']);
-    const unknown = Object.entries({ ...record, ...(isRequest && nested) }).filter(
-      ([name]) => roleOf(name) === undefined && !jepsenFields.has(name),
-    );
-    return { ...Object.fromEntries(unknown.map(([name, value]) => [name.toLowerCase(), value])), ...map };
+  #withUnknownFields(map: JepsenMap, { unused }: Call): JepsenMap {
+    if (unused === undefined) return map;
+    const fields = unused.map(([name, value]) => [name.toLowerCase(), value] as const);
+    return { ...Object.fromEntries(fields.filter(([name]) => !jepsenFields.has(name))), ...map };
   }
 
   #event(map: JepsenMap, time: number, written: WrittenTime): HistoryEvent {

@@ -19,6 +19,7 @@ const names = {
   unknown: 'unknown timeout timedout indeterminate',
   error: 'error err',
   node: 'node server',
+  final: 'final isfinal',
   /** Fields that are known not to affect the verdict. */
   remark: 'id opid index seq n duration latency comment note description metadata',
 } as const;
@@ -27,6 +28,9 @@ export type Role = keyof typeof names | 'call' | 'return';
 
 /** A record as written. A field whose value is `undefined` is an empty cell. */
 export type Written = { readonly [name: string]: Value | undefined };
+
+/** Fields of a record that its operation does not use. */
+export type Unused = (readonly [name: string, value: Value | undefined])[];
 
 export type OperationFields = { [role in Role]?: Value | undefined } & {
   /** The unit of each time, as the power of ten that converts it to nanoseconds. */
@@ -72,20 +76,20 @@ const maxNames = 1_000;
 
 export class FieldNames {
   readonly #meanings = new Map<string, Meaning | null>();
-  /** The names of fields that have no role, or whose role is taken by another field. */
-  readonly ignored: Set<string> = new Set();
 
   /** Whether some field of the record has one of the roles. */
   hasAny(record: Written, roles: readonly Role[]): boolean {
     return Object.keys(record).some((name) => roles.some((role) => role === this.#classify(name)?.role));
   }
 
-  extractFields(record: Written): OperationFields {
+  /** Adds the fields that have no role, or whose role is taken by another field, to `unused`. */
+  extractFields(record: Written, unused: Unused): OperationFields {
     const fields: OperationFields = { exponents: { call: 0, return: 0 } };
     for (const name in record) {
       const meaning = this.#classify(name);
-      if (meaning === null || (meaning.role in fields && !this.#replaces(record, name, meaning))) {
-        this.#ignore(name, meaning);
+      if (meaning?.role === 'remark') continue;
+      if (meaning === null || (meaning.role in fields && !this.#replaces(record, name, meaning, unused))) {
+        unused.push([name, record[name]]);
         continue;
       }
       fields[meaning.role] = record[name];
@@ -94,16 +98,17 @@ export class FieldNames {
     return fields;
   }
 
-  /** Whether a field takes precedence over all others with its role. */
-  #replaces(record: Written, name: string, { role, rank }: Meaning): boolean {
-    const rivals = Object.keys(record).filter((other) => other !== name && this.#classify(other)?.role === role);
-    if (rivals.some((other) => (this.#classify(other)?.rank ?? 0) <= rank)) return false;
-    for (const other of rivals) this.#ignore(other, this.#classify(other));
-    return true;
+  /** Returns the fields of the record that have the role. */
+  withRole(record: Written, role: Role): Unused {
+    return Object.entries(record).filter(([name]) => this.#classify(name)?.role === role);
   }
 
-  #ignore(name: string, meaning: Meaning | null): void {
-    if (meaning?.role !== 'remark' && this.ignored.size < maxNames) this.ignored.add(name);
+  /** Whether a field takes precedence over all others with its role. */
+  #replaces(record: Written, name: string, { role, rank }: Meaning, unused: Unused): boolean {
+    const rivals = this.withRole(record, role).filter(([other]) => other !== name);
+    if (rivals.some(([other]) => (this.#classify(other)?.rank ?? 0) <= rank)) return false;
+    unused.push(...rivals);
+    return true;
   }
 
   #classify(name: string): Meaning | null {

@@ -110,7 +110,7 @@ test('an unknown column is reported, since it may hold the outcome', async () =>
 
   const { code, err } = await run(['check', path, '--model', 'register']);
 
-  expect(err).toContain('Warning: unknown fields were ignored: "phase".');
+  expect(err).toContain('Warning: the check ignored the field "phase"');
   expect(code).toBe(0);
 });
 

@@ -5,12 +5,12 @@
 import { withAliases } from '../data-types/function-names.ts';
 import { HistoryError, lineError } from '../history/history-error.ts';
 import type { Operation, Value } from '../history/operation.ts';
-import { isList, isRecord, showValue } from '../history/value.ts';
+import { isList, isRecord, showKey, showValue } from '../history/value.ts';
 import { ExactTimes, type WrittenTime } from './exact-times.ts';
 import type { Interpretation } from './interpretations.ts';
 import { keywordName, readers } from './names.ts';
 import { isRefusal } from './observations.ts';
-import { FieldNames, type OperationFields, type Written } from './operation-fields.ts';
+import { FieldNames, type OperationFields, type Unused, type Written } from './operation-fields.ts';
 import { hasParts } from './transaction-names.ts';
 import { withoutReadResults } from './transaction-values.ts';
 
@@ -34,6 +34,7 @@ export interface RecordedOperation {
   readonly result: Value | undefined;
   readonly error: Value;
   readonly node: Value;
+  readonly isFinal: boolean;
   /** Times in nanoseconds, comparable across records. `returned` is Infinity if the operation never returned. */
   readonly called: number;
   readonly returned: number;
@@ -64,6 +65,9 @@ function parseOutcome(status: Value | undefined): Operation['type'] | undefined 
   return known ?? (isRefusal(status) ? 'fail' : undefined);
 }
 
+/** Whether a value is a word for success, or the status code of a successful HTTP request. */
+export const meansSuccess = (value: Value): boolean => parseOutcome(value) === 'ok' || /^2\d\d\b/.test(showKey(value));
+
 /**
  * Whether the value is missing or one of Go's zero values. Go writes those for the fields that an operation does not
  * use.
@@ -78,7 +82,9 @@ const casNames = withAliases(['cas']);
 const noFields: OperationFields = { exponents: { call: 0, return: 0 } };
 
 export class OperationRecords {
-  readonly names: FieldNames = new FieldNames();
+  readonly #names = new FieldNames();
+  /** The unused fields of the last record. */
+  unused: Unused = [];
   readonly #times = new ExactTimes();
   /** Whether some record has a field for the key. */
   hasKeys = false;
@@ -93,15 +99,21 @@ export class OperationRecords {
   /** Returns undefined for a record of the nemesis. @throws HistoryError with the line. */
   read(record: Written, line: number): RecordedOperation | undefined {
     this.#line = line;
-    const fields = this.names.extractFields(record);
+    this.unused = [];
+    const fields = this.#names.extractFields(record, this.unused);
     const { client = null, node = null, input: nested } = fields;
     if (keywordName(client) === 'nemesis') return undefined;
-    const isNested = isRecord(nested) && this.names.hasAny(nested, ['f', 'type', 'key']);
-    const request = isNested ? this.names.extractFields(nested) : fields;
+    const isNested = isRecord(nested) && this.#names.hasAny(nested, ['f', 'type', 'key']);
+    const request = isNested ? this.#names.extractFields(nested, this.unused) : fields;
     this.hasKeys ||= 'key' in request || 'key' in fields;
     const given = isNested ? request.value : (nested ?? fields.value);
     const named = request.f ?? fields.f;
     const f = hasParts(given ?? null) ? 'txn' : this.#functionOf(named ?? request.type ?? fields.type);
+    if (f !== 'cas' && f !== 'transfer')
+      for (const role of ['from', 'to'] as const)
+        // Go writes zeros for the fields that an operation does not use, but a poll may start from offset 0.
+        if (this.#mayBeLog ? request[role] !== undefined : !isZero(request[role]))
+          this.unused.push(...this.#names.withRole(isNested ? nested : record, role));
     const response = this.#responseOf(fields, f, named === undefined && request.type === fields.type);
     const writtenCall = this.#time(fields, 'call');
     const called = this.#times.convert(writtenCall) ?? 0;
@@ -126,6 +138,7 @@ export class OperationRecords {
       result: extractResult(f, response, isNested || hasOffset ? noFields : fields),
       error: type === 'ok' ? null : isRefusal(status) ? status : error,
       node,
+      isFinal: isSet(fields.final) || parseOutcome(fields.final) === 'ok',
       called,
       returned,
       writtenCall,
@@ -147,8 +160,8 @@ export class OperationRecords {
     const response = { ...fields };
     const { output, type } = fields;
     if (!isTypeUsed && !('status' in fields) && parseOutcome(type) !== undefined) response.status = type;
-    if (isRecord(output) && (Object.keys(output).length === 0 || this.names.hasAny(output, responseRoles))) {
-      const inner = this.names.extractFields(output);
+    if (isRecord(output) && (Object.keys(output).length === 0 || this.#names.hasAny(output, responseRoles))) {
+      const inner = this.#names.extractFields(output, this.unused);
       // Porcupine's models report a refused cas as ok: false.
       const isResult = f === 'cas' && typeof inner.status === 'boolean' && inner.swapped === undefined;
       for (const role of ['error', 'found', 'unknown', 'swapped'] as const)

@@ -52,10 +52,6 @@ class OperationsReader implements EventReader {
     return this.#operations.line;
   }
 
-  get ignoredFields(): readonly string[] {
-    return this.#operations.ignoredFields;
-  }
-
   push(piece: Piece): Iterable<HistoryEvent> {
     for (const _ of this.#objects.push(piece));
     return [];

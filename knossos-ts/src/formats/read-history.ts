@@ -3,6 +3,7 @@ import type { HistoryEvent, Value } from '../history/operation.ts';
 import { formats } from './catalogue.ts';
 import { detectFormat, detectIndependent, detectVersions, enoughToDetect, type Head, createReader } from './detect.ts';
 import type { EventReader, FormatName, FormatOptions, ReaderOptions } from './format.ts';
+import { Interpretations, type OnInterpretation } from './interpretations.ts';
 import type { LineOrder } from './line-order.ts';
 import { decodePiece, type Piece } from './piece.ts';
 import { BrokenRule, WellFormed } from './well-formed.ts';
@@ -44,7 +45,14 @@ export class HistoryReading implements Iterable<HistoryEvent> {
 
   readonly #asWritten: boolean;
 
-  constructor(pieces: Iterable<Piece>, { format, ...options }: ReadOptions, asWritten: boolean = false) {
+  readonly #interpretations = new Interpretations();
+
+  constructor(pieces: Iterable<Piece>, { format, ...given }: ReadOptions, asWritten: boolean = false) {
+    const onInterpretation: OnInterpretation = (kind, line, name) => {
+      if (kind === 'fields') this.#interpretations.add(kind, line, name);
+      given.onInterpretation?.(kind, line, name);
+    };
+    const options = { ...given, onInterpretation };
     this.#asWritten = asWritten;
     this.#pieces = pieces[Symbol.iterator]();
     const { text: written, piece } = this.#readHead();
@@ -81,9 +89,9 @@ export class HistoryReading implements Iterable<HistoryEvent> {
     return this.#rules.hasRealTime;
   }
 
-  /** The names of unrecognized fields in operation records. Available after iteration. */
+  /** The names of the ignored fields that could change a verdict. Available after iteration. */
   get ignoredFields(): readonly string[] {
-    return this.#reader.ignoredFields ?? [];
+    return this.#interpretations.fields;
   }
 
   /** Describes the first line whose time is out of order, if the events have no indices. Available after iteration. */

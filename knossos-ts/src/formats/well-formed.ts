@@ -6,7 +6,7 @@
 import { ByProcess } from './by-process.ts';
 import { withWrittenTime, writtenTime } from './exact-times.ts';
 import type { FormatName, FormatOptions } from './format.ts';
-import { observed } from './observations.ts';
+import { observed, withoutErrorResult } from './observations.ts';
 import { TransactionNames } from './transaction-names.ts';
 import { withReadPlaceholders } from './transaction-values.ts';
 import { withValue } from './with-value.ts';
@@ -18,7 +18,18 @@ import { fieldOf, sameValue, showKey, showValue } from '../history/value.ts';
 /** Thrown if the events are not a well-formed history when taken in line order. */
 export class BrokenRule extends HistoryError {}
 
+/**
+ * If an `ok` turns out to be indeterminate, its client continues as a new process. The new number is higher by this
+ * step, so that its last digits still name the client.
+ */
+const processStep = 1e9;
+
+/** Returns the number that a process has in the file. */
+export const recordedProcess = (process: number): number => process % processStep;
+
 export class WellFormed {
+  /** The current number of each process that has been renumbered. */
+  readonly #renumbered = new Map<number, number>();
   /** The invocation that each process has in progress; null after an `info`. */
   readonly #open = new ByProcess<HistoryEvent | null>();
   #lastIndex = -1;
@@ -38,6 +49,15 @@ export class WellFormed {
    * @throws BrokenRule with the line.
    */
   checked(written: HistoryEvent, line: number): HistoryEvent {
+    const event = this.#checked(written, line);
+    const { process } = written;
+    if (process === 'nemesis') return event;
+    const current = this.#renumbered.size === 0 ? process : (this.#renumbered.get(process) ?? process);
+    if (event.type === 'info' && written.type === 'ok') this.#renumbered.set(process, current + processStep);
+    return current === process ? event : timed({ ...event, process: current }, event);
+  }
+
+  #checked(written: HistoryEvent, line: number): HistoryEvent {
     const { index, process, type } = written;
     if (index <= this.#lastIndex) throw outOfOrder(index, this.#lastIndex, line);
     this.#lastIndex = index;
@@ -62,9 +82,10 @@ export class WellFormed {
     if (type === 'ok' && (written.error?.text ?? '') !== '') this.#options.onInterpretation?.('okWithError', line);
     if (written.final === true && invocation.final !== true)
       this.#options.onInterpretation?.('finalOnCompletion', line);
-    const event = observed(named, invocation, written.error ?? null, line, this.#options);
+    const seen = observed(named, invocation, written.error ?? null, line, this.#options);
+    const event = withoutErrorResult(seen, invocation, line, this.#options);
     if (f !== invocation.f || event.key !== invocation.key || f === 'cas') this.#compare(event, invocation, line);
-    this.#open.set(process, event.type === 'info' ? null : undefined);
+    this.#open.set(process, seen.type === 'info' ? null : undefined);
     return timed(event.key !== null || invocation.key === null ? event : { ...event, key: invocation.key }, written);
   }
 

@@ -4,7 +4,7 @@
  * unreadable; its meaning is never guessed.
  */
 import type { CasResult, Value } from './operation.ts';
-import { fieldOf, isList, sameValue } from './value.ts';
+import { fieldOf, isList, isRecord, sameValue } from './value.ts';
 
 /** Status strings or keywords, and whether each means success. */
 const statuses: ReadonlyMap<string, boolean> = new Map([
@@ -27,6 +27,31 @@ export function tookEffect(result: Value, name: string): boolean | undefined {
   if (typeof result === 'string') return statuses.get(result.replace(/^:/, '').toLowerCase());
   const field = [name, ...fields].find((one) => typeof fieldOf(result, one) === 'boolean');
   return field === undefined ? undefined : fieldOf(result, field) === true;
+}
+
+/** The fields in which each function reports whether it took effect. */
+const ownFields = ['swapped', 'inserted', 'written', 'deleted', 'added', 'removed', 'acquired', 'released', 'done'];
+
+/** Whether the check uses a part of an update's result, or loses nothing without it. */
+export const isUsedPart = (name: string, part: Value, input: Value): boolean =>
+  part === null ||
+  name === 'current' ||
+  errorFields.includes(name) ||
+  (typeof part === 'boolean' && (fields.includes(name) || ownFields.includes(name))) ||
+  // The part repeats the input. A number under another name may equal it by chance.
+  (sameValue(part, input) && (name === 'value' || typeof part !== 'number'));
+
+const errorFields = ['error', 'err', 'Error', 'Err'];
+
+/** Returns the error in the result of an update, or undefined if it has none. Go writes a zero value for "no error". */
+export function errorIn(result: Value): Value | undefined {
+  if (!isRecord(result)) return undefined;
+  for (const name of errorFields) {
+    const error = result[name];
+    // The labs of MIT 6.5840 report success as `Err: "OK"`.
+    if (error && !(typeof error === 'string' && tookEffect(error, name) === true)) return error;
+  }
+  return undefined;
 }
 
 /**

@@ -7,7 +7,7 @@ import { count, pluralize, formatElapsed, listed } from './format.ts';
 import type { FileAnalysis } from '../file/file-options.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { printable, printableLines } from '../history/printable.ts';
-import { showKey, showValue } from '../history/value.ts';
+import { abridged, showKey, showValue } from '../history/value.ts';
 import { isInvariant } from '../invariants/catalogue.ts';
 import type { Analysis, Counterexample, KeyVerdict, WriteShortage } from '../verdict.ts';
 import { drawLanes, operationLabel } from './lanes.ts';
@@ -22,8 +22,9 @@ export interface TextOptions {
 /** Formats an analysis as several lines, without a final newline. The first line is the verdict. */
 export function analysisText(analysis: Analysis | FileAnalysis, { model, width = 100 }: TextOptions): string {
   const { verdict, summary, keys } = analysis;
+  const ignored = 'ignoredFields' in analysis ? analysis.ignoredFields : undefined;
   return [
-    `${isInvariant(model) ? 'valid' : 'linearizable'} as ${model}: ${verdict.valid} (${summary})`,
+    `${isInvariant(model) ? 'valid' : 'linearizable'} as ${model}: ${verdict.valid} (${summary})${ignored === undefined ? '' : `, ignoring ${describeFields(ignored)}`}`,
     ...(verdict.valid === false ? counterexampleText(verdict.counterexample, width) : []),
     ...(verdict.valid === 'unknown' && verdict.detail !== summary ? [withoutSummary(verdict.detail, summary)] : []),
     ...keyLines(keys),
@@ -33,6 +34,9 @@ export function analysisText(analysis: Analysis | FileAnalysis, { model, width =
     .map(printable)
     .join('\n');
 }
+
+export const describeFields = (names: readonly string[]): string =>
+  `the ${names.length === 1 ? 'field' : 'fields'} ${abridged(names, showValue)}`;
 
 /** Strips the summary from the detail of a merged verdict, because the first line already shows it. */
 const withoutSummary = (detail: string, summary: string): string =>

@@ -9,6 +9,7 @@ import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
 import { printable } from '../history/printable.ts';
 import type { TransactionEdge } from '../transactions/anomalies.ts';
 import { weakestAnomalies, type IsolationAnalysis, type IsolationLevel } from '../transactions/isolation/levels.ts';
+import { describeFields } from './analysis-text.ts';
 import { formatElapsed, listed, pluralize } from './format.ts';
 
 const maxEdges = 12;
@@ -23,12 +24,17 @@ export function modelsText(analysis: ModelsFileAnalysis): string {
   const whyUndecided = [...(transactions?.verdicts.values() ?? [])].find((one) => one.valid === 'unknown')?.detail;
   const ofLevels = levels === undefined ? isolation && isolationText(isolation, whyUndecided) : levelsText(levels);
   const shown = levels === undefined && isolation !== undefined ? weakestAnomalies(isolation) : [];
-  return [
+  const [verdict, ...details] = [
     ...(ofLevels === undefined
       ? []
       : [...ofLevels, ...writeCycleNote(analysis), ...(lost === undefined ? [] : [`- ${lost.sentence}`]), '']),
     ...(verdicts.size === 0 ? [] : [...verdictsText(analysis, new Set(shown.map(({ sentence }) => sentence))), '']),
     `${pluralize(operations, 'operation')} (${format}) read in ${formatElapsed(readMilliseconds)} and checked in ${formatElapsed(milliseconds - readMilliseconds)}.`,
+  ];
+  const { ignoredFields } = analysis;
+  return [
+    `${verdict}${ignoredFields === undefined ? '' : ` This ignores ${describeFields(ignoredFields)}.`}`,
+    ...details,
   ]
     .map(printable)
     .join('\n');

@@ -3,12 +3,12 @@ import type { ModelsAnalysis } from '../consistency/verdict.ts';
 import { pluralize, listed, count, duration } from './format.ts';
 import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
 import type { Detection, FileAnalysis } from '../file/file-options.ts';
-import { abridged, showKey, showValue } from '../history/value.ts';
+import { abridged, isRecord, showKey, showValue } from '../history/value.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import { invariants, isInvariant, type FileModel } from '../invariants/catalogue.ts';
 import { minQuietPeriod } from '../invariants/final-phase.ts';
 import { usesRealTime } from '../transactions/isolation/levels.ts';
-import { initFlag } from './analysis-text.ts';
+import { describeFields, initFlag } from './analysis-text.ts';
 
 type FileFacts = Pick<
   FileAnalysis,
@@ -32,16 +32,19 @@ export function readingNotes(analysis: FileFacts, holds: boolean, ties?: TieRule
     suggested && `Note: the operations match --model ${suggested}. Omit --model to detect the model automatically.`,
     analysis.inferredFinalPhase === undefined ? undefined : finalPhaseNote(analysis.inferredFinalPhase),
     initialRead && initialNote(initialRead),
-    holds && ignoredResults !== undefined ? ignoredNote(ignoredResults) : undefined,
+    // The parts of a record are listed with the ignored fields.
+    holds && ignoredResults !== undefined && !isRecord(ignoredResults.first.result)
+      ? ignoredNote(ignoredResults)
+      : undefined,
     ...(holds ? (analysis.warnings ?? []) : []).map((warning) => `Warning: ${warning}`),
     torn === undefined ? undefined : tornWarning(torn),
     orderWarning(disorder === undefined ? {} : { disorder }),
-    analysis.ignoredFields && ignoredFieldsWarning(analysis.ignoredFields),
     ...(analysis.interpretations ?? []).map((sentence) => `Note: ${sentence}`),
     analysis.realTime === false ? realTimeNote(analysis) : tieWarning({ tied, events }, ties),
     holds && observed === false
       ? `Note: ${pluralize(operations, 'operation')}; no read observed another process's write, so little was tested.`
       : undefined,
+    analysis.ignoredFields && ignoredFieldsWarning(analysis.ignoredFields),
   ].filter((note) => note !== undefined);
 }
 
@@ -91,8 +94,8 @@ const orderWarning = ({ disorder }: Pick<FileAnalysis, 'disorder'>): string | un
     ? undefined
     : `Warning: the lines are not sorted by timestamp. ${disorder}. The events have no index, so they were checked in timestamp order. A violation that appears only in that order is reported as unknown, because client clocks may differ.`;
 
-const ignoredFieldsWarning = (names: readonly string[]): string =>
-  `Warning: unknown fields were ignored: ${abridged(names, showValue)}. If one of them holds the outcome or the result of an operation, rename it to "status" or "result".`;
+export const ignoredFieldsWarning = (names: readonly string[]): string =>
+  `Warning: the check ignored ${describeFields(names)}, which could change the verdict. A key belongs in "key", an outcome in "type" or "status", and a result in "result". Use --ignore-fields to declare a field irrelevant.`;
 
 /** The requested models and levels. Both are absent after a check of linearizability alone. */
 export type Requested = Partial<Pick<ModelsAnalysis, 'verdicts' | 'levels'>>;

@@ -26,6 +26,8 @@ export type HistoryOptions = Optional<{
   allowNegativeBalances: boolean;
   /** Treats the reads after the last update of a set, counter or queue as final. */
   finalReads: boolean;
+  /** The fields that are irrelevant to the verdict. They are not reported, and cannot make a violation `unknown`. */
+  ignoreFields: readonly string[];
   /** The Maelstrom workload that recorded the history, or `log`. */
   workload: string;
   /** The consistency model to check in place of that workload's own. */

@@ -101,5 +101,6 @@ function toCheckFlags(options: CheckArguments): CheckFlags {
     'nil-reads-match-anything': options.nilReadsMatchAnything,
     'allow-negative-balances': options.allowNegativeBalances,
     'final-reads': options.finalReads,
+    'ignore-fields': options.ignoreFields?.join(','),
   };
 }

@@ -38,6 +38,11 @@ export const historyFileFlags: FlagsFor<Omit<HistoryOptions, MaelstromOption>> =
   'nil-reads-match-anything': toggle('EDN and JSON: let a read of nil match any value, as in the test data of Knossos'),
   'allow-negative-balances': toggle('with --model bank: allow accounts to be overdrawn'),
   'final-reads': toggle('sets, counters and queues: treat the reads after the last update as final, not as stale'),
+  'ignore-fields': withReader(
+    asNames,
+    'NAMES',
+    'fields that are irrelevant to the verdict, so that they are not reported and cannot make a violation unknown',
+  ),
 });
 
 export const maelstromFlags: FlagsFor<Pick<HistoryOptions, MaelstromOption>> = inGroup(

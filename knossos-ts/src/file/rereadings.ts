@@ -1,0 +1,167 @@
+/**
+ * Decides whether an ignored field explains a violation. Such a field may be a part of the key, like a table's name, or
+ * the outcome, like an HTTP status. Instead of guessing from its name, the history is checked again with that meaning.
+ */
+import { isSameField, mayBeKeyOrOutcome } from '../formats/ignored-fields.ts';
+import { meansSuccess } from '../formats/operation-records.ts';
+import { isTransaction } from '../formats/transaction-values.ts';
+import { recordedProcess } from '../formats/well-formed.ts';
+import type { EventType, Value } from '../history/operation.ts';
+import { isList, isRecord, showValue, valueKey } from '../history/value.ts';
+import { listed } from '../text/format.ts';
+import type { FileAnalysis } from './file-options.ts';
+import { type Rewrite, indeterminate } from './variants.ts';
+import { type WrittenEvent, readWrittenFile } from './written-file.ts';
+
+/** Another way to read a history, in which ignored fields have a meaning. */
+export interface Rereading {
+  readonly fields: readonly string[];
+  readonly role: 'key' | 'outcome';
+  /**
+   * Returns a function that must be called for each client event in order. It returns what the fields say about the
+   * event's operation: the additional part of its key, or whether its outcome is indeterminate.
+   */
+  readonly follow: () => (event: { readonly process: number; readonly type: EventType }) => Value;
+}
+
+interface WrittenOperation {
+  readonly invocation: WrittenEvent | undefined;
+  completion?: WrittenEvent;
+}
+
+/** Each field costs up to four more checks. */
+const maxFields = 8;
+
+/**
+ * Returns the sentences that explain why a violation is uncertain, or undefined if no rereading of `events` passes.
+ * `ignored` are the names of the ignored fields.
+ */
+export async function findFieldDoubt(
+  events: readonly WrittenEvent[],
+  ignored: readonly string[],
+  passes: (rereading: Rereading) => Promise<boolean>,
+): Promise<string | undefined> {
+  for (const rereading of listRereadings(groupOperations(events), ignored.slice(0, maxFields)))
+    if (await passes(rereading)) return describeDoubt(rereading);
+  return undefined;
+}
+
+function describeDoubt({ fields, role }: Rereading): string {
+  const names = listed(fields.map(showValue));
+  const [subject, pronoun] = fields.length === 1 ? [`field ${names} is`, 'it is'] : [`fields ${names} are`, 'they are'];
+  const [meaning, remedy] =
+    role === 'key'
+      ? ['part of the key', 'record the whole key in the field "key"']
+      : ['the outcome of an operation', 'record the operations that it marks as info or fail'];
+  const list = fields.join(',');
+  const flag = `--ignore-fields ${/^[\w.,-]+$/.test(list) ? list : `'${list.replaceAll("'", String.raw`'\''`)}'`}`;
+  return `The history passes if the ignored ${subject} ${meaning}. In that case, ${remedy}. If ${pronoun} irrelevant, use ${flag}`;
+}
+
+/** Returns the operations of each process, in order. */
+function groupOperations(events: readonly WrittenEvent[]): ReadonlyMap<number, readonly WrittenOperation[]> {
+  const byProcess = new Map<number, WrittenOperation[]>();
+  for (const event of events) {
+    if (event.process === 'nemesis') continue;
+    const operations = byProcess.get(recordedProcess(event.process)) ?? [];
+    byProcess.set(recordedProcess(event.process), operations);
+    const last = operations.at(-1);
+    if (event.type === 'invoke') operations.push({ invocation: event });
+    else if (last === undefined || last.completion !== undefined)
+      operations.push({ invocation: undefined, completion: event });
+    else last.completion = event;
+  }
+  return byProcess;
+}
+
+/** Returns a field, or a part such as `result.status`. In Jepsen's maps, a result is the value or the last item of `[key value]`. */
+function readField(event: WrittenEvent | undefined, name: string): Value {
+  const find = (record: Value | undefined, wanted: string): Value | undefined => {
+    if (isList(record ?? null)) return find((record as readonly Value[]).at(-1), wanted);
+    return isRecord(record) ? Object.entries(record).find(([one]) => isSameField(one, wanted))?.[1] : undefined;
+  };
+  const { fields = {} } = event ?? {};
+  const [, holder, part = ''] = /^(value|result)\.(.*)/s.exec(name) ?? [];
+  return find(fields, name) ?? (holder === undefined ? null : (find(fields[holder] ?? fields['value'], part) ?? null));
+}
+
+const isBlank = (value: Value): boolean => value === null || value === false || value === 0 || value === '';
+
+/** The ways in which a value can say that an operation did not succeed. */
+const failureTests: readonly ((value: Value) => boolean)[] = [
+  (value) => value === false || value === 0,
+  (value) =>
+    typeof value === 'string' && /time.?out|timed.?out|err|fail|unknown|unavailable|refus|reject|abort/i.test(value),
+  (value) => value === true || (!isBlank(value) && !meansSuccess(value)),
+];
+
+/** Yields the rereadings that treat some operations differently from the others. */
+function* listRereadings(
+  byProcess: ReadonlyMap<number, readonly WrittenOperation[]>,
+  ignored: readonly string[],
+): Generator<Rereading> {
+  const all = [...byProcess.values()].flat();
+  const succeeded = all.filter(({ completion }) => completion?.type === 'ok');
+  type Read = (operation: WrittenOperation) => Value;
+  const varies = (operations: readonly WrittenOperation[], read: Read): boolean => {
+    const first = operations[0] && valueKey(read(operations[0]));
+    return operations.some((one) => valueKey(read(one)) !== first);
+  };
+  const reread = (fields: readonly string[], role: Rereading['role'], read: Read): Rereading => ({
+    fields,
+    role,
+    follow() {
+      const current = new Map<number, number>();
+      return ({ process, type }) => {
+        const own = recordedProcess(process);
+        if (type === 'invoke') current.set(own, (current.get(own) ?? -1) + 1);
+        const operation = byProcess.get(own)?.[current.get(own) ?? 0];
+        return operation === undefined ? null : read(operation);
+      };
+    },
+  });
+  // A client knows the key before it calls, so a field that only completions have is not a key.
+  const keyOf =
+    (fields: readonly string[]): Read =>
+    ({ invocation, completion }) =>
+      fields.map((name) => readField(invocation ?? completion, name));
+  const keys = ignored.filter(
+    (name) => mayBeKeyOrOutcome(name) && !name.startsWith('result.') && varies(all, keyOf([name])),
+  );
+  for (const name of keys) yield reread([name], 'key', keyOf([name]));
+  if (keys.length > 1) yield reread(keys, 'key', keyOf(keys));
+  for (const name of ignored.filter(mayBeKeyOrOutcome))
+    for (const isFailure of failureTests) {
+      const read: Read = ({ completion }) => completion?.type === 'ok' && isFailure(readField(completion, name));
+      if (varies(succeeded, read)) yield reread([name], 'outcome', read);
+    }
+}
+
+/** The time for each rereading in milliseconds, besides twice the time of the first check. */
+const minRecheckTime = 10_000;
+
+/** Like `findFieldDoubt`, for a file. `passes` checks the file again with a rewrite, within a budget. */
+export async function findFileDoubt(
+  path: string,
+  { format, ignoredFields, milliseconds }: Pick<FileAnalysis, 'format' | 'ignoredFields' | 'milliseconds'>,
+  passes: (createRewrite: () => Rewrite, milliseconds: number) => Promise<boolean>,
+): Promise<string | undefined> {
+  if (ignoredFields === undefined) return undefined;
+  const { events } = await readWrittenFile(path, { format });
+  return findFieldDoubt(events, ignoredFields, (rereading) =>
+    passes(() => toRewrite(rereading), 2 * milliseconds + minRecheckTime),
+  );
+}
+
+function toRewrite({ role, follow }: Rereading): Rewrite {
+  const read = follow();
+  if (role === 'outcome') return indeterminate((event) => read(event) === true);
+  return (event) => {
+    const [part, { key, value }] = [read(event), event];
+    if (event.f !== 'txn') return { ...event, key: [key, part] };
+    const parts = isTransaction(value)
+      ? value.map(([f = null, own = null, ...rest]) => [f, [own, part], ...rest])
+      : value;
+    return { ...event, value: parts };
+  };
+}

@@ -1,0 +1,86 @@
+/**
+ * The account of a history's fields. Each field of a record, and each part of a structured argument or result, is used,
+ * known to be irrelevant, or reported as ignored. A part is named after its field, as in `result.revision`.
+ */
+import { withAliases } from '../data-types/function-names.ts';
+import type { Value } from '../history/operation.ts';
+import { isUsedPart } from '../history/results.ts';
+import { isRecord, sameValue } from '../history/value.ts';
+import type { FormatOptions } from './format.ts';
+import { readers, updates } from './names.ts';
+
+const oneOf = (words: string): string => `(?:${words.replaceAll(' ', '|')})`;
+
+/** Where an operation ran. A guarantee holds across these places, so they never explain a violation. */
+const places = oneOf(
+  'node replica region zone az dc datacenter rack site host hostname server broker peer member leader primary coordinator pod endpoint ip port via served-by',
+);
+const clients = oneOf('client thread worker goroutine pid');
+const durations = oneOf('duration latency elapsed took rtt ns nanos us micros ms millis');
+/** The fields that Jepsen and other tools add for diagnosis. */
+const remarks = oneOf(
+  'exception ex stacktrace stack debug trace span rebalance-log comment note description op-id request-id req-id txn-id',
+);
+const irrelevant = new RegExp(
+  `(?:^|-)(?:${places}s?|${clients}|${durations}|${remarks})(?:-?${oneOf('id name index number address addr url seconds')})?$`,
+);
+
+/** The store assigns these, or they say who called. As a key or an outcome, they would excuse almost any violation. */
+const details = new RegExp(
+  `(?:^|-)${oneOf('version revision rev etag term epoch lsn zxid time timestamp ts at offset token fence owner holder session consumer producer lease attempt retry retries')}(?:-?id)?$`,
+);
+
+/** Writes `result.servedBy` and `SERVED_BY` as `result-served-by` and `served-by`. */
+const toWords = (name: string): string =>
+  name
+    .replaceAll(/(?<=\p{Ll})(?=\p{Lu})/gu, '-')
+    .toLowerCase()
+    .split(/[^\p{L}\d]+/u)
+    .filter(Boolean)
+    .join('-');
+
+/** Bounds the memory for files whose field names contain data. */
+const maxRememberedNames = 1_000;
+/** A longer name is data, and matching it would take long. */
+const maxNameLength = 200;
+
+const relevance = new Map<string, boolean>();
+
+/** Whether the field could change a verdict. It cannot if it is known to be irrelevant, or if `ignoreFields` names it. */
+export function mayMatter(name: string, { ignoreFields }: Pick<FormatOptions, 'ignoreFields'>): boolean {
+  let isRelevant = relevance.get(name);
+  if (isRelevant === undefined) {
+    isRelevant = name.length > maxNameLength || !irrelevant.test(toWords(name));
+    if (relevance.size < maxRememberedNames) relevance.set(name, isRelevant);
+  }
+  return isRelevant && ignoreFields?.some((one) => isSameField(one, name)) !== true;
+}
+
+export const isSameField = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase();
+
+/** Whether the field could name the object of an operation, or say whether the operation succeeded. */
+export const mayBeKeyOrOutcome = (name: string): boolean =>
+  name.length <= maxNameLength && !details.test(toWords(name));
+
+/** Reports a field that the check does not use, unless it cannot matter. */
+export function reportField(name: string, line: number, options: FormatOptions): void {
+  if (mayMatter(name, options)) options.onInterpretation?.('fields', line, name);
+}
+
+const withoutArgument = withAliases(['drain', 'delete']);
+const transferParts: ReadonlySet<string> = new Set(['from', 'to', 'amount']);
+
+/**
+ * Reports the unused parts of a successful operation. A value that is written or read counts as a whole, so only the
+ * results of updates and the arguments of some functions have such parts.
+ */
+export function reportParts(f: string, input: Value, result: Value, line: number, options: FormatOptions): void {
+  if (isRecord(result) && updates.has(f) && !sameValue(result, input))
+    for (const name in result)
+      if (!isUsedPart(name, result[name] ?? null, input)) reportField(`result.${name}`, line, options);
+  if (!isRecord(input)) return;
+  const isUnused = (readers.has(f) || withoutArgument.has(f)) && !sameValue(input, result);
+  if (isUnused || f === 'transfer')
+    for (const name in input)
+      if (input[name] !== null && (isUnused || !transferParts.has(name))) reportField(`value.${name}`, line, options);
+}
