@@ -76,6 +76,11 @@ export interface DataType<S> {
    */
   guess?(operations: readonly Operation[]): readonly Operation[] | undefined;
   /**
+   * Verifies a guessed order at once, for a data type whose `step` copies a large state. Return true only if `step`
+   * accepts the operations in this order. Default: `step` is called for each operation.
+   */
+  accepts?(order: readonly Operation[]): boolean;
+  /**
    * Returns the independent parts of the object that the operation touches, such as the keys of a map. Default: only
    * the operation's `key`.
    */

@@ -10,11 +10,12 @@ import { Rejection, type DataType } from './data-type.ts';
 import { malformed } from './malformed.ts';
 
 /** Returns the values that a drain took, or undefined for other functions. Throws if the result is malformed. */
-export function drained({ type, output, ...rest }: Operation): readonly Value[] | undefined {
-  if (rest.f !== 'drain') return undefined;
+export function drained(operation: Operation): readonly Value[] | undefined {
+  const { f, type, output } = operation;
+  if (f !== 'drain') return undefined;
   if (type !== 'ok') return [];
   if (isList(output) && !output.includes(null)) return output;
-  throw malformed({ type, output, ...rest }, 'the result of a drain', 'a list of values other than null', output);
+  throw malformed(operation, 'the result of a drain', 'a list of values other than null', output);
 }
 
 /**
@@ -73,6 +74,9 @@ function drainsIn(operations: readonly Operation[]): readonly (readonly Operatio
   return [...groupBy(operations, (operation) => drainStep(operation)?.drain).values()];
 }
 
+const isInDrainOrder = (dequeues: readonly Operation[]): boolean =>
+  dequeues.map((one) => drainStep(one)?.place ?? 0).every((place, at, all) => place >= (all[at - 1] ?? 0));
+
 interface DrainState<S> {
   readonly contents: S;
   /** For each drain, the index of its last applied dequeue. */
@@ -109,6 +113,7 @@ export function withDrainOrder<S>(
     describe: ({ contents }) => queue.describe(contents),
     relevant: (some) => queue.relevant?.(some) ?? some,
     guess: (some) => drainOrder(some, drainsIn(some), (moved) => queue.guess?.(moved)),
+    accepts: (order) => drainsIn(order).every(isInDrainOrder) && queue.accepts?.(order) === true,
     ...(words === undefined ? {} : { words }),
   };
 }

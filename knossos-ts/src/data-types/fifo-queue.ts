@@ -8,7 +8,7 @@ import { abridged, isList, sameValue, showValue, valueKey, type ValueKey } from 
 import { Rejection, type DataType, type Words, type Lookahead } from './data-type.ts';
 import { drained, withDrainOrder, withoutDrains } from './drains.ts';
 import { InvalidInitialValue, failed, malformed, unknownFunction } from './malformed.ts';
-import { queueOrder } from './queue-order.ts';
+import { isQueueOrder, queueOrder } from './queue-order.ts';
 
 export type Contents = readonly Value[];
 
@@ -25,6 +25,7 @@ export const fifoQueue = (initial: Value): DataType<Contents> => ({
   total: ({ f }) => f === 'enqueue',
   relevant: withoutUntaken,
   guess: (operations) => queueOrder(operations, contentsOf(initial), true),
+  accepts: (order) => isQueueOrder(order, contentsOf(initial), true),
   outlook: (operations) => queueLookahead(operations, contentsOf(initial)),
   describe: showContents,
   words: queueWords,

@@ -12,7 +12,7 @@ import { Script } from '../testing/script.ts';
 import { seeded } from '../testing/seeded.ts';
 import { dataTypes } from './catalogue.ts';
 import { contentsOf, foundEmpty } from './fifo-queue.ts';
-import type { DataType } from './data-type.ts';
+import { inSteps, Rejection, type DataType } from './data-type.ts';
 import { unorderedLookahead } from './unordered-queue.ts';
 import { sampleSize } from '../testing/sample-size.ts';
 
@@ -111,6 +111,35 @@ test('contents whose strings look the same when joined have different keys', () 
   ]);
 
   expect(kept?.length).toBe(2);
+});
+
+test.each(['fifo-queue', 'unordered-queue'] as const)(
+  `%s: the replay accepts only orders that step accepts (seed ${seed})`,
+  (name) => {
+    let accepted = 0;
+    for (let run = 0; run < runs; run++) {
+      const random = seeded(seed + run);
+      const { initial, operations } = randomHistory(name, random);
+      const order = operations.filter(({ type }) => type !== 'fail' && random() < 0.8);
+      const dataType: DataType<unknown> = dataTypes[name](initial);
+      if (dataType.accepts?.(order) !== true) continue;
+      accepted++;
+      const last = order.reduce(
+        (state, one) => (state instanceof Rejection ? state : dataType.step(state, one)),
+        dataType.init,
+      );
+      if (last instanceof Rejection) throw new Error(`Seed ${seed + run}: ${last.reason}`);
+    }
+    expect(accepted).toBeGreaterThan(runs / 20);
+  },
+);
+
+test('the replay keeps the order within a drain that overlaps another operation', () => {
+  const script = new Script().invoke(0, 'enqueue', 1).invoke(1, 'enqueue', 2).does(2, 'drain', null, [1, 2]);
+  const { dataType, operations } = inSteps(dataTypes['unordered-queue'](null), pairOperations(script.events));
+  const pick = (...positions: number[]): Operation[] => positions.map((at) => operations[at] as Operation);
+
+  expect([dataType.accepts?.(pick(0, 1, 2, 3, 4)), dataType.accepts?.(pick(0, 1, 3, 2, 4))]).toEqual([true, false]);
 });
 
 function guessed(dataType: DataType<unknown>, operations: readonly Operation[]): readonly Operation[] | undefined {

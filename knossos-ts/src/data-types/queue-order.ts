@@ -39,6 +39,33 @@ export function queueOrder(
   return schedule.inOrder();
 }
 
+/**
+ * Replays an order in linear time, whereas `step` copies the queue for every operation. Returns true only if the order
+ * is legal. If a value repeats, it may return false for a legal order.
+ */
+export function isQueueOrder(order: readonly Operation[], initial: readonly Value[], isOrdered: boolean): boolean {
+  const returned = new Set(order.filter(({ f }) => f === 'dequeue').map(({ output }) => valueKey(output)));
+  const queued = new Set<ValueKey>();
+  // The values that an indeterminate dequeue takes, oldest first. In an unordered queue, it takes those that no other
+  // dequeue returned.
+  const line: ValueKey[] = [];
+  let first = 0;
+  const enqueue = (value: Value): boolean => {
+    const name = valueKey(value);
+    if (queued.has(name)) return false;
+    queued.add(name);
+    if (isOrdered || !returned.has(name)) line.push(name);
+    return true;
+  };
+  const apply = ({ f, type, input, output }: Operation): boolean => {
+    if (f === 'enqueue') return enqueue(input);
+    if (type !== 'ok') return queued.size === 0 || (first < line.length && queued.delete(line[first++] as ValueKey));
+    if (output === null) return queued.size === 0;
+    return (!isOrdered || line[first++] === valueKey(output)) && queued.delete(valueKey(output));
+  };
+  return initial.every(enqueue) && order.every(apply);
+}
+
 function inflowsOf(operations: readonly Operation[], initial: readonly Value[]): readonly Inflow[] | undefined {
   const dequeues = new Map<ValueKey, Operation>();
   for (const operation of operations) {

@@ -56,16 +56,18 @@ export function passagesOf(inflows: readonly Inflow[], takers: readonly Operatio
   const drafts = inflows.map((inflow) => {
     const start = inflow.enqueue === undefined ? early++ - there : undefined;
     const inReturned = start ?? Math.min(inflow.enqueue?.returned ?? Infinity, inflow.dequeue?.returned ?? Infinity);
-    return { ...inflow, inCalled: start ?? inflow.enqueue?.called ?? 0, inReturned };
+    return { inflow, inCalled: start ?? inflow.enqueue?.called ?? 0, inReturned };
   });
   let rank = 0;
   const all = drafts
     .toSorted((one, other) => one.inReturned - other.inReturned)
-    .map((draft): Passage => {
-      const index = draft.dequeue === undefined ? rank++ : -1;
-      const dequeue = draft.dequeue ?? byCall[index];
-      const outCalled = dequeue === undefined ? Infinity : Math.max(dequeue.called, draft.inCalled);
-      return { ...draft, dequeue, rank: index, outCalled, outReturned: dequeue?.returned ?? Infinity };
+    .map(({ inflow, inCalled, inReturned }): Passage => {
+      const { value, enqueue } = inflow;
+      const index = inflow.dequeue === undefined ? rank++ : -1;
+      const dequeue = inflow.dequeue ?? byCall[index];
+      const outCalled = dequeue === undefined ? Infinity : Math.max(dequeue.called, inCalled);
+      const outReturned = dequeue?.returned ?? Infinity;
+      return { value, enqueue, dequeue, rank: index, inCalled, inReturned, outCalled, outReturned };
     });
   return { all, untaken: all.filter((passage) => passage.rank >= 0) };
 }

@@ -20,7 +20,7 @@ import {
   withoutUntaken,
   type Contents,
 } from './fifo-queue.ts';
-import { queueOrder } from './queue-order.ts';
+import { isQueueOrder, queueOrder } from './queue-order.ts';
 
 /** All contents that the queue may have. Each entry is a sorted list of values. */
 export type Possibilities = readonly Contents[];
@@ -38,6 +38,7 @@ export const unorderedQueue = (initial: Value): DataType<Possibilities> => ({
   total: ({ f }) => f === 'enqueue',
   relevant,
   guess: (operations) => queueOrder(operations, contentsOf(initial), false),
+  accepts: (order) => isQueueOrder(order, contentsOf(initial), false),
   outlook: (operations) => unorderedLookahead(operations, contentsOf(initial)),
   describe: (state) => state.map(showContents).join(', or '),
   words: queueWords,

@@ -5,8 +5,11 @@
 import type { Operation } from '../history/operation.ts';
 import { Rejection, type DataType, type Lookahead } from '../data-types/data-type.ts';
 
-/** The size limit for guessing, in operations. For a longer history, the guess would exceed one time slice. */
-const maxOperations = 200_000;
+/**
+ * The size limit for a guess, in operations, which bounds how long a check can overrun its time limit. It is high,
+ * because the search needs memory for every state of a queue, and so cannot decide a long history in its place.
+ */
+export const maxGuessedOperations = 1_000_000;
 
 /**
  * The work charged per step, in the units of the search's `Meter`. A step costs more than one unit because some steps
@@ -23,7 +26,7 @@ export function* tryGuessedOrder(
   operations: readonly Operation[],
   lookahead?: Lookahead<unknown>,
 ): Generator<number, readonly Operation[] | undefined> {
-  if (operations.length > maxOperations) return undefined;
+  if (operations.length > maxGuessedOperations) return undefined;
   const order = dataType.guess?.(operations);
   return order && (yield* checkOrder(dataType, operations, order, lookahead));
 }
@@ -36,6 +39,10 @@ export function* checkOrder(
   lookahead?: Lookahead<unknown>,
 ): Generator<number, readonly Operation[] | undefined> {
   if (!respectsRealTime(operations, order)) return undefined;
+  if (dataType.accepts !== undefined) {
+    yield workPerStep * order.length;
+    return dataType.accepts(order) ? order : undefined;
+  }
   let state = dataType.init;
   for (const operation of order) {
     const next = lookahead?.after?.(state, operation) ?? dataType.step(state, operation);

@@ -7,6 +7,7 @@ import { mutexWords, type Lock } from '../../data-types/mutex.ts';
 import { ownedLockWords } from '../../data-types/owned-lock.ts';
 import { setWords, type Members } from '../../data-types/set.ts';
 import type { Possibilities } from '../../data-types/unordered-queue.ts';
+import { maxGuessedOperations } from '../../engines/guessed-order.ts';
 import type { Operation } from '../../history/operation.ts';
 import { findCounterViolation } from './counter.ts';
 import type { DirectViolation, Suspected } from './violation.ts';
@@ -15,7 +16,10 @@ import { findQueueViolation } from './queue.ts';
 import { findSetViolation } from './set.ts';
 import { findStringViolation } from './append-string.ts';
 
-/** Longer histories are skipped, because scanning them would take longer than one time slice. */
+/**
+ * Longer histories are skipped, because scanning them would take longer than one time slice. Queues have the limit of
+ * their guess instead, because the two together decide any history with unique values.
+ */
 const maxOperations = 200_000;
 
 /**
@@ -27,9 +31,9 @@ export function findDirectViolation(
   history: readonly Operation[],
   offending?: Operation,
 ): DirectViolation | undefined {
-  if (history.length > maxOperations) return undefined;
   const suspected: Suspected = ({ id }) => offending === undefined || id === offending.id;
   const { name, words, init } = dataType;
+  if (history.length > (words === queueWords ? maxGuessedOperations : maxOperations)) return undefined;
   // Identify the data type by its `words` object rather than by its `name`, because a custom data type may reuse the
   // name of a built-in type.
   if (words === setWords) return findSetViolation(history, init as Members, setWords, suspected);
