@@ -15,7 +15,7 @@ import { OperationEvents } from './operation-events.ts';
 import { roleOf } from './operation-fields.ts';
 import { toRows } from './operation-output.ts';
 import type { Piece } from './piece.ts';
-import { TextLines } from './text-lines.ts';
+import { TextLines, tooLong } from './text-lines.ts';
 import { cutOff } from './whole-file.ts';
 
 export const csv: Format = {
@@ -86,7 +86,7 @@ class CsvReader implements EventReader {
     const last = this.#lines.end();
     if (last !== undefined) this.#read(last, true);
     if (this.#table === undefined && this.#lines.number > 0) throw noHeader();
-    if (this.#table?.rows.isInRow === true) throw this.#unclosed();
+    if (this.#table?.rows.isInRow === true) throw this.#error('found a quote that is never closed');
     return this.#operations.events();
   }
 
@@ -99,7 +99,10 @@ class CsvReader implements EventReader {
       if (/^#\s/.test(text)) return;
     }
     const cells = rows.push(text);
-    if (rows.length > maxEventLength) throw this.#unclosed();
+    if (rows.length > maxEventLength)
+      throw rows.isInRow
+        ? this.#error(`found a quote that is not closed within ${maxEventLength} characters, the limit for a row`)
+        : tooLong(this.#rowLine);
     if (cells === undefined || cells.every((cell) => /^[-:]*$/.test(cell))) return;
     // Files that were concatenated repeat the header.
     if (cells.every((cell, column) => cell === (names[column] ?? ''))) return;
@@ -126,10 +129,6 @@ class CsvReader implements EventReader {
     const repeated = names.find((name, column) => name !== '' && names.indexOf(name) < column);
     if (repeated !== undefined) throw this.#error(`found two columns named ${excerpt(repeated)}; rename one`);
     this.#table = { names, rows: new CsvRows(separator) };
-  }
-
-  #unclosed(): HistoryError {
-    return this.#error('found a quote that is never closed');
   }
 
   #error(message: string): HistoryError {

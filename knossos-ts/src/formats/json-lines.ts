@@ -7,11 +7,11 @@ import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isRecord } from '../history/value.ts';
 import { invalidEventError, isEvent, isType, type Fields } from './event-rules.ts';
 import { ExactTimes, withWrittenTime, writtenTime, type WrittenTime } from './exact-times.ts';
-import { maxValueDepth, type EventFields, type EventReader, type Format, type ReaderOptions } from './format.ts';
+import type { EventFields, EventReader, Format, ReaderOptions } from './format.ts';
 import { reportField } from './ignored-fields.ts';
 import { reportIgnored } from './jepsen-events.ts';
 import { JsonLineScanner } from './json-line-scanner.ts';
-import { JsonObjects } from './json-objects.ts';
+import { JsonObjects, tooDeep } from './json-objects.ts';
 import { describeInvalidJson, isTooDeep, readLooseJson, writeJson, writtenNumber } from './json-text.ts';
 import { isNonClient, mutators, readers } from './names.ts';
 import { decodePiece, type Piece } from './piece.ts';
@@ -183,11 +183,10 @@ function toEvent(record: Fields, written: unknown, line: number, times: Times): 
   const exact = written === undefined ? undefined : times.at(written, typeof rawIndex === 'number' ? rawIndex : 0);
   const timed = exact === undefined || exact === record['time'] ? record : { ...record, time: exact };
   const value = isEvent(timed) ? timed : withDefaults(timed);
-  if (!isEvent(value)) throw invalidEventError(value, line);
+  // The detection of the format cannot read a line that is too deep, so the file may not have our fields at all.
+  if (!isEvent(value)) throw isTooDeep(record) ? tooDeep(line) : invalidEventError(value, line);
   const { index, time, process, type, f, key, value: data, error, node } = value;
-  if (isTooDeep(data) || isTooDeep(key)) {
-    throw lineError(line, `expected values nested at most ${maxValueDepth} deep`);
-  }
+  if (isTooDeep(data) || isTooDeep(key)) throw tooDeep(line);
   const plain = { index, time, process, type, f, key, value: data };
   const event = record['final'] === true || record['final?'] === true ? { ...plain, final: true as const } : plain;
   if (error === undefined) return withWrittenTime(node === undefined ? event : { ...event, node }, written);

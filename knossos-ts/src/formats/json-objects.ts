@@ -69,9 +69,7 @@ export class JsonObjects<Item = HistoryEvent> {
     const value = readLooseJson(form.text)?.value;
     if (typeof value !== 'object' || value === null || Array.isArray(value)) throw notAnObject(form);
     const { line } = form;
-    if (isTooDeep(value)) {
-      throw lineError(line, `expected values nested at most ${maxValueDepth} deep`);
-    }
+    if (isTooDeep(value)) throw tooDeep(line);
     this.line = line;
     return this.#convert(value as JsonRecord, form);
   }
@@ -83,6 +81,9 @@ function parseObjectLine(line: string): JsonRecord | undefined {
   const value = readJson(line)?.value;
   return value === undefined || isTooDeep(value) ? undefined : (value as JsonRecord);
 }
+
+export const tooDeep = (line: number): HistoryError =>
+  lineError(line, `expected values nested at most ${maxValueDepth} deep`);
 
 const notAnObject = ({ text, line }: Cut): HistoryError =>
   lineError(

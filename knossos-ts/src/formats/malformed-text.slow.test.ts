@@ -251,6 +251,13 @@ test('an endless event is rejected before it fills the memory', () => {
   expect(refusal(endless('INFO  jepsen.util - 0 ', more))).toBe(message);
 });
 
+test('a CSV row past the limit is blamed on a quote only if one is open', () => {
+  const start = `client,op,value,start,end\n${'1,write,1,1,2\n'.repeat(20_000)}`;
+  const long = 'x'.repeat(maxEventLength);
+  expect(refusal([start, `1,write,${long},3,4\n`])).toContain('Line 20002: expected an event of at most');
+  expect(refusal([start, `1,write,"\n${long}\n`])).toContain('Line 20002: found a quote that is not closed within');
+});
+
 test('a long value is accepted', () => {
   const long = 'x'.repeat(5_000_000);
   expect(refusal(ours(0, 1, 'invoke', 'write', long))).toBe('1 events');
