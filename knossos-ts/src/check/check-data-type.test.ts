@@ -220,3 +220,41 @@ test.each<[string, DataType<unknown>]>([
 
   expect(detailOf(timedOut, type)).toContain(mistake);
 });
+
+const withdraw: DataType<unknown>['step'] = (state, { f, input, output }) => {
+  const [balance, amount] = [state as number, input as number];
+  if (f === 'balance') return output === balance ? state : reject();
+  return output !== balance >= amount ? reject() : balance >= amount ? balance - amount : state;
+};
+
+test.each<[string, DataType<unknown>, Script]>([
+  [
+    'write',
+    register((state, one) => (one.type === 'ok' ? plain(state, one) : reject())),
+    new Script().invoke(0, 'write', 2).does(1, 'read', null, 2),
+  ],
+  [
+    'withdraw',
+    register(withdraw, { init: 100 }),
+    new Script().does(1, 'withdraw', 500, false).invoke(0, 'withdraw', 10).does(1, 'balance', null, 90),
+  ],
+  [
+    'draw',
+    register((state, { output }) => (output === (state as number) + 1 ? output : reject())),
+    new Script().invoke(0, 'draw').does(1, 'draw', null, 2),
+  ],
+])('a step that rejects an indeterminate %s is found, although no such call succeeded before', (f, type, script) => {
+  expect(detailOf(script.events, type)).toContain(`step rejected an indeterminate ${f}`);
+});
+
+test('a step may reject an indeterminate call that cannot take effect', () => {
+  const type = register((state, one) => (one.f === 'claim' ? (state === 0 ? one.input : reject()) : plain(state, one)));
+
+  expect(detailOf(writes().invoke(2, 'claim', 5).does(1, 'read', null, 1).events, type)).toBe(false);
+});
+
+test('an init that is a function is found, although step passes it on', () => {
+  const { events } = new Script().does(0, 'withdraw', 500, false).does(0, 'withdraw', 10, true);
+
+  expect(detailOf(events, register(withdraw, { init: () => 100 }))).toContain('init is a function');
+});

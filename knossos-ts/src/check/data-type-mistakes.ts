@@ -64,7 +64,7 @@ export function probe(dataType: Custom, history: readonly Operation[]): Mistakes
     return {
       always:
         findWrongForm(dataType, sample) ?? findMissingRejection(dataType, sample) ?? findCollision(dataType, sample),
-      ofViolation: (own) => findRejectedInfo(dataType, sample, own),
+      ofViolation: (own) => findRejectedInfo(dataType, own),
     };
   } catch {
     // The check itself reports an exception, for the keys that it affects.
@@ -96,32 +96,54 @@ function findWrongForm(dataType: Custom, { operations, states }: Sample): string
   if (dataType.step.length > 2)
     return 'step has more than two parameters; it receives the state and an operation with f, input and output';
   if (typeof init !== 'function' || init.length > 0) return undefined;
-  // A state may be a function. Then `step` returns functions too, and accepts some operation.
+  // A state may be a function. Then `step` returns functions too, and cannot continue from the result of `init`.
+  const isPlainState = (state: unknown): boolean => isState(state) && typeof state !== 'function';
   const isFactory =
-    states.length === 1
-      ? operations.some((one) => isState(tryStep(dataType, init(), one)))
-      : states.some((state) => typeof state !== 'function');
+    states.some(isPlainState) ||
+    operations.some((one) => !isState(tryStep(dataType, init, one)) && isPlainState(tryStep(dataType, init(), one)));
   return isFactory ? 'init is a function, unlike the other states; give the initial state itself' : undefined;
 }
 
-/** Detects a `step` that rejects an indeterminate update in a state in which that update can succeed. */
-function findRejectedInfo(
-  dataType: Custom,
-  { operations, states }: Sample,
-  history: readonly Operation[],
-): string | undefined {
-  const open = new Set(history.flatMap(({ type, f }) => (type === 'info' ? [f] : [])));
-  const update = operations.find((one) =>
-    states.some((state) => {
-      const next = open.has(one.f) ? tryStep(dataType, state, one) : threw;
-      const changes = isState(next) && dataType.key(next) !== dataType.key(state);
-      return changes && isRejected(dataType, state, { ...one, type: 'info', output: null, returned: Infinity });
-    }),
-  );
-  return (
-    update &&
-    `step rejected an indeterminate ${update.f}, which has no output; return the state in which it took effect`
-  );
+/** The number of operations that `findRejectedInfo` replays, and of results that it tries for each. */
+const [maxReplayed, maxResults] = [2_000, 20];
+
+/**
+ * Detects a `step` that rejects an indeterminate update in a state in which that update can succeed. The states come
+ * from applying the operations in the order of their calls, and skipping those that are illegal there.
+ */
+function findRejectedInfo(dataType: Custom, history: readonly Operation[]): string | undefined {
+  const { operations } = interpretOperations(dataType, history);
+  const byFunction = groupBy(operations, ({ f, type }) => (type === 'ok' ? f : undefined));
+  const open = new Set(operations.flatMap(({ type, f }) => (type === 'info' ? [f] : [])));
+  let state = dataType.init;
+  for (const one of operations.filter(({ type }) => type !== 'fail').slice(0, open.size === 0 ? 0 : maxReplayed)) {
+    if (open.has(one.f) && isRejected(dataType, state, { ...one, type: 'info', output: null, returned: Infinity })) {
+      const others = (byFunction.get(one.f) ?? []).slice(0, maxResults).map(({ output }) => output);
+      const results = one.type === 'ok' ? [one.output] : [null, true, one.input, ...others, ...resultsFrom(state)];
+      if (results.some((output) => changes(dataType, state, { ...one, type: 'ok', output })))
+        return `step rejected an indeterminate ${one.f}, which has no output; return the state in which it took effect`;
+    }
+    const next = tryStep(dataType, state, one);
+    if (isState(next)) state = next;
+  }
+  return undefined;
+}
+
+/** Returns results that an update often takes from the state: a part of it, or the successor of a number in it. */
+function resultsFrom(state: unknown): readonly Value[] {
+  const parts = typeof state === 'object' && state !== null ? Object.values(state) : [state];
+  const ends = [...parts.slice(0, maxResults), parts.at(-1) ?? null] as readonly Value[];
+  return ends.flatMap((part) => (typeof part === 'number' ? [part, part + 1] : [part]));
+}
+
+function changes(dataType: Custom, state: unknown, operation: Operation): boolean {
+  try {
+    const next = dataType.step(state, operation);
+    return isState(next) && dataType.key(next) !== dataType.key(state);
+  } catch {
+    // The result of the operation was made up, so the data type need not handle it.
+    return false;
+  }
 }
 
 /** Describes a result of `step` that looks like a refusal, as Porcupine's models and others express it. */
