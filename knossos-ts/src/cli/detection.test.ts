@@ -29,7 +29,7 @@ test.each<[string, string, number]>([
   ['offer 1; drain -> []', 'unordered-queue', 1],
   ['insert 1 -> true; insert 2 -> true', 'key-value', 1],
   ['lock; unlock; lock; lock', 'mutex', 1],
-  ['acquire "a" -> 2; release "a"; acquire "b" -> 1', 'owned-lock', 1],
+  ['acquire "a" -> 2; release "a"; acquire "a" -> 1', 'owned-lock', 1],
   ['broadcast 0; read -> []; final-read -> [0]', 'eventual-set', 0],
   ['broadcast 0; broadcast 1; final-read -> [0]', 'eventual-set', 1],
   ['insert 1; read -> #{}; final-read -> #{1}', 'eventual-set', 0],

@@ -4,14 +4,12 @@
  * acquire that returned false did not get the lock. Such a refusal is legal even while the lock is free, since a store
  * may give up for other reasons.
  */
-import { tookEffect } from '../history/results.ts';
+import { tokenIn, tookEffect, type Token } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { sameValue, showValue, valueKey } from '../history/value.ts';
 import { Rejection, type DataType, type Words } from './data-type.ts';
 import { malformed, unknownFunction } from './malformed.ts';
 import { holds } from './mutex.ts';
-
-type Token = number | bigint;
 
 export interface OwnedLock {
   /** Null while the lock is free. */
@@ -38,9 +36,7 @@ export const ownedLock = (initial: Value): DataType<OwnedLock> => ({
 export const wasRefused = ({ type, output }: Operation): boolean => type === 'ok' && output === false;
 
 const tokenOf = ({ f, type, output }: Operation): Token | null =>
-  f === 'acquire' && type === 'ok' && isToken(output) ? output : null;
-
-const isToken = (value: Value): value is Token => typeof value === 'bigint' || Number.isSafeInteger(value);
+  f === 'acquire' && type === 'ok' ? (tokenIn(output) ?? null) : null;
 
 function step(state: OwnedLock, operation: Operation): OwnedLock | Rejection {
   const { f, input } = operation;
@@ -68,11 +64,12 @@ function read(operation: Operation): Operation {
   if (input === null) throw malformed(operation, `the input of ${name}`, 'the owner', input);
   if (type !== 'ok' || output === null) return operation;
   if (sameValue(output, input)) return { ...operation, output: null };
-  if (f === 'acquire' && isToken(output)) return operation;
   const did = tookEffect(output, f === 'acquire' ? 'acquired' : 'released');
   if (did === false) return { ...operation, output: false };
+  const token = tokenOf(operation);
+  if (token !== null) return { ...operation, output: token };
   if (did === true || f === 'release' || holds(output, input)) return { ...operation, output: null };
-  throw malformed(operation, 'the result of an acquire', 'null, true, false or an integer', output);
+  throw malformed(operation, 'the result of an acquire', 'null, true, false or a fencing token (an integer)', output);
 }
 
 /**

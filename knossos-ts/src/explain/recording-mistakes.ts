@@ -130,7 +130,7 @@ const isExplained = (suspect: KeyedValue, operations: readonly Operation[]): boo
 const looksLike = (one: Value, other: Value): boolean =>
   typeof one !== 'object' && typeof other !== 'object' && typeof one !== typeof other && String(one) === String(other);
 
-const typeName = (value: Value): string =>
+export const typeName = (value: Value): string =>
   typeof value === 'string' ? 'string' : typeof value === 'boolean' ? 'boolean' : 'number';
 
 interface KeyWrites {

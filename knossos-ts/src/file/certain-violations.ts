@@ -13,10 +13,17 @@ import type { Value } from '../history/operation.ts';
 import { isList, sameValue, valueKey } from '../history/value.ts';
 import type { FileModel } from '../invariants/catalogue.ts';
 import type { Counterexample, KeyVerdict, Verdict } from '../verdict.ts';
-import { detectionDoubt } from './detection-doubts.ts';
+import { detectionDoubt, zeroDoubt } from './detection-doubts.ts';
 import type { FileAnalysis } from './file-options.ts';
 import type { Usages } from './model-choice.ts';
-import { indeterminate, lenientRegister, reentrantLock, type Rewrite } from './variants.ts';
+import {
+  indeterminate,
+  lenientRegister,
+  numericStatuses,
+  reentrantLock,
+  releaseByToken,
+  type Rewrite,
+} from './variants.ts';
 
 /** Further checks of the same file. */
 export interface Rechecks {
@@ -37,11 +44,13 @@ export async function keepCertainViolations(
   rechecks: Rechecks,
 ): Promise<FileAnalysis> {
   const { model, detected, verdict } = analysis;
-  if (detected === undefined || verdict.valid !== false) return analysis;
+  if (verdict.valid !== false) return analysis;
   const certain = await findCertain(analysis, usages, rechecks);
   if (certain === undefined) return analysis;
-  const doubt = (found: Counterexample): string | undefined =>
-    detected.fit === 'strict' ? enforceAdvice(model) : detectionDoubt(found, { model, ...usages });
+  const doubt = (found: Counterexample): string | undefined => {
+    if (detected === undefined) return zeroDoubt;
+    return detected.fit === 'strict' ? enforceAdvice(model) : detectionDoubt(found, { model, ...usages });
+  };
   const violated = analysis.keys.filter((one) => one.verdict.valid === false);
   const byKey = new Map(certain.map((found) => [valueKey(found.key), found]));
   // A variant of the model may group the keys differently, so the key of its counterexample may match none of the
@@ -91,23 +100,60 @@ async function findCertain(
   rechecks: Rechecks,
 ): Promise<readonly Counterexample[] | undefined> {
   const { model, detected } = analysis;
-  if (detected?.fit === 'strict') return counterexamplesOf([await rechecks.unwrittenRead()]);
-  if (detected?.functions.includes('txn') === true) return findInTransactions(analysis, usages, rechecks);
+  if (model === 'owned-lock') return findInOwnedLock(analysis, usages, rechecks);
+  if (detected === undefined) return undefined;
+  if (detected.fit === 'strict') return counterexamplesOf([await rechecks.unwrittenRead()]);
+  if (detected.functions.includes('txn')) return findInTransactions(analysis, usages, rechecks);
   if (model === 'unordered-queue') return violationsOn(await rechecks.totalQueue());
-  if (model === 'mutex') {
-    const reentrant = await rechecks.rewritten(() => reentrantLock(false));
-    const found = reentrant && violationsOn(reentrant);
-    if (found?.length === 0 || !usages.hasLockArguments) return found;
-    const named = violationsOn((await rechecks.rewritten(() => reentrantLock(true))) ?? []);
-    // A counterexample without an acquire means that a release had an argument that no acquire had. In that case the
-    // arguments are not lock names.
-    const areNames = named.every(({ operations }) => operations.some(({ f }) => f === 'acquire'));
-    return areNames ? named : (found ?? violationsOn(analysis.keys));
-  }
+  if (model === 'mutex') return findInLock(analysis, usages, rechecks, reentrantLock);
   const { upserts, emptyString, hasReadArguments } = usages;
   if (!upserts && emptyString === 'value' && !hasReadArguments) return undefined;
   const lenient = await rechecks.rewritten(() => lenientRegister(usages));
   return lenient && violationsOn(lenient);
+}
+
+/**
+ * Returns the violations that remain if the lock is reentrant, and if its arguments name several locks. `lenient`
+ * rewrites the history for either variant.
+ */
+async function findInLock(
+  analysis: FileAnalysis,
+  usages: Usages,
+  rechecks: Rechecks,
+  lenient: (isNamed: boolean) => Rewrite,
+): Promise<readonly Counterexample[] | undefined> {
+  const reentrant = await rechecks.rewritten(() => lenient(false));
+  const found = reentrant && violationsOn(reentrant);
+  if (found?.length === 0 || !usages.hasLockArguments) return found;
+  const named = violationsOn((await rechecks.rewritten(() => lenient(true))) ?? []);
+  // A counterexample without an acquire means that a release had an argument that no acquire had. In that case the
+  // arguments are not lock names.
+  const areNames = named.every(({ operations }) => operations.some(({ f }) => f === 'acquire'));
+  return areNames ? named : (found ?? violationsOn(analysis.keys));
+}
+
+/**
+ * Returns the violations that remain whether 0 is a token or a refusal. That is a question of how to read the results,
+ * so it also arises if the user named the model.
+ */
+async function findInOwnedLock(
+  analysis: FileAnalysis,
+  usages: Usages,
+  rechecks: Rechecks,
+): Promise<readonly Counterexample[] | undefined> {
+  const { hasZero, hasOtherTokens, hasUnmatchedRelease } = usages.lock;
+  const one = !hasOtherTokens;
+  if (analysis.detected === undefined) {
+    const keys = hasZero ? await rechecks.rewritten(() => numericStatuses({ zero: true, one })) : undefined;
+    return keys && violationsOn(keys);
+  }
+  const find = (zero: boolean) =>
+    findInLock(analysis, usages, rechecks, (isNamed) => {
+      const [owners, statuses, lock] = [releaseByToken(), numericStatuses({ zero, one }), reentrantLock(isNamed)];
+      return (event) => lock(statuses(hasUnmatchedRelease ? owners(event) : event));
+    });
+  const found = await find(false);
+  return hasZero && found?.length !== 0 ? find(true) : found;
 }
 
 /**

@@ -8,6 +8,7 @@ import { StreamCheck } from '../check/check.ts';
 import { hasColumns } from '../check/router.ts';
 import { buildAnalysis } from '../check/summary.ts';
 import { renamer } from '../data-types/function-names.ts';
+import { mayMatter } from '../formats/ignored-fields.ts';
 import { HistoryError } from '../history/history-error.ts';
 import {
   initialProblem,
@@ -63,7 +64,8 @@ const [maxSmallFileBytes, minHeapBytes] = [2 ** 16, 2 ** 26];
 
 async function checkPlain(path: string, options: CheckFileOptions, startedAt: number): Promise<FileAnalysis> {
   const choice = new ModelChoice(options.model);
-  const first = choice.conclude(await checkModel(path, options, choice, startedAt));
+  const judged = await checkModel(path, options, choice, startedAt);
+  const first = withUncheckedToken(choice.conclude(judged), choice.usages, options);
   const analysis = await keepCertainViolations(
     first,
     choice.usages,
@@ -75,6 +77,13 @@ async function checkPlain(path: string, options: CheckFileOptions, startedAt: nu
       : undefined;
   const kept = doubt === undefined ? analysis : downgradeViolations(analysis, doubt);
   return unlessUntested({ ...kept, milliseconds: performance.now() - startedAt });
+}
+
+/** Reports the field with the fencing tokens as ignored, unless the model checks them. */
+function withUncheckedToken(analysis: FileAnalysis, { lock }: Usages, options: CheckFileOptions): FileAnalysis {
+  const name = `result.${lock.tokenField}`;
+  if (lock.tokenField === undefined || analysis.model === 'owned-lock' || !mayMatter(name, options)) return analysis;
+  return { ...analysis, ignoredFields: [...new Set(analysis.ignoredFields).add(name)] };
 }
 
 /** Returns why a violation is uncertain, if an ignored field explains it. */

@@ -1,21 +1,27 @@
 /** Explains why a counterexample for a detected model may be a false positive, and how to enforce the model. */
 import type { Operation } from '../history/operation.ts';
+import { tokenIn } from '../history/results.ts';
 import { isList, sameValue } from '../history/value.ts';
 import type { FileModel } from '../invariants/catalogue.ts';
 import type { Counterexample } from '../verdict.ts';
+import type { LockUsage } from './lock-usage.ts';
 import { isArgument } from './variants.ts';
 
 interface Detected {
   readonly model: FileModel;
   /** Whether an insert may overwrite a value. */
   readonly upserts: boolean;
+  readonly lock: Readonly<LockUsage>;
 }
+
+export const zeroDoubt = 'If a result of 0 means that the call was refused, record it as false';
 
 /** Returns the variant of the model that allows the counterexample, or undefined if there is none. */
 export function detectionDoubt(found: Counterexample, detected: Detected): string | undefined {
   const { model } = detected;
   const { operations, impossible } = found;
   if (operations.some(({ f }) => f === 'txn')) return levelDoubt(found, model);
+  if (model === 'owned-lock' && operations.some(({ output }) => output === 0)) return zeroDoubt;
   const offending = operations.find(({ id }) => id === impossible);
   const others = operations.filter((one) => one !== offending && one.type !== 'fail');
   const why = offending && otherSemantics(offending, others, detected);
@@ -50,12 +56,21 @@ function otherSemantics(offending: Operation, others: readonly Operation[], dete
       return detected.upserts ? 'If an insert may overwrite a value, record it as a write' : undefined;
     case 'acquire':
     case 'release':
-      return detected.model === 'mutex' ? lockDoubt(offending, others) : undefined;
+      return tokenDoubt(offending, detected) ?? lockDoubt(offending, others);
     case 'dequeue':
       return queueDoubt(offending, others);
     default:
       return undefined;
   }
+}
+
+function tokenDoubt({ f, input, output }: Operation, { model, lock }: Detected): string | undefined {
+  if (model !== 'owned-lock') return undefined;
+  if (f === 'acquire' && output === 1 && !lock.hasOtherTokens)
+    return 'If a result of 1 means success and is no fencing token, record it as true, and 0 as false';
+  return f === 'release' && lock.hasUnmatchedRelease && tokenIn(input) !== undefined
+    ? 'If the argument of a release is a fencing token, record the owner instead'
+    : undefined;
 }
 
 function lockDoubt(offending: Operation, others: readonly Operation[]): string | undefined {

@@ -5,6 +5,7 @@ import type { ReadOptions } from '../formats/read-history.ts';
 import type { Value } from '../history/operation.ts';
 import type { FileModel } from '../invariants/catalogue.ts';
 import type { Analysis } from '../verdict.ts';
+import type { TypeMismatch } from './type-mismatch.ts';
 
 export interface FileOptions extends CheckOptions, ReadOptions {
   /**
@@ -83,6 +84,8 @@ export interface FileAnalysis extends ReadingFacts, Analysis {
     readonly count: number;
     readonly first: { readonly operation: number; readonly f: string; readonly result: Value };
   };
+  /** A value that came back with another type than it was written with. It may explain a verdict other than true. */
+  readonly typeMismatch?: TypeMismatch;
   /** Warnings about results that the model allows but that look suspicious. */
   readonly warnings?: readonly string[];
   /**

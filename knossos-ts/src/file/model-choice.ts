@@ -11,6 +11,7 @@ import { isList } from '../history/value.ts';
 import { isInvariant, vocabularyOf, type FileModel } from '../invariants/catalogue.ts';
 import { downgradeViolations } from './downgrade.ts';
 import type { FileAnalysis, Detection } from './file-options.ts';
+import { LockUsage } from './lock-usage.ts';
 import type { RegisterVariant } from './variants.ts';
 
 /** An analysis without its model. */
@@ -20,6 +21,7 @@ export type Judged = Omit<FileAnalysis, 'model'>;
 export interface Usages extends RegisterVariant {
   readonly hasReadArguments: boolean;
   readonly hasLockArguments: boolean;
+  readonly lock: Readonly<LockUsage>;
 }
 
 class GuessRuledOut extends Error {}
@@ -126,6 +128,7 @@ interface View {
   readonly of: (f: string) => Usage;
   /** Returns the usage of `r`, `w` or `append` within transactions. */
   readonly part: (f: string) => Usage;
+  readonly lock: Readonly<LockUsage>;
 }
 
 const only = (kinds: number, allowed: number): boolean => (kinds & ~(allowed | kind.null)) === 0;
@@ -148,6 +151,19 @@ const fitsText = ({ of }: View): boolean =>
   only(of('get').results | of('put').inputs | of('append').inputs, anyText) &&
   (of('append').inputs !== 0 || (of('get').results & ~of('put').inputs & kind.emptyText) !== 0);
 
+/**
+ * Whether acquires name an owner and return fencing tokens, which only an owned lock supports. A mutex accepts a token
+ * inside a record, so it remains the model if the arguments may be request ids, as in Jepsen's Hazelcast tests.
+ */
+const fitsOwnedLock = ({ of, lock }: View): boolean =>
+  (of('acquire').inputs & kind.null) === 0 &&
+  ((of('acquire').results & kind.number) !== 0 || (lock.tokenField !== undefined && !lock.hasUnmatchedRelease));
+
+/** Whether numbers are added and read. Reads may also return text, so that the counter can report that mistake. */
+const fitsCounter = ({ of }: View): boolean =>
+  of('add').inputs !== 0 &&
+  only(of('read').results, kind.number | (only(of('add').inputs, kind.number) ? kind.text : 0));
+
 /** The candidate models, in order of preference. */
 const candidates: readonly (readonly [FileModel, (view: View) => boolean])[] = [
   ['append-string', fitsText],
@@ -156,10 +172,9 @@ const candidates: readonly (readonly [FileModel, (view: View) => boolean])[] = [
   ['list-append', ({ of, part }) => part('w').inputs === 0 && (of('append').inputs | of('txn').inputs) !== 0],
   ['bank', ({ of }) => of('transfer').inputs !== 0],
   ['eventual-set', ({ of }) => of('add').inputs !== 0 && only(of('read').results, kind.list)],
-  ['eventual-counter', ({ of }) => of('add').inputs !== 0 && only(of('read').results, kind.number)],
+  ['eventual-counter', fitsCounter],
   ['unordered-queue', ({ of }) => (of('enqueue').inputs | of('dequeue').inputs | of('drain').inputs) !== 0],
-  // Only an owned lock supports fencing tokens.
-  ['owned-lock', ({ of }) => (of('acquire').results & kind.number) !== 0 && (of('acquire').inputs & kind.null) === 0],
+  ['owned-lock', fitsOwnedLock],
   ['mutex', ({ of }) => (of('acquire').inputs | of('release').inputs) !== 0],
   ['set', ({ of }) => (of('remove').inputs | of('contains').inputs) !== 0],
 ];
@@ -212,6 +227,8 @@ class UsageTable<Name> {
 export class ModelDetector {
   readonly #functions = new UsageTable<string>();
   readonly #parts = new UsageTable<Value>();
+  readonly #lock = new LockUsage();
+  #hasLocks = false;
   #detection: Detection | undefined;
 
   /** The model detected from the events added so far. Adding an event twice does not change it. */
@@ -233,15 +250,19 @@ export class ModelDetector {
       emptyString: !readsEmpty ? 'value' : mayWriteEmpty ? 'either' : 'missing',
       hasReadArguments: !isInvariant(model) && !only(of('read').inputs | of('get').inputs, kind.emptyText),
       hasLockArguments: !only(of('acquire').inputs | of('release').inputs, 0),
+      lock: this.#lock,
     };
   }
 
   /** Adds a client event. Returns whether the detection may have changed. */
-  add({ type, f, value }: HistoryEvent): boolean {
+  add(event: HistoryEvent): boolean {
+    const { type, f, value } = event;
     const isResult = type === 'ok';
     if (!isResult && type !== 'invoke') return false;
     let isNew = this.#functions.add(f, isResult, value);
     if (f === 'txn' && this.#addParts(partsIn(value) ?? [], isResult)) isNew = true;
+    if (isNew) this.#hasLocks ||= canonicalName(f, vocabularyOf('mutex')) !== undefined;
+    if (this.#hasLocks && this.#lock.add(event)) isNew = true;
     if (isNew) this.#detection = undefined;
     return isNew;
   }
@@ -274,10 +295,16 @@ export class ModelDetector {
       .filter(([model, fits]) => fits(this.#view(model)))
       .map(([model]) => ({ model, unknown: this.unknownTo(model).length }))
       .toSorted((one, other) => one.unknown - other.unknown);
-    if (best === undefined) return { model: 'cas-register', functions, fit: 'partial' };
-    const { model, unknown } = best;
+    if (best === undefined || best.unknown > 0) {
+      // A model that has all the functions is closer than one that lacks some, even if the values do not fit it. The
+      // functions of a string are also those of a register or a list, which are more common.
+      const [closest = best?.model ?? 'cas-register'] =
+        candidates.find(([model]) => model !== 'append-string' && this.unknownTo(model).length === 0) ?? [];
+      return { model: closest, functions, fit: 'partial' };
+    }
+    const { model } = best;
     const isStrict = model === 'set' || (model === 'list-append' && !functions.includes('txn'));
-    return { model, functions, fit: unknown > 0 ? 'partial' : isStrict ? 'strict' : 'exact' };
+    return { model, functions, fit: isStrict ? 'strict' : 'exact' };
   }
 
   #view(model: FileModel): View {
@@ -285,6 +312,7 @@ export class ModelDetector {
     return {
       of: (f) => this.#functions.merged((name) => canonicalName(name, vocabulary) === f),
       part: (f) => this.#parts.merged((name) => partFunction(name) === f),
+      lock: this.#lock,
     };
   }
 }

@@ -12,22 +12,31 @@ import { valueKey, type ValueKey, isList, sameValue } from '../history/value.ts'
 import { createOperation } from '../intake/packed-operations.ts';
 import { isInvariant, type FileModel } from '../invariants/catalogue.ts';
 import type { FileAnalysis } from './file-options.ts';
+import { TypeMismatchFinder } from './type-mismatch.ts';
 import { MalformedOperation } from '../data-types/malformed.ts';
 
 /** Maximum number of written values to track. Beyond it, `observed` is undefined. */
 const maxWritten = 100_000;
 
-export type Observations = Pick<FileAnalysis, 'succeeded' | 'observed' | 'hasObservation' | 'ignoredResults'>;
+export type Observations = Pick<
+  FileAnalysis,
+  'succeeded' | 'observed' | 'hasObservation' | 'ignoredResults' | 'typeMismatch'
+>;
 
 export class ObservationTracker {
   readonly #model: FileModel | undefined;
   readonly #results: ResultTracker;
+  readonly #types = new TypeMismatchFinder();
   #succeeded = 0;
   #observed: boolean | undefined = false;
   readonly #successful = new Set<number>();
   readonly #open = new Map<number, HistoryEvent>();
-  /** The process that wrote each value, or `severalWriters`. */
+  /** The process that wrote each value, or `severalProcesses`. */
   readonly #writers = new Map<ValueKey, number>();
+  /** The process that read each value before anything wrote it, or `severalProcesses`. */
+  readonly #earlyReaders = new Map<ValueKey, number>();
+  /** Whether a value was read before another process wrote it. The read saw either that write or the initial value. */
+  #mayHaveObserved = false;
 
   /** `model` is undefined when checking consistency models, which apply to registers and lists. */
   constructor(model?: FileModel) {
@@ -42,6 +51,7 @@ export class ObservationTracker {
     const { process, type } = event;
     if (process === 'nemesis') return;
     this.#results.add(process, event);
+    this.#types.add(event);
     if (type === 'ok') {
       this.#succeeded++;
       if (this.#successful.size < 2) this.#successful.add(process);
@@ -62,15 +72,21 @@ export class ObservationTracker {
     // count as having observed each other.
     const observed =
       this.#model !== undefined && cumulativeModels.has(this.#model) ? this.#successful.size > 1 : this.#observed;
-    return { succeeded: this.#succeeded, ...(observed === undefined ? {} : { observed }), ...this.#results.summary() };
+    const isKnown = observed === true || (observed === false && !this.#mayHaveObserved);
+    return {
+      succeeded: this.#succeeded,
+      ...(isKnown && { observed }),
+      ...this.#results.summary(),
+      ...this.#types.summary(),
+    };
   }
 
   #invoke(process: number, event: HistoryEvent): void {
     this.#open.set(process, event);
     for (const { key, value } of strictEffectsOf(createOperation(event, undefined, noPositions)).attempts) {
       const name = writeKey(key, value);
-      if (!this.#writers.has(name)) this.#writers.set(name, process);
-      else if (this.#writers.get(name) !== process) this.#writers.set(name, severalWriters);
+      addProcess(this.#writers, name, process);
+      this.#mayHaveObserved ||= (this.#earlyReaders.get(name) ?? process) !== process;
     }
     if (this.#writers.size > maxWritten) this.#settle(undefined);
   }
@@ -81,21 +97,28 @@ export class ObservationTracker {
     if (invocation === undefined || event.type !== 'ok') return;
     for (const { key, value } of strictEffectsOf(createOperation(invocation, event, noPositions)).reads)
       for (const element of elementsOf(value)) {
-        const writer = this.#writers.get(writeKey(key, element));
-        if (writer !== undefined && writer !== process) return this.#settle(true);
+        const name = writeKey(key, element);
+        const writer = this.#writers.get(name);
+        if (writer === undefined) addProcess(this.#earlyReaders, name, process);
+        else if (writer !== process) return this.#settle(true);
       }
+    if (this.#earlyReaders.size > maxWritten) this.#settle(undefined);
   }
 
   #settle(observed: boolean | undefined): void {
     this.#observed = observed;
     this.#open.clear();
     this.#writers.clear();
+    this.#earlyReaders.clear();
   }
 }
 
 const cumulativeModels: ReadonlySet<FileModel> = new Set(['counter', 'mutex', 'owned-lock', 'append-string']);
 
-const severalWriters = -1;
+const severalProcesses = -1;
+
+const addProcess = (byValue: Map<ValueKey, number>, name: ValueKey, process: number): void =>
+  void byValue.set(name, (byValue.get(name) ?? process) === process ? process : severalProcesses);
 
 /** Placeholder positions for `createOperation`. The tracker never reads them. */
 const noPositions = { called: 0, returned: 0 };

@@ -7,9 +7,11 @@ import { checkFile } from './check-file.ts';
 const runs = sampleSize(40, 120, 5_000);
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
 
-/** Returns a concurrent history of correct reentrant locks, which may have names and may count their acquires. */
+/** Returns a concurrent history of correct reentrant locks, which may have names, count their acquires, and return tokens. */
 function lockHistory(random: Random): string {
   const [names, counts] = [random() < 0.5 ? ['nil'] : ['"a"', '"b"'], random() < 0.5];
+  const tokens = names.length > 1 && random() < 0.7 ? new Map<string, number>() : undefined;
+  const [shape, refusal] = [pick(random, ['N', '{:token N}']), tokens && random() < 0.5 ? '0' : 'false'];
   const locks = new Map<string, { readonly owner: number; readonly depth: number }>();
   const calls = new Map<number, { readonly f: string; readonly name: string; result?: string }>();
   let text = '';
@@ -28,7 +30,11 @@ function lockHistory(random: Random): string {
       calls.delete(process);
       record(process, 'ok', call.f, call.result);
     } else {
-      call.result = owner === process ? name : 'false';
+      call.result = owner === process ? name : refusal;
+      if (tokens !== undefined && owner === process && call.f === 'acquire') {
+        tokens.set(name, (tokens.get(name) ?? 0) + Number(depth === 0));
+        call.result = shape.replace('N', String(tokens.get(name)));
+      }
       const next = call.f === 'acquire' ? depth + 1 : counts ? depth - 1 : 0;
       if (owner === process && next === 0) locks.delete(name);
       else if (owner === process) locks.set(name, { owner, depth: next });

@@ -3,7 +3,7 @@
  * after which the strict data type accepts whatever the variant allows. A violation in the rewritten history is
  * therefore certain.
  */
-import { tookEffect } from '../history/results.ts';
+import { tokenIn, tookEffect, type Token } from '../history/results.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { sameValue, valueKey, type ValueKey } from '../history/value.ts';
 import type { Reading } from './ordered-file.ts';
@@ -87,7 +87,7 @@ export function lenientRegister({ upserts, emptyString }: RegisterVariant): Rewr
  * argument names a separate lock.
  */
 export function reentrantLock(isNamed: boolean): Rewrite {
-  const holds = new Map<ValueKey, { isHeld: boolean; surplus: number }>();
+  const holds = new Map<ValueKey, { isHeld: boolean; surplus: number; token?: Token | undefined }>();
   const calls = new Map<number, { readonly key: Value; readonly input: Value }>();
   const lastNames = new Map<number, Value>();
   let hasReentered = false;
@@ -113,7 +113,45 @@ export function reentrantLock(isNamed: boolean): Rewrite {
     if (isNested) hold.surplus += f === 'acquire' ? 1 : -1;
     else hold.isHeld = f === 'acquire';
     hasReentered ||= isNested;
-    return isNested ? ignored(event) : event;
+    if (isNested) return ignored(event);
+    if (f !== 'acquire') return event;
+    // After a nested release, the store may still consider the lock held, and then returns the same token again.
+    const [last, token] = [hold.token, tokenIn(value)];
+    hold.token = token;
+    return hold.surplus > 0 && token !== undefined && token === last ? { ...event, value: true } : event;
+  };
+}
+
+/** The numbers in the results of a lock that are read as false and true instead of as fencing tokens. */
+export interface Statuses {
+  readonly zero: boolean;
+  readonly one: boolean;
+}
+
+/** Returns a rewrite that reads 0 as a refusal, as Hazelcast returns it, and 1 as a grant, as Redis's SETNX does. */
+export function numericStatuses({ zero, one }: Statuses): (event: ClientEvent) => ClientEvent {
+  const inputs = new Map<number, Value>();
+  return (event) => {
+    const { process, type, f, value } = event;
+    if (type === 'invoke') inputs.set(process, value);
+    if (type !== 'ok' || (f === 'release' && value === inputs.get(process))) return event;
+    const number = f === 'acquire' ? tokenIn(value) : value;
+    if (zero && number === 0 && tookEffect(value, 'acquired') === undefined) return { ...event, value: false };
+    return one && value === 1 ? { ...event, value: true } : event;
+  };
+}
+
+/** Returns a rewrite that lets a release pass a token that its process has received in place of the owner. */
+export function releaseByToken(): (event: ClientEvent) => ClientEvent {
+  const owners = new Map<ValueKey, Value>();
+  const inputs = new Map<number, Value>();
+  return (event) => {
+    const { process, type, f, key, value } = event;
+    if (f === 'acquire' && type === 'invoke') inputs.set(process, value);
+    if (f === 'acquire' && type === 'ok')
+      owners.set(valueKey([process, key, tokenIn(value) ?? null]), inputs.get(process) ?? null);
+    const owner = f === 'release' && type === 'invoke' ? owners.get(valueKey([process, key, value])) : undefined;
+    return owner === undefined || sameValue(owner, value) ? event : { ...event, value: owner };
   };
 }
 

@@ -4,7 +4,7 @@
  */
 import { withAliases } from '../data-types/function-names.ts';
 import type { Value } from '../history/operation.ts';
-import { isUsedPart } from '../history/results.ts';
+import { isUsedPart, tokenFieldOf } from '../history/results.ts';
 import { isRecord, sameValue } from '../history/value.ts';
 import type { FormatOptions } from './format.ts';
 import { readers, updates } from './names.ts';
@@ -67,6 +67,7 @@ export function reportField(name: string, line: number, options: FormatOptions):
   if (mayMatter(name, options)) options.onInterpretation?.('fields', line, name);
 }
 
+const acquires = withAliases(['acquire']);
 const withoutArgument = withAliases(['drain', 'delete']);
 const transferParts: ReadonlySet<string> = new Set(['from', 'to', 'amount']);
 
@@ -75,9 +76,13 @@ const transferParts: ReadonlySet<string> = new Set(['from', 'to', 'amount']);
  * results of updates and the arguments of some functions have such parts.
  */
 export function reportParts(f: string, input: Value, result: Value, line: number, options: FormatOptions): void {
-  if (isRecord(result) && updates.has(f) && !sameValue(result, input))
+  if (isRecord(result) && updates.has(f) && !sameValue(result, input)) {
+    // `checkFile` reports a fencing token if the model does not check it.
+    const token = acquires.has(f) ? tokenFieldOf(result) : undefined;
     for (const name in result)
-      if (!isUsedPart(name, result[name] ?? null, input)) reportField(`result.${name}`, line, options);
+      if (name !== token && !isUsedPart(name, result[name] ?? null, input))
+        reportField(`result.${name}`, line, options);
+  }
   if (!isRecord(input)) return;
   const isUnused = (readers.has(f) || withoutArgument.has(f)) && !sameValue(input, result);
   if (isUnused || f === 'transfer')

@@ -32,6 +32,23 @@ export function tookEffect(result: Value, name: string): boolean | undefined {
 /** The fields in which each function reports whether it took effect. */
 const ownFields = ['swapped', 'inserted', 'written', 'deleted', 'added', 'removed', 'acquired', 'released', 'done'];
 
+export type Token = number | bigint;
+
+const isToken = (value: Value | undefined): value is Token => typeof value === 'bigint' || Number.isSafeInteger(value);
+
+const tokenName = /^(?:fence|(?:fenc(?:e|ing)[-_]?)?token)$/i;
+
+/** Returns the name of the field that holds a fencing token, if the result of an acquire is a record with one. */
+export const tokenFieldOf = (result: Value): string | undefined =>
+  isRecord(result) ? Object.keys(result).find((name) => tokenName.test(name) && isToken(result[name])) : undefined;
+
+/** Returns the fencing token in the result of an acquire: the result itself, or a field such as `token` or `fence`. */
+export function tokenIn(result: Value): Token | undefined {
+  if (isToken(result)) return result;
+  const name = tokenFieldOf(result);
+  return name === undefined ? undefined : (fieldOf(result, name) as Token);
+}
+
 /** Whether the check uses a part of an update's result, or loses nothing without it. */
 export const isUsedPart = (name: string, part: Value, input: Value): boolean =>
   part === null ||

@@ -3,6 +3,8 @@ import type { ModelsAnalysis } from '../consistency/verdict.ts';
 import { pluralize, listed, count, duration } from './format.ts';
 import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
 import type { Detection, FileAnalysis } from '../file/file-options.ts';
+import { typeName } from '../explain/recording-mistakes.ts';
+import type { Value } from '../history/operation.ts';
 import { abridged, isRecord, showKey, showValue } from '../history/value.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import { invariants, isInvariant, type FileModel } from '../invariants/catalogue.ts';
@@ -14,7 +16,7 @@ type FileFacts = Pick<
   FileAnalysis,
   'operations' | 'observed' | 'torn' | 'disorder' | 'detected' | 'suggested' | 'ignoredResults' | 'warnings'
 > &
-  Pick<ModelsFileAnalysis, 'initialRead'> &
+  Pick<ModelsFileAnalysis, 'initialRead' | 'typeMismatch'> &
   Requested &
   Partial<
     Pick<FileAnalysis, 'tied' | 'events' | 'realTime' | 'ignoredFields' | 'interpretations' | 'inferredFinalPhase'>
@@ -26,12 +28,12 @@ type FileFacts = Pick<
  */
 export function readingNotes(analysis: FileFacts, holds: boolean, ties?: TieRule): readonly string[] {
   const { operations, observed, torn, disorder, tied = 0, events = 0 } = analysis;
-  const { detected, suggested, ignoredResults, initialRead } = analysis;
+  const { detected, suggested, ignoredResults, initialRead, typeMismatch } = analysis;
   return [
     detected === undefined || operations === 0 ? undefined : detectionNote(detected),
     suggested && `Note: the operations match --model ${suggested}. Omit --model to detect the model automatically.`,
     analysis.inferredFinalPhase === undefined ? undefined : finalPhaseNote(analysis.inferredFinalPhase),
-    initialRead && initialNote(initialRead),
+    holds || typeMismatch === undefined ? initialRead && initialNote(initialRead) : typeNote(typeMismatch),
     // The parts of a record are listed with the ignored fields.
     holds && ignoredResults !== undefined && !isRecord(ignoredResults.first.result)
       ? ignoredNote(ignoredResults)
@@ -73,6 +75,13 @@ const finalPhaseNote = (start: number): string =>
 function initialNote({ process, key, value }: NonNullable<FileFacts['initialRead']>): string {
   const [from, what] = key === null ? ['', 'the object'] : [` from key ${showKey(key)}`, 'every key'];
   return `Note: process ${process} read ${showValue(value)}${from} before anything wrote it. If ${what} started with that value, specify it with ${initFlag(value)}.`;
+}
+
+function typeNote({ returned, written }: NonNullable<FileFacts['typeMismatch']>): string {
+  const show = (value: Value): string => `the ${typeName(value)} ${showValue(value)}`;
+  return written === undefined
+    ? `Note: an operation returned ${show(returned)}. Text is never read as a number, so record numbers without quotes.`
+    : `Note: ${show(written)} was written, but came back as ${show(returned)}, which is a different value. Record both with the same type.`;
 }
 
 function ignoredNote({

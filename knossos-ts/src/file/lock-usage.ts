@@ -1,0 +1,36 @@
+/** Collects the facts about a lock's history that decide its model, and the variants of that model. */
+import { withAliases } from '../data-types/function-names.ts';
+import type { HistoryEvent } from '../history/operation.ts';
+import { tokenFieldOf, tokenIn } from '../history/results.ts';
+import { valueKey, type ValueKey } from '../history/value.ts';
+
+const [acquires, releases] = [withAliases(['acquire']), withAliases(['release'])];
+
+export class LockUsage {
+  readonly #arguments = new Set<ValueKey>();
+  /** The field that holds the fencing token, if acquires return records. */
+  tokenField: string | undefined;
+  /** Whether a release had an argument that no earlier acquire had. The arguments may then not be owners. */
+  hasUnmatchedRelease = false;
+  /** Whether a result was 0, which may be a refusal. */
+  hasZero = false;
+  /** Whether an acquire returned a token other than 0 and 1. Otherwise these numbers may stand for false and true. */
+  hasOtherTokens = false;
+
+  /** Adds an invocation or a successful completion. Returns whether the detected model may have changed. */
+  add({ type, f, value }: HistoryEvent): boolean {
+    const { tokenField, hasUnmatchedRelease } = this;
+    if (releases.has(f)) {
+      if (type === 'invoke') this.hasUnmatchedRelease ||= !this.#arguments.has(valueKey(value));
+      else this.hasZero ||= value === 0;
+    } else if (!acquires.has(f)) return false;
+    else if (type === 'invoke') this.#arguments.add(valueKey(value));
+    else {
+      const token = tokenIn(value);
+      this.tokenField ??= tokenFieldOf(value);
+      this.hasZero ||= token === 0;
+      this.hasOtherTokens ||= token !== undefined && token !== 0 && token !== 1;
+    }
+    return tokenField !== this.tokenField || hasUnmatchedRelease !== this.hasUnmatchedRelease;
+  }
+}

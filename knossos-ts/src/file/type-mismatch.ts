@@ -1,0 +1,74 @@
+/**
+ * Finds a value that came back with another type, such as the text "4" for the number 4. Such a value counts as
+ * invented, although the usual cause is the client or the file format. The search does not depend on the model.
+ */
+import { parseParts } from '../data-types/effects.ts';
+import { withAliases } from '../data-types/function-names.ts';
+import { readers, updates } from '../formats/names.ts';
+import type { HistoryEvent, Value } from '../history/operation.ts';
+import { isPair, valueKey, type ValueKey } from '../history/value.ts';
+
+/** The number of written scalars, and of returned scalars, to examine. A wrong type shows up early in a history. */
+const maxScalars = 10_000;
+
+/** The store computes the results of these functions and of the reads that follow them, so no input has those values. */
+const computing = withAliases(['add', 'transfer', 'acquire'], ['broadcast', 'insert']);
+const releases = withAliases(['release']);
+
+type Scalar = string | number | bigint | boolean;
+
+export interface TypeMismatch {
+  readonly returned: Value;
+  /** The written value that prints the same. Absent if the store computes its numbers, as a counter does. */
+  readonly written?: Value;
+}
+
+/** The distinct scalars among the first ones that were added, at any depth of lists and records. */
+class Scalars {
+  readonly all = new Map<ValueKey, Scalar>();
+  left: number = maxScalars;
+
+  add(value: Value | undefined): void {
+    if (value === undefined || value === null || this.left <= 0) return;
+    this.left--;
+    if (typeof value === 'object') for (const part of Object.values(value)) this.add(part);
+    else this.all.set(valueKey(value), value);
+  }
+}
+
+export class TypeMismatchFinder {
+  readonly #written = new Scalars();
+  readonly #returned = new Scalars();
+  #computes = false;
+
+  add({ type, f, value }: HistoryEvent): void {
+    if (type === 'invoke' ? this.#written.left <= 0 : type !== 'ok' || this.#returned.left <= 0) return;
+    const scalars = type === 'ok' ? this.#returned : this.#written;
+    if (f === 'txn') {
+      for (const part of parseParts({ input: null, output: value }))
+        if ((part.f === 'r') === (type === 'ok')) scalars.add(part.value);
+    } else if (type === 'ok') {
+      if (!updates.has(f) || (computing.has(f) && typeof value !== 'object')) scalars.add(value);
+    } else if (f === 'cas' && isPair(value)) {
+      // The expected value of a cas, like the owner in a release, must equal an earlier input.
+      this.#returned.add(value[0]);
+      scalars.add(value[1]);
+    } else if (releases.has(f)) this.#returned.add(value);
+    else if (!readers.has(f)) {
+      this.#computes ||= computing.has(f) && (f === 'acquire' || typeof value !== 'string');
+      scalars.add(value);
+    }
+  }
+
+  summary(): { readonly typeMismatch?: TypeMismatch } {
+    const unwritten = [...this.#returned.all].flatMap(([name, value]) => (this.#written.all.has(name) ? [] : [value]));
+    if (unwritten.length === 0) return {};
+    const byText = new Map([...this.#written.all.values()].map((value) => [String(value), value]));
+    for (const returned of unwritten) {
+      const written = byText.get(String(returned));
+      if (written !== undefined) return { typeMismatch: { returned, written } };
+    }
+    const text = unwritten.find((one) => this.#computes && typeof one === 'string' && /^-?\d+$/.test(one));
+    return text === undefined ? {} : { typeMismatch: { returned: text } };
+  }
+}
