@@ -92,8 +92,11 @@ export interface ProgramWorkload extends Workload {
      * Default: `add` and `broadcast` are updates.
      */
     readonly classify?: (invocation: Omit<RecordedEvent, 'process'>) => 'update' | 'start' | undefined;
-    /** Returns a converter for one history. The converter receives the events in order, and may keep state. */
-    converter(): RecordedConverter;
+    /**
+     * Returns a converter for one history. The converter receives the events in order, and may keep state. It passes
+     * the name of each field that it ignores to `report`.
+     */
+    converter(report: (field: string) => void): RecordedConverter;
   };
 }
 
@@ -101,6 +104,8 @@ export interface ProgramWorkload extends Workload {
 export type LabWorkload = Omit<ProgramWorkload, 'recorded'>;
 
 export interface RecordedConverter {
+  /** Whether the converter uses or reports this field of an event. Other fields, except Jepsen's own, are reported for it. */
+  readonly knowsField?: (name: string) => boolean;
   /**
    * Converts an invocation to a call. Returns `skip` to ignore the operation, or null if the workload has no such
    * operation.
@@ -108,9 +113,9 @@ export interface RecordedConverter {
   call(invocation: RecordedEvent): Call | 'skip' | null;
   /**
    * Reconstructs the fields of the node's reply from an `ok` completion. Returns null if the completion is not in the
-   * form in which the workload is recorded.
+   * form in which the workload is recorded, and `error` if its result holds an error.
    */
-  reply(completion: RecordedEvent, call: Call): { readonly [field: string]: Json } | null;
+  reply(completion: RecordedEvent, call: Call): { readonly [field: string]: Json } | 'error' | null;
 }
 
 /** A client's event in a history file. A keyword in a value is a string with a leading colon. */

@@ -119,6 +119,8 @@ export interface RunReport {
   readonly staleness?: StalenessReport;
   /** Whether and when the replicas converged. Missing if the final values of the nodes were not read. */
   readonly convergence?: ConvergenceReport;
+  /** The fields of a history file that the check did not use and that could change the verdict. Missing if there are none. */
+  readonly ignoredFields?: readonly string[];
   /** The system's own counters, summed over all nodes. Missing if the system has none. */
   readonly counters?: { readonly [name: string]: number };
   /** Sentences from the system that interpret its counters. */

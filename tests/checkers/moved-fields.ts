@@ -10,7 +10,7 @@ export interface Move {
   readonly apply: (event: Written) => Written;
 }
 
-const updates: ReadonlySet<Value> = new Set(['write', 'append', 'add', 'enqueue', 'release']);
+const updates: ReadonlySet<Value> = new Set(['write', 'append', 'add', 'enqueue', 'release', 'send', 'broadcast']);
 
 /** The moves by description. Each takes the name of the new field. */
 export const moves: { readonly [description: string]: (name: string) => Move } = {
@@ -25,6 +25,13 @@ export const moves: { readonly [description: string]: (name: string) => Move } =
   'the outcome, into the result': (name) => ({
     field: `result.${name}`,
     apply: (event) => (isUnsuccessfulUpdate(event) ? { ...event, type: 'ok', value: { [name]: false } } : event),
+  }),
+  'the start of a poll': (name) => ({
+    field: name,
+    apply: (event) =>
+      event['f'] === 'poll' && event['type'] === 'invoke' && event['key'] !== null
+        ? { ...event, value: null, [name]: event['value'] ?? null }
+        : event,
   }),
   'the final flag': (name) => ({
     field: name,

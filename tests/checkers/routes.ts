@@ -73,9 +73,9 @@ const byLevel = (model: (typeof modelsAndLevels)[number]): Route =>
 const byWorkload = (workload: (typeof recordedWorkloads)[string]): Route =>
   fromFile(async (path) => {
     const test = importedTest({ workload, claim: undefined, nemeses: catalogue.nemeses });
-    const { outcome, incidents } = await checkImported(test, workload, await readWrittenFile(path));
+    const { outcome, incidents, ignoredFields } = await checkImported(test, workload, await readWrittenFile(path));
     const why = [outcome.headline, ...outcome.reasons, incidents?.[0]?.sentence].join(' ');
-    return { valid: outcome.exitCode === 2 ? 'unknown' : outcome.exitCode === 0, why };
+    return { valid: outcome.exitCode === 2 ? 'unknown' : outcome.exitCode === 0, why, ignoredFields };
   });
 
 /** Adds the marks of a run, and the node of each process. */

@@ -198,7 +198,7 @@ async function trial(subject: Subject, seed: number, problems: string[]): Promis
       const second = await check(rewritten);
       const mayRefuse = second.valid === 'refused' && allowedRefusals.some((one) => one.test(`${name}: ${rewrite}`));
       if (second.valid !== first.valid && !mayRefuse) report(rewrite, second);
-      if (name === 'detected' || name.startsWith('--model')) {
+      if (!isRun) {
         const [what, createMove] = random.pick(Object.entries(moves));
         const { field, apply } = createMove(random.pick(['shelf', 'wing_b', 'Xyz']));
         const edit = (line: string): string => JSON.stringify(apply(JSON.parse(line) as Parameters<typeof apply>[0]));

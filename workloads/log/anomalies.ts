@@ -21,6 +21,8 @@ export interface LogRules {
   readonly isConfigurable?: true;
   /** Whether another tool recorded the history. Its consumers may then start at any offset. */
   readonly isRecorded?: true;
+  /** Formats an offset for a message, if the numbers only stand for the offsets of the history. */
+  readonly formatOffset?: (offset: number) => string;
 }
 
 interface LogAnalysis {
@@ -121,7 +123,10 @@ export function analyzeLog(history: LogHistory, final: FinalPhase | null, rules:
     ...[...firsts.values()].flatMap((first) => checkMessage(log, first, moved.get(first))),
     ...withoutOffsets.flatMap((one) => checkMessage(log, one, undefined)),
     ...[...conflicts].map(([first, other]) =>
-      anomaly(log, 'offset conflict', `${describe(first)}, but ${describe(other)}`, [other.source, first.source]),
+      anomaly(log, 'offset conflict', `${describe(log, first)}, but ${describe(log, other)}`, [
+        other.source,
+        first.source,
+      ]),
     ),
     ...findNonmonotonicSends(log),
     ...polls.flatMap((poll) => checkPollOrder(log, poll)),
@@ -184,12 +189,17 @@ function findDeliveries(polls: readonly Poll[]): ReadonlyMap<number, Operation> 
   return deliveries;
 }
 
+/** Formats an offset with its noun: `offset 3`. */
+const showOffset = ({ formatOffset = String }: Log, offset: number | null): string =>
+  `offset ${offset === null ? offset : formatOffset(offset)}`;
+
 /** Describes the source of an entry: `a poll on n1 at 2.50 s returned message 7 at offset 3`. */
-function describe({ offset, message, source }: Observation & { readonly offset?: number | null }): string {
+function describe(log: Log, { offset, message, source }: Observation & { readonly offset?: number | null }): string {
   const [subject, shown] = [`a ${source.f} ${locate(source)}`, `message ${brief(message)}`];
-  if (source.f !== 'send') return `${subject} returned ${shown}${offset === undefined ? '' : ` at offset ${offset}`}`;
-  if (source.output !== null) return `${subject} got offset ${offset} for ${shown}`;
-  return `${subject} was acknowledged for ${shown}${offset === null ? ' without an offset' : `, which was polled at offset ${offset}`}`;
+  if (source.f !== 'send')
+    return `${subject} returned ${shown}${offset === undefined ? '' : ` at ${showOffset(log, offset)}`}`;
+  if (source.output !== null) return `${subject} got ${showOffset(log, offset ?? null)} for ${shown}`;
+  return `${subject} was acknowledged for ${shown}${offset === null ? ' without an offset' : `, which was polled at ${showOffset(log, offset ?? null)}`}`;
 }
 
 const anomaly = (
@@ -212,18 +222,27 @@ function checkMessage(log: Log, first: Observation, other: Entry | undefined): r
   const send = log.retried.get(id) ?? log.sends.get(id);
   // Events with equal timestamps are concurrent.
   if (send === undefined || (send.called > first.source.returned && send.invokedAt !== first.source.completedAt)) {
-    const clause = `${describe(first)}, but no client had sent that message to this log${send === undefined ? '' : ' yet'}`;
-    return [anomaly(log, 'invented message', clause, [first.source])];
+    const clause = `${describe(log, first)}, but no client had sent that message to this log${send === undefined ? '' : ' yet'}`;
+    return [{ ...anomaly(log, 'invented message', clause, [first.source]), ...explainDigits(log, first.message) }];
   }
   if (send.type === 'fail') {
-    const clause = `${describe(first)}, but its send ${locate(send)} failed with a definite error`;
+    const clause = `${describe(log, first)}, but its send ${locate(send)} failed with a definite error`;
     return [anomaly(log, 'aborted read', clause, [first.source, send])];
   }
   if (other === undefined || log.allowsDuplicates || log.retried.has(id)) return [];
-  const clause = `${describe(first)}, but ${describe(other)}`;
+  const clause = `${describe(log, first)}, but ${describe(log, other)}`;
   const hint =
     'A retried send would explain the duplicate. If the log may hold duplicates, use --claim at-least-once-log.';
   return [{ ...anomaly(log, 'duplicate message', clause, [other.source, ...new Set([first.source, send])]), hint }];
+}
+
+/** Returns a hint if a message that no client sent has the digits of a sent one, as text in place of a number or the reverse. */
+function explainDigits({ sends }: Log, message: Json): Pick<PropertyViolation, 'hint'> {
+  const other = typeof message === 'number' ? `${message}` : Number(message);
+  if (typeof message === 'object' || `${other}` !== `${message}` || !sends.has(valueKey(other))) return {};
+  return {
+    hint: `A client sent ${brief(other)}, but the number ${message} and the text "${message}" are different messages. Record both in the same form.`,
+  };
 }
 
 /** Finds sends that got a lower offset than the previous send of their process. */
@@ -232,7 +251,7 @@ const findNonmonotonicSends = (log: Log): readonly PropertyViolation[] =>
     own.flatMap((entry, index) => {
       const previous = own[index - 1];
       if (previous === undefined || previous.offset <= entry.offset) return [];
-      const clause = `${describe(previous)}, but the same client's next send ${locate(entry.source)} ${entry.source.output === null ? 'was polled at' : 'got'} the lower offset ${entry.offset}`;
+      const clause = `${describe(log, previous)}, but the same client's next send ${locate(entry.source)} ${entry.source.output === null ? 'was polled at' : 'got'} the lower ${showOffset(log, entry.offset)}`;
       return [anomaly(log, 'nonmonotonic send', clause, [entry.source, previous.source])];
     }),
   );
@@ -249,8 +268,8 @@ function checkPollOrder(log: Log, poll: Poll): readonly PropertyViolation[] {
   if (index === -1) return [];
   const result =
     index === 0
-      ? `from offset ${poll.from} returned offset ${offsetAt(poll, 0)}`
-      : `returned offset ${offsetAt(poll, index)} after offset ${offsetAt(poll, index - 1)}`;
+      ? `from ${showOffset(log, poll.from)} returned ${showOffset(log, offsetAt(poll, 0))}`
+      : `returned ${showOffset(log, offsetAt(poll, index))} after ${showOffset(log, offsetAt(poll, index - 1))}`;
   return [anomaly(log, 'nonmonotonic poll', `a poll ${locate(poll.operation)} ${result}`, [poll.operation])];
 }
 
@@ -297,9 +316,9 @@ function findSkips(
     for (const [entry, next] of skippedBy(log, poll)) {
       if (skips.has(entry)) continue;
       const isLost = hasFinalPhase && !log.deliveries.has(entry.offset) && !isPolled(entry.message);
-      const start = poll.from === null ? '' : ` from offset ${poll.from}`;
-      const skip = `a poll ${locate(poll.operation)}${start} skipped offset ${entry.offset} and returned offset ${next}`;
-      const clause = `${describe(entry)}, but ${skip}${isLost ? `; no ${log.retainsMessages ? 'final poll' : 'poll ever'} returned the message` : ''}`;
+      const start = poll.from === null ? '' : ` from ${showOffset(log, poll.from)}`;
+      const skip = `a poll ${locate(poll.operation)}${start} skipped ${showOffset(log, entry.offset)} and returned ${showOffset(log, next)}`;
+      const clause = `${describe(log, entry)}, but ${skip}${isLost ? `; no ${log.retainsMessages ? 'final poll' : 'poll ever'} returned the message` : ''}`;
       const found = anomaly(log, isLost ? 'lost write' : 'skipped message', clause, [poll.operation, entry.source]);
       lastPolls ??= new Map(
         log.polls.flatMap(({ operation, messages }) => messages.map(([offset]) => [offset, operation])),
@@ -397,7 +416,7 @@ function findMissing(log: Log, behind: readonly Poll[], final: FinalPhase): read
 /** Describes a message that is beyond the last, empty poll of the final phase. */
 function overdue(log: Log, name: string, last: Poll, entry: Observation, final: FinalPhase): PropertyViolation {
   const waited = inSeconds(nanoseconds(last.operation.invokedAt - final.startedAt)).toPrecision(3);
-  const clause = `${describe(entry)}, but ${name === 'unseen write' ? 'no poll returned it: ' : ''}after ${waited} s of final polls, a poll ${locate(last.operation)} still found nothing from offset ${last.from} on`;
+  const clause = `${describe(log, entry)}, but ${name === 'unseen write' ? 'no poll returned it: ' : ''}after ${waited} s of final polls, a poll ${locate(last.operation)} still found nothing from ${showOffset(log, last.from)} on`;
   const found = anomaly(log, name, clause, [last.operation, entry.source]);
   const hasExpired = log.isConfigurable && last.from === 0 && name !== 'unreplicated write';
   return { ...found, needsFinalPhase: true, isOverdue: true, ...(hasExpired && { hint: retention }) };

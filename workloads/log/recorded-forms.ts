@@ -2,36 +2,43 @@
  * Reads the operations of a recorded log. An operation is either a list of sends and polls, as in jepsen.tests.kafka,
  * or one send or poll with a key, as in the histories of harness. Both become a list of parts.
  */
-import { type Value, parseFieldName, valueKey } from 'knossos-ts';
+import { type Value, errorIn, parseFieldName, valueKey } from 'knossos-ts';
 import { noKey } from '../../src/core/ids.ts';
 import { type Json, isObject, sameJson } from '../../src/core/json.ts';
 import type { RecordedConverter, RecordedEvent } from '../../src/generators/workload.ts';
-import type { RecordedMessages } from './logs.ts';
+import { type Offset, isStreamId, readOffset } from './offsets.ts';
 
 /** Offsets by log. Null is an unknown offset. */
-export type Positions = { readonly [log: string]: number | null };
+export type Positions = { readonly [log: string]: Offset | null };
 
 export type Send = {
   readonly log: string;
+  /** Set if the log is a partition of this topic. */
+  readonly topic?: string;
   readonly message: Json;
   /** Null if the history does not show it. */
-  readonly offset: number | null;
+  readonly offset: Offset | null;
   /** Set if the offset equals the message, so that the completion may only have repeated its input. */
   readonly mayBeInput?: true;
+};
+
+/** The messages that a poll returned from one log. */
+export type Batch = Pick<Send, 'log' | 'topic'> & {
+  readonly records: readonly (readonly [offset: Offset | null, message: Json])[];
 };
 
 export type RecordedPoll = {
   /** The offsets that the poll itself names. Otherwise, it continues at the positions of its consumer. */
   readonly from: Positions;
-  /** Null if the history does not show them. */
-  readonly messages: RecordedMessages | null;
+  /** Null if the history does not show them. None is empty. */
+  readonly batches: readonly Batch[] | null;
 };
 
 export type Part = Send | RecordedPoll;
 
 /** Advice for a history in another form. */
 export const forms =
-  'a send returns an integer offset, and a poll a list of [offset, message]; the key alone names the log, as in ["topic", 0] for a partition';
+  'a send returns an integer offset or a stream id, and a poll a list of [offset, message]; the operations of a queue are enqueue and dequeue';
 
 /** The name of Jepsen's `txn` here, where `txn` means a transaction on keys. */
 const mixed = 'send-and-poll';
@@ -44,12 +51,60 @@ type Recorded = Omit<RecordedEvent, 'process'>;
 const isList = (value: Json | undefined): value is readonly Json[] => Array.isArray(value);
 const isPair = (value: Json | undefined): value is readonly [Json, Json] => isList(value) && value.length === 2;
 
-/** Returns the first of the named fields that a record has, in any letter case. */
-const fieldOf = (record: Fields, ...names: readonly string[]): Json | undefined =>
-  Object.entries(record).find(([name]) => names.includes(name.toLowerCase()))?.[1];
+/**
+ * The names of the fields for each role, in lower case and without punctuation. They are those of kafkajs, librdkafka,
+ * the Java client, franz-go and Redis' clients. `metadata` cannot affect a verdict.
+ */
+const names = {
+  key: 'key',
+  topic: 'topic topicname stream',
+  partition: 'partition partitionid shard shardid',
+  offset: 'offset baseoffset',
+  id: 'id',
+  from: 'from fromoffset fromid startoffset startid fetchoffset position',
+  message: 'value message msg values payload',
+  records: 'records messages',
+  error: 'error err errorcode',
+  metadata:
+    'timestamp timestamptype logappendtime logstartoffset highwatermark headers size serializedkeysize serializedvaluesize attributes attrs magicbyte leaderepoch producerid producerepoch batchcontext context opaque',
+} as const;
 
-/** Whether a record names its log with more than a key. Ignoring that would merge different logs. */
-const hasPartition = (record: Fields): boolean => (fieldOf(record, 'partition', 'topic', 'shard') ?? null) !== null;
+type Role = keyof typeof names;
+type Roles = { [role in Role]?: Json };
+
+const roles: ReadonlyMap<string, Role> = new Map(
+  Object.entries(names).flatMap(([role, all]) => all.split(' ').map((name) => [name, role as Role] as const)),
+);
+
+const roleOf = (name: string): Role | undefined =>
+  roles.get(name) ?? roles.get(name.toLowerCase().replaceAll(/[-_ ?]/g, ''));
+
+const hasRole = (record: Json | undefined, role: Role): record is Fields =>
+  isObject(record) && Object.keys(record).some((name) => roleOf(name) === role);
+
+const holdsError = ({ error = null }: Roles): boolean => errorIn({ error }) !== undefined;
+
+/** What names a log. With a partition, the key is the topic. */
+interface Place {
+  readonly key: Json;
+  readonly partition: Json;
+}
+
+const placeOf = (key: Json): Place => ({ key, partition: null });
+
+/** Applies the topic and the partition that a record names. A negative partition means that the producer chooses one. */
+function narrow(place: Place, { topic = null, partition = null }: Roles): Place {
+  const number = readOffset(partition);
+  return {
+    key: topic === '' ? place.key : (topic ?? place.key),
+    partition: number === undefined ? partition : (number ?? place.partition),
+  };
+}
+
+function nameLog({ key, partition }: Place): Pick<Send, 'log' | 'topic'> {
+  const name = logName(key);
+  return partition === null ? { log: name } : { log: logName([name, partition]), topic: name };
+}
 
 /** Returns the results of `read`, or null if it rejects an item. */
 function readAll<T, U>(items: readonly T[], read: (item: T, index: number) => U | null): readonly U[] | null {
@@ -61,180 +116,322 @@ function readAll<T, U>(items: readonly T[], read: (item: T, index: number) => U 
 function logName(key: Json): string {
   const value = typeof key === 'string' ? parseFieldName(key) : key;
   if (typeof value !== 'object' || value === null) return `${value}`.replace(/^:|^harness\/number:/, '');
-  const symbol = (value as { readonly [name: string]: Value })['#symbol'];
+  const { '#symbol': symbol, topic, partition, ...others } = value as { readonly [name: string]: Value };
+  if (topic !== undefined && partition !== undefined && Object.keys(others).length === 0)
+    return logName([topic, partition] as Json);
   return typeof symbol === 'string' ? symbol : `${valueKey(value)}`.replaceAll('\\"', '');
-}
-
-/** Returns null for an unknown offset, which Kafka's clients report as -1, and undefined if the value is no offset. */
-function readOffset(value: Json): number | null | undefined {
-  const offset = typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : value;
-  return offset === null || offset === -1 ? null : Number.isSafeInteger(offset) ? (offset as number) : undefined;
 }
 
 const functionOf = (part: Json): string =>
   isList(part) && typeof part[0] === 'string' ? part[0].replace(/^:/, '') : '';
 
-const isPartList = (value: Json): value is readonly (readonly Json[])[] =>
+type PartList = readonly (readonly Json[])[];
+
+const isPartList = (value: Json): value is PartList =>
   isList(value) && value.length > 0 && value.every((part) => ['send', 'poll'].includes(functionOf(part)));
+
+/** Whether an event has the form of jepsen.tests.kafka, in which each part names its own log. */
+const hasPartList = ({ value, fields }: Omit<Recorded, 'f'>): boolean =>
+  isPartList(value) && (fields['key'] ?? null) === null;
 
 /** Whether the operation seeks to the beginning of its logs. Jepsen's final polls start with that. */
 export const isRewind = ({ f, fields }: Recorded): boolean =>
-  [f, ...Object.keys(fields).filter((name) => fields[name] === true)].some((name) =>
-    /^seek.?to.?beginning/i.test(name),
-  );
+  rewind.test(f) || Object.keys(fields).some((name) => fields[name] === true && rewind.test(name));
+
+const rewind = /^seek.?to.?beginning/i;
 
 export const hasSend = ({ f, value }: Recorded): boolean =>
   isPartList(value) ? value.some((part) => functionOf(part) === 'send') : f.toLowerCase() === 'send';
 
-/** Splits the value of a single send or poll. Its key is a field, the first half of a pair, or missing. */
-const splitKey = ({ value, fields: { key = null } }: Recorded): readonly [key: Json, value: Json] =>
-  key !== null ? [key, value] : isPair(value) ? value : [null, value];
-
-function readParts(f: string, invocation: Recorded): readonly Part[] | null {
-  const { value: written, fields } = invocation;
-  if (isPartList(written) && (fields['key'] ?? null) === null)
-    return readAll(written, (part): Part | null => {
-      if (functionOf(part) === 'poll') return { from: {}, messages: null };
-      return part.length === 3 ? { log: logName(part[1] as Json), message: part[2] as Json, offset: null } : null;
-    });
-  const [key, value] = splitKey(invocation);
-  if (f === 'send') return 'value' in fields ? [{ log: logName(key), message: value, offset: null }] : null;
-  if (f !== 'poll') return null;
-  // Without `value`, a column named offset is the poll's input.
-  const from = readPositions(key, value ?? fields['offset'] ?? null);
-  return from && [{ from, messages: null }];
-}
-
-/** Returns the entries of a map by key, or else the one value of the log `key`. */
-const entriesOf = (key: Json, value: Json): readonly (readonly [key: Json, value: Json])[] =>
-  isObject(value) ? Object.entries(value) : [[key, value]];
-
-/** Reads a map of keys to offsets, or one offset of the log `key`. */
-function readPositions(key: Json, value: Json): Positions | null {
-  const entries = value === null ? [] : entriesOf(key, value);
-  const read = readAll(entries, ([name, given]) => {
-    const offset = readOffset(given);
-    return offset === undefined ? null : ([logName(name), offset] as const);
-  });
-  return read && Object.fromEntries(read);
-}
-
-/** Reads the result of a send: `[offset message]`, the message, `{offset}`, or an offset if `isBare` allows that. */
-function completeSend(send: Send, result: Json, isBare: boolean): Send | null {
-  const isInput = sameJson(result, send.message);
-  if (isInput && !(isBare && typeof result === 'number')) return send;
-  if (isInput) return { ...send, offset: readOffset(result) ?? null, mayBeInput: true };
-  const given =
-    isPair(result) && sameJson(result[1], send.message)
-      ? result[0]
-      : isObject(result)
-        ? hasPartition(result)
-          ? undefined
-          : fieldOf(result, 'offset')
-        : isBare
-          ? result
-          : undefined;
-  const offset = given === undefined ? undefined : readOffset(given);
-  return offset === undefined ? null : { ...send, offset };
-}
-
-/** Reads `[offset message]` or `{offset, value}`. */
-function readRecord(record: Json): readonly [number | null, Json] | null {
-  if (isObject(record) && hasPartition(record)) return null;
-  const [given, message] = isObject(record)
-    ? [fieldOf(record, 'offset'), fieldOf(record, 'value', 'message', 'msg')]
-    : isPair(record)
-      ? record
-      : [];
-  const offset = given === undefined ? undefined : readOffset(given);
-  return offset === undefined || message === undefined ? null : [offset, message];
-}
-
-/** Reads the result of a poll: a map of keys to lists of records, or one such list of the log `key`. */
-function completePoll(poll: RecordedPoll, key: Json, result: Json): RecordedPoll | null {
-  const wrapped = key !== null && isObject(result) ? fieldOf(result, 'records', 'messages') : undefined;
-  const logs = readAll(entriesOf(key, wrapped ?? result), ([name, records]) => {
-    const read = isList(records) ? readAll(records, readRecord) : records === null ? [] : null;
-    return read && ([logName(name), read] as const);
-  });
-  return logs && { ...poll, messages: Object.fromEntries(logs.filter(([, records]) => records.length > 0)) };
-}
-
-function completeParts(parts: readonly Part[], completion: Recorded, key: Json): readonly Part[] | null {
-  const { fields, value: written } = completion;
-  if (isPartList(written) && (fields['key'] ?? null) === null)
-    return written.length !== parts.length
-      ? null
-      : readAll(parts, (part, index) => {
-          const result = written[index] as readonly Json[];
-          if ('log' in part) return functionOf(result) === 'send' ? completeSend(part, result[2] ?? null, false) : null;
-          if (functionOf(result) !== 'poll') return null;
-          return result.length === 1 ? part : completePoll(part, null, result[1] as Json);
-        });
-  const [part, ...others] = parts;
-  if (part === undefined || others.length > 0) return null;
-  const hasKey = (fields['key'] ?? null) === null && key !== null && isPair(written) && sameJson(written[0], key);
-  const result = hasKey ? written[1] : written;
-  const offset = fields['offset'] ?? fields['result'] ?? null;
-  const completed =
-    'log' in part
-      ? completeSend(part, offset === null ? result : isObject(offset) || isList(offset) ? offset : { offset }, true)
-      : completePoll(part, key, result);
-  return completed && [completed];
-}
-
 /** The functions that say nothing about messages or positions. */
 const ignored = /^(crash|debug-topic-partitions|commit([_-]offsets)?|list[_-]committed[_-]offsets)$/;
 
-/** Reads the logs of an assign, a subscribe or a seek, each with the offset that the operation seeks to. */
-function readTargets(invocation: Recorded, f: string): Positions | null {
-  const { value, fields } = invocation;
-  const key = fields['key'] ?? null;
-  if (f === 'seek') return readPositions(...splitKey(invocation));
-  const keys = key !== null ? [key] : isList(value) ? value : null;
-  return keys && Object.fromEntries(keys.map((one) => [logName(one), isRewind(invocation) ? 0 : null]));
+/** The fields that make an assign seek. An abridged event, as in history.txt, lacks the field that would show that. */
+const seeks = /seek|offset|^abridged\?$/i;
+
+/** The roles that each kind of record uses. A `key` next to a message is the key by which Kafka chooses a partition. */
+const usedRoles = {
+  send: ['key', 'topic', 'partition', 'offset'],
+  poll: ['key', 'topic', 'partition', 'offset', 'from'],
+  message: ['key', 'topic', 'partition', 'message'],
+  record: ['key', 'topic', 'partition', 'offset', 'id', 'message', 'error'],
+  batch: ['key', 'topic', 'partition', 'records', 'error'],
+} as const;
+
+/** An invocation that names one log. */
+interface Request {
+  readonly place: Place;
+  readonly input: Json;
+  readonly start: Json;
 }
 
-/** Names a subscribe, an assign or a seek. An assign may also seek, to a position that the history need not show. */
-function nameMove({ fields }: Recorded, f: string): string {
-  if (f !== 'assign') return f === 'subscribe' ? f : 'seek';
-  // An abridged event, as in history.txt, lacks the field that would show a seek.
-  const maySeek = Object.entries(fields).some(
-    ([name, value]) => /seek|offset|^abridged\?$/i.test(name) && value !== false && value !== null,
-  );
-  return maySeek ? 'assign-and-seek' : f;
-}
+/** A result is null if it has an unknown form, and `error` if it holds an error. */
+type Completed<T> = T | 'error' | null;
 
 /**
  * The calls are `send`, `poll` and `send-and-poll` with parts, and `subscribe`, `assign`, `assign-and-seek` and `seek`
  * with positions.
  */
 export class LogConverter implements RecordedConverter {
-  /** The key of each process's last invocation. */
-  readonly #keys = new Map<number, Json>();
+  readonly knowsField = (name: string): boolean => roleOf(name) !== undefined || /seek|^topic.?partition$/i.test(name);
+  readonly #report: (field: string) => void;
+  /** The last invocation of each process. */
+  readonly #requests = new Map<number, Request>();
+
+  constructor(report: (field: string) => void) {
+    this.#report = report;
+  }
 
   call(invocation: RecordedEvent): ReturnType<RecordedConverter['call']> {
     const written = invocation.f.toLowerCase();
     if (ignored.test(written)) return 'skip';
-    if (hasPartition(invocation.fields)) return null;
-    this.#keys.set(invocation.process, splitKey(invocation)[0]);
-    const named = written === 'txn' ? mixed : written;
-    if (hasParts(named)) {
-      const value = readParts(named, invocation);
-      return value && { f: value.some((part) => 'log' in part) && named === 'poll' ? mixed : named, key: noKey, value };
-    }
-    if (!['assign', 'subscribe', 'seek'].includes(named) && !isRewind(invocation)) return null;
-    const value = readTargets(invocation, named);
-    return value && { f: nameMove(invocation, named), key: noKey, value };
+    const f = written === 'txn' ? mixed : written;
+    if (!hasParts(f) && !['assign', 'subscribe', 'seek'].includes(f) && !isRewind(invocation)) return null;
+    const request = this.#readRequest(f, invocation);
+    this.#requests.set(invocation.process, request);
+    if (!hasParts(f)) return this.#readMove(f, invocation, request);
+    const value = this.#readParts(f, invocation, request);
+    return value && { f: value.some((part) => 'log' in part) && f === 'poll' ? mixed : f, key: noKey, value };
   }
 
   reply(
     completion: RecordedEvent,
     { f, value }: { readonly f: string; readonly value: Json },
-  ): { readonly value: Json } | null {
+  ): Completed<{ readonly value: Json }> {
     if (!hasParts(f)) return { value: null };
-    if (hasPartition(completion.fields)) return null;
-    const parts = completeParts(value as readonly Part[], completion, this.#keys.get(completion.process) ?? null);
-    return parts && { value: parts };
+    const parts = this.#completeParts(value as readonly Part[], completion);
+    return parts === null ? null : parts.includes('error') ? 'error' : { value: parts };
   }
+
+  /** Returns the fields of a record by role, and reports the unused ones under their names with `prefix`. */
+  #read(record: Fields, prefix: string, used: readonly Role[]): Roles {
+    const found: Roles = {};
+    for (const name in record) {
+      const [role, value = null] = [roleOf(name), record[name]];
+      if (role !== undefined && used.includes(role) && (found[role] ?? value) === value) found[role] = value;
+      else if (role !== undefined && (role === 'metadata' || !value)) continue;
+      else if (isObject(value) && /^topic.?partition$/i.test(name))
+        Object.assign(found, this.#read(value, prefix, used));
+      else if (value !== null && !(value === false && name === 'isControlRecord')) this.#report(prefix + name);
+    }
+    return found;
+  }
+
+  /** Reads the log and the start of an operation. Its key is a field, the first half of a pair, or missing. */
+  #readRequest(f: string, { value, fields }: Recorded): Request {
+    const unread = hasParts(f)
+      ? fields
+      : Object.fromEntries(Object.entries(fields).filter(([name]) => !/seek/i.test(name)));
+    const found = this.#read(
+      unread,
+      '',
+      hasPartList({ value, fields }) ? [] : f === 'send' ? usedRoles.send : usedRoles.poll,
+    );
+    const { key = null, topic = null, partition = null, from = null, offset = null } = found;
+    // Next to a topic, a key may stand for the partition or belong to the message.
+    if (key !== null && topic !== null && partition === null && !sameJson(key, topic)) this.#report('key');
+    const isPaired =
+      key === null && topic === null && isPair(value) && !isPartList(value) && (hasParts(f) || f === 'seek');
+    const [named, input] = isPaired ? value : [key, value];
+    if (f !== 'send' && offset !== null && (from ?? input ?? offset) !== offset) this.#report('offset');
+    return { place: narrow(placeOf(named), found), input, start: from ?? input ?? offset };
+  }
+
+  #readParts(f: string, { value, fields }: Recorded, { place, input, start }: Request): readonly Part[] | null {
+    if (hasPartList({ value, fields }))
+      return readAll(value as PartList, (part): Part | null => {
+        if (functionOf(part) === 'poll') return { from: {}, batches: null };
+        return part.length === 3 ? { log: logName(part[1] as Json), message: part[2] as Json, offset: null } : null;
+      });
+    if (f === 'poll') {
+      const from = this.#readPositions(place, start);
+      return from && [{ from, batches: null }];
+    }
+    if (f !== 'send' || !('value' in fields)) return null;
+    // A producer's record names its own log. Any other value is the message as a whole.
+    const isRecord = place.key === null && hasRole(input, 'topic') && hasRole(input, 'message');
+    const found = isRecord ? this.#read(input, 'value.', usedRoles.message) : { message: input };
+    return [{ ...nameLog(narrow(place, found)), message: found.message ?? null, offset: null }];
+  }
+
+  /** Reads one offset in the log at `place`, a record such as `{topic, partition, offset}`, or a map of keys to offsets. */
+  #readPositions(place: Place, value: Json): Positions | null {
+    if (value === null) return {};
+    const isRecord =
+      isObject(value) && Object.entries(value).some(([name, part]) => isPositionField(name, part, place));
+    const found = isRecord ? this.#read(value, 'value.', usedRoles.poll) : { from: value };
+    const entries: readonly (readonly [Place, Json])[] =
+      isObject(value) && !isRecord
+        ? Object.entries(value).map(([key, offset]) => [{ ...place, key }, offset])
+        : [[narrow(place, found), found.from ?? found.offset ?? null]];
+    const read = readAll(entries, ([one, given]) => {
+      const offset = readOffset(given);
+      return offset === undefined ? null : ([nameLog(one).log, offset] as const);
+    });
+    return read && Object.fromEntries(read);
+  }
+
+  /** Reads an assign, a subscribe or a seek. An assign may also seek, to a position that the history need not show. */
+  #readMove(f: string, invocation: Recorded, { place, input, start }: Request): ReturnType<RecordedConverter['call']> {
+    if (f === 'seek') {
+      const value = this.#readPositions(place, start);
+      return value && { f, key: noKey, value };
+    }
+    const places =
+      place.key !== null
+        ? [place]
+        : isList(input)
+          ? input.map((one) => this.#readTarget({ ...place, key: one }))
+          : null;
+    if (places === null) return null;
+    const value = Object.fromEntries(places.map((one) => [nameLog(one).log, isRewind(invocation) ? 0 : null]));
+    const maySeek = [invocation.fields, ...(isList(input) ? input.filter((one) => hasRole(one, 'topic')) : [])].some(
+      (record) =>
+        Object.entries(record).some(
+          ([name, part]) => (seeks.test(name) || roleOf(name) === 'from') && part !== false && part !== null,
+        ),
+    );
+    const name = f === 'subscribe' ? f : f !== 'assign' ? 'seek' : maySeek ? 'assign-and-seek' : f;
+    return { f: name, key: noKey, value };
+  }
+
+  #readTarget(place: Place): Place {
+    return hasRole(place.key, 'topic') ? narrow(place, this.#read(place.key, 'value.', usedRoles.poll)) : place;
+  }
+
+  #completeParts(parts: readonly Part[], completion: RecordedEvent): readonly (Part | 'error')[] | null {
+    const { fields, value: written, process } = completion;
+    const [first, ...others] = parts;
+    const used = first !== undefined && 'log' in first ? usedRoles.send : usedRoles.poll;
+    const found = this.#read(fields, '', hasPartList(completion) ? [] : used);
+    if (hasPartList(completion))
+      return (written as PartList).length !== parts.length
+        ? null
+        : readAll(parts, (part, index) => {
+            const result = (written as PartList)[index] as readonly Json[];
+            if (functionOf(result) !== ('log' in part ? 'send' : 'poll')) return null;
+            if ('log' in part) return this.#completeSend(part, result[2] ?? null, false);
+            return result.length === 1 ? part : this.#completePoll(part, placeOf(null), result[1] as Json);
+          });
+    if (first === undefined || others.length > 0) return null;
+    const request = this.#requests.get(process) as Request;
+    if (request.place.key === null) found.topic ??= found.key ?? null;
+    const hasKey = (fields['key'] ?? null) === null && isPair(written) && sameJson(written[0], request.place.key);
+    const result = hasKey && request.place.key !== null ? written[1] : written;
+    if (!('log' in first)) {
+      const place = narrow(request.place, found);
+      const from = request.start === null ? this.#readPositions(place, found.from ?? null) : first.from;
+      if (request.start === null && (found.offset ?? null) !== null) this.#report('offset');
+      const poll = from && this.#completePoll({ ...first, from }, place, result);
+      return poll && [poll];
+    }
+    const offset = readOffset(found.offset ?? null);
+    const returned = fields['result'] ?? null;
+    const isBare = returned !== null && typeof returned !== 'object';
+    const send = this.#completeSend(
+      relocate(first, found),
+      isBare && offset === null ? { offset: returned } : result,
+      true,
+    );
+    if (offset === null || send === 'error') return send && [send];
+    const { mayBeInput: _, ...known } = send ?? relocate(first, found);
+    return offset === undefined ? null : [{ ...known, offset }];
+  }
+
+  /** Reads the result of a send: `[offset message]`, the message, a record, or an offset if `isBare` allows that. */
+  #completeSend(send: Send, result: Json, isBare: boolean): Completed<Send> {
+    const isInput = sameJson(result, send.message);
+    if (isInput && !(isBare && typeof result === 'number')) return send;
+    if (isInput) return { ...send, offset: readOffset(result) ?? null, mayBeInput: true };
+    // kafkajs returns a list with one record for each partition.
+    const record = isList(result) && result.length === 1 ? result[0] : result;
+    if (isObject(record)) {
+      const found = this.#read(record, 'result.', usedRoles.record);
+      const offset = readOffset(this.#offsetIn(found) ?? null);
+      return holdsError(found) ? 'error' : offset === undefined ? null : { ...relocate(send, found), offset };
+    }
+    const given = isPair(result) && sameJson(result[1], send.message) ? result[0] : isBare ? result : undefined;
+    const offset = given === undefined ? undefined : readOffset(given);
+    return offset === undefined ? null : { ...send, offset };
+  }
+
+  #offsetIn({ offset, id = null }: Roles): Json | undefined {
+    if (offset === undefined && isStreamId(id)) return id;
+    if (id !== null) this.#report('result.id');
+    return offset;
+  }
+
+  #completePoll({ from }: RecordedPoll, place: Place, result: Json): Completed<RecordedPoll> {
+    const batches = new Map<string, Batch & { readonly records: (readonly [Offset | null, Json])[] }>();
+    let last: { readonly place: Place; readonly records: (readonly [Offset | null, Json])[] } | undefined;
+    const problem = this.#readRecords(place, result, (own, offset, message) => {
+      if (last?.place !== own) {
+        const named = nameLog(own);
+        const batch = batches.get(named.log) ?? { ...named, records: [] };
+        batches.set(named.log, batch);
+        last = { place: own, records: batch.records };
+      }
+      last.records.push([offset, message]);
+    });
+    return problem === undefined ? { from, batches: [...batches.values()] } : problem;
+  }
+
+  /**
+   * Passes each record of a poll's result to `add`, and returns undefined. The result is a record, a batch of records, a
+   * list of either, or a map of keys to lists.
+   */
+  #readRecords(place: Place, result: Json, add: AddRecord): Completed<undefined> {
+    if (result === null) return undefined;
+    if (isList(result)) return findProblem(result, (item) => this.#readItem(place, item, add));
+    if (!isObject(result)) return null;
+    const isBatch = place.key !== null && hasRole(result, 'records');
+    if (isBatch || !Object.values(result).every((part) => part === null || isList(part)))
+      return this.#readItem(place, result, add);
+    return findProblem(Object.entries(result), ([key, records]) => {
+      const isOwn = place.key === null || logName(key) === logName(place.key);
+      return this.#readRecords(isOwn ? { ...place, key } : placeOf(key), records, add);
+    });
+  }
+
+  /** Reads `[offset message]`, a record with an offset and a message, a batch, or the `[stream entries]` of XREAD. */
+  #readItem(place: Place, item: Json, add: AddRecord): Completed<undefined> {
+    if (isPair(item)) {
+      const offset = readOffset(item[0]);
+      if (offset !== undefined) return void add(place, offset, item[1]);
+      return typeof item[0] === 'string' && isList(item[1]) ? this.#readRecords(placeOf(item[0]), item[1], add) : null;
+    }
+    if (!isObject(item)) return null;
+    const found = this.#read(item, 'result.', hasRole(item, 'records') ? usedRoles.batch : usedRoles.record);
+    if (holdsError(found)) return 'error';
+    const own = narrow(place.key === null ? { ...place, key: found.key ?? null } : place, found);
+    if (found.records !== undefined) return this.#readRecords(own, found.records, add);
+    const [given, { message }] = [this.#offsetIn(found), found];
+    // kafkajs passes a message with its offset inside a record that names the partition.
+    if (given === undefined) return hasRole(message, 'offset') ? this.#readItem(own, message, add) : null;
+    const offset = readOffset(given);
+    return offset === undefined || message === undefined ? null : void add(own, offset, message);
+  }
+}
+
+type AddRecord = (place: Place, offset: Offset | null, message: Json) => void;
+
+function findProblem<T>(items: readonly T[], read: (item: T) => Completed<undefined>): Completed<undefined> {
+  for (const item of items) {
+    const problem = read(item);
+    if (problem !== undefined) return problem;
+  }
+  return undefined;
+}
+
+/** Whether a field shows that its record is one position, and not a map in which a key is named like a role. */
+function isPositionField(name: string, value: Json, { key }: Place): boolean {
+  const role = roleOf(name);
+  return role === 'topic' ? readOffset(value) === undefined : key !== null && (role === 'from' || role === 'offset');
+}
+
+/** Moves a send to the topic and the partition that its result names. */
+function relocate(send: Send, found: Roles): Send {
+  const place = narrow(placeOf(send.topic ?? send.log), found);
+  if (place.partition === null && (send.topic !== undefined || place.key === send.log)) return send;
+  return { ...send, ...nameLog(place) };
 }

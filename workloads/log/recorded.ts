@@ -2,28 +2,43 @@
  * Checks the history files of logs. A Kafka consumer's poll does not show where it started, so the position of each
  * consumer is reconstructed. The operations then have the form of Maelstrom's kafka workload.
  */
-import type { Operation } from 'knossos-ts';
+import { type Operation, valueKey } from 'knossos-ts';
 import { pluralize } from '../../src/core/format.ts';
-import type { Json } from '../../src/core/json.ts';
+import { type Json, brief } from '../../src/core/json.ts';
 import type { ProgramWorkload, PropertyResult } from '../../src/generators/workload.ts';
 import { type LogRules, minFinalWait } from './anomalies.ts';
 import { checkLogs, logProperty } from './checker.ts';
-import { LogConverter, type Part, type Positions, forms, hasParts, hasSend, isRewind } from './recorded-forms.ts';
+import type { RecordedMessages } from './logs.ts';
+import { OffsetScale, isStreamId } from './offsets.ts';
+import {
+  LogConverter,
+  type Batch,
+  type Part,
+  type Positions,
+  type Send,
+  forms,
+  hasParts,
+  hasSend,
+  isRewind,
+} from './recorded-forms.ts';
 
 /** The position at which a consumer starts a newly assigned log. Null is a committed offset, which is unknown. */
 type Start = 0 | null;
+
+/** The numbers of offsets by log. Null is an unknown offset. */
+type Starts = { readonly [log: string]: number | null };
 
 /** Follows the positions of one consumer. */
 class Consumer {
   /** The assigned logs. Undefined unless the consumer chose them itself, because a group may move it at any time. */
   #positions: Map<string, number | null> | undefined;
 
-  get positions(): Positions {
+  get positions(): Starts {
     return Object.fromEntries(this.#positions ?? []);
   }
 
   /** Applies a subscribe, an assign or a seek. A log that stays assigned keeps its position. */
-  move(f: string, targets: Positions, start: Start): void {
+  move(f: string, targets: Starts, start: Start): void {
     const before = this.#positions;
     const entries = Object.entries(targets);
     if (f === 'subscribe') this.#positions = undefined;
@@ -45,38 +60,132 @@ class Consumer {
 const partsOf = ({ f, type, input, output }: Operation): readonly Part[] =>
   hasParts(f) ? ((type === 'ok' ? output : input) as readonly Part[]) : [];
 
+/** The sends of a history, the batches that its polls returned, and the scale of its offsets. */
+interface Contents {
+  readonly sends: readonly Send[];
+  readonly batches: readonly Batch[];
+  readonly scale: OffsetScale;
+}
+
+function collectContents(operations: readonly Operation[]): Contents {
+  const [sends, batches, offsets] = [[] as Send[], [] as Batch[], [] as Send['offset'][]];
+  for (const operation of operations) {
+    if (!hasParts(operation.f)) offsets.push(...Object.values(operation.input as Positions));
+    for (const part of partsOf(operation))
+      if ('log' in part) sends.push(part);
+      else {
+        offsets.push(...Object.values(part.from));
+        batches.push(...(part.batches ?? []));
+      }
+  }
+  for (const { offset } of sends) offsets.push(offset);
+  for (const { records } of batches) for (const record of records) offsets.push(record[0]);
+  return { sends, batches, scale: new OffsetScale(offsets) };
+}
+
+const listTopics = ({ sends, batches }: Contents): ReadonlySet<string | undefined> =>
+  new Set([...sends, ...batches].map(({ topic }) => topic));
+
+/**
+ * Returns a function that finds the partitions of a send that names only its topic, as after a timeout. They are those
+ * from which polls returned its message. Without `mayRepeat`, the only send of a message explains only one of them.
+ */
+function findPartitions(contents: Contents): (send: Send, mayRepeat: boolean) => readonly Send[] {
+  const topics = listTopics(contents);
+  const unplaced = new Map<unknown, { readonly logs: Set<string>; readonly isUnique: boolean }>();
+  for (const { log, message } of contents.sends.filter((send) => topics.has(send.log))) {
+    const id = valueKey([log, message]);
+    unplaced.set(id, { logs: new Set(), isUnique: !unplaced.has(id) });
+  }
+  for (const { log, topic = null, records } of unplaced.size === 0 ? [] : contents.batches)
+    for (const [, message] of records) unplaced.get(valueKey([topic, message]))?.logs.add(log);
+  return (send, mayRepeat) => {
+    const found = topics.has(send.log) ? unplaced.get(valueKey([send.log, send.message])) : undefined;
+    if (found === undefined) return [send];
+    // An offset means nothing without its partition.
+    const logs =
+      found.logs.size === 0 ? [send.log] : [...found.logs].slice(0, mayRepeat || !found.isUnique ? undefined : 1);
+    return logs.map((log) => ({ ...send, log, offset: found.logs.size === 1 && found.isUnique ? send.offset : null }));
+  };
+}
+
 /** Returns one operation for each send and each poll with a result. The parts of an operation share its id and times. */
-function splitOperations(operations: readonly Operation[], start: Start): readonly Operation[] {
-  const consumers = new Map<number, Consumer>();
-  const hasOffsets = operations.some((one) =>
-    partsOf(one).some((part) => 'log' in part && part.offset !== null && part.mayBeInput !== true),
-  );
-  return operations.flatMap((operation): readonly Operation[] => {
-    const { f, process, type, input } = operation;
+function splitOperations(
+  operations: readonly Operation[],
+  contents: Contents,
+  start: Start,
+  { allowsDuplicates }: LogRules,
+): readonly Operation[] {
+  const { sends, scale } = contents;
+  const [consumers, split, place] = [new Map<number, Consumer>(), [] as Operation[], findPartitions(contents)];
+  const hasOffsets = sends.some(({ offset, mayBeInput }) => offset !== null && mayBeInput !== true);
+  const toStarts = (positions: Positions, batches: readonly Batch[]): Starts =>
+    Object.fromEntries(
+      Object.entries(positions).map(([log, from]) => [
+        log,
+        scale.toStart(from, batches.find((batch) => batch.log === log)?.records[0]?.[0]),
+      ]),
+    );
+  // The history does not show whether a seek to a stream id is before or after that id.
+  const toSeeks = (positions: Positions): Starts =>
+    Object.fromEntries(
+      Object.entries(positions).map(([log, to]) => [log, isStreamId(to) ? null : scale.toStart(to, to)]),
+    );
+  for (const operation of operations) {
+    const { f, process, type } = operation;
     const consumer = consumers.get(process) ?? new Consumer();
     consumers.set(process, consumer);
-    if (!hasParts(f) && type === 'ok') consumer.move(f, input as Positions, start);
-    return partsOf(operation).flatMap((part): readonly Operation[] => {
+    if (!hasParts(f) && type === 'ok') consumer.move(f, toSeeks(operation.input as Positions), start);
+    for (const part of partsOf(operation))
       if ('log' in part)
-        return [
-          { ...operation, f: 'send', key: part.log, input: part.message, output: hasOffsets ? part.offset : null },
-        ];
-      if (part.messages === null) return (consumer.forget(), []);
-      const isExplicit = Object.keys(part.from).length > 0;
-      const poll = {
-        ...operation,
-        f: 'poll',
-        input: isExplicit ? part.from : consumer.positions,
-        output: part.messages,
-      };
-      for (const [log, messages] of Object.entries(part.messages)) consumer.advance(log, messages.at(-1)?.[0] ?? null);
-      return [poll];
-    });
-  });
+        for (const { log, message, offset } of place(part, allowsDuplicates === true || type !== 'ok'))
+          split.push({
+            ...operation,
+            f: 'send',
+            key: log,
+            input: message,
+            output: hasOffsets ? scale.toNumber(offset) : null,
+          });
+      else if (part.batches === null) consumer.forget();
+      else {
+        const input = Object.keys(part.from).length > 0 ? toStarts(part.from, part.batches) : consumer.positions;
+        const output: RecordedMessages = Object.fromEntries(
+          part.batches.map(({ log, records }) => [log, scale.toRecords(records)]),
+        );
+        for (const { log } of part.batches) consumer.advance(log, output[log]?.at(-1)?.[0] ?? null);
+        split.push({ ...operation, f: 'poll', input, output });
+      }
+  }
+  return split;
+}
+
+const kindOf = (value: Json): string => (Array.isArray(value) ? 'list' : typeof value);
+
+/** Returns why the polls cannot be compared with the sends, if they name their logs or write their messages differently. */
+function findMismatch(contents: Contents): string | undefined {
+  const { sends, batches } = contents;
+  const [topics, polled] = [listTopics(contents), new Set(batches.flatMap(({ log, topic }) => [log, topic ?? log]))];
+  if (batches.length === 0) return undefined;
+  if (batches.some(({ log }) => topics.has(log)))
+    return 'a poll does not name the partition of its messages; record it in the field "partition"';
+  const send = sends.find(({ log }) => polled.has(log));
+  if (send === undefined) return 'no send names a log that a poll returned; record both with the same keys';
+  const [kinds, sent] = [
+    new Set(sends.map(({ message }) => kindOf(message))),
+    new Set<unknown>(sends.map(({ message }) => message)),
+  ];
+  const isComparable = (message: Json): boolean =>
+    kinds.has(kindOf(message)) &&
+    (sent.has(message) || typeof message !== 'string' || !sent.has(Buffer.from(message, 'base64').toString()));
+  if (batches.some(({ records }) => records.some(([, message]) => isComparable(message)))) return undefined;
+  const [shown, returned] = [send.message, batches[0]?.records[0]?.[1] ?? null].map(
+    (message) => `${typeof message === 'number' ? 'the number ' : ''}${brief(message)}`,
+  );
+  return `sends have messages such as ${shown}, but polls return them in another form, such as ${returned}; record both in the same form`;
 }
 
 const lacksResult = (operation: Operation): boolean =>
-  operation.type === 'ok' && partsOf(operation).some((part) => 'from' in part && part.messages === null);
+  operation.type === 'ok' && partsOf(operation).some((part) => 'from' in part && part.batches === null);
 
 /**
  * Whether the final polls have no recorded results, but ended before their time limit. Maelstrom records them like
@@ -97,23 +206,25 @@ function check(
   rules: LogRules,
   start: Start,
 ): PropertyResult {
-  const split = splitOperations(operations, start);
-  const polled = new Set(split.flatMap(({ f, output }) => (f === 'poll' ? Object.keys(output as object) : [])));
-  const hasMessages = polled.size > 0;
-  if (hasMessages && !split.some(({ f, key }) => f === 'send' && polled.has(key as string)))
-    return { valid: 'unknown', summary: 'no send names a log that a poll returned; record both with the same keys' };
+  const contents = collectContents(operations);
+  const mismatch = findMismatch(contents);
+  if (mismatch !== undefined) return { valid: 'unknown', summary: mismatch };
+  const hasMessages = contents.batches.length > 0;
   // Without a final phase, `checkLogs` does not require that messages were delivered.
   const end = hasMessages && endsWithoutResults(operations, finalFrom) ? null : (finalFrom ?? Number.MAX_SAFE_INTEGER);
-  return checkLogs(split, end, rules);
+  return checkLogs(splitOperations(operations, contents, start, rules), end, {
+    ...rules,
+    formatOffset: contents.scale.format,
+  });
 }
 
 function listUnchecked(operations: readonly Operation[], start: Start): readonly string[] {
   const count = (matches: (operation: Operation) => boolean): number => operations.filter(matches).length;
   const transactions = count((one) => partsOf(one).length > 1);
   const unrecorded = count(lacksResult);
-  const unplaced = splitOperations(operations, start).filter(
+  const unplaced = splitOperations(operations, collectContents(operations), start, {}).filter(
     ({ f, input, output }) =>
-      f === 'poll' && Object.keys(output as object).some((log) => ((input as Positions)[log] ?? null) === null),
+      f === 'poll' && Object.keys(output as object).some((log) => ((input as Starts)[log] ?? null) === null),
   ).length;
   return [
     unrecorded > 0 &&
@@ -129,7 +240,7 @@ export const recordedLog = (rules: LogRules, start: Start): ProgramWorkload['rec
   // The property itself requires that sends and polls succeeded, in whichever operations.
   functions: [],
   classify: (invocation) => (hasSend(invocation) ? 'update' : isRewind(invocation) ? 'start' : undefined),
-  converter: () => new LogConverter(),
+  converter: (report) => new LogConverter(report),
   forms,
   overrides: {
     functions: () => ['send', 'poll'],

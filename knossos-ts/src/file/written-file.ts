@@ -63,8 +63,12 @@ function readPlainFile(path: string, { format, maxEvents = Infinity }: WrittenFi
   if (reading.format === 'plume') throw new HistoryError('expected operations with names, found the format plume');
   const [read, logs] = [[] as (readonly [position: number, event: WrittenEvent])[], new ConcatenationDetector()];
   for (const { index, time, process, type, value } of reading) {
-    const { line, ...all } = value as EventFields;
-    const fields = Object.fromEntries(Object.entries(all).filter(([, field]) => field !== undefined));
+    const all = value as EventFields;
+    const { line } = all;
+    // A loop is several times faster here than a rest pattern and `Object.fromEntries`.
+    const fields: { [name: string]: Value } = {};
+    for (const name in all)
+      if (name !== 'line' && name !== '__proto__' && all[name] !== undefined) fields[name] = all[name];
     const hasIndex = reading.order !== 'index' && reading.order?.by === 'index';
     // A nemesis event without a timestamp stays behind the previous event.
     const position = hasIndex ? index : isNoTime(fields['time']) ? (read.at(-1)?.[0] ?? 0) : time;

@@ -15,7 +15,7 @@
 import type { Value } from '../history/operation.ts';
 import { isList, valueKey } from '../history/value.ts';
 import { escapes, namedCharacters, EdnMap, EdnSet, Keyword, Literal, Tagged, type Edn, readEdn } from './edn-text.ts';
-import { readJson, writeJson } from './json-text.ts';
+import { isTooDeep, readJson, writeJson } from './json-text.ts';
 import { unlessMalformed } from '../history/history-error.ts';
 
 export type Fields = { readonly [name: string]: Value };
@@ -66,7 +66,9 @@ function toFieldName(key: Edn): string {
  */
 export function parseFieldName(name: string): Value {
   if (!/^[[({#]/.test(name)) return name;
-  return (readJson(name)?.value as Value | undefined) ?? ednToValue(parseSingleForm(name) ?? name);
+  const value = readJson(name)?.value as Value | undefined;
+  if (value === undefined) return ednToValue(parseSingleForm(name) ?? name);
+  return isTooDeep(value) ? name : value;
 }
 
 /**

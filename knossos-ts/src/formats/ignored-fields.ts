@@ -19,7 +19,7 @@ const clients = oneOf('client thread worker goroutine pid');
 const durations = oneOf('duration latency elapsed took rtt ns nanos us micros ms millis');
 /** The fields that Jepsen and other tools add for diagnosis. */
 const remarks = oneOf(
-  'exception ex stacktrace stack debug trace span rebalance-log comment note description op-id request-id req-id txn-id',
+  'exception ex stacktrace stack debug trace span rebalance-log end-process unseen comment note description op-id request-id req-id txn-id',
 );
 const irrelevant = new RegExp(
   `(?:^|-)(?:${places}s?|${clients}|${durations}|${remarks})(?:-?${oneOf('id name index number address addr url seconds')})?$`,

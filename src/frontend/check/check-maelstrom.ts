@@ -24,14 +24,16 @@ export async function checkMaelstrom(
   read?: WrittenFile,
 ): Promise<Result> {
   const workload = find('workload', name, historyWorkloads);
-  const claim = options.claim;
-  const timeLimit = options.timeLimit;
+  const { claim, timeLimit, ignoreFields } = options;
   const format = options.format === undefined ? undefined : find('format', options.format, formats);
   const test = importedTest({ workload, claim, nemeses: catalogue.nemeses });
   try {
     const file = read ?? (await readWrittenFile(path === '-' ? process.stdin : path, { format }));
-    const found = await checkImported(test, workload, file, timeLimit && timeLimit * 1000);
-    const command = `${programName()} check ${quote(path)} --workload ${name}${claim === undefined ? '' : ` --claim ${claim}`}`;
+    const found = await checkImported(test, workload, file, {
+      milliseconds: timeLimit && timeLimit * 1000,
+      ignoreFields,
+    });
+    const command = `${programName()} check ${quote(path)} --workload ${name}${claim === undefined ? '' : ` --claim ${claim}`}${ignoreFields === undefined ? '' : ` --ignore-fields ${quote(ignoreFields.join(','))}`}`;
     // Omit the fields that describe how the run was set up, because a history file does not record them.
     const { plan: _plan, name: _name, startedAt: _startedAt, versions: _versions, ...known } = found;
     terminal.print(

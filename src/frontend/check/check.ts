@@ -44,7 +44,9 @@ function isStandaloneHistory(path: string): boolean {
  */
 async function findMaelstromWorkload(path: string, options: CheckArguments): Promise<string | undefined> {
   const given = listGiven(maelstromFlags, options)[0];
-  const other = listGiven(historyFileFlags, options).find((flag) => flag !== 'time-limit' && flag !== 'format');
+  const other = listGiven(historyFileFlags, options).find(
+    (flag) => !['time-limit', 'format', 'ignore-fields'].includes(flag),
+  );
   if (given !== undefined && other !== undefined)
     throw new UsageError(`--${given} and --${other} cannot be used together. Remove one of them.`);
   const workload = options.workload ?? (other === undefined ? await detectWorkload(path) : undefined);

@@ -1,5 +1,5 @@
 /** Checks a history that another tool recorded, using the same analysis as for the harness's own runs. */
-import { HistoryError, type WrittenFile } from 'knossos-ts';
+import { HistoryError, type Rereading, type WrittenFile, findFieldDoubt, mayMatter } from 'knossos-ts';
 import { capitalize } from '../../core/format.ts';
 import type { ProgramWorkload, Property } from '../../generators/workload.ts';
 import { programSystem } from '../../protocol/maelstrom/program-system.ts';
@@ -9,13 +9,21 @@ import { analyze } from '../judge/run-analysis.ts';
 import type { Catalogue } from '../plan/catalogue.ts';
 import { expand } from '../plan/expand.ts';
 import type { Test } from '../plan/plan.ts';
-import { convertHistory } from './convert-history.ts';
+import { type Converted, convertHistory } from './convert-history.ts';
+import { excuseViolation, passesWhenReread, withIgnoredFields } from './ignored-fields.ts';
 
 interface ImportedCheck {
   readonly workload: ProgramWorkload;
   /** The value of `--claim`. */
   readonly claim: string | undefined;
   readonly nemeses: Catalogue['nemeses'];
+}
+
+interface ImportOptions {
+  /** The time limit of each check. */
+  readonly milliseconds?: number | undefined;
+  /** The value of `--ignore-fields`. */
+  readonly ignoreFields?: readonly string[] | undefined;
 }
 
 const asRecorded = (workload: ProgramWorkload): ProgramWorkload => ({ ...workload, ...workload.recorded.overrides });
@@ -58,9 +66,9 @@ export async function checkImported(
   test: Test,
   workload: ProgramWorkload,
   { byLine, ...file }: WrittenFile,
-  milliseconds: number = defaultCheckLimits.milliseconds,
+  options: ImportOptions = {},
 ): Promise<RunReport> {
-  const check = (events: WrittenFile['events']) => checkInOrder(test, workload, { ...file, events }, milliseconds);
+  const check = (events: WrittenFile['events']) => checkInOrder(test, workload, { ...file, events }, options);
   if (byLine === undefined) return check(file.events);
   const results = await Promise.allSettled([check(byLine), check(file.events)]);
   const reports = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
@@ -76,23 +84,32 @@ async function checkInOrder(
   test: Test,
   workload: ProgramWorkload,
   { events: written, torn }: WrittenFile,
-  milliseconds: number,
+  { milliseconds = defaultCheckLimits.milliseconds, ignoreFields = [] }: ImportOptions,
 ): Promise<RunReport> {
-  const { events, hasFinalFlags } = convertHistory(written, asRecorded(workload));
-  const property = hasFinalFlags ? undefined : test.workload.property;
-  const report = await analyze(
-    {
-      test: property ? { ...test, workload: { ...test.workload, property: withInferredFinalReads(property) } } : test,
-      events,
-      torn,
-      imported: { ...workload.recorded, hasFinalFlags },
-      name: '',
-      startedAt: '',
-      program: '',
-      versions: { harness: '', node: '' },
-      setup: 0,
-    },
-    { ...defaultCheckLimits, milliseconds },
-  );
-  return { ...report, outcome: { ...report.outcome, headline: capitalize(report.outcome.headline) } };
+  const recorded = asRecorded(workload);
+  const check = ({ events, hasFinalFlags }: Converted): Promise<RunReport> => {
+    const property = hasFinalFlags ? undefined : test.workload.property;
+    return analyze(
+      {
+        test: property ? { ...test, workload: { ...test.workload, property: withInferredFinalReads(property) } } : test,
+        events,
+        torn,
+        imported: { ...workload.recorded, hasFinalFlags },
+        name: '',
+        startedAt: '',
+        program: '',
+        versions: { harness: '', node: '' },
+        setup: 0,
+      },
+      { ...defaultCheckLimits, milliseconds },
+    );
+  };
+  const passes = (rereading: Rereading): Promise<boolean> => passesWhenReread(written, rereading, recorded, check);
+  const converted = convertHistory(written, recorded);
+  const ignored = converted.unusedFields.filter((name) => mayMatter(name, { ignoreFields }));
+  const found = await check(converted);
+  const report = { ...found, outcome: { ...found.outcome, headline: capitalize(found.outcome.headline) } };
+  if (ignored.length === 0) return report;
+  const doubt = report.outcome.exitCode === 1 ? await findFieldDoubt(written, ignored, passes) : undefined;
+  return withIgnoredFields(doubt === undefined ? report : excuseViolation(report, doubt), ignored);
 }

@@ -2,9 +2,10 @@
  * Converts a history that another tool recorded into the events and marks of a run. Each completion event is converted
  * back into the node's reply, so that the workload can validate and interpret that reply as it would in a live run.
  */
-import { type WrittenEvent, HistoryError, type HistoryEvent, type Value, QuietPeriodFinder } from 'knossos-ts';
+import { type WrittenEvent, HistoryError, type HistoryEvent, type Value, QuietPeriodFinder, errorIn } from 'knossos-ts';
+import { pluralize } from '../../core/format.ts';
 import { noKey } from '../../core/ids.ts';
-import { type Json, brief, isObject, markNumber } from '../../core/json.ts';
+import { type Json, brief, isObject, markNumber, sameJson } from '../../core/json.ts';
 import { instant } from '../../core/time.ts';
 import type { ProgramWorkload, RecordedConverter, RecordedEvent } from '../../generators/workload.ts';
 import type { Call } from '../../protocol/client.ts';
@@ -15,34 +16,44 @@ import { nemesisMarks } from './nemesis-marks.ts';
 /** An event whose values have been converted to JSON. */
 type Entry = Omit<WrittenEvent, 'fields'> & Omit<RecordedEvent, 'process'>;
 
-interface Converted {
+export interface Converted {
   readonly events: readonly HistoryEvent[];
   /** Whether the history itself shows where its final phase starts. */
   readonly hasFinalFlags: boolean;
+  /** The fields that the workload did not use. A part is named after its field, as in `result.status`. */
+  readonly unusedFields: readonly string[];
 }
 
-/** @throws HistoryError with the line of the first event that does not belong to the workload or breaks the order. */
+/**
+ * `indeterminate` holds the `ok` completions whose outcome is to be taken as unknown.
+ * @throws HistoryError with the line of the first event that does not belong to the workload or breaks the order.
+ */
 export function convertHistory(
   recorded: readonly WrittenEvent[],
   workload: Pick<ProgramWorkload, 'name' | 'api' | 'recorded'>,
+  indeterminate: ReadonlySet<WrittenEvent> = new Set(),
 ): Converted {
   const entries = recorded.map(toEntry);
   const faults = nemesisMarks(entries.filter(({ process }) => process === 'nemesis'));
   const { hasFinalPhase, classify } = workload.recorded;
   const firstFinal = hasFinalPhase === true || classify !== undefined ? findFinalPhase(entries, classify) : undefined;
-  const history = new ConvertedHistory(workload, workload.recorded.converter());
+  const history = new ConvertedHistory(workload);
   history.mark(entries[0]?.time ?? 0, { mark: 'phase', phase: 'main' });
-  for (const entry of entries) {
+  for (const [index, entry] of entries.entries()) {
     const { time, process } = entry;
     if (entry === firstFinal) history.mark(time, { mark: 'phase', phase: 'final' });
     if (process === 'nemesis') for (const mark of faults.get(entry) ?? []) history.mark(time, mark);
-    else if (entry.type === 'invoke') history.invoke({ ...entry, process });
-    else history.complete({ ...entry, process });
+    else if (entry.type === 'invoke') history.invoke(entry as ClientEntry);
+    else history.complete(entry as ClientEntry, indeterminate.has(recorded[index] as WrittenEvent));
+  }
+  if (history.errorResults > 0) {
+    const text = `The result of ${pluralize(history.errorResults, 'operation')} holds an error, so the outcome was taken as indeterminate.`;
+    history.mark(entries.at(-1)?.time ?? 0, { mark: 'remark', text });
   }
   history.mark(entries.at(-1)?.time ?? 0, { mark: 'phase', phase: 'end' });
   const final = firstFinal === undefined ? [] : entries.slice(entries.indexOf(firstFinal));
   const hasFinalFlags = final.some((entry) => isFlagged(entry) || classify?.(entry) === 'start');
-  return { events: history.events, hasFinalFlags };
+  return { events: history.events, hasFinalFlags, unusedFields: [...history.unusedFields] };
 }
 
 /**
@@ -70,8 +81,25 @@ const isFlagged = ({ process, f, value, fields }: Entry): boolean =>
 
 type ClientEntry = Entry & RecordedEvent;
 
+/** The fields that every workload reads. The reader of history.txt adds the last one. */
+const commonFields: ReadonlySet<string> = new Set(
+  'index time process type f value result error final? final abridged?'.split(' '),
+);
+
+/** The updates whose replies only acknowledge them, so that no converter reads their results. */
+const acknowledgedUpdates: ReadonlySet<string> = new Set(['add', 'broadcast', 'write', 'cas']);
+
+/** Bounds the memory for files whose field names contain data. */
+const maxUnusedFields = 1_000;
+
+/** Removes the key from `[key value]`. */
+const withoutKey = (value: Json): Json => (Array.isArray(value) && value.length === 2 ? (value[1] as Json) : value);
+
 class ConvertedHistory {
   readonly events: HistoryEvent[] = [];
+  readonly unusedFields = new Set<string>();
+  /** The number of `ok` completions whose result holds an error. */
+  errorResults = 0;
   readonly #workload: Pick<ProgramWorkload, 'name' | 'api' | 'recorded'>;
   readonly #converter: RecordedConverter;
   /** The call in progress of each process. */
@@ -85,9 +113,9 @@ class ConvertedHistory {
   readonly #renamed = new Map<number, number>();
   #nextProcess = 1_000_000;
 
-  constructor(workload: Pick<ProgramWorkload, 'name' | 'api' | 'recorded'>, converter: RecordedConverter) {
+  constructor(workload: Pick<ProgramWorkload, 'name' | 'api' | 'recorded'>) {
     this.#workload = workload;
-    this.#converter = converter;
+    this.#converter = workload.recorded.converter((name) => commonFields.has(name) || this.#report(name));
   }
 
   mark(time: number, mark: Mark): void {
@@ -102,19 +130,56 @@ class ConvertedHistory {
     const call = this.#converter.call(entry);
     if (call === null) throw this.#refusal(entry, `has no operation :${f} with the value ${brief(value)}`);
     this.#open.set(process, call);
-    if (call !== 'skip') this.#add(entry, call, { type: 'invoke', value: call.value });
+    if (call === 'skip') return;
+    this.#reportFields(entry);
+    if (f === 'read') this.#reportParts('value', withoutKey(value));
+    this.#add(entry, call, { type: 'invoke', value: call.value });
   }
 
-  complete(entry: ClientEntry): void {
+  complete(entry: ClientEntry, isIndeterminate: boolean): void {
     const { process, type } = entry;
     const call = this.#open.get(process);
     if (call === undefined) throw malformed(entry, `process ${process} completes an operation that it did not invoke`);
     this.#open.delete(process);
     if (type === 'info') this.#ended.add(process);
     if (call === 'skip') return;
-    const outcome = type === 'ok' ? this.#interpretReply(entry, call) : this.#interpretError(entry, call);
+    this.#reportFields(entry);
+    const outcome =
+      type === 'ok' && !isIndeterminate ? this.#interpretReply(entry, call) : this.#interpretError(entry, call);
     this.#add(entry, call, { value: null, ...outcome });
     if (outcome.type === 'info' && type === 'ok') this.#renamed.set(process, this.#nextProcess++);
+  }
+
+  #report(name: string): void {
+    if (this.unusedFields.size < maxUnusedFields) this.unusedFields.add(name);
+  }
+
+  #reportFields({ fields }: Entry): void {
+    for (const name in fields) {
+      const isUnused = commonFields.has(name)
+        ? name.startsWith('final') && typeof fields[name] !== 'boolean'
+        : this.#converter.knowsField?.(name) !== true;
+      if (isUnused && fields[name] !== null) this.#report(name);
+    }
+  }
+
+  /** Reports an argument or a result that no converter reads, by its parts if it has any. */
+  #reportParts(field: 'value' | 'result', value: Json): void {
+    if (!isObject(value)) return value === null ? undefined : this.#report(field);
+    for (const name in value) if (value[name] !== null && !/^err(or)?$/i.test(name)) this.#report(`${field}.${name}`);
+  }
+
+  /** Reconstructs the node's reply, and reports what that leaves unread. */
+  #readReply(entry: ClientEntry, call: Call): ReturnType<RecordedConverter['reply']> {
+    const { f, value, fields } = entry;
+    // Jepsen's Kafka client records a poll as ok, with an error, if only its commit failed.
+    if (fields['error'] && !this.#workload.api.isReadOnly(call)) this.#report('error');
+    const result = withoutKey(value);
+    if (acknowledgedUpdates.has(f) && !sameJson(result, call.value) && !sameJson(value, call.value)) {
+      if (errorIn(result) !== undefined) return 'error';
+      this.#reportParts(isObject(result) || 'result' in fields ? 'result' : 'value', result);
+    }
+    return this.#converter.reply(entry, call);
   }
 
   #refusal(entry: Entry, problem: string): HistoryError {
@@ -139,7 +204,11 @@ class ConvertedHistory {
   #interpretReply(entry: ClientEntry, call: Call): Outcome {
     const { api } = this.#workload;
     const request = api.request(call);
-    const fields = this.#converter.reply(entry, call);
+    const fields = this.#readReply(entry, call);
+    if (fields === 'error') {
+      this.errorResults++;
+      return { type: api.isReadOnly(call) ? 'fail' : 'info', error: { code: null, text: 'error in the result' } };
+    }
     if (fields === null) {
       const result = brief(entry.value);
       throw this.#refusal(entry, `cannot read ${result} as the result of ${entry.f}`);
@@ -188,11 +257,20 @@ function parseError(error: Json): OperationError {
   return { code: codesByName.get(parts[0]) ?? null, text: text === '' ? 'no reason given' : text };
 }
 
-function toEntry({ fields: written, ...frame }: WrittenEvent): Entry {
-  const fields = toJson(written) as Entry['fields'];
+function toEntry({ line, time, process, type, fields: written }: WrittenEvent): Entry {
+  const fields = (isJson(written) ? written : toJson(written)) as Entry['fields'];
   // A record of a whole operation has its result in a field of its own.
   const { f = null, value: given = null, result: value = given } = fields;
-  return { ...frame, f: typeof f === 'string' ? f.replace(/^:/, '') : brief(f), value, fields };
+  return { line, time, process, type, f: typeof f === 'string' ? f.replace(/^:/, '') : brief(f), value, fields };
+}
+
+/** Whether `toJson` would only copy the value. */
+function isJson(value: Value): boolean {
+  if (typeof value !== 'object' || value === null) return typeof value !== 'bigint';
+  if (Array.isArray(value)) return (value as readonly Value[]).every(isJson);
+  const record = value as WrittenEvent['fields'];
+  for (const name in record) if (name.startsWith('"') || !isJson(record[name] ?? null)) return false;
+  return true;
 }
 
 /**

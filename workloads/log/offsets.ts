@@ -1,0 +1,81 @@
+/**
+ * The offsets of a recorded log. The checker computes with numbers, so 64-bit integers and the ids of a Redis stream are
+ * replaced by small numbers in the same order.
+ */
+import type { Json } from '../../src/core/json.ts';
+
+/** A safe integer, or else the text of a larger integer or of a stream id. `(5-0` is the position after the id `5-0`. */
+export type Offset = number | string;
+
+export const isStreamId = (value: Json | undefined): value is string =>
+  typeof value === 'string' && /^\(?\d{1,20}-\d{1,20}$/.test(value);
+
+/**
+ * Returns undefined if the value is no offset, and null if the offset is unknown. Kafka's clients report that with a
+ * negative number, and Redis has `$` and `>` for positions that the server chooses.
+ */
+export function readOffset(value: Json): Offset | null | undefined {
+  if (typeof value === 'number') return !Number.isSafeInteger(value) ? undefined : value < 0 ? null : value;
+  if (value === null || value === '$' || value === '>') return null;
+  if (value === '-' || value === '0-0') return 0;
+  if (isStreamId(value)) return value;
+  const [, digits] = /^(?:harness\/number:)?(-?\d{1,20})$/.exec(typeof value === 'string' ? value : '') ?? [];
+  if (digits === undefined || BigInt(digits) >= firstStreamId) return undefined;
+  return Number(digits) <= Number.MAX_SAFE_INTEGER ? readOffset(Math.max(-1, Number(digits))) : digits;
+}
+
+/** A stream id has two parts of 64 bits. As one integer, it is above every 64-bit offset. */
+const firstStreamId = 1n << 64n;
+
+function toInteger(offset: Offset): bigint {
+  if (!isStreamId(offset)) return BigInt(offset);
+  const [time = '', sequence = ''] = offset.replace('(', '').split('-');
+  return (BigInt(time) + 1n) * firstStreamId + BigInt(sequence) + (offset.startsWith('(') ? 1n : 0n);
+}
+
+/** Numbers the offsets of a history. Zero stays zero, and only adjacent offsets get adjacent numbers. */
+export class OffsetScale {
+  readonly #numbers = new Map<bigint, number>();
+  readonly #integers = new Map<number, bigint>();
+  readonly #hasStreamIds: boolean;
+
+  constructor(offsets: readonly (Offset | null)[]) {
+    this.#hasStreamIds = offsets.some(isStreamId);
+    if (!offsets.some((offset) => typeof offset === 'string')) return;
+    const integers = new Set([0n, ...offsets.map((offset) => toInteger(offset ?? 0))]);
+    let number = -2;
+    for (const integer of [...integers].toSorted((one, other) => (one < other ? -1 : 1))) {
+      number += this.#numbers.has(integer - 1n) ? 1 : 2;
+      this.#numbers.set(integer, number);
+      this.#integers.set(number, integer);
+    }
+  }
+
+  toNumber(offset: Offset | null): number | null {
+    if (offset === null || this.#numbers.size === 0) return offset as number | null;
+    return this.#numbers.get(toInteger(offset)) as number;
+  }
+
+  toRecords(records: readonly (readonly [Offset | null, Json])[]): readonly (readonly [number | null, Json])[] {
+    if (this.#numbers.size === 0) return records as readonly (readonly [number | null, Json])[];
+    return records.map(([offset, message]) => [this.toNumber(offset), message]);
+  }
+
+  /**
+   * Returns the lowest number that a poll from `from` must not skip. `first` is the first offset that it returned. XRANGE
+   * starts at a stream id and XREAD after it, and a history does not say which of them a poll was.
+   */
+  toStart(from: Offset | null, first: Offset | null | undefined): number | null {
+    const start = this.toNumber(from);
+    if (!this.#hasStreamIds || start === null || start === 0) return start;
+    if (!isStreamId(from)) return null;
+    return from === first || from.startsWith('(') ? start : start + 1;
+  }
+
+  /** Formats the number of an offset, or of the position after one, as the history would write it. */
+  readonly format = (number: number): string => {
+    if (this.#numbers.size === 0) return `${number}`;
+    const integer = this.#integers.get(number) ?? (this.#integers.get(number - 1) as bigint) + 1n;
+    return integer < firstStreamId ? `${integer}` : `${integer / firstStreamId - 1n}-${integer % firstStreamId}`;
+  };
+}
