@@ -39,10 +39,18 @@ export class OffsetScale {
   readonly #integers = new Map<number, bigint>();
   readonly #hasStreamIds: boolean;
 
-  constructor(offsets: readonly (Offset | null)[]) {
-    this.#hasStreamIds = offsets.some(isStreamId);
-    if (!offsets.some((offset) => typeof offset === 'string')) return;
-    const integers = new Set([0n, ...offsets.map((offset) => toInteger(offset ?? 0))]);
+  /** Whether all offsets are safe integers, which stand for themselves. */
+  readonly isIdentity: boolean;
+
+  /** `forEach` visits every offset of the history. */
+  constructor(forEach: (visit: (offset: Offset | null) => void) => void) {
+    const texts = new Set<string>();
+    forEach((offset) => typeof offset === 'string' && texts.add(offset));
+    this.#hasStreamIds = [...texts].some(isStreamId);
+    this.isIdentity = texts.size === 0;
+    if (this.isIdentity) return;
+    const integers = new Set([0n, ...[...texts].map(toInteger)]);
+    forEach((offset) => typeof offset === 'number' && integers.add(BigInt(offset)));
     let number = -2;
     for (const integer of [...integers].toSorted((one, other) => (one < other ? -1 : 1))) {
       number += this.#numbers.has(integer - 1n) ? 1 : 2;
@@ -52,12 +60,12 @@ export class OffsetScale {
   }
 
   toNumber(offset: Offset | null): number | null {
-    if (offset === null || this.#numbers.size === 0) return offset as number | null;
+    if (offset === null || this.isIdentity) return offset as number | null;
     return this.#numbers.get(toInteger(offset)) as number;
   }
 
   toRecords(records: readonly (readonly [Offset | null, Json])[]): readonly (readonly [number | null, Json])[] {
-    if (this.#numbers.size === 0) return records as readonly (readonly [number | null, Json])[];
+    if (this.isIdentity) return records as readonly (readonly [number | null, Json])[];
     return records.map(([offset, message]) => [this.toNumber(offset), message]);
   }
 
@@ -74,7 +82,7 @@ export class OffsetScale {
 
   /** Formats the number of an offset, or of the position after one, as the history would write it. */
   readonly format = (number: number): string => {
-    if (this.#numbers.size === 0) return `${number}`;
+    if (this.isIdentity) return `${number}`;
     const integer = this.#integers.get(number) ?? (this.#integers.get(number - 1) as bigint) + 1n;
     return integer < firstStreamId ? `${integer}` : `${integer / firstStreamId - 1n}-${integer % firstStreamId}`;
   };

@@ -13,8 +13,8 @@ export type Positions = { readonly [log: string]: Offset | null };
 
 export type Send = {
   readonly log: string;
-  /** Set if the log is a partition of this topic. */
-  readonly topic?: string;
+  /** The topic of which the log is a partition. Null if the history names no partition. */
+  readonly topic: string | null;
   readonly message: Json;
   /** Null if the history does not show it. */
   readonly offset: Offset | null;
@@ -72,12 +72,22 @@ const names = {
 type Role = keyof typeof names;
 type Roles = { [role in Role]?: Json };
 
-const roles: ReadonlyMap<string, Role> = new Map(
+/** The role of each name, and of the first other spellings that occur. Null is no role. */
+const roles = new Map<string, Role | null>(
   Object.entries(names).flatMap(([role, all]) => all.split(' ').map((name) => [name, role as Role] as const)),
 );
 
-const roleOf = (name: string): Role | undefined =>
-  roles.get(name) ?? roles.get(name.toLowerCase().replaceAll(/[-_ ?]/g, ''));
+/** Bounds the memory for files whose field names contain data. */
+const maxSpellings = 1_000;
+
+function roleOf(name: string): Role | undefined {
+  let role = roles.get(name);
+  if (role === undefined) {
+    role = roles.get(name.toLowerCase().replaceAll(/[-_ ?]/g, '')) ?? null;
+    if (roles.size < maxSpellings) roles.set(name, role);
+  }
+  return role ?? undefined;
+}
 
 const hasRole = (record: Json | undefined, role: Role): record is Fields =>
   isObject(record) && Object.keys(record).some((name) => roleOf(name) === role);
@@ -103,7 +113,7 @@ function narrow(place: Place, { topic = null, partition = null }: Roles): Place 
 
 function nameLog({ key, partition }: Place): Pick<Send, 'log' | 'topic'> {
   const name = logName(key);
-  return partition === null ? { log: name } : { log: logName([name, partition]), topic: name };
+  return partition === null ? { log: name, topic: null } : { log: logName([name, partition]), topic: name };
 }
 
 /** Returns the results of `read`, or null if it rejects an item. */
@@ -207,7 +217,8 @@ export class LogConverter implements RecordedConverter {
   #read(record: Fields, prefix: string, used: readonly Role[]): Roles {
     const found: Roles = {};
     for (const name in record) {
-      const [role, value = null] = [roleOf(name), record[name]];
+      const role = roleOf(name);
+      const value = record[name] ?? null;
       if (role !== undefined && used.includes(role) && (found[role] ?? value) === value) found[role] = value;
       else if (role !== undefined && (role === 'metadata' || !value)) continue;
       else if (isObject(value) && /^topic.?partition$/i.test(name))
@@ -241,7 +252,9 @@ export class LogConverter implements RecordedConverter {
     if (hasPartList({ value, fields }))
       return readAll(value as PartList, (part): Part | null => {
         if (functionOf(part) === 'poll') return { from: {}, batches: null };
-        return part.length === 3 ? { log: logName(part[1] as Json), message: part[2] as Json, offset: null } : null;
+        return part.length === 3
+          ? { log: logName(part[1] as Json), topic: null, message: part[2] as Json, offset: null }
+          : null;
       });
     if (f === 'poll') {
       const from = this.#readPositions(place, start);
@@ -251,7 +264,8 @@ export class LogConverter implements RecordedConverter {
     // A producer's record names its own log. Any other value is the message as a whole.
     const isRecord = place.key === null && hasRole(input, 'topic') && hasRole(input, 'message');
     const found = isRecord ? this.#read(input, 'value.', usedRoles.message) : { message: input };
-    return [{ ...nameLog(narrow(place, found)), message: found.message ?? null, offset: null }];
+    const { log, topic } = nameLog(narrow(place, found));
+    return [{ log, topic, message: found.message ?? null, offset: null }];
   }
 
   /** Reads one offset in the log at `place`, a record such as `{topic, partition, offset}`, or a map of keys to offsets. */
@@ -366,9 +380,9 @@ export class LogConverter implements RecordedConverter {
     let last: { readonly place: Place; readonly records: (readonly [Offset | null, Json])[] } | undefined;
     const problem = this.#readRecords(place, result, (own, offset, message) => {
       if (last?.place !== own) {
-        const named = nameLog(own);
-        const batch = batches.get(named.log) ?? { ...named, records: [] };
-        batches.set(named.log, batch);
+        const { log, topic } = nameLog(own);
+        const batch = batches.get(log) ?? { log, topic, records: [] };
+        batches.set(log, batch);
         last = { place: own, records: batch.records };
       }
       last.records.push([offset, message]);
@@ -432,6 +446,6 @@ function isPositionField(name: string, value: Json, { key }: Place): boolean {
 /** Moves a send to the topic and the partition that its result names. */
 function relocate(send: Send, found: Roles): Send {
   const place = narrow(placeOf(send.topic ?? send.log), found);
-  if (place.partition === null && (send.topic !== undefined || place.key === send.log)) return send;
+  if (place.partition === null && (send.topic !== null || place.key === send.log)) return send;
   return { ...send, ...nameLog(place) };
 }

@@ -60,44 +60,47 @@ class Consumer {
 const partsOf = ({ f, type, input, output }: Operation): readonly Part[] =>
   hasParts(f) ? ((type === 'ok' ? output : input) as readonly Part[]) : [];
 
-/** The sends of a history, the batches that its polls returned, and the scale of its offsets. */
 interface Contents {
   readonly sends: readonly Send[];
   readonly batches: readonly Batch[];
+  /** The topics whose partitions the history names. */
+  readonly topics: ReadonlySet<string>;
   readonly scale: OffsetScale;
 }
 
 function collectContents(operations: readonly Operation[]): Contents {
-  const [sends, batches, offsets] = [[] as Send[], [] as Batch[], [] as Send['offset'][]];
+  const [sends, batches, topics] = [[] as Send[], [] as Batch[], new Set<string>()];
+  const positions: Positions[] = [];
   for (const operation of operations) {
-    if (!hasParts(operation.f)) offsets.push(...Object.values(operation.input as Positions));
+    if (!hasParts(operation.f)) positions.push(operation.input as Positions);
     for (const part of partsOf(operation))
       if ('log' in part) sends.push(part);
       else {
-        offsets.push(...Object.values(part.from));
-        batches.push(...(part.batches ?? []));
+        positions.push(part.from);
+        for (const batch of part.batches ?? []) batches.push(batch);
       }
   }
-  for (const { offset } of sends) offsets.push(offset);
-  for (const { records } of batches) for (const record of records) offsets.push(record[0]);
-  return { sends, batches, scale: new OffsetScale(offsets) };
+  for (const list of [sends, batches]) for (const { topic } of list) if (topic !== null) topics.add(topic);
+  const scale = new OffsetScale((visit) => {
+    for (const one of positions) for (const log in one) visit(one[log] ?? null);
+    for (const { offset } of sends) visit(offset);
+    for (const { records } of batches) for (const record of records) visit(record[0]);
+  });
+  return { sends, batches, topics, scale };
 }
-
-const listTopics = ({ sends, batches }: Contents): ReadonlySet<string | undefined> =>
-  new Set([...sends, ...batches].map(({ topic }) => topic));
 
 /**
  * Returns a function that finds the partitions of a send that names only its topic, as after a timeout. They are those
  * from which polls returned its message. Without `mayRepeat`, the only send of a message explains only one of them.
  */
 function findPartitions(contents: Contents): (send: Send, mayRepeat: boolean) => readonly Send[] {
-  const topics = listTopics(contents);
+  const { topics } = contents;
   const unplaced = new Map<unknown, { readonly logs: Set<string>; readonly isUnique: boolean }>();
   for (const { log, message } of contents.sends.filter((send) => topics.has(send.log))) {
     const id = valueKey([log, message]);
     unplaced.set(id, { logs: new Set(), isUnique: !unplaced.has(id) });
   }
-  for (const { log, topic = null, records } of unplaced.size === 0 ? [] : contents.batches)
+  for (const { log, topic, records } of unplaced.size === 0 ? [] : contents.batches)
     for (const [, message] of records) unplaced.get(valueKey([topic, message]))?.logs.add(log);
   return (send, mayRepeat) => {
     const found = topics.has(send.log) ? unplaced.get(valueKey([send.log, send.message])) : undefined;
@@ -120,12 +123,14 @@ function splitOperations(
   const [consumers, split, place] = [new Map<number, Consumer>(), [] as Operation[], findPartitions(contents)];
   const hasOffsets = sends.some(({ offset, mayBeInput }) => offset !== null && mayBeInput !== true);
   const toStarts = (positions: Positions, batches: readonly Batch[]): Starts =>
-    Object.fromEntries(
-      Object.entries(positions).map(([log, from]) => [
-        log,
-        scale.toStart(from, batches.find((batch) => batch.log === log)?.records[0]?.[0]),
-      ]),
-    );
+    scale.isIdentity
+      ? (positions as Starts)
+      : Object.fromEntries(
+          Object.entries(positions).map(([log, from]) => [
+            log,
+            scale.toStart(from, batches.find((batch) => batch.log === log)?.records[0]?.[0]),
+          ]),
+        );
   // The history does not show whether a seek to a stream id is before or after that id.
   const toSeeks = (positions: Positions): Starts =>
     Object.fromEntries(
@@ -162,18 +167,17 @@ function splitOperations(
 const kindOf = (value: Json): string => (Array.isArray(value) ? 'list' : typeof value);
 
 /** Returns why the polls cannot be compared with the sends, if they name their logs or write their messages differently. */
-function findMismatch(contents: Contents): string | undefined {
-  const { sends, batches } = contents;
-  const [topics, polled] = [listTopics(contents), new Set(batches.flatMap(({ log, topic }) => [log, topic ?? log]))];
+function findMismatch({ sends, batches, topics }: Contents): string | undefined {
   if (batches.length === 0) return undefined;
   if (batches.some(({ log }) => topics.has(log)))
     return 'a poll does not name the partition of its messages; record it in the field "partition"';
+  const polled = new Set<string>();
+  for (const { log, topic } of batches) polled.add(log).add(topic ?? log);
   const send = sends.find(({ log }) => polled.has(log));
   if (send === undefined) return 'no send names a log that a poll returned; record both with the same keys';
-  const [kinds, sent] = [
-    new Set(sends.map(({ message }) => kindOf(message))),
-    new Set<unknown>(sends.map(({ message }) => message)),
-  ];
+  if (sends.some(({ message }) => message === batches[0]?.records[0]?.[1])) return undefined;
+  const kinds = new Set(sends.map(({ message }) => kindOf(message)));
+  const sent = new Set(sends.map(({ message }) => message));
   const isComparable = (message: Json): boolean =>
     kinds.has(kindOf(message)) &&
     (sent.has(message) || typeof message !== 'string' || !sent.has(Buffer.from(message, 'base64').toString()));
@@ -218,14 +222,26 @@ function check(
   });
 }
 
+/** Counts the polls that returned messages from an unknown start. */
+function countUnplaced(operations: readonly Operation[], start: Start): number {
+  // Following the consumers takes long, and is needless if every poll names an integer offset for each of its logs.
+  const isPlaced = (part: Part): boolean =>
+    'log' in part ||
+    (part.batches ?? []).every(
+      ({ log, records }) => typeof part.from[log] === 'number' && !isStreamId(records[0]?.[0]),
+    );
+  if (operations.every((operation) => partsOf(operation).every(isPlaced))) return 0;
+  return splitOperations(operations, collectContents(operations), start, {}).filter(
+    ({ f, input, output }) =>
+      f === 'poll' && Object.keys(output as object).some((log) => ((input as Starts)[log] ?? null) === null),
+  ).length;
+}
+
 function listUnchecked(operations: readonly Operation[], start: Start): readonly string[] {
   const count = (matches: (operation: Operation) => boolean): number => operations.filter(matches).length;
   const transactions = count((one) => partsOf(one).length > 1);
   const unrecorded = count(lacksResult);
-  const unplaced = splitOperations(operations, collectContents(operations), start, {}).filter(
-    ({ f, input, output }) =>
-      f === 'poll' && Object.keys(output as object).some((log) => ((input as Starts)[log] ?? null) === null),
-  ).length;
+  const unplaced = countUnplaced(operations, start);
   return [
     unrecorded > 0 &&
       `The history does not show the messages of ${pluralize(unrecorded, 'poll')}, as is usual for Maelstrom's final polls, so a loss at the end of a log could not be seen there.`,

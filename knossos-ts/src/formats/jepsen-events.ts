@@ -73,8 +73,11 @@ export function reportIgnored(
 /** The fields that are parsed even with `asWritten`: the position, time, process and type of an event. */
 type Frame = Pick<HistoryEvent, 'index' | 'time' | 'process' | 'type'>;
 
-const asWritten = (frame: Frame, map: JepsenMap): HistoryEvent => ({
-  ...frame,
+const asWritten = ({ index, time, process, type }: Frame, map: JepsenMap): HistoryEvent => ({
+  index,
+  time,
+  process,
+  type,
   f: '',
   key: null,
   value: map as EventFields,

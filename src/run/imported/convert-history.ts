@@ -213,7 +213,8 @@ class ConvertedHistory {
       const result = brief(entry.value);
       throw this.#refusal(entry, `cannot read ${result} as the result of ${entry.f}`);
     }
-    const reply = { ...fields, type: `${request.type}_ok` };
+    // V8 is slow to add a property after a spread.
+    const reply = Object.assign({}, fields, { type: `${request.type}_ok` });
     const problem = api.checkReply(request, reply);
     if (problem === null) return { type: 'ok', value: api.result(call, reply) };
     const text = `The ${reply.type} in line ${entry.line} is malformed: ${problem}.`;
