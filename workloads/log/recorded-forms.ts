@@ -38,7 +38,7 @@ export type Part = Send | RecordedPoll;
 
 /** Advice for a history in another form. */
 export const forms =
-  'a send returns an integer offset or a stream id, and a poll a list of [offset, message]; the operations of a queue are enqueue and dequeue';
+  'a send returns an offset, which is an integer or a stream id; a poll starts from one, and returns a list of [offset, message]; the operations of a queue are enqueue and dequeue';
 
 /** The name of Jepsen's `txn` here, where `txn` means a transaction on keys. */
 const mixed = 'send-and-poll';

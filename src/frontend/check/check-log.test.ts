@@ -157,6 +157,12 @@ describe('one record per operation', () => {
     expect(verdictOf(await checkText(table('[[1,8]]')))).toBe('skipped message');
   });
 
+  test('is refused with the field that holds a malformed start', async () => {
+    await expect(checkText('op,key,from,result,start,end\npoll,a,oldest,[],1,2\n')).rejects.toThrow(
+      'Line 2: the workload log has no operation :poll with the value null, from "oldest"',
+    );
+  });
+
   test('is refused with its line if a result has another form', async () => {
     await expect(checkText(table('[7,8]'))).rejects.toThrow(
       'Line 4: the workload log cannot read [7,8] as the result of poll: a send returns',

@@ -128,7 +128,14 @@ class ConvertedHistory {
       throw malformed(entry, `process ${process} invokes an operation while another is open`);
     if (this.#ended.has(process)) throw malformed(entry, `process ${process} invokes an operation after its :info`);
     const call = this.#converter.call(entry);
-    if (call === null) throw this.#refusal(entry, `has no operation :${f} with the value ${brief(value)}`);
+    if (call === null) {
+      const others = Object.entries(entry.fields).flatMap(([name, field]) =>
+        field === null || name === 'key' || commonFields.has(name) || !this.#converter.knowsField?.(name)
+          ? []
+          : `, ${name} ${brief(field)}`,
+      );
+      throw this.#refusal(entry, `has no operation :${f} with the value ${brief(value)}${others.join('')}`);
+    }
     this.#open.set(process, call);
     if (call === 'skip') return;
     this.#reportFields(entry);
