@@ -411,7 +411,7 @@ export class LogConverter implements RecordedConverter {
   #readItem(place: Place, item: Json, add: AddRecord): Completed<undefined> {
     if (isPair(item)) {
       const offset = readOffset(item[0]);
-      if (offset !== undefined) return void add(place, offset, item[1]);
+      if (offset !== undefined) return add(place, offset, item[1]);
       return typeof item[0] === 'string' && isList(item[1]) ? this.#readRecords(placeOf(item[0]), item[1], add) : null;
     }
     if (!isObject(item)) return null;
@@ -423,11 +423,11 @@ export class LogConverter implements RecordedConverter {
     // kafkajs passes a message with its offset inside a record that names the partition.
     if (given === undefined) return hasRole(message, 'offset') ? this.#readItem(own, message, add) : null;
     const offset = readOffset(given);
-    return offset === undefined || message === undefined ? null : void add(own, offset, message);
+    return offset === undefined || message === undefined ? null : add(own, offset, message);
   }
 }
 
-type AddRecord = (place: Place, offset: Offset | null, message: Json) => void;
+type AddRecord = (place: Place, offset: Offset | null, message: Json) => undefined;
 
 function findProblem<T>(items: readonly T[], read: (item: T) => Completed<undefined>): Completed<undefined> {
   for (const item of items) {

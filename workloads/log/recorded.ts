@@ -3,6 +3,7 @@
  * consumer is reconstructed. The operations then have the form of Maelstrom's kafka workload.
  */
 import { type Operation, valueKey } from 'knossos-ts';
+import { ignoreErrors } from '../../src/core/errors.ts';
 import { pluralize } from '../../src/core/format.ts';
 import { type Json, brief } from '../../src/core/json.ts';
 import type { ProgramWorkload, PropertyResult } from '../../src/generators/workload.ts';
@@ -180,7 +181,7 @@ function findMismatch({ sends, batches, topics }: Contents): string | undefined 
   const sent = new Set(sends.map(({ message }) => message));
   const isComparable = (message: Json): boolean =>
     kinds.has(kindOf(message)) &&
-    (sent.has(message) || typeof message !== 'string' || !sent.has(Buffer.from(message, 'base64').toString()));
+    (sent.has(message) || typeof message !== 'string' || !sent.has(ignoreErrors(() => atob(message)) ?? message));
   if (batches.some(({ records }) => records.some(([, message]) => isComparable(message)))) return undefined;
   const [shown, returned] = [send.message, batches[0]?.records[0]?.[1] ?? null].map(
     (message) => `${typeof message === 'number' ? 'the number ' : ''}${brief(message)}`,
@@ -222,14 +223,14 @@ function check(
   });
 }
 
+/** Whether the part is a send, or a poll that names an integer offset for each log that it returned. */
+const isPlaced = (part: Part): boolean =>
+  'log' in part ||
+  (part.batches ?? []).every(({ log, records }) => typeof part.from[log] === 'number' && !isStreamId(records[0]?.[0]));
+
 /** Counts the polls that returned messages from an unknown start. */
 function countUnplaced(operations: readonly Operation[], start: Start): number {
-  // Following the consumers takes long, and is needless if every poll names an integer offset for each of its logs.
-  const isPlaced = (part: Part): boolean =>
-    'log' in part ||
-    (part.batches ?? []).every(
-      ({ log, records }) => typeof part.from[log] === 'number' && !isStreamId(records[0]?.[0]),
-    );
+  // Following the consumers takes long, and is needless if every poll names its start.
   if (operations.every((operation) => partsOf(operation).every(isPlaced))) return 0;
   return splitOperations(operations, collectContents(operations), start, {}).filter(
     ({ f, input, output }) =>

@@ -158,9 +158,9 @@ describe('one record per operation', () => {
   });
 
   test('is refused with the field that holds a malformed start', async () => {
-    await expect(checkText('op,key,from,result,start,end\npoll,a,oldest,[],1,2\n')).rejects.toThrow(
-      'Line 2: the workload log has no operation :poll with the value null, from "oldest"',
-    );
+    await expect(
+      checkText('op,key,from,result,start,end\npoll,a,oldest,[],1,2\n', { workload: 'log' }),
+    ).rejects.toThrow('Line 2: the workload log has no operation :poll with the value null, from "oldest"');
   });
 
   test('is refused with its line if a result has another form', async () => {
@@ -218,8 +218,8 @@ const csv = (header: string, ...rows: readonly string[]): string =>
 const topic = { topic: 't' };
 const first = { topic: 't', partition: 0 };
 const second = { topic: 't', partition: 1 };
-const kafkajs = (partition: number, offset: number, errorCode = 0): Row[] => [
-  { topicName: 't', partition, errorCode, baseOffset: `${offset}`, logAppendTime: '-1', logStartOffset: '0' },
+const kafkajs = (number: number, offset: number, errorCode = 0): Row[] => [
+  { topicName: 't', partition: number, errorCode, baseOffset: `${offset}`, logAppendTime: '-1', logStartOffset: '0' },
 ];
 const kafkajsMessage = (offset: number, value: string): Row => ({
   magicByte: 2,

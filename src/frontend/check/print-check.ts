@@ -94,7 +94,7 @@ async function readIfLog(
   const start = await readWrittenFile(file, { format, maxEvents: 1000 }).catch(ignoreMalformed);
   const functions = (start?.events ?? []).flatMap(({ process, fields: { f, value } }) => {
     const names = [f, ...(Array.isArray(value) ? value : []).map((part: unknown) => Array.isArray(part) && part[0])];
-    return process === 'nemesis' ? [] : names.filter((name) => typeof name === 'string');
+    return process === 'nemesis' ? [] : names.filter((one) => typeof one === 'string');
   });
   const isLog = functions.some((f) => logFunctions.test(f)) && !functions.some((f) => queueFunctions.test(f));
   return isLog ? readWrittenFile(file, { format }) : undefined;

@@ -22,6 +22,8 @@ export interface Converted {
   readonly hasFinalFlags: boolean;
   /** The fields that the workload did not use. A part is named after its field, as in `result.status`. */
   readonly unusedFields: readonly string[];
+  /** The numbers of successful operations. */
+  readonly succeeded: { readonly reads: number; readonly updates: number };
 }
 
 /**
@@ -53,7 +55,12 @@ export function convertHistory(
   history.mark(entries.at(-1)?.time ?? 0, { mark: 'phase', phase: 'end' });
   const final = firstFinal === undefined ? [] : entries.slice(entries.indexOf(firstFinal));
   const hasFinalFlags = final.some((entry) => isFlagged(entry) || classify?.(entry) === 'start');
-  return { events: history.events, hasFinalFlags, unusedFields: [...history.unusedFields] };
+  return {
+    events: history.events,
+    hasFinalFlags,
+    unusedFields: [...history.unusedFields],
+    succeeded: history.succeeded,
+  };
 }
 
 /**
@@ -100,6 +107,7 @@ class ConvertedHistory {
   readonly unusedFields = new Set<string>();
   /** The number of `ok` completions whose result holds an error. */
   errorResults = 0;
+  readonly succeeded = { reads: 0, updates: 0 };
   readonly #workload: Pick<ProgramWorkload, 'name' | 'api' | 'recorded'>;
   readonly #converter: RecordedConverter;
   /** The call in progress of each process. */
@@ -154,6 +162,7 @@ class ConvertedHistory {
     const outcome =
       type === 'ok' && !isIndeterminate ? this.#interpretReply(entry, call) : this.#interpretError(entry, call);
     this.#add(entry, call, { value: null, ...outcome });
+    if (outcome.type === 'ok') this.succeeded[this.#workload.api.isReadOnly(call) ? 'reads' : 'updates']++;
     if (outcome.type === 'info' && type === 'ok') this.#renamed.set(process, this.#nextProcess++);
   }
 

@@ -1,6 +1,5 @@
 /** Applies knossos-ts's account of ignored fields to an imported history: the second check, and the verdict's wording. */
 import { type Rereading, type WrittenEvent, describeFields, ignoredFieldsWarning, valueKey } from 'knossos-ts';
-import { noKey } from '../../core/ids.ts';
 import type { ProgramWorkload } from '../../generators/workload.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { type Converted, convertHistory } from './convert-history.ts';
@@ -33,19 +32,19 @@ export async function passesWhenReread(
     const own = written.filter((_, index) => (keys[index] ?? key) === key);
     const history = convertHistory(own, workload, indeterminate);
     const { outcome, models, workloadFigures } = await check(history);
-    const succeeded = history.events.filter(({ type }) => type === 'ok');
-    const reads = succeeded.filter(({ f }) => workload.api.isReadOnly({ f, key: noKey, value: null })).length;
+    const { reads, updates } = history.succeeded;
     const holds = models.some(({ judged, valid }) => judged && valid === true);
     // A check with figures has compared the reads with the updates, even if it stays undecided for lack of final reads.
     const isCompared = holds || workloadFigures !== undefined;
     if (outcome.exitCode === 1 || (reads > 0 && !isCompared)) return false;
-    isTested ||= outcome.exitCode === 0 || (reads > 0 && reads < succeeded.length);
+    isTested ||= outcome.exitCode === 0 || (reads > 0 && updates > 0);
   }
   return isTested;
 }
 
 /** Makes a violation `unknown`. `doubt` says which field explains it, without a final period. */
-export function excuseViolation({ consistency: _, ...report }: RunReport, doubt: string): RunReport {
+export function excuseViolation(violated: RunReport, doubt: string): RunReport {
+  const { consistency: _, ...report } = violated;
   const text = `${report.incidents?.[0]?.sentence ?? report.outcome.headline} ${doubt}.`;
   return {
     ...report,
