@@ -133,7 +133,7 @@ function findRejectedInfo(dataType: Custom, history: readonly Operation[]): stri
 function resultsFrom(state: unknown): readonly Value[] {
   const parts = typeof state === 'object' && state !== null ? Object.values(state) : [state];
   const ends = [...parts.slice(0, maxResults), parts.at(-1) ?? null] as readonly Value[];
-  return ends.flatMap((part) => (typeof part === 'number' ? [part, part + 1] : [part]));
+  return ends.flatMap((part): readonly Value[] => (typeof part === 'number' ? [part, part + 1] : [part]));
 }
 
 function changes(dataType: Custom, state: unknown, operation: Operation): boolean {
