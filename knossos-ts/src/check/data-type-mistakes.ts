@@ -74,6 +74,8 @@ export function probe(dataType: Custom, history: readonly Operation[]): Mistakes
 
 const isState = (result: unknown): boolean => result !== threw && !(result instanceof Rejection);
 
+const isPlainState = (state: unknown): boolean => isState(state) && typeof state !== 'function';
+
 const isRejected = (dataType: Custom, state: unknown, operation: Operation): boolean =>
   tryStep(dataType, state, operation) instanceof Rejection;
 
@@ -97,7 +99,6 @@ function findWrongForm(dataType: Custom, { operations, states }: Sample): string
     return 'step has more than two parameters; it receives the state and an operation with f, input and output';
   if (typeof init !== 'function' || init.length > 0) return undefined;
   // A state may be a function. Then `step` returns functions too, and cannot continue from the result of `init`.
-  const isPlainState = (state: unknown): boolean => isState(state) && typeof state !== 'function';
   const isFactory =
     states.some(isPlainState) ||
     operations.some((one) => !isState(tryStep(dataType, init, one)) && isPlainState(tryStep(dataType, init(), one)));

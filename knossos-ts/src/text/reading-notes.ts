@@ -77,11 +77,12 @@ function initialNote({ process, key, value }: NonNullable<FileFacts['initialRead
   return `Note: process ${process} read ${showValue(value)}${from} before anything wrote it. If ${what} started with that value, specify it with ${initFlag(value)}.`;
 }
 
+const showTyped = (value: Value): string => `the ${typeName(value)} ${showValue(value)}`;
+
 function typeNote({ returned, written }: NonNullable<FileFacts['typeMismatch']>): string {
-  const show = (value: Value): string => `the ${typeName(value)} ${showValue(value)}`;
   return written === undefined
-    ? `Note: an operation returned ${show(returned)}. Text is never read as a number, so record numbers without quotes.`
-    : `Note: ${show(written)} was written, but came back as ${show(returned)}, which is a different value. Record both with the same type.`;
+    ? `Note: an operation returned ${showTyped(returned)}. Text is never read as a number, so record numbers without quotes.`
+    : `Note: ${showTyped(written)} was written, but came back as ${showTyped(returned)}, which is a different value. Record both with the same type.`;
 }
 
 function ignoredNote({
