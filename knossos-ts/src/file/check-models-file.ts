@@ -61,14 +61,16 @@ async function checkPlain(path: string, options: ModelsFileOptions, startedAt: n
   const doubt = await findFileDoubt(path, analysis, async (createRewrite, milliseconds) => {
     const limited = { ...options, budget: { ...options.budget, milliseconds } };
     const { verdicts, levels } = await checkRewritten(path, limited, performance.now(), createRewrite);
-    const isCleared = <Name>(first: Verdicts<Name>, second: Verdicts<Name>): boolean =>
-      [...(first ?? [])].every(([name, { valid }]) => valid !== false || second?.get(name)?.valid === true);
     return isCleared(analysis.verdicts, verdicts) && isCleared(analysis.levels, levels);
   });
   return doubt === undefined ? analysis : downgradeViolatedModels(analysis, doubt);
 }
 
 type Verdicts<Name> = ReadonlyMap<Name, { readonly valid: boolean | 'unknown' }> | undefined;
+
+/** Whether every model or level that the first check violates holds in the second. */
+const isCleared = <Name>(first: Verdicts<Name>, second: Verdicts<Name>): boolean =>
+  [...(first ?? [])].every(([name, { valid }]) => valid !== false || second?.get(name)?.valid === true);
 
 async function checkRewritten(
   path: string,
