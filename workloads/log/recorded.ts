@@ -3,7 +3,6 @@
  * consumer is reconstructed. The operations then have the form of Maelstrom's kafka workload.
  */
 import { type Operation, valueKey } from 'knossos-ts';
-import { ignoreErrors } from '../../src/core/errors.ts';
 import { pluralize } from '../../src/core/format.ts';
 import { type Json, brief } from '../../src/core/json.ts';
 import type { ProgramWorkload, PropertyResult } from '../../src/generators/workload.ts';
@@ -167,6 +166,10 @@ function splitOperations(
 
 const kindOf = (value: Json): string => (Array.isArray(value) ? 'list' : typeof value);
 
+/** Go's JSON encoder writes the bytes of a record in Base64. */
+const mayBeBase64 = (value: Json): boolean =>
+  typeof value === 'string' && value.length % 4 === 0 && /^[a-z\d+/]+={0,2}$/i.test(value);
+
 /** Returns why the polls cannot be compared with the sends, if they name their logs or write their messages differently. */
 function findMismatch({ sends, batches, topics }: Contents): string | undefined {
   if (batches.length === 0) return undefined;
@@ -180,8 +183,7 @@ function findMismatch({ sends, batches, topics }: Contents): string | undefined 
   const kinds = new Set(sends.map(({ message }) => kindOf(message)));
   const sent = new Set(sends.map(({ message }) => message));
   const isComparable = (message: Json): boolean =>
-    kinds.has(kindOf(message)) &&
-    (sent.has(message) || typeof message !== 'string' || !sent.has(ignoreErrors(() => atob(message)) ?? message));
+    sent.has(message) || (kinds.has(kindOf(message)) && !mayBeBase64(message));
   if (batches.some(({ records }) => records.some(([, message]) => isComparable(message)))) return undefined;
   const [shown, returned] = [send.message, batches[0]?.records[0]?.[1] ?? null].map(
     (message) => `${typeof message === 'number' ? 'the number ' : ''}${brief(message)}`,
