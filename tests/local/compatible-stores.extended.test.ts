@@ -128,8 +128,8 @@ describe('mysql', needs(whyNoLinux), () => {
   });
   afterAll(() => folder[Symbol.asyncDispose]());
 
-  const rejecting = (statement: RegExp, errno: number, state: string): Promise<number> =>
-    relay(port, (request) => {
+  const rejecting = (statement: RegExp, errno: number, state: string, target = port): Promise<number> =>
+    relay(target, (request) => {
       const error = Buffer.from([0xff, errno % 256, errno >> 8, ...Buffer.from(`#${state}Rejected`)]);
       return statement.test(request) ? Buffer.from([error.length, 0, 0, 1, ...error]) : null;
     });
@@ -176,6 +176,21 @@ describe('mysql', needs(whyNoLinux), () => {
   test('a node whose replica status was interrupted does not count as a primary', async () => {
     const address = addressAt(mysql, await rejecting(/show replica status/, 1317, '70100'));
     expect(await onConnection(mysql, address, (own) => outcomeOf(mysql.status?.(own, address)))).toBe('indeterminate');
+  });
+
+  test('a user who cannot tell replicas from the primary may test only one writable server', async () => {
+    await using second = new ServerFolder();
+    const other = await startMariadb(second, '--server-id=2');
+    await awaitReady(mysql, addressAt(mysql, other));
+    const hiding = (target: number) => rejecting(/show (?:replica|slave) status|Slave_running/, 1227, '42000', target);
+
+    expect(await folder.test('mysql', 'linearizable', [await hiding(port), await hiding(other)])).toMatchObject({
+      code: 254,
+      err: expect.stringContaining('Grant the user REPLICATION CLIENT'),
+    });
+    expect(await folder.test('mysql', 'linearizable', [await hiding(port), await hiding(port)])).toMatchObject({
+      code: 0,
+    });
   });
 
   test('a store without the level serializable is tested only for weaker claims', async () => {

@@ -6,7 +6,7 @@ import type { ClientDefinition, StoreAddress, StoreClient } from '../../../src/s
 import { Redirect } from '../../../src/store-api/failures.ts';
 import { databaseOption, loginOptions } from '../login.ts';
 import { firstAnswer, optional } from '../optional.ts';
-import { atPrimary } from '../primary.ts';
+import { atPrimary, listAddresses, withClient } from '../primary.ts';
 import {
   type Statements,
   isolationLevel,
@@ -103,6 +103,30 @@ async function hidesReplication(connection: Connection): Promise<boolean> {
   );
   return isDenied && (await runsReplicaThreads(connection)) === null;
 }
+
+/**
+ * Throws if several unrelated servers accept writes, and the user may not ask which of them are replicas. The test would
+ * write to a replica, and blame the store for the stale reads that follow.
+ */
+async function requireKnownPrimary(first: MysqlClient, address: StoreAddress): Promise<void> {
+  if (first.isGalera || !(await hidesReplication(first.connection))) return;
+  const identify = async (own: MysqlClient): Promise<string | undefined> => {
+    const variables = await show(own.connection, 'variables', 'group_replication_group_name', 'server_id');
+    // All members of a group may accept writes, and several proxies may lead to one server.
+    return (await own.isReplica())
+      ? undefined
+      : variables.get('group_replication_group_name') || variables.get('server_id');
+  };
+  const writers = await Promise.all(
+    listAddresses(address).map((one) => withClient(client(one), identify).catch(() => undefined)),
+  );
+  if (new Set(writers.filter((id) => id !== undefined)).size > 1)
+    throw new Error(
+      `several servers accept writes, and the user may not ask which of them are replicas. ${replicaAdvice}`,
+    );
+}
+
+const replicaAdvice = 'Grant the user REPLICATION CLIENT, or set read_only on the replicas';
 
 async function client(address: StoreAddress): Promise<MysqlClient> {
   const session = await connect(address);
@@ -209,14 +233,16 @@ export const mysql: ClientDefinition<MysqlClient> = {
   client,
   ready: async (own) =>
     !own.isGalera || ((await galeraState(own, 'wsrep_local_state_comment')) ?? 'Synced') === 'Synced',
-  setup: (first, address) =>
-    atPrimary(client, async (own) => {
+  async setup(first, address) {
+    await requireKnownPrimary(first, address);
+    await atPrimary(client, async (own) => {
       if (own.database === undefined) await own.query(`create database if not exists ${tableOf(address)}`);
       await own.query(
         `create table if not exists ${own.table} (id varchar(191) primary key, value longtext) engine = InnoDB`,
       );
       await requireLevel(address, own.statements, isDeclined);
-    })(first, address),
+    })(first, address);
+  },
   teardown: (first, address) =>
     atPrimary(client, (own) =>
       own.query(
@@ -233,7 +259,7 @@ export const mysql: ClientDefinition<MysqlClient> = {
   remarks: async (own, { nodes = [] }) =>
     nodes.length > 1 && !own.isGalera && (await hidesReplication(own.connection))
       ? [
-          'The user may not ask for replica status, so a replica without read_only counts as a primary. Grant the user REPLICATION CLIENT, or set read_only on the replicas.',
+          `The user may not ask for replica status, so a replica without read_only counts as a primary. ${replicaAdvice}.`,
         ]
       : [],
   async status(own) {
