@@ -20,6 +20,10 @@ export function formatRunTime(seconds: number): string {
   return minutes < 100 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }
 
+/** Like `formatRunTime`, but rounds short times to 5 s. */
+export const formatEstimate = (seconds: number): string =>
+  seconds < 100 ? `${5 * Math.max(1, Math.round(seconds / 5))} s` : formatRunTime(seconds);
+
 /** Formats a time within the run: `18.93 s`. */
 export const formatTime = (nanoseconds: number): string => `${(nanoseconds / 1e9).toFixed(2)} s`;
 

@@ -17,7 +17,7 @@ import { type StageCost, sweepsNetwork } from '../campaigns/sweep/sweep.ts';
 import { pluralize } from '../core/format.ts';
 import { groupBy } from '../core/group-by.ts';
 import { type MessageEffect, describeSite, messageEffects } from '../core/messages.ts';
-import { formatRunTime } from '../core/time-format.ts';
+import { formatEstimate } from '../core/time-format.ts';
 import { field } from './campaign-text.ts';
 
 const diskColumns = ['kill', 'power', 'ENOSPC', 'EIO', 'short'] as const;
@@ -69,9 +69,6 @@ const stageNames = {
   disk: ['every call site', 'more faults, previous calls and sets of nodes', 'the first start'],
   network: ['every kind of message', 'more messages of each kind, and more faults at handshakes'],
 };
-
-export const formatEstimate = (seconds: number): string =>
-  seconds < 100 ? `${5 * Math.max(1, Math.round(seconds / 5))} s` : formatRunTime(seconds);
 
 export function formatCosts(stages: readonly StageCost[], options: ExploreOptions): string {
   const isNetwork = sweepsNetwork(options);

@@ -22,7 +22,7 @@ import { describeServices } from '../catalogue/compose-store.ts';
 import type { Definitions } from '../catalogue/configuration.ts';
 import { formatCount, pluralize } from '../core/format.ts';
 import { groupBy } from '../core/group-by.ts';
-import { formatRunTime } from '../core/time-format.ts';
+import { formatEstimate, formatRunTime } from '../core/time-format.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 import type { RunSummary } from '../report/run-summary.ts';
 import { formatShard } from '../run/plan/shard.ts';
@@ -34,7 +34,7 @@ import type { Result } from './result.ts';
 import { showSeed } from './run-reports.ts';
 import { recordedOutcome, runResult } from './run-result.ts';
 import { campaignRemarks, showEvents } from './show-events.ts';
-import { formatCosts, formatEstimate, formatFinding, formatFindings, formatSiteTable } from './sweep-text.ts';
+import { formatCosts, formatFinding, formatFindings, formatSiteTable } from './sweep-text.ts';
 import type { Terminal } from './terminal.ts';
 
 interface View extends ExploreRecording {

@@ -7,6 +7,22 @@ const add = 'reply to `GET /add';
 const passed = { reset: 'passed', kill: 'passed', hold: 'passed' };
 
 describe('a network sweep', { timeout: 600_000, ...needs(whyNoServers) }, () => {
+  it('names the swept message, also if it closely follows the reset of all connections', async () => {
+    using project = smallService();
+    const flags =
+      'explore --sweep --nemesis packets --seed 2 --stages 1 --time-limit 1 --hold 3 --no-shrink --system counter --set mistake=retry';
+    const { out } = await project.harness(...flags.split(' '), '--site', 'reply to `GET /add');
+
+    expect(out).toMatch(/incident +After db's reply to `GET \/add/);
+  }, 300_000);
+
+  it('is inconclusive if --for ends it during its first stage', async () => {
+    using project = smallService();
+    const { code, out } = await sweepService(project, '--system counter --for 0.01s', 'GET');
+
+    expect([code, out]).toEqual([2, expect.stringContaining('of the first stage. The rest would take about')]);
+  }, 300_000);
+
   it.each(['counter', 'idempotent', 'shop'])('passes the correct %s', async (system) => {
     using project = smallService();
     expect(await sweepService(project, `--system ${system}`, add)).toMatchObject({ code: 0, outcomes: passed });

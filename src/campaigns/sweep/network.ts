@@ -166,7 +166,9 @@ function planCase(
   all: readonly Occurrence[],
   effect: MessageEffect,
 ): Omit<MessageCase, 'stage'> {
-  const from = Math.max(0, at - times.lead, all.findLast((one) => one.at < at)?.at ?? 0) + 1;
+  const earliest = Math.max(0, at - times.lead, all.findLast((one) => one.at < at)?.at ?? 0) + 1;
+  // A case is named after its last fault, so that fault must not be injected before the reset of all connections.
+  const from = at >= reset.at ? Math.max(earliest, reset.at) : earliest;
   const until = at + (effect === 'hold' ? hold : pause);
   const links = [...new Map(all.map(({ link }) => [link.join(), link])).values()];
   const problem = { type: 'message', site, effect } as const;

@@ -39,13 +39,50 @@ test('a refusal after a fault at the first start is neither a pass nor a gap', (
   ]);
 });
 
-test('only --for may end a sweep early', () => {
-  expect(judge(['passed'], 2, true)).toBe('valid');
+test('--for may cut off the later stages, but not the first', () => {
+  const cut = (secondsLeft: number): SweepResults => ({
+    cases: [{ ...result('passed'), stage: 1 }],
+    planned: 115,
+    listId: 'abc',
+    isOutOfTime: true,
+    stages: [{ stage: 1, planned: 115, status: 'incomplete', secondsLeft }],
+  });
+  const outcomes = [judgeSweep(cut(600)), mergeSweeps([{ sweep: cut(30) }, { sweep: cut(60) }], 2).outcome];
+  expect(outcomes.map(({ exitCode, reasons }) => [exitCode, ...reasons])).toMatchInlineSnapshot(`
+    [
+      [
+        2,
+        "The time of --for was up after 1 of the 115 cases of the first stage. The rest would take about 10 min. Raise --for, or spread the cases over more shards.",
+      ],
+      [
+        2,
+        "The time of --for was up after 2 of the 230 cases of the first stage. The rest would take about 60 s. Raise --for, or spread the cases over more shards.",
+      ],
+    ]
+  `);
+  expect([judgeSweep(stagedShard(1).sweep).kind, judge(['passed'], 2, true)]).toEqual(['valid', 'inconclusive']);
 });
 
-test('a sweep without a case says why', () => {
-  const { reasons } = judgeSweep({ cases: [], planned: 0, isOutOfTime: false });
-  expect(reasons).toEqual([expect.stringContaining('--skip-site')]);
+test('a sweep without a case names only the cause that applies', () => {
+  const none = { cases: [], planned: 0, isOutOfTime: false };
+  const stage = { stage: 1, planned: 0, status: 'complete' } as const;
+  const sweeps: readonly SweepResults[] = [
+    { ...none, selectsSites: true, stages: [] },
+    { ...none, shard: { index: 4, count: 4 }, stages: [stage] },
+    {
+      ...none,
+      planned: 3,
+      isOutOfTime: true,
+      stages: [{ ...stage, planned: 3, status: 'incomplete', secondsLeft: 9 }],
+    },
+  ];
+  expect(sweeps.map((one) => judgeSweep(one).reasons.join())).toMatchInlineSnapshot(`
+    [
+      "No case was run, because no site is left in the selection. Select more sites.",
+      "No case was run, because shard 4/4 has none. Use fewer shards.",
+      "The time of --for was up after 0 of the 3 cases of the first stage. The rest would take about 10 s. Raise --for, or spread the cases over more shards.",
+    ]
+  `);
 });
 
 test('merged shards do not pass if one of them never listed its cases', () => {

@@ -3,6 +3,7 @@ import type { CallProblem, CallSite } from '../../core/disk-calls.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { MessageEffect, MessageSite } from '../../core/messages.ts';
+import { formatEstimate } from '../../core/time-format.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
 import { formatShard } from '../../run/plan/shard.ts';
@@ -54,6 +55,8 @@ export interface StageResult {
   readonly planned: number;
   /** `skipped` means that `--stages` left it out. */
   readonly status: 'complete' | 'incomplete' | 'skipped';
+  /** The estimated time of the cases that were not run, if the stage is incomplete. Older shards lack it. */
+  readonly secondsLeft?: number;
 }
 
 export interface SweepResults {
@@ -197,7 +200,8 @@ function judgeCases(results: SweepResults, gap: string | undefined): RunOutcome 
   const open = cases.filter(({ outcome }) => outcome === 'undecided' || outcome === 'missed');
   const unstarted = cases.filter(isUnstarted);
   const decided = 1 - open.length / Math.max(1, cases.length - unstarted.length);
-  const why = gap ?? (cases.length < planned && !isOutOfTime ? `Only ${ran} were run.` : undefined);
+  const why =
+    gap ?? (cases.length === planned ? undefined : isOutOfTime ? describeCut(results) : `Only ${ran} were run.`);
   const reasons = why === undefined ? [] : [why];
   if (cases.length > 0 && unstarted.length === cases.length)
     reasons.push('In every case, a node refused to start after a fault at its first start, so no data was checked.');
@@ -215,13 +219,29 @@ function judgeCases(results: SweepResults, gap: string | undefined): RunOutcome 
     reasons.push(
       `The messages between ${opaque.from} and ${opaque.to} cannot be told apart, as with TLS, HTTP/2 or a WebSocket, so most of them got no fault. Turn encryption off for the test, or add --skip-site '${opaque.request}'.`,
     );
-  if (reasons.length + cases.length === 0) reasons.push('No case was run. Check --site, --skip-site and --shard.');
+  if (reasons.length + cases.length === 0) reasons.push(`No case was run, because ${explainNoCase(results)}.`);
   const but = reaction === '' ? '' : `, but a node ${reaction}`;
   if (reasons.length > 0)
     return { kind: 'inconclusive', exitCode: 2, headline: `The sweep was inconclusive${but}.`, reasons };
   const unjudged = open.length + unstarted.length;
   const rest = unjudged === 0 ? '' : ` ${formatCount(unjudged)} of the cases had no verdict.`;
   return { kind: 'valid', exitCode: 0, headline: `No failure in ${ran} at ${sites}${but}.${rest}`, reasons };
+}
+
+/** Says how much of the first stage `--for` has cut off. Returns undefined if that stage is complete. */
+function describeCut({ cases, planned, stages: [first] = [] }: SweepResults): string | undefined {
+  if (first?.status === 'complete')
+    return cases.length > 0 ? undefined : 'The time of --for was up before the first case. Raise it.';
+  const total = first?.planned ?? planned;
+  const done = cases.filter(({ stage }) => stage === first?.stage).length;
+  const rest =
+    first?.secondsLeft === undefined ? '' : ` The rest would take about ${formatEstimate(first.secondsLeft)}.`;
+  return `The time of --for was up after ${formatCount(done)} of the ${pluralize(total, 'case')} of the first stage.${rest} Raise --for, or spread the cases over more shards.`;
+}
+
+function explainNoCase({ stages = [], selectsSites, shard }: SweepResults): string {
+  if (shard !== undefined && stages.length > 0) return `shard ${formatShard(shard)} has none. Use fewer shards`;
+  return selectsSites === true ? 'no site is left in the selection. Select more sites' : 'the first run listed none';
 }
 
 interface ShardOfSweep {
@@ -250,7 +270,14 @@ export function mergeSweeps(
     stages: Array.from(stages, ([stage, own]) => {
       const isComplete = !isMixed && own.filter(({ status }) => status === 'complete').length === shardCount;
       const status = own[0].status === 'skipped' ? 'skipped' : isComplete ? 'complete' : 'incomplete';
-      return { stage, planned: sum(own.map(({ planned }) => planned)), status };
+      // The shards run at the same time.
+      const times = own.flatMap(({ secondsLeft }) => secondsLeft ?? []);
+      return {
+        stage,
+        planned: sum(own.map(({ planned }) => planned)),
+        status,
+        ...(times.length > 0 && { secondsLeft: Math.max(...times) }),
+      };
     }),
     selectsSites: sweeps[0]?.selectsSites,
     failOn: sweeps[0]?.failOn,

@@ -89,12 +89,12 @@ export async function sweep(
   await using pool = new SeedPool(setup.chosen.reason, jobs);
   await using findings = new SavedFindings(setup, signal);
   const { failOn, shard, site, skipSite } = options;
-  const cases = await runStages(plans, { pool, jobs, findings, observer, failOn, isOutOfTime, signal });
+  const { cases, stages } = await runStages(plans, { pool, jobs, findings, observer, failOn, isOutOfTime, signal });
   const results = {
     cases,
     planned: plans.flatMap((plan) => (plan.isSkipped ? [] : plan.cases)).length,
     isOutOfTime: isOutOfTime?.() === true,
-    stages: plans.map((plan) => judgeStage(plan, cases)),
+    stages,
     listId,
     selectsSites: (site ?? skipSite) !== undefined,
     shard,
@@ -137,12 +137,10 @@ async function shrinkBaseline(
   return await shrinkFailure(setup, found, signal);
 }
 
-function judgeStage({ stage, cases, isSkipped }: StagePlan, results: readonly CaseResult[]): StageResult {
-  const isComplete = results.filter((one) => one.stage === stage).length === cases.length;
-  return { stage, planned: cases.length, status: isSkipped ? 'skipped' : isComplete ? 'complete' : 'incomplete' };
-}
-
-async function runStages(plans: readonly StagePlan[], runner: StageRunner): Promise<readonly CaseResult[]> {
+async function runStages(
+  plans: readonly StagePlan[],
+  runner: StageRunner,
+): Promise<Pick<SweepResults, 'cases' | 'stages'>> {
   const { jobs, observer, failOn, isOutOfTime, signal } = runner;
   /** The measured time of the cases so far, and their estimated time. */
   const pace = { measured: 1 / jobs, estimated: 1 };
@@ -161,13 +159,25 @@ async function runStages(plans: readonly StagePlan[], runner: StageRunner): Prom
     const startedAt = performance.now();
     const cases = await runStage(plan.cases, runner);
     pace.measured += secondsSince(startedAt);
-    pace.estimated += sumEstimates(plan.cases);
+    pace.estimated += sumEstimates(plan.cases.slice(0, cases.length));
     all.push(...cases);
     const results = { cases, planned: plan.cases.length, isOutOfTime: isOutOfTime?.() === true, failOn };
     if (cases.length < results.planned || results.isOutOfTime || signal.aborted || plan === wanted.at(-1)) break;
     observer.emit({ type: 'stage-ended', stage: plan.stage, results });
   }
-  return all;
+  const judgeStage = (plan: StagePlan): StageResult => {
+    const { stage, cases, isSkipped } = plan;
+    const left = cases.slice(all.filter((one) => one.stage === stage).length);
+    if (isSkipped || left.length === 0)
+      return { stage, planned: cases.length, status: isSkipped ? 'skipped' : 'complete' };
+    return {
+      stage,
+      planned: cases.length,
+      status: 'incomplete',
+      secondsLeft: estimate({ ...plan, cases: left }).seconds,
+    };
+  };
+  return { cases: all, stages: plans.map(judgeStage) };
 }
 
 const secondsSince = (start: number): number => (performance.now() - start) / 1000;
