@@ -95,6 +95,14 @@ const failureTests: readonly ((value: Value) => boolean)[] = [
   (value) => value === true || (!isBlank(value) && !meansSuccess(value)),
 ];
 
+type Read = (operation: WrittenOperation) => Value;
+
+/** A client knows the key before it calls, so a field that only completions have is not a key. */
+const keyOf =
+  (fields: readonly string[]): Read =>
+  ({ invocation, completion }) =>
+    fields.map((name) => readField(invocation ?? completion, name));
+
 /** Yields the rereadings that treat some operations differently from the others. */
 function* listRereadings(
   byProcess: ReadonlyMap<number, readonly WrittenOperation[]>,
@@ -102,7 +110,6 @@ function* listRereadings(
 ): Generator<Rereading> {
   const all = [...byProcess.values()].flat();
   const succeeded = all.filter(({ completion }) => completion?.type === 'ok');
-  type Read = (operation: WrittenOperation) => Value;
   const varies = (operations: readonly WrittenOperation[], read: Read): boolean => {
     const first = operations[0] && valueKey(read(operations[0]));
     return operations.some((one) => valueKey(read(one)) !== first);
@@ -120,11 +127,6 @@ function* listRereadings(
       };
     },
   });
-  // A client knows the key before it calls, so a field that only completions have is not a key.
-  const keyOf =
-    (fields: readonly string[]): Read =>
-    ({ invocation, completion }) =>
-      fields.map((name) => readField(invocation ?? completion, name));
   const keys = ignored.filter(
     (name) => mayBeKeyOrOutcome(name) && !name.startsWith('result.') && varies(all, keyOf([name])),
   );
