@@ -9,7 +9,7 @@ import { toCounterexample } from '../check/anomaly-counterexample.ts';
 import { buildAnalysis } from '../check/summary.ts';
 import type { IsolationVerdict } from '../consistency/verdict.ts';
 import { keysOf } from '../data-types/cells.ts';
-import type { Value } from '../history/operation.ts';
+import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList, sameValue, valueKey } from '../history/value.ts';
 import type { FileModel } from '../invariants/catalogue.ts';
 import type { Counterexample, KeyVerdict, Verdict } from '../verdict.ts';
@@ -35,6 +35,8 @@ export interface Rechecks {
   readonly totalQueue: () => Promise<readonly KeyVerdict[]>;
   readonly readUncommitted: () => Promise<IsolationVerdict | undefined>;
   readonly unwrittenRead: () => Promise<Verdict>;
+  /** Returns a doubt if a queue's messages come back in envelopes. */
+  readonly envelope: () => Promise<string | undefined>;
 }
 
 /** Downgrades the violations of `analysis` to `unknown` unless they are certain. */
@@ -105,12 +107,19 @@ async function findCertain(
   if (detected.fit === 'strict') return counterexamplesOf([await rechecks.unwrittenRead()]);
   if (detected.functions.includes('txn')) return findInTransactions(analysis, usages, rechecks);
   if (model === 'unordered-queue') return violationsOn(await rechecks.totalQueue());
-  if (model === 'mutex') return findInLock(analysis, usages, rechecks, reentrantLock);
+  if (model === 'mutex')
+    return findInLock(analysis, usages, rechecks, (isNamed) => {
+      const lock = reentrantLock(isNamed);
+      return (event) => (usages.lock.answersOk && isNilAcquire(event) ? lock({ ...event, type: 'fail' }) : lock(event));
+    });
   const { upserts, emptyString, hasReadArguments } = usages;
   if (!upserts && emptyString === 'value' && !hasReadArguments) return undefined;
   const lenient = await rechecks.rewritten(() => lenientRegister(usages));
   return lenient && violationsOn(lenient);
 }
+
+/** Redis's `SET NX` answers OK for a grant, and nil for a refusal. */
+const isNilAcquire = ({ type, f, value }: HistoryEvent): boolean => type === 'ok' && f === 'acquire' && value === null;
 
 /**
  * Returns the violations that remain if the lock is reentrant, and if its arguments name several locks. `lenient`

@@ -44,6 +44,7 @@ import { columnsFitInMemory, heapLimit } from './read-events.ts';
 import { checkParts, partitionByKey } from './partitioned-file.ts';
 import { withPlainFile } from './plain-file.ts';
 import { findFileDoubt } from './rereadings.ts';
+import { EnvelopeFinder } from './envelopes.ts';
 import { withCopy } from './temporary-file.ts';
 
 /**
@@ -66,14 +67,12 @@ async function checkPlain(path: string, options: CheckFileOptions, startedAt: nu
   const choice = new ModelChoice(options.model);
   const judged = await checkModel(path, options, choice, startedAt);
   const first = withUncheckedToken(choice.conclude(judged), choice.usages, options);
-  const analysis = await keepCertainViolations(
-    first,
-    choice.usages,
-    createRechecks(path, options, first, choice.usages),
-  );
+  const rechecks = createRechecks(path, options, first, choice.usages);
+  const analysis = await keepCertainViolations(first, choice.usages, rechecks);
   const doubt =
     analysis.verdict.valid === false
-      ? await findDoubt(path, options, { ...analysis, milliseconds: performance.now() - startedAt })
+      ? ((first.model.endsWith('-queue') ? await rechecks.envelope() : undefined) ??
+        (await findDoubt(path, options, { ...analysis, milliseconds: performance.now() - startedAt })))
       : undefined;
   const kept = doubt === undefined ? analysis : downgradeViolations(analysis, doubt);
   return unlessUntested({ ...kept, milliseconds: performance.now() - startedAt });
@@ -136,6 +135,7 @@ function createRechecks(
       const { levels } = await checkModelsFile(path, { ...options, models: ['read-uncommitted'] });
       return levels?.get('read-uncommitted');
     },
+    envelope: async () => (await scan(() => new EnvelopeFinder()))?.doubt,
     async unwrittenRead() {
       const consumer = await scan((initial) => new UnwrittenReadFinder(initial, model !== 'key-value'));
       return consumer?.verdict() ?? undecided('stopped while reading the file');

@@ -65,7 +65,8 @@ function otherSemantics(offending: Operation, others: readonly Operation[], dete
 }
 
 function tokenDoubt({ f, input, output }: Operation, { model, lock }: Detected): string | undefined {
-  if (model !== 'owned-lock') return undefined;
+  if (model !== 'owned-lock')
+    return lock.answersOk ? 'If an acquire that returned null was refused, record false' : undefined;
   if (f === 'acquire' && output === 1 && !lock.hasOtherTokens)
     return 'If a result of 1 means success and is no fencing token, record it as true, and 0 as false';
   return f === 'release' && lock.hasUnmatchedRelease && tokenIn(input) !== undefined

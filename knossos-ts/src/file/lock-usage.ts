@@ -16,6 +16,8 @@ export class LockUsage {
   hasZero = false;
   /** Whether an acquire returned a token other than 0 and 1. Otherwise these numbers may stand for false and true. */
   hasOtherTokens = false;
+  /** Whether an acquire returned the text OK. A result of null may then be a refusal. */
+  answersOk = false;
 
   /** Adds an invocation or a successful completion. Returns whether the detected model may have changed. */
   add({ type, f, value }: HistoryEvent): boolean {
@@ -29,6 +31,7 @@ export class LockUsage {
       const token = tokenIn(value);
       this.tokenField ??= tokenFieldOf(value);
       this.hasZero ||= token === 0;
+      this.answersOk ||= value === 'OK';
       this.hasOtherTokens ||= token !== undefined && token !== 0 && token !== 1;
     }
     return tokenField !== this.tokenField || hasUnmatchedRelease !== this.hasUnmatchedRelease;

@@ -84,6 +84,7 @@ const cases: readonly (readonly [title: string, calls: readonly Call[], code: nu
   ],
   ['a missing acknowledgment', staleRead({ after: { acked: true } }, { after: { acked: false } }, {}), 2, ['acked']],
   ['an outcome inside a result', staleRead({ result: { code: 0 } }, { result: { code: 14 } }), 2, ['result.code']],
+  ['an argument of all writes', staleRead({ both: { ttl: 1000 } }, { both: { ttl: 2000 } }, {}), 1, ['ttl']],
   ['a constant', field('table', 'a', 'a'), 1, ['table']],
   [
     'a field that does not explain the violation',

@@ -6,6 +6,7 @@ import { isSameField, mayBeKeyOrOutcome } from '../formats/ignored-fields.ts';
 import { meansSuccess } from '../formats/operation-records.ts';
 import { isTransaction } from '../formats/transaction-values.ts';
 import { recordedProcess } from '../formats/well-formed.ts';
+import { groupBy } from '../grouping.ts';
 import type { EventType, Value } from '../history/operation.ts';
 import { isList, isRecord, showValue, valueKey } from '../history/value.ts';
 import { listed } from '../text/format.ts';
@@ -29,7 +30,7 @@ interface WrittenOperation {
   completion?: WrittenEvent;
 }
 
-/** Each field costs up to four more checks. */
+/** Each field costs a few more checks. */
 const maxFields = 8;
 
 /**
@@ -87,13 +88,17 @@ function readField(event: WrittenEvent | undefined, name: string): Value {
 
 const isBlank = (value: Value): boolean => value === null || value === false || value === 0 || value === '';
 
-/** The ways in which a value can say that an operation did not succeed. */
-const failureTests: readonly ((value: Value) => boolean)[] = [
+/** The ways in which a value states that an operation did not succeed. */
+const statedFailures: readonly ((value: Value) => boolean)[] = [
   (value) => value === false || value === 0,
+  (value) => value === true,
   (value) =>
     typeof value === 'string' && /time.?out|timed.?out|err|fail|unknown|unavailable|refus|reject|abort/i.test(value),
-  (value) => value === true || (!isBlank(value) && !meansSuccess(value)),
+  (value) => typeof value === 'number' && value >= 400 && value < 600,
 ];
+
+/** Any other value may be an error's code or text. */
+const mayBeError = (value: Value): boolean => !isBlank(value) && !meansSuccess(value);
 
 type Read = (operation: WrittenOperation) => Value;
 
@@ -132,10 +137,13 @@ function* listRereadings(
   );
   for (const name of keys) yield reread([name], 'key', keyOf([name]));
   if (keys.length > 1) yield reread(keys, 'key', keyOf(keys));
+  const byFunction = [...groupBy(succeeded, ({ completion }) => valueKey(completion?.fields['f'] ?? null)).values()];
   for (const name of ignored.filter(mayBeKeyOrOutcome))
-    for (const isFailure of failureTests) {
+    for (const isFailure of [...statedFailures, mayBeError]) {
       const read: Read = ({ completion }) => completion?.type === 'ok' && isFailure(readField(completion, name));
-      if (varies(succeeded, read)) yield reread([name], 'outcome', read);
+      // A value that all calls of one function have, such as the time to live of a write, is an argument and no error.
+      const groups = isFailure === mayBeError ? byFunction : [succeeded];
+      if (groups.some((group) => varies(group, read))) yield reread([name], 'outcome', read);
     }
 }
 

@@ -53,7 +53,7 @@ export function readingNotes(analysis: FileFacts, holds: boolean, ties?: TieRule
 function detectionNote({ model, functions, fit }: Detection): string {
   const names = functions.length > 10 ? abridged(functions, showKey) : listed(functions.map(showKey));
   if (fit === 'partial')
-    return `No model matches the operations (${names}); the closest is ${model}. Choose one with --model.`;
+    return `No model matches the operations (${names}); the closest is ${model}. Rename the operations: a register has read and write, a queue enqueue and dequeue, a lock acquire and release, and a log send and poll. Or choose a model with --model.`;
   const rule = isInvariant(model) ? `: ${invariants[model].rule}` : '';
   const other = functions.includes('txn')
     ? 'To require an isolation level, use --models LEVEL.'
