@@ -197,7 +197,9 @@ describe('discovery', () => {
   };
 
   test('finds nodes without ports and a late replica, and tells them from a cache, a proxy and a job', async () => {
-    const proxy = ['sh', '-c', 'cp /bin/node /relay; mkdir -p /var/lib/kv; exec /relay /server.mjs'];
+    // The copy of Node stays in Node's folder, relative to which it may look for its libraries.
+    const relay = `"$$(node -p 'path.dirname(process.execPath)')/relay"`;
+    const proxy = ['sh', '-c', `cp /usr/local/bin/node ${relay}; mkdir -p /var/lib/kv; exec ${relay} /server.mjs`];
     using project = await discover({
       a: kv('true', { expose: [] }),
       b: replica('sleep 8'),

@@ -1,5 +1,5 @@
 /** Tests a third-party program in its own image, with the same deployment, faults and checks as built-in systems. */
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -44,7 +44,7 @@ beforeAll(async () => {
       if (entry.kind !== 'copy') continue;
       const target = join(folder, entry.from === redisServer ? '/usr/bin/redis-server' : entry.from);
       mkdirSync(dirname(target), { recursive: true });
-      cpSync(entry.from, target, { dereference: true });
+      copyFileSync(entry.from, target);
     }
     const archive = join(folder, '..', `${process.pid}-redis.tar`);
     await execa('tar', ['-C', folder, '-cf', archive, '.']);
