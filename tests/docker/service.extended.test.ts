@@ -130,6 +130,7 @@ describe(
       const { State: state } = await engine.docker.getContainer(`harness-${runName}-n1`).inspect();
       const isHere = readCommandLine(state.Pid).includes('redis-server');
       skip(!isHere, "the engine's processes do not run on this machine");
+      skip(process.getuid?.() !== 0, "Only root can signal a container's process.");
       process.kill(state.Pid, 'SIGTERM');
       await expect.poll(() => failuresOf(cluster)).toHaveLength(1);
       expect(failuresOf(cluster)[0]).toMatch(/^n1 exited with code 0, probably because it was stopped externally \(/);
