@@ -190,7 +190,7 @@ describe('in containers', needs(whyNoEngine), () => {
     const cluster = await deploy({}, await open(hasCpus ? limits.cpus : null));
     const { HostConfig: node } = await container(cluster, 'n1').inspect();
 
-    expect(refusal).toEqual(hasCpus ? null : expect.stringContaining('Remove --node-cpus'));
+    expect(refusal?.includes('Remove --node-cpus')).toBe(hasCpus ? undefined : true);
     expect(lines.join().includes('without the limit of --node-memory')).toBe(!hasMemory);
     expect(node).toMatchObject({
       Memory: hasMemory ? limits.memory : 0,

@@ -43,7 +43,7 @@ import type { Reading } from './ordered-file.ts';
 import { columnsFitInMemory, heapLimit } from './read-events.ts';
 import { checkParts, partitionByKey } from './partitioned-file.ts';
 import { withPlainFile } from './plain-file.ts';
-import { findFileDoubt } from './rereadings.ts';
+import { findFileDoubt } from './reread-file.ts';
 import { EnvelopeFinder } from './envelopes.ts';
 import { withCopy } from './temporary-file.ts';
 

@@ -27,7 +27,7 @@ import { judgeInOrder } from './check-in-order.ts';
 import { readPass, withTimeLeft, type Pass, type Undecided } from './file-pass.ts';
 import { heapLimit } from './read-events.ts';
 import { withPlainFile } from './plain-file.ts';
-import { findFileDoubt } from './rereadings.ts';
+import { findFileDoubt } from './reread-file.ts';
 import { withCopy } from './temporary-file.ts';
 import { type Rewrite, rewriteReading } from './variants.ts';
 

@@ -4,15 +4,12 @@
  */
 import { isSameField, mayBeKeyOrOutcome } from '../formats/ignored-fields.ts';
 import { meansSuccess } from '../formats/operation-records.ts';
-import { isTransaction } from '../formats/transaction-values.ts';
 import { recordedProcess } from '../formats/well-formed.ts';
 import { groupBy } from '../grouping.ts';
 import type { EventType, Value } from '../history/operation.ts';
 import { isList, isRecord, showValue, valueKey } from '../history/value.ts';
 import { listed } from '../text/format.ts';
-import type { FileAnalysis } from './file-options.ts';
-import { type Rewrite, indeterminate } from './variants.ts';
-import { type WrittenEvent, readWrittenFile } from './written-file.ts';
+import type { WrittenEvent } from './written-file.ts';
 
 /** Another way to read a history, in which ignored fields have a meaning. */
 export interface Rereading {
@@ -145,33 +142,4 @@ function* listRereadings(
       const groups = isFailure === mayBeError ? byFunction : [succeeded];
       if (groups.some((group) => varies(group, read))) yield reread([name], 'outcome', read);
     }
-}
-
-/** The time for each rereading in milliseconds, besides twice the time of the first check. */
-const minRecheckTime = 10_000;
-
-/** Like `findFieldDoubt`, for a file. `passes` checks the file again with a rewrite, within a budget. */
-export async function findFileDoubt(
-  path: string,
-  { format, ignoredFields, milliseconds }: Pick<FileAnalysis, 'format' | 'ignoredFields' | 'milliseconds'>,
-  passes: (createRewrite: () => Rewrite, milliseconds: number) => Promise<boolean>,
-): Promise<string | undefined> {
-  if (ignoredFields === undefined) return undefined;
-  const { events } = await readWrittenFile(path, { format });
-  return findFieldDoubt(events, ignoredFields, (rereading) =>
-    passes(() => toRewrite(rereading), 2 * milliseconds + minRecheckTime),
-  );
-}
-
-function toRewrite({ role, follow }: Rereading): Rewrite {
-  const read = follow();
-  if (role === 'outcome') return indeterminate((event) => read(event) === true);
-  return (event) => {
-    const [part, { key, value }] = [read(event), event];
-    if (event.f !== 'txn') return { ...event, key: [key, part] };
-    const parts = isTransaction(value)
-      ? value.map(([f = null, own = null, ...rest]) => [f, [own, part], ...rest])
-      : value;
-    return { ...event, value: parts };
-  };
 }

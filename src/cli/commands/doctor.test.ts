@@ -86,9 +86,10 @@ describe('harness doctor', () => {
     expect(await runDoctor('local')).toMatchObject({ code: 2, found: [{ usable: false, faults: [] }] });
   });
 
-  it('reports that the simulation supports every fault', async () => {
+  it('reports that the simulation supports every fault but a limit of bandwidth', async () => {
     const { code, found } = await runDoctor('sim');
-    expect({ code, can: found[0]?.faults.every(({ can: has }) => has) }).toEqual({ code: 0, can: true });
+    const lacking = found[0]?.faults.flatMap(({ fault, can: has }) => (has ? [] : fault));
+    expect({ code, lacking }).toEqual({ code: 0, lacking: ['packets:rate'] });
   });
 
   it('suggests the closest environment name', async () => {
