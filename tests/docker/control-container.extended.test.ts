@@ -9,6 +9,8 @@ import { broadcastNode, flags, writeProgram } from '../integration/gossip-progra
 import { LabProject } from '../integration/lab-project.ts';
 import { type CommandResult, TempProject, program } from '../integration/temp-project.ts';
 import { exampleImage } from './compose-images.ts';
+import { needs } from '../../src/environments/testing/needs.ts';
+import { whyNoOtherUser } from './ordinary-user.ts';
 
 const { docker } = await requireEngine();
 const variables = { HARNESS_CONTROL_CONTAINER: 'always' };
@@ -101,13 +103,14 @@ test('the container has no network or socket, writes only results, and ends if t
   const [container] = await listContainers();
   const { HostConfig, Mounts } = await docker.getContainer(container?.Id ?? 'none').inspect();
   running.kill('SIGKILL');
-  expect(HostConfig).toMatchObject({ NetworkMode: 'none', Privileged: false, CapAdd: ['DAC_OVERRIDE', 'SETFCAP'] });
+  const capabilities = process.getuid?.() === 0 ? ['DAC_OVERRIDE', 'SETFCAP'] : [];
+  expect(HostConfig).toMatchObject({ NetworkMode: 'none', Privileged: false, CapAdd: capabilities });
   const binds = Mounts.filter(({ Type }) => Type === 'bind').map(({ Source, RW }) => [Source, RW]);
   expect(Object.fromEntries(binds)).toEqual({ [project.folder]: false, [project.path('store')]: true });
   await expect.poll(listContainers).toEqual([]);
 });
 
-test("a normal user's results belong to that user", async () => {
+test("a normal user's results belong to that user", needs(whyNoOtherUser), async () => {
   using project = gossipProject('sorted(seen)');
   mkdirSync(project.path('home'));
   await execa('chown', ['-R', '65534:65534', project.folder]);

@@ -41,7 +41,7 @@ find_init() { pgrep --parent "$(cat "$MACHINE/pid")" | grep -xF -f "$cgroup/init
 
 build() {
   local packages=(docker.io docker-cli docker-buildx docker-compose docker-registry iptables iproute2 iputils-ping)
-  packages+=(busybox-static ca-certificates procps git gcc libc6-dev python3 libfaketime etcd-server redis-server)
+  packages+=(busybox-static ca-certificates procps git gcc libc6-dev golang-go python3 libfaketime etcd-server redis-server)
   [ -x "$root/usr/bin/apt-get" ] || debootstrap --variant=minbase sid "$root"
   # This keeps the packages from starting their services.
   printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$root/usr/sbin/policy-rc.d"
