@@ -7,7 +7,7 @@ import { attach } from '../src/environments/running/running-cluster.ts';
 import type { ClientReceiver, Cluster, World } from '../src/environments/environment.ts';
 import type { Faults } from '../src/environments/faults.ts';
 import type { ClientContext, ClientEffects, ClientInput, ClientMachine } from '../src/protocol/client.ts';
-import type { AnyProtocolSystem, ServiceSystem } from '../src/protocol/system.ts';
+import type { AnyProtocolSystem, StoreSystem } from '../src/protocol/system.ts';
 import type { RequestBody, ResponseBody } from '../src/protocol/wire.ts';
 import { defineStore } from '../src/store-api/define-store.ts';
 
@@ -130,7 +130,7 @@ const values = new Map<string, Json>();
 /**
  * An in-memory store with a plain async client that replies instantly. It is driven by the same code as a real cluster.
  */
-export const instantStore: ServiceSystem = defineStore({
+export const instantStore: StoreSystem = defineStore({
   name: 'instant',
   ports: { client: 1 },
   command: () => ['never-started'],

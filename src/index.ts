@@ -22,7 +22,7 @@ export type {
 export type { Violation } from './protocol/system.ts';
 export { program } from './store-api/program.ts';
 export { Redirect, Refused } from './store-api/failures.ts';
-export { translateAddress } from './protocol/service.ts';
+export { translateAddress } from './protocol/store-node.ts';
 
 // Running the commands from a test suite.
 export { assertPassed } from './api/assert-passed.ts';

@@ -7,7 +7,7 @@ import type { PullPolicy } from '../environments/docker/images/pull-policy.ts';
 import type { NodeLimits } from '../environments/docker/parts.ts';
 import type { Environment, EnvironmentName } from '../environments/environment.ts';
 import { simulation } from '../environments/simulation/simulation.ts';
-import { isProgramFolder } from '../protocol/service.ts';
+import { isProgramFolder } from '../protocol/store-node.ts';
 import type { System } from '../protocol/system.ts';
 import type { PlanRequest } from '../run/plan/expand.ts';
 import { type RunningCluster, type Source, type Test, isProgramSource } from '../run/plan/plan.ts';

@@ -6,7 +6,7 @@ import { withoutVariant } from '../core/nemesis-list.ts';
 import { findHandover } from '../environments/control-handover.ts';
 import type { Discovery } from '../environments/environment.ts';
 import { resolvePullPolicy } from '../environments/docker/images/pull-policy.ts';
-import { type ServiceSystem, projectOf } from '../protocol/system.ts';
+import { type StoreSystem, projectOf } from '../protocol/system.ts';
 import { optionsWithByzantine } from '../run/plan/byzantine.ts';
 import { expand } from '../run/plan/expand.ts';
 import { chooseEnvironment } from './environments.ts';
@@ -54,7 +54,7 @@ export async function findNodes(
 /** Starts the project, and returns the entries of `--services`. */
 async function discover(
   definitions: Definitions,
-  system: ServiceSystem,
+  system: StoreSystem,
   { env, pull, store = defaultResultsFolder, set, workload, claim, nemesis, upgradeFrom, timing }: DiscoveryOptions,
   note: (text: string) => void,
   signal: AbortSignal,

@@ -5,7 +5,7 @@ import { clients } from '../../systems/clients/index.ts';
 import { UsageError, isUsageError } from '../core/errors.ts';
 import { serviceLabel } from '../core/ids.ts';
 import { unknownName } from '../core/suggest.ts';
-import { type ServiceSystem, type System, portsOf } from '../protocol/system.ts';
+import { type StoreSystem, type System, portsOf } from '../protocol/system.ts';
 import { adaptStore, defineStore } from '../store-api/define-store.ts';
 import type { ClientDefinition, StoreDefinition } from '../store-api/definition.ts';
 import type { LoadOptions } from './selection.ts';
@@ -56,11 +56,11 @@ export const nameAfterFolder = (folder: string): string =>
     .replaceAll(/[^\w-]+/g, '-') || 'store';
 
 /** Returns the store of a built-in client. It claims nothing, so a run needs `--claim`. */
-export const defineBuiltInStore = ({ files, name }: ClientSource, client: ClientDefinition): ServiceSystem =>
+export const defineBuiltInStore = ({ files, name }: ClientSource, client: ClientDefinition): StoreSystem =>
   adaptStore({ ...client, name, ...(files === undefined ? {} : { compose: files }) });
 
 /** `fields` is the default export of the client's file. */
-export function defineClientStore({ files, client, name }: ClientSource, fields: unknown): ServiceSystem {
+export function defineClientStore({ files, client, name }: ClientSource, fields: unknown): StoreSystem {
   if (typeof fields !== 'object' || fields === null || 'kind' in fields || !('client' in fields))
     throw new UsageError(`${client} must export a plain object with a claim and a client. Write: ${example}`);
   const store = { name, ...(fields as Omit<StoreDefinition, 'name'>) };

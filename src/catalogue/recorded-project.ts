@@ -1,8 +1,8 @@
 /** Gives a store the nodes that a run has recorded, without reading Compose files or contacting a cluster. */
 import { ignoreErrors } from '../core/errors.ts';
 import { outlineProject, outlineService } from '../protocol/compose-project.ts';
-import { parseEntry } from '../protocol/service-entries.ts';
-import type { ServiceSystem } from '../protocol/system.ts';
+import { parseEntry } from '../protocol/member-entries.ts';
+import type { StoreSystem } from '../protocol/system.ts';
 import type { Catalogue } from '../run/plan/catalogue.ts';
 import type { Source } from '../run/plan/plan.ts';
 
@@ -28,7 +28,7 @@ export function withPods(catalogue: Catalogue, { services = {} }: Source): Catal
   return { ...catalogue, systems: { ...catalogue.systems, ...Object.fromEntries(systems) } };
 }
 
-function bindEntries(system: ServiceSystem, selection: readonly string[]): ServiceSystem {
+function bindEntries(system: StoreSystem, selection: readonly string[]): StoreSystem {
   const services = selection.map((entry) => outlineService(parseEntry(entry).name));
   return system.bind?.({ ...outlineProject(services, selection), files: system.compose?.files ?? [] }) ?? system;
 }

@@ -1,7 +1,7 @@
 /** The entry point of the supervised process that runs the clients of a simulated store. */
 import { UsageError } from '../core/errors.ts';
 import { type HostSettings, serveClients } from '../environments/simulation/server/client-host.ts';
-import type { ServiceSystem, System } from '../protocol/system.ts';
+import type { StoreSystem, System } from '../protocol/system.ts';
 import { onUnownedError } from '../store-api/isolation.ts';
 
 async function loadSystems({ source }: HostSettings): Promise<{ readonly [name: string]: System }> {
@@ -12,7 +12,7 @@ async function loadSystems({ source }: HostSettings): Promise<{ readonly [name: 
     .systems;
 }
 
-async function loadStore(settings: HostSettings): Promise<ServiceSystem> {
+async function loadStore(settings: HostSettings): Promise<StoreSystem> {
   const system = (await loadSystems(settings))[settings.system];
   if (system?.kind === 'service') return (settings.project && system.bind?.(settings.project)) ?? system;
   throw new UsageError(`The simulation loads ${settings.system} from its file, but found no store with that name.`);

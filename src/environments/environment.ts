@@ -9,7 +9,7 @@ import type { RoleChange } from '../core/inspection.ts';
 import type { Observation, ObservationOf } from '../core/observations.ts';
 import type { Cancel, Duration, Instant } from '../core/time.ts';
 import type { Attempt } from '../protocol/client.ts';
-import type { UpgradeSource } from '../protocol/service.ts';
+import type { UpgradeSource } from '../protocol/store-node.ts';
 import type { SystemOptions } from '../protocol/protocol.ts';
 import type { Bug, System } from '../protocol/system.ts';
 import type { ClientId, MessageCounters, RequestBody, ResponseBody } from '../protocol/wire.ts';

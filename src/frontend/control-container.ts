@@ -7,7 +7,7 @@ import { type ControlOptions, runControlContainer } from '../environments/contro
 import { copyGlobalPackages } from '../environments/control/global-packages.ts';
 import { ensureControlImage } from '../environments/control/image.ts';
 import { planMounts } from '../environments/control/mounts.ts';
-import type { Ending, HostServices, Job } from '../environments/control/protocol.ts';
+import type { Ending, HostHandlers, Job } from '../environments/control/protocol.ts';
 import { readProject } from '../environments/docker/compose/read-project.ts';
 import type { Engine } from '../environments/docker/engine.ts';
 import type { BuildOptions } from '../environments/docker/images/build.ts';
@@ -68,7 +68,7 @@ async function run(
   building: BuildOptions,
 ): Promise<Exit> {
   const image = await ensureControlImage(engine, packages, building);
-  await using services = createServices(engine, building);
+  await using services = createHandlers(engine, building);
   const attempt = (isAdmin: boolean): Promise<Ending> =>
     runControlContainer(engine, { ...options, image, services, isAdmin }, building.signal);
   let ending = await attempt(false);
@@ -79,7 +79,7 @@ async function run(
   );
 }
 
-function createServices(engine: Engine, building: BuildOptions): HostServices & AsyncDisposable {
+function createHandlers(engine: Engine, building: BuildOptions): HostHandlers & AsyncDisposable {
   const images = engineImages(engine, engine.facts.architecture, building);
   const described = new Map<string, ImageDescription>();
   const archives = new Map<string, AsyncIterator<Buffer>>();

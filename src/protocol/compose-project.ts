@@ -1,8 +1,8 @@
 /** A store's Compose project, after Compose has interpreted its files. It is plain JSON. */
 import type { NodeId } from '../core/ids.ts';
 import { isSecretName } from '../core/secrets.ts';
-import type { AddressMap, Endpoint } from './service.ts';
-import type { ServiceEntry } from './service-entries.ts';
+import type { AddressMap, Endpoint } from './store-node.ts';
+import type { MemberEntry } from './member-entries.ts';
 
 export interface ComposeProject {
   /** The absolute paths of the Compose files. */
@@ -22,7 +22,7 @@ export interface ComposeProject {
 }
 
 /** A node of an undecided project. If it is open, the client is tried on `port`, or else on all its ports. */
-export interface Candidate extends ServiceEntry {
+export interface Candidate extends MemberEntry {
   readonly isOpen: boolean;
 }
 

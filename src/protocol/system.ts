@@ -24,12 +24,12 @@ import type { ProtocolTypes, Protocol, SystemOptions } from './protocol.ts';
 import type {
   ConnectionContext,
   Endpoint,
-  ServiceConnection,
-  ServiceLaunch,
-  ServiceNode,
-  ServicePorts,
+  NodeConnection,
+  NodeLaunch,
+  NodeAddresses,
+  NodePorts,
   LaunchContext,
-} from './service.ts';
+} from './store-node.ts';
 import type { RequestBody, ResponseBody } from './wire.ts';
 import type { StateView } from './state-view.ts';
 
@@ -400,9 +400,9 @@ export type AnyProtocolSystem = ProtocolSystem<any>;
  * the same requests as any other client. The connection that `connect` returns translates them to the service's
  * protocol.
  */
-export interface ServiceSystem extends SystemBase {
+export interface StoreSystem extends SystemBase {
   readonly kind: 'service';
-  readonly ports: ServicePorts;
+  readonly ports: NodePorts;
   /** The protocol's usual client ports, the most likely first. */
   readonly usualPorts?: readonly number[];
   /** The models to suggest if the store has no claim of its own. */
@@ -414,7 +414,7 @@ export interface ServiceSystem extends SystemBase {
     functions: readonly string[],
   ): SystemOptions['values'];
   /** Returns the ports of one node, if they differ between nodes. Default: `ports`. */
-  portsOf?(node: NodeId): ServicePorts;
+  portsOf?(node: NodeId): NodePorts;
   /** The Debian packages that contain the service. An image is built from them if no other is available. */
   readonly packages?: readonly string[];
   /** Set if Compose files describe the nodes. Such a system can start only after `bind`. */
@@ -425,7 +425,7 @@ export interface ServiceSystem extends SystemBase {
     readonly error?: Error;
   };
   /** Returns the system with its `project`: the contents of its Compose files, or the pods of a namespace. */
-  bind?(project: ComposeProject): ServiceSystem;
+  bind?(project: ComposeProject): StoreSystem;
   /** Whether the nodes that serve clients are stateless replicas, which elect no leader and need no majority. */
   readonly isStateless?: boolean;
   /** The operations and invariants that the service defines for itself. */
@@ -446,7 +446,7 @@ export interface ServiceSystem extends SystemBase {
   readonly mayNeedRepair?: boolean;
   /** Set if the definition has an old version to upgrade from. */
   readonly upgradeFrom?: { readonly image?: string };
-  launch(context: LaunchContext): ServiceLaunch;
+  launch(context: LaunchContext): NodeLaunch;
   /** Loads the client's library. Rejects with a UsageError if it is not installed. */
   load?(): Promise<unknown>;
   /** Replaces `operations` with the operations that `connect` discovered in another process. */
@@ -455,17 +455,17 @@ export interface ServiceSystem extends SystemBase {
    * Opens a connection. A rejection means that no byte of a request was sent. A UsageError, thrown here or by the first
    * inspection, aborts the cluster's startup because the user has to fix something.
    */
-  connect(host: string, port: number, context: ConnectionContext): Promise<ServiceConnection>;
+  connect(host: string, port: number, context: ConnectionContext): Promise<NodeConnection>;
   /** Returns the node's view of its own role. Rejects if the node is not serving. */
-  inspect(connection: ServiceConnection): Promise<Inspection>;
+  inspect(connection: NodeConnection): Promise<Inspection>;
   /** Nodes that start first, one after the other, before all others start together. Default: none. */
   readonly startFirst?: readonly string[];
   /** Called once all nodes are serving, with a connection to the first node. */
-  setUp?(connection: ServiceConnection): Promise<void>;
+  setUp?(connection: NodeConnection): Promise<void>;
   /** Removes the run's data from a cluster that outlives the run. */
-  tearDown?(connection: ServiceConnection): Promise<void>;
+  tearDown?(connection: NodeConnection): Promise<void>;
   /** Called after each restart of a node, and again until it succeeds. */
-  afterRestart?(connection: ServiceConnection): Promise<void>;
+  afterRestart?(connection: NodeConnection): Promise<void>;
   /** Whether the node becomes ready only after `setUp`. If so, `setUp` does not wait for it. Default: false. */
   needsSetUp?(node: NodeId): boolean;
   /**
@@ -473,40 +473,40 @@ export interface ServiceSystem extends SystemBase {
    */
   readonly inspectsAfterSetUp?: true;
   /** Returns remarks about the running node for readers of the report, in whole sentences. */
-  nodeRemarks?(connection: ServiceConnection): Promise<readonly string[]>;
+  nodeRemarks?(connection: NodeConnection): Promise<readonly string[]>;
   /** Returns the version of the program that the node runs. */
-  version?(connection: ServiceConnection): Promise<string>;
+  version?(connection: NodeConnection): Promise<string>;
   /** Whether a node is serving after its first start. Default: as soon as `inspect` succeeds. */
-  isReady?(connection: ServiceConnection): Promise<boolean>;
+  isReady?(connection: NodeConnection): Promise<boolean>;
   /** Returns the address that answered the last request of this type. Default: the connection's address. */
-  answeredBy?(connection: ServiceConnection, type: string): Endpoint | undefined;
+  answeredBy?(connection: NodeConnection, type: string): Endpoint | undefined;
   /** Returns the node's local value for the key. */
-  peek?(connection: ServiceConnection, key: string): Promise<Json>;
+  peek?(connection: NodeConnection, key: string): Promise<Json>;
   /** Whether an error thrown by `peek` only means that other nodes own the key. Default: false. */
   isAbstention?(error: unknown): boolean;
   /** Returns the node's wall clock in milliseconds since 1970. Only needed for services whose clock can be changed. */
-  clock?(connection: ServiceConnection): Promise<number>;
+  clock?(connection: NodeConnection): Promise<number>;
   /** The maintenance tasks that `--nemesis admin` runs, by name. */
-  readonly admin?: ReadonlyMap<string, (connection: ServiceConnection) => Promise<void>>;
+  readonly admin?: ReadonlyMap<string, (connection: NodeConnection) => Promise<void>>;
   /** Returns the source text of the definition's `client`, `setup` and `afterRestart`, and of `admin.NAME`. */
   sources?(): { readonly [name: string]: string };
   /** Present if the service supports membership changes. `all` lists every node, including non-members. */
   readonly membership?: {
     /** Returns this node's view of the membership. */
-    members(connection: ServiceConnection, all: readonly ServiceNode[]): Promise<readonly NodeId[]>;
+    members(connection: NodeConnection, all: readonly NodeAddresses[]): Promise<readonly NodeId[]>;
     /**
      * Adds and removes nodes until the membership equals `members`. May be called again while a change is in progress.
      */
     setMembers(
-      connection: ServiceConnection,
-      members: readonly ServiceNode[],
-      all?: readonly ServiceNode[],
+      connection: NodeConnection,
+      members: readonly NodeAddresses[],
+      all?: readonly NodeAddresses[],
     ): Promise<void>;
     readonly transfer?: undefined;
   };
 }
 
-export const portsOf = (system: ServiceSystem, node: NodeId): ServicePorts => system.portsOf?.(node) ?? system.ports;
+export const portsOf = (system: StoreSystem, node: NodeId): NodePorts => system.portsOf?.(node) ?? system.ports;
 
 /**
  * The client API of a node program in one workload: the requests that it receives and the replies that it must send
@@ -550,7 +550,7 @@ export interface ProgramSystem extends SystemBase {
   readonly membership?: undefined;
 }
 
-export type System = AnyProtocolSystem | ServiceSystem | ProgramSystem;
+export type System = AnyProtocolSystem | StoreSystem | ProgramSystem;
 
 /** Narrows a system to a protocol system. Throws for any other kind. */
 export function asProtocol(system: System): AnyProtocolSystem {

@@ -6,7 +6,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Socket } from 'node:net';
 import { UsageError } from '../core/errors.ts';
-import type { ConnectionContext, Endpoint } from '../protocol/service.ts';
+import type { ConnectionContext, Endpoint } from '../protocol/store-node.ts';
 
 /** Returns the endpoint to connect to instead, or undefined to leave the connection as it is. */
 type Translator = (wanted: Endpoint) => Endpoint | undefined;

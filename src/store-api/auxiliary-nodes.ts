@@ -2,7 +2,7 @@
 import type { NodeId } from '../core/ids.ts';
 import { noPort } from '../protocol/compose-project.ts';
 import { codes } from '../protocol/outcomes.ts';
-import type { Endpoint } from '../protocol/service.ts';
+import type { Endpoint } from '../protocol/store-node.ts';
 import { type ResponseBody, errorBody } from '../protocol/wire.ts';
 import type { ComposeNode } from './compose-nodes.ts';
 import { reach } from './reach.ts';

@@ -13,7 +13,7 @@ import {
   isJob,
   noPort,
 } from '../protocol/compose-project.ts';
-import { type ServiceEntry, defaultRole, parseEntry } from '../protocol/service-entries.ts';
+import { type MemberEntry, defaultRole, parseEntry } from '../protocol/member-entries.ts';
 import type { StoreDefinition, StoreRole } from './definition.ts';
 import { formerNodes, formerPorts, wasJob } from './released-nodes.ts';
 
@@ -37,7 +37,7 @@ type Selection = Pick<StoreDefinition, 'services' | 'skipServices' | 'roles' | '
 interface Group {
   readonly name: string;
   readonly role: StoreRole;
-  readonly members: readonly ServiceEntry[];
+  readonly members: readonly MemberEntry[];
 }
 
 /** The default startup timeout in seconds. It is long because a replica may first have to copy its primary. */
@@ -55,7 +55,7 @@ export function assignNodes(store: Selection, whole: ComposeProject): ComposeFie
       ? { ...service, exits: true as const }
       : service,
   );
-  const find = ({ name }: ServiceEntry): ComposeService => all.find((one) => one.name === name) as ComposeService;
+  const find = ({ name }: MemberEntry): ComposeService => all.find((one) => one.name === name) as ComposeService;
   const listed = [given, own].map((list) => list.filter(({ use }) => use !== 'job')).find((list) => list.length > 0);
   const isListed = listed !== undefined || store.roles !== undefined;
   const groups =
@@ -105,16 +105,16 @@ export function assignNodes(store: Selection, whole: ComposeProject): ComposeFie
   };
 }
 
-const toEntry = ({ name }: ComposeService): ServiceEntry => ({ name, use: 'operations' });
+const toEntry = ({ name }: ComposeService): MemberEntry => ({ name, use: 'operations' });
 
 /** The built-in targets of `--nemesis kill:TARGET`. A role with one of these names would shadow the target. */
 export const reservedRoles: RegExp = /^(?:one|minority|majority|all|primary|zone|n\d+)$/;
 
-const roleOf = ({ name, role = defaultRole(name) }: ServiceEntry): string =>
+const roleOf = ({ name, role = defaultRole(name) }: MemberEntry): string =>
   role === '' || role === 'data' || reservedRoles.test(role) ? `${role}-service`.replace(/^-/, '') : role;
 
 /** The nodes that get operations come first. Each kind of the other nodes has a role of its own. */
-function groupByUse(entries: readonly ServiceEntry[]): readonly Group[] {
+function groupByUse(entries: readonly MemberEntry[]): readonly Group[] {
   const others = groupBy(
     entries.filter(({ use }) => use === 'faults'),
     roleOf,
@@ -129,7 +129,7 @@ function groupByUse(entries: readonly ServiceEntry[]): readonly Group[] {
 function groupByRole(
   roles: NonNullable<Selection['roles']>,
   all: readonly ComposeService[],
-  listed: readonly ServiceEntry[],
+  listed: readonly MemberEntry[],
 ): readonly Group[] {
   const groups = Object.entries(roles).map(([name, role]) => ({
     name,
@@ -142,7 +142,7 @@ function groupByRole(
 }
 
 /** Parses the entries, and returns one per container. The first entry that matches a container applies. */
-const expand = (all: readonly ComposeService[], texts: readonly string[]): readonly ServiceEntry[] =>
+const expand = (all: readonly ComposeService[], texts: readonly string[]): readonly MemberEntry[] =>
   texts
     .map(parseEntry)
     .flatMap((entry) => select(all, [entry.name]).map(({ name }) => ({ ...entry, name })))
@@ -171,7 +171,7 @@ function requireInnerPort(wanted: number | undefined, nodes: readonly ComposeSer
  * `wanted`, a node that declares only other ports gets no operations.
  */
 function choosePort(
-  entry: ServiceEntry,
+  entry: MemberEntry,
   role: StoreRole,
   wanted: number | undefined,
   own: readonly number[],

@@ -1,4 +1,4 @@
-/** Adapts a user's store definition to the `ServiceSystem` interface. */
+/** Adapts a user's store definition to the `StoreSystem` interface. */
 import { posix, resolve } from 'node:path';
 import { UsageError, isUsageError, messageOf } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
@@ -10,13 +10,13 @@ import { listSecrets, noPort } from '../protocol/compose-project.ts';
 import {
   type ConnectionContext,
   type Endpoint,
-  type ServiceLaunch,
+  type NodeLaunch,
   type LaunchContext,
   isProgramFolder,
-} from '../protocol/service.ts';
+} from '../protocol/store-node.ts';
 import {
   type Claim,
-  type ServiceSystem,
+  type StoreSystem,
   type Violation,
   isJobModel,
   isLogModel,
@@ -28,7 +28,7 @@ import { clientScope } from './address-translation.ts';
 import { AuxiliaryNodes } from './auxiliary-nodes.ts';
 import { type ComposeFields, assignNodes } from './compose-nodes.ts';
 import type {
-  ServiceSettings,
+  NodeSettings,
   StartedNode,
   StoreAddress,
   ExtendedStoreClient,
@@ -55,7 +55,7 @@ import { validateDefinition } from './validate-definition.ts';
  * Creates a system that the harness can test from a store definition.
  * @throws UsageError if the definition is invalid.
  */
-export function defineStore<C extends StoreClient | ExtendedStoreClient>(store: StoreDefinition<C>): ServiceSystem {
+export function defineStore<C extends StoreClient | ExtendedStoreClient>(store: StoreDefinition<C>): StoreSystem {
   validateDefinition(store);
   return recordDefinition(adaptStore(store), defineStore);
 }
@@ -64,7 +64,7 @@ export function defineStore<C extends StoreClient | ExtendedStoreClient>(store: 
 export function adaptStore<C extends StoreClient>(
   definition: StoreDefinition<C>,
   project?: ComposeProject,
-): ServiceSystem {
+): StoreSystem {
   const store: StoreDefinition<C> & ComposeFields =
     project === undefined ? definition : { ...definition, ...assignNodes(definition, project) };
   const auxiliary = new AuxiliaryNodes(store.composeNodes, store.status !== undefined);
@@ -145,7 +145,7 @@ function listOperations<C extends StoreClient>(
 
 function adaptService<C extends StoreClient>(
   store: StoreDefinition<C> & ComposeFields,
-): Pick<ServiceSystem, 'hasReady' | 'isStateless' | 'own'> {
+): Pick<StoreSystem, 'hasReady' | 'isStateless' | 'own'> {
   const { operations = {}, invariants } = store;
   return {
     hasReady: store.ready !== undefined || invariants !== undefined,
@@ -188,7 +188,7 @@ async function inspect<C extends StoreClient>(
 function describeStore<C extends StoreClient>(
   store: StoreDefinition<C>,
 ): Pick<
-  ServiceSystem,
+  StoreSystem,
   | 'name'
   | 'title'
   | 'vocabulary'
@@ -236,7 +236,7 @@ function checkSuccess(result: unknown): void {
   checkHttpStatus(result);
 }
 
-function adaptTeardown<C extends StoreClient>(store: StoreDefinition<C>): Pick<ServiceSystem, 'tearDown'> {
+function adaptTeardown<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'tearDown'> {
   if (store.teardown === undefined) return {};
   return {
     async tearDown(opened) {
@@ -246,7 +246,7 @@ function adaptTeardown<C extends StoreClient>(store: StoreDefinition<C>): Pick<S
   };
 }
 
-function adaptRestart<C extends StoreClient>(store: StoreDefinition<C>): Pick<ServiceSystem, 'afterRestart'> {
+function adaptRestart<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'afterRestart'> {
   if (store.afterRestart === undefined) return {};
   return {
     async afterRestart(opened) {
@@ -258,7 +258,7 @@ function adaptRestart<C extends StoreClient>(store: StoreDefinition<C>): Pick<Se
   };
 }
 
-function adaptAdmin<C extends StoreClient>({ admin }: StoreDefinition<C>): Pick<ServiceSystem, 'admin'> {
+function adaptAdmin<C extends StoreClient>({ admin }: StoreDefinition<C>): Pick<StoreSystem, 'admin'> {
   if (admin === undefined) return {};
   const adapt = (name: string) => async (opened: unknown) => {
     const connection = opened as StoreConnection<C>;
@@ -274,7 +274,7 @@ function listSources<C extends StoreClient>(store: StoreDefinition<C>): { readon
   return Object.fromEntries([...hooks, ...admin].filter(([, text]) => text !== undefined));
 }
 
-function adaptMembership<C extends StoreClient>(store: StoreDefinition<C>): Pick<ServiceSystem, 'membership'> {
+function adaptMembership<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'membership'> {
   if (store.members === undefined) return {};
   const run = async <T>(
     name: string,
@@ -310,7 +310,7 @@ function explainSetupArguments(error: unknown): never {
 /** Whether an error from `runHook` was caused by a `Redirect`. */
 const wasRedirected = (error: unknown): boolean => error instanceof Error && isRedirect(error.cause);
 
-function adaptPeek<C extends StoreClient>(store: StoreDefinition<C>): Pick<ServiceSystem, 'peek' | 'isAbstention'> {
+function adaptPeek<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'peek' | 'isAbstention'> {
   if (store.peek === undefined) return {};
   return {
     async peek(opened, key) {
@@ -324,7 +324,7 @@ function adaptPeek<C extends StoreClient>(store: StoreDefinition<C>): Pick<Servi
   };
 }
 
-function adaptClock<C extends StoreClient>(store: StoreDefinition<C>): Pick<ServiceSystem, 'clock'> {
+function adaptClock<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'clock'> {
   if (store.clock === undefined) return {};
   return {
     async clock(opened) {
@@ -334,7 +334,7 @@ function adaptClock<C extends StoreClient>(store: StoreDefinition<C>): Pick<Serv
   };
 }
 
-function adaptVersion<C extends StoreClient>(store: StoreDefinition<C>): Pick<ServiceSystem, 'version'> {
+function adaptVersion<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'version'> {
   if (store.version === undefined) return {};
   return {
     async version(opened) {
@@ -346,7 +346,7 @@ function adaptVersion<C extends StoreClient>(store: StoreDefinition<C>): Pick<Se
   };
 }
 
-function adaptRemarks<C extends StoreClient>(store: StoreDefinition<C>): Pick<ServiceSystem, 'nodeRemarks'> {
+function adaptRemarks<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'nodeRemarks'> {
   if (store.remarks === undefined) return {};
   return {
     async nodeRemarks(opened) {
@@ -375,7 +375,7 @@ function validateClock(result: unknown): number {
 }
 
 /** Builds the launch of the version that the node runs. */
-function launchVersion<C extends StoreClient>(store: StoreDefinition<C>, place: LaunchContext): ServiceLaunch {
+function launchVersion<C extends StoreClient>(store: StoreDefinition<C>, place: LaunchContext): NodeLaunch {
   const { upgradeFrom } = place;
   if (typeof upgradeFrom !== 'string') return buildLaunch(store, place, upgradeFrom && store.upgradeFrom);
   if (!isProgramFolder(upgradeFrom)) return buildLaunch(store, place, { image: upgradeFrom });
@@ -393,7 +393,7 @@ function buildLaunch<C extends StoreClient>(
   store: StoreDefinition<C>,
   place: LaunchContext,
   old: StoreRole = {},
-): ServiceLaunch {
+): NodeLaunch {
   const { self, nodes, clientOf, peerOf, directory: folder, life, joins, options } = place;
   if (store.compose !== undefined)
     throw new UsageError(
@@ -491,7 +491,7 @@ const withUrl = <E extends Endpoint>(endpoint: E): E & { readonly url: string } 
   url: `http://${endpoint.host}:${endpoint.port}`,
 });
 
-function serviceSettings({ project }: ComposeFields, service: string | undefined): ServiceSettings {
+function serviceSettings({ project }: ComposeFields, service: string | undefined): NodeSettings {
   const { environment = {}, entrypoint, command } = project?.services.find(({ name }) => name === service) ?? {};
   return { environment, command: [...(entrypoint ?? []), ...(command ?? [])] };
 }

@@ -1,7 +1,7 @@
 /** The types with which users describe their own store. `defineStore` turns a definition into a system. */
 import type { Vocabulary } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
-import type { AddressMap, PodCredentials } from '../protocol/service.ts';
+import type { AddressMap, PodCredentials } from '../protocol/store-node.ts';
 import type { ModelAlias } from 'knossos-ts';
 import type { Random } from '../core/random.ts';
 import type { PastOperations } from '../protocol/invariants.ts';
@@ -50,7 +50,7 @@ export interface StoreNode {
 }
 
 /** The settings of a node's Compose service or pod. The harness always sets the variables and the command, which may be empty. */
-export interface ServiceSettings extends PodCredentials {
+export interface NodeSettings extends PodCredentials {
   readonly environment?: { readonly [name: string]: string };
   /** The service's `entrypoint`, followed by its `command`. */
   readonly command?: readonly string[];
@@ -60,7 +60,7 @@ export interface ServiceSettings extends PodCredentials {
  * A node, plus the address at which clients can reach it. With some container engines, this address differs from the
  * node's `client` address.
  */
-export interface ReachableNode extends StoreNode, ServiceSettings {
+export interface ReachableNode extends StoreNode, NodeSettings {
   readonly host: string;
   readonly port: number;
   /** `http://host:port` */
@@ -120,7 +120,7 @@ export type ClaimedModels =
   | readonly (AnyConsistencyModel | LogModel | JobModel | ModelAlias)[];
 
 /** The node that a client connects to. */
-export interface StoreAddress extends ServiceSettings {
+export interface StoreAddress extends NodeSettings {
   readonly host: string;
   readonly port: number;
   /** `http://host:port` */

@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { subscribe } from 'node:diagnostics_channel';
 import { isLoginRejection, messageOf } from '../core/errors.ts';
 import { redact } from '../core/secrets.ts';
-import type { Endpoint } from '../protocol/service.ts';
+import type { Endpoint } from '../protocol/store-node.ts';
 
 /** Thrown by a client when the operation definitely did not take effect and never will. */
 export class Refused extends Error {

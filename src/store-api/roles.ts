@@ -1,7 +1,7 @@
 /** Assigns the roles of a store to its nodes. n1, n2, ... take them in the order of the definition. */
 import { UsageError } from '../core/errors.ts';
-import type { ServicePorts } from '../protocol/service.ts';
-import type { ServiceSystem } from '../protocol/system.ts';
+import type { NodePorts } from '../protocol/store-node.ts';
+import type { StoreSystem } from '../protocol/system.ts';
 import type { ComposeFields } from './compose-nodes.ts';
 import type { StoreDefinition, StoreNode, StoreRole } from './definition.ts';
 
@@ -56,16 +56,16 @@ export function checkNodeCount(store: Roles, nodeCount: number): void {
   );
 }
 
-function toServicePorts(ports: StoreDefinition['ports']): ServicePorts {
+function toNodePorts(ports: StoreDefinition['ports']): NodePorts {
   const { client = 0, peer } = ports ?? {};
   return { clients: client, peers: peer === undefined ? [] : [peer] };
 }
 
 export function adaptRoles(
   store: Roles,
-): Pick<ServiceSystem, 'nodeCount' | 'ports' | 'roles' | 'roleOf' | 'portsOf' | 'servesClients' | 'needsSetUp'> {
+): Pick<StoreSystem, 'nodeCount' | 'ports' | 'roles' | 'roleOf' | 'portsOf' | 'servesClients' | 'needsSetUp'> {
   const { roles, nodeCount } = store;
-  const ports = toServicePorts(store.ports);
+  const ports = toNodePorts(store.ports);
   if (roles === undefined && store.composeNodes === undefined)
     return { ports, ...(nodeCount === undefined ? {} : { nodeCount }) };
   return {
@@ -74,7 +74,7 @@ export function adaptRoles(
     ...(roles === undefined
       ? {}
       : { roles: Object.keys(roles), roleOf: (node) => locateNode(store, node).role ?? 'node' }),
-    portsOf: (node) => toServicePorts(roleFields(store, node).ports ?? store.ports),
+    portsOf: (node) => toNodePorts(roleFields(store, node).ports ?? store.ports),
     servesClients: (node) => roleFields(store, node).serves !== false,
     needsSetUp: (node) => roleFields(store, node).afterSetup === true,
   };

@@ -4,7 +4,7 @@ import type { Json } from '../core/json.ts';
 import { seeded } from '../core/random.ts';
 import { formatUuid } from '../core/uuid.ts';
 import { codes } from '../protocol/outcomes.ts';
-import type { ServiceConnection } from '../protocol/service.ts';
+import type { NodeConnection } from '../protocol/store-node.ts';
 import { parseParts, parseTransactionPart, type TransactionPart } from '../protocol/transactions.ts';
 import type { KeysPut, WatchRequest } from '../protocol/watches.ts';
 import { type RequestBody, type ResponseBody, errorBody } from '../protocol/wire.ts';
@@ -229,7 +229,7 @@ export const functionNames: readonly string[] = Object.keys(functions);
 export const listFunctions = (client: StoreClient): readonly string[] =>
   functionNames.filter((name) => typeof client[name as keyof StoreClient] === 'function');
 
-export class StoreConnection<C extends StoreClient = StoreClient> implements ServiceConnection {
+export class StoreConnection<C extends StoreClient = StoreClient> implements NodeConnection {
   readonly client: C;
   readonly address: StoreAddress;
   /**

@@ -1,6 +1,6 @@
 import { createConnection } from 'node:net';
 import { type ConnectionOptions, connect } from 'node:tls';
-import type { Endpoint } from '../../src/protocol/service.ts';
+import type { Endpoint } from '../../src/protocol/store-node.ts';
 import { connectTimeoutMs } from './login.ts';
 
 /**

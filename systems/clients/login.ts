@@ -1,11 +1,11 @@
 /** Finds the credentials for a node: in the options, in the variables of the Compose services or pods, or in the defaults. */
 import { UsageError, asLoginRejection, clauseOf } from '../../src/core/errors.ts';
 import { addSecrets, redact } from '../../src/core/secrets.ts';
-import type { Login } from '../../src/protocol/service.ts';
-import type { DescribedOption, ServiceSettings, StoreAddress } from '../../src/store-api/definition.ts';
+import type { Login } from '../../src/protocol/store-node.ts';
+import type { DescribedOption, NodeSettings, StoreAddress } from '../../src/store-api/definition.ts';
 import { type TlsSettings, explainCertificateError, tlsSettings } from './tls.ts';
 
-type Settings = Required<Pick<ServiceSettings, 'environment' | 'command'>>;
+type Settings = Required<Pick<NodeSettings, 'environment' | 'command'>>;
 
 export const loginOptions: { readonly user: DescribedOption; readonly password: DescribedOption } = {
   user: { value: '', summary: 'User name. Default: from the variables of the Compose service.' },

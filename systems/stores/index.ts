@@ -1,5 +1,5 @@
 /** The registry of third-party stores, by their `--system` names. Each requires its server program to be installed. */
-import type { ServiceSystem } from '../../src/protocol/system.ts';
+import type { StoreSystem } from '../../src/protocol/system.ts';
 import { etcd } from './etcd/etcd.ts';
 import { galera } from './galera/galera.ts';
 import { mongodb } from './mongodb/mongodb.ts';
@@ -9,7 +9,7 @@ import { redis } from './redis/redis.ts';
 import { redisCluster } from './redis-cluster/redis-cluster.ts';
 import { zookeeper } from './zookeeper/zookeeper.ts';
 
-export const stores: { readonly [name: string]: ServiceSystem } = {
+export const stores: { readonly [name: string]: StoreSystem } = {
   etcd,
   galera,
   mongodb,

@@ -6,7 +6,7 @@ import { openDocker } from '../../src/environments/docker/docker.ts';
 import type { Engine } from '../../src/environments/docker/engine.ts';
 import type { Environment } from '../../src/environments/environment.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
-import { translateAddress } from '../../src/protocol/service.ts';
+import { translateAddress } from '../../src/protocol/store-node.ts';
 import type { System } from '../../src/protocol/system.ts';
 import { defineStore } from '../../src/store-api/define-store.ts';
 import { TestCluster } from '../contract/test-cluster.ts';

@@ -9,8 +9,8 @@ import { nodeNames } from '../../src/core/ids.ts';
 import type { Cluster } from '../../src/environments/environment.ts';
 import { local } from '../../src/environments/local/local.ts';
 import { needs, whyNoLinux } from '../../src/environments/testing/needs.ts';
-import type { Endpoint } from '../../src/protocol/service.ts';
-import type { ServiceSystem } from '../../src/protocol/system.ts';
+import type { Endpoint } from '../../src/protocol/store-node.ts';
+import type { StoreSystem } from '../../src/protocol/system.ts';
 import type { ClientDefinition, Options, StoreAddress, ExtendedStoreClient } from '../../src/store-api/definition.ts';
 import { isRefused } from '../../src/store-api/failures.ts';
 import { defaultOptions } from '../../src/store-api/options.ts';
@@ -34,7 +34,7 @@ interface Case<C extends ExtendedStoreClient = ExtendedStoreClient> {
   readonly name: string;
   readonly client: ClientDefinition<C>;
   /** The store that starts the servers. Its first node must accept writes. */
-  readonly store: ServiceSystem | undefined;
+  readonly store: StoreSystem | undefined;
   readonly nodeCount: number;
   readonly login: Options;
   readonly claim: string;
@@ -206,7 +206,7 @@ describe.each(cases)('$name', needs(whyNoLinux), (one) => {
   ];
 
   beforeAll(async () => {
-    const system = one.store as ServiceSystem;
+    const system = one.store as StoreSystem;
     // PostgreSQL and MariaDB switch to their own users.
     chmodSync(folder.folder, 0o755);
     using connects = vi.spyOn(system, 'connect');

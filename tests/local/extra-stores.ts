@@ -1,12 +1,12 @@
 /** Single servers for the built-in clients that have no built-in store. */
-import type { ServiceSystem } from '../../src/protocol/system.ts';
+import type { StoreSystem } from '../../src/protocol/system.ts';
 import { defineStore } from '../../src/store-api/define-store.ts';
 import { clients } from '../../systems/clients/index.ts';
 import { password } from '../../systems/stores/password.ts';
 
 const login = { user: 'harness', password };
 
-export const minio: ServiceSystem = defineStore({
+export const minio: StoreSystem = defineStore({
   ...clients.s3,
   name: 'minio',
   claim: 'linearizable',
@@ -22,7 +22,7 @@ export const minio: ServiceSystem = defineStore({
   ],
 });
 
-export const rabbitmq: ServiceSystem = defineStore({
+export const rabbitmq: StoreSystem = defineStore({
   ...clients.amqp,
   name: 'rabbitmq',
   claim: 'total-queue',

@@ -10,7 +10,7 @@ import { type Json, brief, sameJson } from '../../src/core/json.ts';
 import { type Duration, inSeconds, nanoseconds, seconds } from '../../src/core/time.ts';
 import type { PropertyViolation } from '../../src/generators/workload.ts';
 import { locate } from '../remarks.ts';
-import type { LogHistory, MessageId, Observation, OffsetMessage, Poll } from './logs.ts';
+import type { LogHistory, MessageId, SeenMessage, OffsetMessage, Poll } from './logs.ts';
 
 export interface LogRules {
   /** Whether a message may appear at several offsets. */
@@ -73,7 +73,7 @@ export const catchUpTime: Duration = seconds(25);
 const lateAfter = seconds(10);
 
 /** A message at an offset. Its source is the acknowledged send or the poll that first showed it there. */
-interface Entry extends Observation {
+interface Entry extends SeenMessage {
   readonly offset: number;
 }
 
@@ -194,7 +194,7 @@ const showOffset = ({ formatOffset = String }: Log, offset: number | null): stri
   `offset ${offset === null ? offset : formatOffset(offset)}`;
 
 /** Describes the source of an entry: `a poll on n1 at 2.50 s returned message 7 at offset 3`. */
-function describe(log: Log, { offset, message, source }: Observation & { readonly offset?: number | null }): string {
+function describe(log: Log, { offset, message, source }: SeenMessage & { readonly offset?: number | null }): string {
   const [subject, shown] = [`a ${source.f} ${locate(source)}`, `message ${brief(message)}`];
   if (source.f !== 'send')
     return `${subject} returned ${shown}${offset === undefined ? '' : ` at ${showOffset(log, offset)}`}`;
@@ -217,7 +217,7 @@ const anomaly = (
 /**
  * Checks that a message comes from a send that did not definitely fail. `other` is the same message at another offset.
  */
-function checkMessage(log: Log, first: Observation, other: Entry | undefined): readonly PropertyViolation[] {
+function checkMessage(log: Log, first: SeenMessage, other: Entry | undefined): readonly PropertyViolation[] {
   const id = valueKey(first.message);
   const send = log.retried.get(id) ?? log.sends.get(id);
   // Events with equal timestamps are concurrent.
@@ -414,7 +414,7 @@ function findMissing(log: Log, behind: readonly Poll[], final: FinalPhase): read
 }
 
 /** Describes a message that is beyond the last, empty poll of the final phase. */
-function overdue(log: Log, name: string, last: Poll, entry: Observation, final: FinalPhase): PropertyViolation {
+function overdue(log: Log, name: string, last: Poll, entry: SeenMessage, final: FinalPhase): PropertyViolation {
   const waited = inSeconds(nanoseconds(last.operation.invokedAt - final.startedAt)).toPrecision(3);
   const clause = `${describe(log, entry)}, but ${name === 'unseen write' ? 'no poll returned it: ' : ''}after ${waited} s of final polls, a poll ${locate(last.operation)} still found nothing from ${showOffset(log, last.from)} on`;
   const found = anomaly(log, name, clause, [last.operation, entry.source]);

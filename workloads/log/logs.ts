@@ -16,7 +16,7 @@ export type RecordedMessages = { readonly [key: string]: readonly (readonly [off
 export type MessageId = ReturnType<typeof valueKey>;
 
 /** A message in the reply to a send or a poll. */
-export interface Observation {
+export interface SeenMessage {
   readonly message: Json;
   readonly source: Operation;
 }
@@ -45,7 +45,7 @@ export interface LogHistory {
   readonly retried: Map<MessageId, Operation>;
   readonly polls: Poll[];
   /** The messages of the polls that lack an offset. `polls` omits those polls. */
-  readonly withoutOffsets: Observation[];
+  readonly withoutOffsets: SeenMessage[];
   /** The offset commits. Failed commits are included, because they may have been applied to some of their keys. */
   readonly commits: OffsetOperation[];
   /** The offsets that `list_committed_offsets` returned for this key. */

@@ -32,7 +32,7 @@ function minRecoveryTime(system: Test['system'], measured: Measurements): number
 }
 
 /** Explains why even a correct system may serve nothing with the user's options, or returns null. */
-function explainSlowService(base: PlanRequest, { timeout, latency }: Measurements): string | null {
+function explainSlowSystem(base: PlanRequest, { timeout, latency }: Measurements): string | null {
   const { delay = [0, 0], clientDelay = 0 } = parseNetwork(base.network);
   if (Math.max(delay[1], clientDelay) / 1e6 > Math.min(1000, timeout) / 10) return 'the network is slow (--network)';
   const wait = base.attemptTimeout ?? base.operationTimeout;
@@ -55,7 +55,7 @@ export function drawLiveness(
   const liveness =
     measured.failsOver && (followsChurn || seeded(drawn.seed).fork('minority down').chance(minorityDown));
   if (base.recoveryTime !== undefined) return { ...drawn, liveness };
-  if (policy.isDeep !== true || explainSlowService(base, measured) !== null) return drawn;
+  if (policy.isDeep !== true || explainSlowSystem(base, measured) !== null) return drawn;
   const { timeLimit = 0, rate = 0 } = drawn;
   const backoff = 2 * timeLimit;
   const logRepair = (rate * timeLimit * measured.timeout) / 1000 / recoveryOf(system).entriesPerTimeout;
@@ -72,7 +72,7 @@ export function describeRecoveryTime(
   measured: Measurements,
 ): readonly Remark[] {
   if (policy.isDeep !== true || base.liveness !== true || base.recoveryTime !== undefined) return [];
-  const why = explainSlowService(base, measured);
+  const why = explainSlowSystem(base, measured);
   const caveat = `Stalls are not findings, because ${why}. To detect them, use --recovery-time TIME.`;
   if (why !== null) return [{ short: caveat, long: caveat }];
   const nodes = measured.failsOver ? 'a healthy majority' : 'the healed cluster';

@@ -9,7 +9,7 @@ import { type LogLine, isLifecycleLine, teardownText } from '../../core/log-line
 import { imageFolder } from '../../environments/simulation/server/container/store-images.ts';
 import { describeServer } from '../../environments/simulation/server/server-addresses.ts';
 import { hasRelativePath, scriptName } from '../../environments/simulation/server/server-command.ts';
-import type { ServiceLaunch } from '../../protocol/service.ts';
+import type { NodeLaunch } from '../../protocol/store-node.ts';
 import type { Survival } from '../../protocol/system.ts';
 import type { Binary, RunReport } from '../../report/run-report.ts';
 import type { FinishedRun } from '../../run/finish.ts';
@@ -23,7 +23,7 @@ export interface TimedCall extends ObservedCall {
   readonly at: number;
 }
 
-export interface NodeStart extends Pick<ServiceLaunch, 'command' | 'environment' | 'files' | 'image'> {
+export interface NodeStart extends Pick<NodeLaunch, 'command' | 'environment' | 'files' | 'image'> {
   readonly node: string;
   /** The folder to which the paths of disk calls are relative. Empty in a container. */
   readonly folder: string;

@@ -1,7 +1,7 @@
 /** The environment for clusters that are already running (see docs/running-clusters.md). */
 import { HarnessError, invariant } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { type ServiceSystem, portsOf } from '../../protocol/system.ts';
+import { type StoreSystem, portsOf } from '../../protocol/system.ts';
 import type { Environment } from '../environment.ts';
 import { type Attachment, attach } from '../running/running-cluster.ts';
 import { AttachedFaults } from './attached-faults.ts';
@@ -37,7 +37,7 @@ export async function attached({ nodes, faults }: RunningCluster): Promise<Envir
 /** `addresses` has the address of each of the nodes. */
 export function attachTo(
   nodes: readonly NodeId[],
-  system: ServiceSystem,
+  system: StoreSystem,
   addresses: readonly NodeAddress[],
   script: FaultScript | null,
   kinds: ReadonlySet<ScriptedKind>,

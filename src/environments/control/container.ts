@@ -13,7 +13,7 @@ import {
   type ContainerMessage,
   type Ending,
   type HostMessage,
-  type HostServices,
+  type HostHandlers,
   type Start,
   messageMark,
 } from './protocol.ts';
@@ -26,7 +26,7 @@ export interface ControlOptions extends Pick<Start, 'job' | 'needs' | 'handover'
   readonly mounts: readonly Mount[];
   /** Mounted `node_modules` folders in which to look for the libraries of the built-in clients. */
   readonly libraryFolders: readonly string[];
-  readonly services: HostServices;
+  readonly services: HostHandlers;
   /** Whether the container has CAP_SYS_ADMIN. */
   readonly isAdmin: boolean;
 }
@@ -170,7 +170,7 @@ const describeTerminal = ({ isTTY, columns, rows }: NodeJS.WriteStream): Start['
 });
 
 async function serve(
-  services: HostServices,
+  services: HostHandlers,
   { id, service, args }: ContainerMessage & { kind: 'request' },
   signal: AbortSignal,
 ): Promise<HostMessage> {

@@ -8,13 +8,13 @@ import {
   type ContainerMessage,
   type Ending,
   type HostMessage,
-  type HostServices,
+  type HostHandlers,
   type Start,
   messageMark,
 } from './protocol.ts';
 
 export interface HostConnection extends Pick<Start, 'job' | 'needs'> {
-  readonly services: HostServices;
+  readonly services: HostHandlers;
   /** Ends the process. */
   readonly end: (ending: Ending) => never;
 }
@@ -54,7 +54,7 @@ export async function connectToHost(): Promise<HostConnection> {
   process.on('exit', (code) => send(ending ?? { kind: 'exit', code }));
   let lastId = 0;
   const request =
-    (service: keyof HostServices) =>
+    (service: keyof HostHandlers) =>
     (...args: unknown[]): Promise<never> =>
       new Promise((resolve, reject) => {
         pending.set(++lastId, { resolve, reject });

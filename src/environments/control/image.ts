@@ -12,7 +12,7 @@ import { packageRoot } from '../docker/images/package-root.ts';
 import { findPackage, packageEntries } from '../docker/images/program.ts';
 import { ensurePulled } from '../docker/images/pull.ts';
 import type { ContextEntry, Recipe } from '../docker/images/recipe.ts';
-import { packagesRecipe } from '../docker/images/service-image.ts';
+import { packagesRecipe } from '../docker/images/store-image.ts';
 import { provideFirst } from '../docker/images/sources.ts';
 import { temporaryFolder } from '../docker/leftovers.ts';
 

@@ -24,7 +24,7 @@ export interface Start {
 }
 
 /** The work that the host does for the container. Bytes are in base64. */
-export interface HostServices {
+export interface HostHandlers {
   readonly describeImages: (request: ImageRequest) => Promise<readonly ImageDescription[]>;
   /** Returns the next part of the archive of an image's files, or null at its end. */
   readonly readImage: (digest: string) => Promise<string | null>;
@@ -45,7 +45,7 @@ export type Ending =
 
 export type ContainerMessage =
   | { readonly kind: 'output'; readonly stream: StreamName; readonly text: string }
-  | { readonly kind: 'request'; readonly id: number; readonly service: keyof HostServices; readonly args: unknown[] }
+  | { readonly kind: 'request'; readonly id: number; readonly service: keyof HostHandlers; readonly args: unknown[] }
   | Ending;
 
 /** Precedes each message of the container. Other text comes from a child process that inherited the channel. */

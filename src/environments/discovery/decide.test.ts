@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
-import { formatEntry } from '../../protocol/service-entries.ts';
+import { formatEntry } from '../../protocol/member-entries.ts';
 import type { PermanentError } from '../stores/permanent-errors.ts';
-import { type Observation, type Survey, decide } from './decide.ts';
+import { type ObservedMember, type Survey, decide } from './decide.ts';
 
 /** A running service that does not answer. All services share one image, so only measurements tell them apart. */
 const service = (
   name: string,
   program: string,
   listening: readonly number[],
-  more: Partial<Observation> = {},
-): Observation => ({
+  more: Partial<ObservedMember> = {},
+): ObservedMember => ({
   name,
   origin: 'image',
   command: program,
@@ -27,12 +27,12 @@ const service = (
   service: name,
   ...more,
 });
-const db = (name: string, more: Partial<Observation> = {}): Observation =>
+const db = (name: string, more: Partial<ObservedMember> = {}): ObservedMember =>
   service(name, '/usr/bin/db', [5432, 8008], { port: 5432, ...more });
 const pair = [db('db1'), db('db2', { connectsTo: ['db1'] })];
 
 /** Returns the decision as text. By default, all answering services hold the same data. */
-function outcome(services: readonly Observation[], more: Partial<Survey> = {}): string {
+function outcome(services: readonly ObservedMember[], more: Partial<Survey> = {}): string {
   const groups = [services.filter(({ port }) => port !== undefined).map(({ name }) => name)];
   const decision = decide({ services, groups, isListed: false, changedAt: 5, quietFor: 0, startWithin: 300, ...more });
   if (decision.kind === 'found') return decision.entries.map(formatEntry).join();
@@ -179,7 +179,7 @@ test('gives faults to the workers of an application, without waiting for them to
 
 const exporter = service('exporter', 'exporter', [], { origin: 'exporter', state: 'failed', isLooping: true });
 
-test.each<[string, Observation, string]>([
+test.each<[string, ObservedMember, string]>([
   ['does not listen yet', service('kv', 'kv', []), 'wait'],
   ['listens, but does not answer yet', service('kv', 'kv', [8080]), 'wait'],
   ['depends on the looping service', service('kv', 'kv', [8080], { dependsOn: ['exporter'] }), 'error'],

@@ -2,12 +2,12 @@
 import { groupBy } from '../../core/group-by.ts';
 import { nodeNames } from '../../core/ids.ts';
 import type { Candidate } from '../../protocol/compose-project.ts';
-import { type ServiceEntry, defaultRole, formatEntry } from '../../protocol/service-entries.ts';
+import { type MemberEntry, defaultRole, formatEntry } from '../../protocol/member-entries.ts';
 import { type PermanentError, describePermanentError } from '../stores/permanent-errors.ts';
 import { isIdle, programsOf } from '../stores/processes.ts';
-import { adviseJob } from '../stores/service-start.ts';
+import { adviseJob } from '../stores/store-start.ts';
 
-export interface Observation {
+export interface ObservedMember {
   readonly name: string;
   /** The name in the file, which replicas share. */
   readonly service: string;
@@ -43,7 +43,7 @@ export interface Observation {
 }
 
 export interface Survey {
-  readonly services: readonly Observation[];
+  readonly services: readonly ObservedMember[];
   /** Whether the user has listed the nodes. */
   readonly isListed: boolean;
   /** The disjoint groups of services that hold the same data. Null until markers have been tried. */
@@ -62,7 +62,7 @@ export type Decision =
   | { readonly kind: 'wait'; readonly reason: string; readonly needsMarkers: boolean }
   /** `failed` names a service whose exit is the cause. */
   | { readonly kind: 'error'; readonly message: string; readonly failed?: string | undefined }
-  | { readonly kind: 'found'; readonly entries: readonly ServiceEntry[]; readonly reasons: readonly string[] };
+  | { readonly kind: 'found'; readonly entries: readonly MemberEntry[]; readonly reasons: readonly string[] };
 
 /** How many seconds without a change to wait for a silent service, by the strength of the evidence that it is a node. */
 const timeouts = { weak: 5, some: 15, strong: 30 };
@@ -85,14 +85,14 @@ export function decide(survey: Survey): Decision {
 }
 
 const names = (services: readonly { readonly name: string }[]): string => services.map(({ name }) => name).join(', ');
-const asEntry = ({ name, port }: Observation): ServiceEntry => ({ name, use: 'operations', port });
-const asFlag = (services: readonly Observation[]): string =>
+const asEntry = ({ name, port }: ObservedMember): MemberEntry => ({ name, use: 'operations', port });
+const asFlag = (services: readonly ObservedMember[]): string =>
   `--services ${services.map(asEntry).map(formatEntry).join()}`;
 
-const findLooping = (services: readonly Observation[]): string | undefined =>
+const findLooping = (services: readonly ObservedMember[]): string | undefined =>
   services.find(({ isLooping }) => isLooping === true)?.name;
 
-export function describe({ name, state, listening, problem, candidate, isLooping, exit }: Observation): string {
+export function describe({ name, state, listening, problem, candidate, isLooping, exit }: ObservedMember): string {
   if (isLooping === true) return `${name} keeps exiting`;
   if (state === 'waiting') return `${name} waits for its dependencies`;
   if (state !== 'running') return `${name} ${exit ?? 'has exited'}`;
@@ -101,10 +101,10 @@ export function describe({ name, state, listening, problem, candidate, isLooping
   return `${name} listens on ${listening.join(', ')}${problem === undefined ? '' : ` (${problem.replace(/\n.*/s, '')})`}`;
 }
 
-const mayAnswer = (one: Observation): boolean =>
+const mayAnswer = (one: ObservedMember): boolean =>
   one.candidate?.isOpen === true && one.state === 'running' && !isIdle(one);
 
-function isFatal(one: Observation, answering: readonly Observation[], survey: Survey): boolean {
+function isFatal(one: ObservedMember, answering: readonly ObservedMember[], survey: Survey): boolean {
   const { services, isListed, quietFor } = survey;
   const candidates = services.filter(({ candidate }) => candidate !== undefined);
   if (isListed && one.candidate !== undefined) return true;
@@ -149,7 +149,7 @@ function awaitFirstAnswer(survey: Survey): Decision {
  * One rejected login is enough. Other protocols are enough only if every service runs another store, because a node may
  * open an HTTP port, or its coordination service may start, long before the node's client port opens.
  */
-function explainPermanent(running: readonly Observation[]): string | null {
+function explainPermanent(running: readonly ObservedMember[]): string | null {
   const errors = running.flatMap(({ name, permanent }) => permanent.map((one) => ({ name, ...one })));
   const stores = errors.filter(({ error }) => error.kind === 'protocol' && error.client !== undefined);
   const areAllStores = running.every((one) => stores.some(({ name }) => name === one.name));
@@ -158,13 +158,13 @@ function explainPermanent(running: readonly Observation[]): string | null {
 }
 
 /** Returns further lines for a message, unless no node runs or a job has already finished. */
-const suggestJob = (nodes: readonly Observation[], { services, mayLackJob = true }: Survey): string =>
+const suggestJob = (nodes: readonly ObservedMember[], { services, mayLackJob = true }: Survey): string =>
   !mayLackJob || nodes.length === 0 || listJobs(services).length > 0
     ? ''
     : `\n${adviseJob(nodes.map(({ service }) => service))}`;
 
 /** Whether the service works without listening, as a job does. */
-export const mayBeJob = (one: Observation): boolean =>
+export const mayBeJob = (one: ObservedMember): boolean =>
   one.state === 'running' && one.listening.length === 0 && !isIdle(one);
 
 type Trait = 'image' | 'command' | 'program' | 'port';
@@ -173,7 +173,7 @@ type Trait = 'image' | 'command' | 'program' | 'port';
 const roleTraits: readonly Trait[] = ['image', 'program', 'port'];
 
 /** Whether two services have all the given traits in common. One common program or listening port is enough. */
-function areAlike(one: Observation, other: Observation, ...traits: readonly Trait[]): boolean {
+function areAlike(one: ObservedMember, other: ObservedMember, ...traits: readonly Trait[]): boolean {
   const [own, theirs] = [programsOf(one), programsOf(other)];
   const image = one.origin === other.origin;
   const common = {
@@ -187,7 +187,7 @@ function areAlike(one: Observation, other: Observation, ...traits: readonly Trai
 }
 
 /** Whether the service must be a node, although it is not among `members`. */
-function isReplica(one: Observation, members: readonly Observation[], isListed = false): boolean {
+function isReplica(one: ObservedMember, members: readonly ObservedMember[], isListed = false): boolean {
   if (one.state !== 'running' || one.candidate?.isOpen !== true) return false;
   if (one.listening.length === 0)
     return isListed || (!isIdle(one) && members.some((other) => areAlike(one, other, 'image', 'command')));
@@ -195,7 +195,7 @@ function isReplica(one: Observation, members: readonly Observation[], isListed =
 }
 
 /** Returns how many seconds without a change to wait for a service that does not answer. */
-function timeoutOf(one: Observation, answering: readonly Observation[], survey: Survey): number {
+function timeoutOf(one: ObservedMember, answering: readonly ObservedMember[], survey: Survey): number {
   const { services, isListed, startWithin } = survey;
   if (one.state === 'waiting') return Infinity;
   if (one.state !== 'running' || one.candidate?.isOpen === false) return 0;
@@ -216,7 +216,11 @@ function timeoutOf(one: Observation, answering: readonly Observation[], survey: 
   return resemblesNode('program') ? timeouts.weak : 0;
 }
 
-function missingReplicas(missing: readonly Observation[], members: readonly Observation[], survey: Survey): Decision {
+function missingReplicas(
+  missing: readonly ObservedMember[],
+  members: readonly ObservedMember[],
+  survey: Survey,
+): Decision {
   const lines = missing.map((one) => `  ${describe(one)}.\n`).join('');
   return {
     kind: 'error',
@@ -225,10 +229,14 @@ function missingReplicas(missing: readonly Observation[], members: readonly Obse
   };
 }
 
-const listJobs = (services: readonly Observation[]): readonly ServiceEntry[] =>
+const listJobs = (services: readonly ObservedMember[]): readonly MemberEntry[] =>
   services.filter(({ state }) => state === 'finished').map(({ name }) => ({ name, use: 'job' }));
 
-const asFaultsOnly = ({ name, listening }: Observation): ServiceEntry => ({ name, use: 'faults', port: listening[0] });
+const asFaultsOnly = ({ name, listening }: ObservedMember): MemberEntry => ({
+  name,
+  use: 'faults',
+  port: listening[0],
+});
 
 /** Returns a line about the services, or none if there are none. */
 const explain = (services: readonly { readonly name: string }[], text: string): readonly string[] =>
@@ -253,19 +261,20 @@ function completeList({ services }: Survey): Decision {
   return { kind: 'found', entries: [...nodes, ...jobs], reasons };
 }
 
-const uses = (one: Observation, { name }: Observation): boolean =>
+const uses = (one: ObservedMember, { name }: ObservedMember): boolean =>
   one.connectsTo.includes(name) || one.dependsOn.includes(name);
 
 const awaitMarkers = (reason: string): Decision => ({ kind: 'wait', reason, needsMarkers: true });
 
-function chooseGroup(answering: readonly Observation[], survey: Survey): Decision {
+function chooseGroup(answering: readonly ObservedMember[], survey: Survey): Decision {
   const { quietFor, changedAt, startWithin } = survey;
   if (survey.groups === null) return awaitMarkers(`a marker is being written to ${names(answering)}`);
   const groups = survey.groups
     .map((group) => answering.filter(({ name }) => group.includes(name)))
     .filter((group) => group.length > 0)
     .toSorted(
-      (a, b) => b.length - a.length || answering.indexOf(a[0] as Observation) - answering.indexOf(b[0] as Observation),
+      (a, b) =>
+        b.length - a.length || answering.indexOf(a[0] as ObservedMember) - answering.indexOf(b[0] as ObservedMember),
     );
   const [members = [], ...others] = groups;
   const outside = answering.filter((one) => !members.includes(one));
@@ -281,7 +290,7 @@ function chooseGroup(answering: readonly Observation[], survey: Survey): Decisio
   }
   if (late.length > 0) return missingReplicas(late, members, survey);
   const rest = others.flat();
-  const isRelated = (one: Observation): boolean =>
+  const isRelated = (one: ObservedMember): boolean =>
     members.some(
       (other) =>
         areAlike(one, other, 'image', 'command') ||
@@ -301,7 +310,7 @@ function chooseGroup(answering: readonly Observation[], survey: Survey): Decisio
 }
 
 /** A proxy connects to other members, none of which connects to it or runs the same program. */
-function isProxy(one: Observation, group: readonly Observation[]): boolean {
+function isProxy(one: ObservedMember, group: readonly ObservedMember[]): boolean {
   const targets = group.filter((other) => uses(one, other));
   return targets.length > 0 && targets.every((other) => !areAlike(one, other, 'program') && !uses(other, one));
 }
@@ -310,11 +319,11 @@ function isProxy(one: Observation, group: readonly Observation[]): boolean {
  * Returns the servers that the nodes depend on, directly or not, and the managers: servers that connect to the nodes
  * and either to each other, or run the nodes' program.
  */
-function findNeeded(nodes: readonly Observation[], services: readonly Observation[]): readonly Observation[] {
+function findNeeded(nodes: readonly ObservedMember[], services: readonly ObservedMember[]): readonly ObservedMember[] {
   const servers = services.filter((one) => one.state === 'running' && one.listening.length > 0 && !nodes.includes(one));
-  const arePeers = (one: Observation, other: Observation): boolean =>
+  const arePeers = (one: ObservedMember, other: ObservedMember): boolean =>
     areAlike(one, other, 'program') && (one.connectsTo.includes(other.name) || other.connectsTo.includes(one.name));
-  const isManager = (one: Observation): boolean =>
+  const isManager = (one: ObservedMember): boolean =>
     nodes.some(({ name }) => one.connectsTo.includes(name)) &&
     (servers.some((other) => arePeers(one, other)) || nodes.some((node) => areAlike(one, node, 'image', 'program')));
   const needed = new Set([...nodes, ...servers.filter(isManager)]);
@@ -327,14 +336,17 @@ function findNeeded(nodes: readonly Observation[], services: readonly Observatio
 }
 
 /** A migration looks like a worker for a while, and must not be restarted or blamed for its exit. */
-const findWorkers = (nodes: readonly Observation[], services: readonly Observation[]): readonly Observation[] =>
+const findWorkers = (
+  nodes: readonly ObservedMember[],
+  services: readonly ObservedMember[],
+): readonly ObservedMember[] =>
   findBackgroundServices(nodes, services).filter(({ restartsAlways }) => restartsAlways === true);
 
 /** Returns the services that use the database of an application, whose nodes are the replicas of one service, but listen on no port. */
 function findBackgroundServices(
-  nodes: readonly Observation[],
-  services: readonly Observation[],
-): readonly Observation[] {
+  nodes: readonly ObservedMember[],
+  services: readonly ObservedMember[],
+): readonly ObservedMember[] {
   const servers = new Set(nodes.map(({ service }) => service)).size === 1 ? findNeeded(nodes, services) : [];
   return services.filter(
     (one) =>
@@ -343,7 +355,7 @@ function findBackgroundServices(
 }
 
 /** Gives services that run the same program the same role, which is named after them. */
-function assignRoles(services: readonly Observation[]): readonly ServiceEntry[] {
+function assignRoles(services: readonly ObservedMember[]): readonly MemberEntry[] {
   const kinds = groupBy(services, (one) => services.find((other) => areAlike(one, other, ...roleTraits)) ?? one);
   const taken = new Set<string>();
   return [...kinds].flatMap(([first, members]) => {
@@ -356,13 +368,13 @@ function assignRoles(services: readonly Observation[]): readonly ServiceEntry[] 
 }
 
 /** Orders the nodes so that a service named like one of them, such as `n2`, becomes that node. */
-function alignNames(nodes: readonly Observation[]): readonly Observation[] {
+function alignNames(nodes: readonly ObservedMember[]): readonly ObservedMember[] {
   const namesakes = nodeNames(nodes.length).map((node) => nodes.find(({ name }) => name === node));
   const others = nodes.filter((one) => !namesakes.includes(one));
   return namesakes.flatMap((one) => one ?? others.splice(0, 1));
 }
 
-function classify(group: readonly Observation[], { services }: Survey): Decision {
+function classify(group: readonly ObservedMember[], { services }: Survey): Decision {
   const proxies = group.filter((one) => isProxy(one, group));
   const nodes = group.filter((one) => !proxies.includes(one));
   const others = services.filter((one) => !group.includes(one));

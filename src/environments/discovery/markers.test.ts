@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import type { RequestBody, ResponseBody } from '../../protocol/wire.ts';
 import { Markers, type Target } from './markers.ts';
 
@@ -14,7 +14,7 @@ async function findGroups(
     const connection = { request: async (body: RequestBody) => server(body), close: () => {} };
     return { service: name, node: name, port: 1, call: (use) => use(connection) };
   });
-  const markers = new Markers({ operations } as ServiceSystem);
+  const markers = new Markers({ operations } as StoreSystem);
   for (let round = 0; round < 2; round++) await markers.advance(targets);
   const groups = markers.groups(targets).map((group) => group.map(({ node }) => node).toSorted());
   return groups.join(' ');

@@ -1,7 +1,7 @@
 /** Finds out which services hold the same data, by writing a marker through each and looking for it at the others. */
 import { clauseOf } from '../../core/errors.ts';
-import type { ServiceConnection } from '../../protocol/service.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import type { NodeConnection } from '../../protocol/store-node.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import type { RequestBody, ResponseBody } from '../../protocol/wire.ts';
 
 /** A port on which the client works. */
@@ -10,11 +10,7 @@ export interface Target {
   readonly node: string;
   readonly port: number;
   /** Calls `use` with a new connection. `nodes` restricts the nodes that the client knows. Rejects after a timeout. */
-  call<T>(
-    use: (connection: ServiceConnection) => Promise<T>,
-    nodes?: readonly Target[],
-    timeoutMs?: number,
-  ): Promise<T>;
+  call<T>(use: (connection: NodeConnection) => Promise<T>, nodes?: readonly Target[], timeoutMs?: number): Promise<T>;
 }
 
 const value = 7_340_033;
@@ -34,7 +30,7 @@ const pairs = [
 ] as const;
 
 /** Unless the store is a log, `send` and `poll` may be its client's own helpers, which must not be called. */
-export const findPair = ({ operations, workload }: ServiceSystem): (typeof pairs)[number] | undefined =>
+export const findPair = ({ operations, workload }: StoreSystem): (typeof pairs)[number] | undefined =>
   pairs.find((pair) => pair.every((f) => operations.includes(f)) && (pair[0] !== 'send' || workload === 'log'));
 
 export const readRequest = (type: string, key: string): RequestBody =>
@@ -43,7 +39,7 @@ export const readRequest = (type: string, key: string): RequestBody =>
 export class Markers {
   /** The last error of each service. */
   readonly problems: Map<string, string> = new Map();
-  readonly #system: ServiceSystem;
+  readonly #system: StoreSystem;
   /** The marker that was written through each target, with the targets that have returned it. */
   readonly #markers = new Map<Target, { readonly key: string; readonly holders: Set<Target> }>();
   /** For each target that has redirected a call, the nodes that it named. */
@@ -51,7 +47,7 @@ export class Markers {
   #isSetUp = false;
   #round = 0;
 
-  constructor(system: ServiceSystem) {
+  constructor(system: StoreSystem) {
     this.#system = system;
   }
 
@@ -107,7 +103,7 @@ export class Markers {
   /** The first attempts show the setup only these targets, because it may form a cluster from all nodes that it sees. */
   async #setUp(targets: readonly Target[], round: number, timeoutMs: number): Promise<boolean> {
     const target = targets[round % targets.length];
-    const setUp = async (connection: ServiceConnection) => (await this.#system.setUp?.(connection), true);
+    const setUp = async (connection: NodeConnection) => (await this.#system.setUp?.(connection), true);
     const nodes = this.#isSetUp || round < 2 || round % 2 === 0 ? targets : undefined;
     return (await target?.call(setUp, nodes, timeoutMs).catch(this.#record(target, 'setup'))) === true;
   }
@@ -124,7 +120,7 @@ export class Markers {
   /** Prefers `peek`, because a client may send its reads to another node. */
   async #finds(target: Target, type: string, key: string): Promise<boolean> {
     const system = this.#system;
-    const look = async (connection: ServiceConnection): Promise<unknown> => {
+    const look = async (connection: NodeConnection): Promise<unknown> => {
       if (type === 'read' && system.peek !== undefined)
         try {
           return await system.peek(connection, key);
@@ -138,7 +134,7 @@ export class Markers {
     return type === 'count' ? Number(found) >= value : [found].flat(3).includes(value);
   }
 
-  async #request(target: Target, connection: ServiceConnection, body: RequestBody): Promise<ResponseBody> {
+  async #request(target: Target, connection: NodeConnection, body: RequestBody): Promise<ResponseBody> {
     const reply = await connection.request(body);
     if ('redirect' in reply) this.#redirects.set(target, new Set(this.#redirects.get(target)).add(reply['redirect']));
     else if (reply.type === 'error') throw new Error(reply['text'] as string);

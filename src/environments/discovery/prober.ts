@@ -10,13 +10,13 @@ import {
   projectAddresses,
 } from '../../protocol/compose-project.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
-import type { AddressMap, Endpoint, ServiceConnection } from '../../protocol/service.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import type { AddressMap, Endpoint, NodeConnection } from '../../protocol/store-node.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import { withTimeout } from '../os/timeouts.ts';
 import { ClientConnections } from '../real/client-connections.ts';
 import { type PermanentError, PermanentErrors } from '../stores/permanent-errors.ts';
-import type { NodeLocations } from '../stores/service-start.ts';
-import { type Observation, mayBeJob } from './decide.ts';
+import type { NodeLocations } from '../stores/store-start.ts';
+import { type ObservedMember, mayBeJob } from './decide.ts';
 import { Markers, type Target, findPair, readRequest } from './markers.ts';
 import { parseSockets } from './sockets.ts';
 
@@ -35,7 +35,7 @@ export interface RunningProject {
   readonly run: string;
   /** The file that receives the standard error of clients. */
   readonly log?: string;
-  stateOf(service: ComposeService): Observation['state'];
+  stateOf(service: ComposeService): ObservedMember['state'];
   listProcesses(service: ComposeService): Promise<readonly string[]>;
   /** Returns the node's /proc/net/tcp and /proc/net/tcp6, or null if they cannot be read now. */
   readSockets(node: NodeId): Promise<string | null>;
@@ -73,7 +73,7 @@ export class Prober {
   /** Whether the store's setup and the markers may have left data. */
   hasWritten = false;
   readonly #project: RunningProject;
-  readonly #system: ServiceSystem;
+  readonly #system: StoreSystem;
   readonly #options: SystemOptions;
   readonly #watched: readonly Watched[];
   readonly #markers: Markers;
@@ -85,7 +85,7 @@ export class Prober {
   #usageError: unknown = null;
 
   /** `start` is the time that the user has given for the start. */
-  constructor(project: RunningProject, system: ServiceSystem, options: SystemOptions, start?: Duration) {
+  constructor(project: RunningProject, system: StoreSystem, options: SystemOptions, start?: Duration) {
     this.#project = project;
     const isPending = async (): Promise<boolean> =>
       this.#watched.some((one) => mayBeJob(this.#describe(one))) || (await project.isStarting());
@@ -120,7 +120,7 @@ export class Prober {
   }
 
   /** Reads the state of all services, and starts the attempts that are due. It does not wait for their results. */
-  async observe(): Promise<readonly Observation[]> {
+  async observe(): Promise<readonly ObservedMember[]> {
     const listsProcesses = performance.now() - this.#processesAt > processesIntervalMs || this.#hasTriedMarkers;
     if (listsProcesses) this.#processesAt = performance.now();
     await Promise.all(this.#watched.map((one) => this.#refresh(one, listsProcesses)));
@@ -209,7 +209,7 @@ export class Prober {
   }
 
   async #try(one: Watched, port: Port): Promise<void> {
-    const check = async (connection: ServiceConnection): Promise<true> => {
+    const check = async (connection: NodeConnection): Promise<true> => {
       await requireReady(this.#system, connection);
       // A proxy's connection to a node may last only as long as the client's, and leave no trace.
       await this.#readSockets(one);
@@ -259,7 +259,7 @@ export class Prober {
 
   async #call<T>(
     { node, endpoint }: { readonly node: NodeId; readonly endpoint: Endpoint },
-    use: (connection: ServiceConnection) => Promise<T>,
+    use: (connection: NodeConnection) => Promise<T>,
     { nodes, addresses }: NodeLocations,
     timeoutMs: number,
   ): Promise<T> {
@@ -285,7 +285,7 @@ export class Prober {
     }
   }
 
-  #describe(one: Watched): Observation {
+  #describe(one: Watched): ObservedMember {
     const { service, candidate, processes, connectsTo } = one;
     const { name, origin, entrypoint, command, dependencies } = service;
     const ports = this.#portsToTry(one);
@@ -316,7 +316,7 @@ export class Prober {
   }
 }
 
-async function requireReady(system: ServiceSystem, connection: ServiceConnection): Promise<void> {
+async function requireReady(system: StoreSystem, connection: NodeConnection): Promise<void> {
   if ((await system.isReady?.(connection)) === false) throw new Error('the ready function returned false');
   const read = findPair(system)?.[1] ?? system.operations.find((f) => f === 'listDone');
   if (read === undefined || system.hasReady === true || system.operations.includes('read')) return;

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { messageOf } from '../../core/errors.ts';
 import { outlineProject, outlineService } from '../../protocol/compose-project.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import { CrashLoops } from '../stores/crash-loops.ts';
-import type { Observation } from './decide.ts';
+import type { ObservedMember } from './decide.ts';
 import type { Prober } from './prober.ts';
 import { watchProject } from './watch-project.ts';
 
-const service = (name: string, more: Partial<Observation>): Observation => ({
+const service = (name: string, more: Partial<ObservedMember>): ObservedMember => ({
   name,
   service: name,
   origin: name,
@@ -27,9 +27,9 @@ const service = (name: string, more: Partial<Observation>): Observation => ({
 });
 
 /** Returns the error of a discovery whose time is up, and in which api has exited twice. */
-async function failWith(code: number, log: string, services: readonly Observation[]): Promise<string> {
+async function failWith(code: number, log: string, services: readonly ObservedMember[]): Promise<string> {
   const project = { ...outlineProject([], []), services: services.map(({ name }) => outlineService(name)) };
-  using loops = new CrashLoops({ project } as unknown as ServiceSystem, { start: undefined, now: () => 0 });
+  using loops = new CrashLoops({ project } as unknown as StoreSystem, { start: undefined, now: () => 0 });
   for (let count = 0; count < 2; count++) loops.record('api', { code, how: `exited with code ${code}`, log });
   const prober = { observe: async () => services, groups: null } as unknown as Prober;
   const options = { loops, isListed: false, startWithin: 0, onStatus: () => {} };

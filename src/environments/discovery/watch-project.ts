@@ -1,10 +1,10 @@
 /** Watches running services until their nodes are known. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError } from '../../core/errors.ts';
-import { formatEntry } from '../../protocol/service-entries.ts';
+import { formatEntry } from '../../protocol/member-entries.ts';
 import type { Discovery } from '../environment.ts';
 import type { CrashLoops } from '../stores/crash-loops.ts';
-import { type Observation, type Survey, decide, describe } from './decide.ts';
+import { type ObservedMember, type Survey, decide, describe } from './decide.ts';
 import type { Prober } from './prober.ts';
 
 export interface WatchOptions extends Pick<Survey, 'isListed' | 'startWithin' | 'mayLackJob'> {
@@ -60,7 +60,7 @@ export async function watchProject(prober: Prober, options: WatchOptions, signal
  * Adds the servers on which the client fails, because the looping service may be unrelated to the test. Its dependencies
  * are omitted, because the client is expected to fail on the database of an application.
  */
-function explainLoops(loops: CrashLoops, services: readonly Observation[]): Error {
+function explainLoops(loops: CrashLoops, services: readonly ObservedMember[]): Error {
   const looping = services.filter(({ name }) => loops.isLooping(name));
   const servers = services.filter((one) => one.listening.length > 0 && !looping.includes(one));
   if (servers.length === 0 || services.some(({ port }) => port !== undefined)) return loops.toError();

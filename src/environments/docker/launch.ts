@@ -3,14 +3,14 @@ import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import { UsageError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { type ServiceLaunch, type ServicePorts, peerPort } from '../../protocol/service.ts';
-import { type ServiceSystem, portsOf } from '../../protocol/system.ts';
+import { type NodeLaunch, type NodePorts, peerPort } from '../../protocol/store-node.ts';
+import { type StoreSystem, portsOf } from '../../protocol/system.ts';
 import type { Deployment } from '../environment.ts';
 import { clockVariables } from '../real/faketime.ts';
 import { buildNodeConfig } from '../real/build-node-config.ts';
-import { Roster, type ServiceMembers } from '../stores/service-membership.ts';
+import { Roster, type StoreRoster } from '../stores/store-membership.ts';
 import type { Sidecar } from './sidecar/sidecar.ts';
-import { serviceImage } from './images/service-image.ts';
+import { storeImage } from './images/store-image.ts';
 import type { DockerParts } from './parts.ts';
 
 /** The mount point of a node's volume, both in the node's container and in its sidecar. */
@@ -23,9 +23,9 @@ export const recordsFolder: string = `${volume}/records`;
 const ownPorts = { peers: [7000], clients: 7001 } as const;
 
 export interface Launch {
-  portsOf(node: NodeId): ServicePorts;
+  portsOf(node: NodeId): NodePorts;
   /** Tracks the cluster's members. Set only for services. */
-  readonly members?: ServiceMembers | undefined;
+  readonly members?: StoreRoster | undefined;
   /** The ports that link faults affect. Null means all ports, because a service's nodes may use any of them. */
   readonly linkPorts: readonly number[] | null;
   /** The Linux capabilities of the network sidecar. */
@@ -65,7 +65,7 @@ export interface LaunchContext {
 
 export const createLaunch = (context: LaunchContext): Launch => {
   const { system } = context.deployment;
-  return system.kind === 'service' ? serviceLaunch(context, system) : protocolLaunch(context);
+  return system.kind === 'service' ? storeLaunch(context, system) : protocolLaunch(context);
 };
 
 function protocolLaunch({ deployment, parts, epoch, addressOf }: LaunchContext): Launch {
@@ -98,7 +98,7 @@ function protocolLaunch({ deployment, parts, epoch, addressOf }: LaunchContext):
   };
 }
 
-function serviceLaunch({ deployment, parts, addressOf }: LaunchContext, system: ServiceSystem): Launch {
+function storeLaunch({ deployment, parts, addressOf }: LaunchContext, system: StoreSystem): Launch {
   const { nodes, options } = deployment;
   const clientOf = (node: NodeId): string => `${addressOf(node)}:${portsOf(system, node).clients}`;
   const peerOf = (node: NodeId): string => `${addressOf(node)}:${peerPort(portsOf(system, node))}`;
@@ -129,10 +129,7 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchContext, system: 
         // Debian's version must not stand in for a missing image of an upgrade, which might then be a downgrade.
         const packages = deployment.upgradeFrom !== undefined && image !== undefined ? [] : (system.packages ?? []);
         if (!images.has(build ?? image))
-          images.set(
-            build ?? image,
-            await serviceImage(engine, { image, build, packages }, { pull, progress, signal }),
-          );
+          images.set(build ?? image, await storeImage(engine, { image, build, packages }, { pull, progress, signal }));
       }
     },
     containerSettings: (node, incarnation) => {
@@ -165,7 +162,7 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchContext, system: 
 }
 
 /** `directory` is the node's current folder. The rest of its volume is from before the node rejoined. */
-function isDataFile(path: string, directory: string, { files = {}, data = [] }: ServiceLaunch): boolean {
+function isDataFile(path: string, directory: string, { files = {}, data = [] }: NodeLaunch): boolean {
   const isIn = (folder: string): boolean => path.startsWith(`${folder}/`);
   if (path === clockFile || Object.keys(files).some((file) => posix.join(directory, file) === path)) return false;
   return !isIn(volume) || [directory, ...data].some(isIn);
@@ -175,7 +172,7 @@ function isDataFile(path: string, directory: string, { files = {}, data = [] }: 
  * Returns the permissions of `docker run`, for which Dockerfiles and entry points are written. If a restart needs a new
  * container and the store names no `data`, the root stays read-only: its files would be lost, and the store blamed.
  */
-function defaultPermissions(first: ServiceLaunch, second: ServiceLaunch): Docker.HostConfig {
+function defaultPermissions(first: NodeLaunch, second: NodeLaunch): Docker.HostConfig {
   const losesFiles = first.data === undefined && JSON.stringify(first) !== JSON.stringify(second);
   return { CapDrop: [], SecurityOpt: [], ...(losesFiles ? {} : { ReadonlyRootfs: false, Tmpfs: {} }) };
 }

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { HarnessError } from '../../core/errors.ts';
 import { withTimeout } from '../os/timeouts.ts';
 import type { Kubectl } from './kubectl.ts';
-import { type Conversation, RemoteProgram, programVariable } from './remote-program.ts';
+import { type ProgramConnection, RemoteProgram, programVariable } from './remote-program.ts';
 
 type Command =
   | readonly ['addresses' | 'resolver' | 'api' | 'firewall']
@@ -45,7 +45,7 @@ export const agentCommand = (mode: 'watch' | 'serve'): readonly string[] => [
   mode,
 ];
 
-class Commands implements Conversation {
+class Commands implements ProgramConnection {
   readonly #to: Writable;
   readonly #pending = new Map<string, (answer: Answer) => void>();
   #lastId = 0;

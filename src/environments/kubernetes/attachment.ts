@@ -5,8 +5,8 @@ import { UnsupportedError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Observation, environmentError } from '../../core/observations.ts';
 
-import type { Endpoint } from '../../protocol/service.ts';
-import { type ServiceSystem, portsOf } from '../../protocol/system.ts';
+import type { Endpoint } from '../../protocol/store-node.ts';
+import { type StoreSystem, portsOf } from '../../protocol/system.ts';
 import type { Deployment } from '../environment.ts';
 import { logEvents } from '../real/node-log.ts';
 import type { Attachment } from '../running/running-cluster.ts';
@@ -25,7 +25,7 @@ const maxOutageMs = 20_000;
 export async function attachToPods(
   kubectl: Kubectl,
   session: Session,
-  system: ServiceSystem,
+  system: StoreSystem,
   { nodes, directory, timing, hasPartitions }: Deployment,
 ): Promise<Attachment> {
   const firewall = hasPartitions === true ? await session.agents.checkFirewalls() : null;

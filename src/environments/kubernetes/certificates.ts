@@ -3,7 +3,7 @@ import { X509Certificate, createPrivateKey } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
 import { ignoreErrors } from '../../core/errors.ts';
-import type { PodCredentials } from '../../protocol/service.ts';
+import type { PodCredentials } from '../../protocol/store-node.ts';
 
 export type PortTls = Omit<NonNullable<PodCredentials['tls']>, 'names'>;
 

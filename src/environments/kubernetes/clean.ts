@@ -1,7 +1,7 @@
 /** Cleans up after a run that was killed or lost its connection. */
 import type { SystemOptions } from '../../protocol/protocol.ts';
-import { type ServiceEntry, parseEntry } from '../../protocol/service-entries.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import { type MemberEntry, parseEntry } from '../../protocol/member-entries.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import type { KubernetesTarget } from '../environment.ts';
 import { AgentNamespace, type RunRecord } from './agent-namespace.ts';
 import type { Kubectl } from './kubectl.ts';
@@ -18,7 +18,7 @@ export interface Cleanup {
 /** Returns the store that can remove the data of the recorded run, or null if there is none. */
 export type FindStore = (
   record: RunRecord,
-) => Promise<{ readonly system: ServiceSystem; readonly options: SystemOptions } | null>;
+) => Promise<{ readonly system: StoreSystem; readonly options: SystemOptions } | null>;
 
 /**
  * Thaws the pods, removes their rules and the run's data, and deletes the agents. Returns null if nothing was left. If
@@ -66,9 +66,9 @@ export async function cleanNamespace(
 /** Without entries, returns the ports at which discovery may have written. */
 export function listClientPorts(
   { namespace: { members } }: Session,
-  { usualPorts }: ServiceSystem,
+  { usualPorts }: StoreSystem,
   services: readonly string[],
-): readonly (ServiceEntry & { readonly port: number })[] {
+): readonly (MemberEntry & { readonly port: number })[] {
   const entries = services.length > 0 ? services.map(parseEntry) : members.names.map((name) => parseEntry(name));
   return entries
     .filter(({ name, use }) => use === 'operations' && members.names.includes(name))

@@ -3,8 +3,8 @@ import type { NodeId } from '../../core/ids.ts';
 import { inSeconds } from '../../core/time.ts';
 import { waitingFor } from '../../core/waits.ts';
 import { type ComposeProject, outlineProject, outlineService } from '../../protocol/compose-project.ts';
-import { formatEntry } from '../../protocol/service-entries.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import { formatEntry } from '../../protocol/member-entries.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import { Prober, type RunningProject } from '../discovery/prober.ts';
 import { watchProject } from '../discovery/watch-project.ts';
 import type { Discovery, DiscoveryRequest } from '../environment.ts';
@@ -18,11 +18,7 @@ import type { Session } from './session.ts';
 const defaultWait = 60;
 
 /** Returns the store with all candidates as its nodes. Its project is `open` unless `listed` decides everything. */
-export function bindPods(
-  system: ServiceSystem,
-  pods: ReadonlyMap<string, Pod>,
-  listed: readonly string[],
-): ServiceSystem {
+export function bindPods(system: StoreSystem, pods: ReadonlyMap<string, Pod>, listed: readonly string[]): StoreSystem {
   const services = [...pods].map(([name, pod]) => ({
     ...outlineService(name),
     origin: pod.spec.containers.map(({ image }) => image.replace(/@.*|:[^/]*$/g, '')).join(),
@@ -33,7 +29,7 @@ export function bindPods(
 }
 
 /** Returns the entries of a store whose nodes are decided. */
-export const listEntries = (system: ServiceSystem): readonly string[] =>
+export const listEntries = (system: StoreSystem): readonly string[] =>
   (system.project as ComposeProject).services.flatMap(({ name, node }) => {
     if (node === null) return [];
     const port = system.portsOf?.(node).clients;
@@ -52,7 +48,7 @@ export async function discover(
   signal: AbortSignal,
 ): Promise<Discovery> {
   const { options, start } = request;
-  const system = request.system as ServiceSystem;
+  const system = request.system as StoreSystem;
   let status = '';
   let found: Discovery | undefined;
   try {
@@ -80,7 +76,7 @@ export async function discover(
   }
 }
 
-function describeProject(session: Session, { project }: ServiceSystem): RunningProject {
+function describeProject(session: Session, { project }: StoreSystem): RunningProject {
   const { namespace, gateway, record } = session;
   const memberOf = (node: NodeId): string => project?.services.find((one) => one.node === node)?.name ?? '';
   return {

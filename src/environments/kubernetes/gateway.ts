@@ -6,8 +6,8 @@ import { once } from 'node:events';
 import { type AddressInfo, type Server, type Socket, createServer } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { noPort } from '../../protocol/compose-project.ts';
-import type { AddressMap, ConnectionContext, Endpoint } from '../../protocol/service.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import type { AddressMap, ConnectionContext, Endpoint } from '../../protocol/store-node.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import { type PortTls, detectTls } from './certificates.ts';
 import type { PodSettings } from './credentials.ts';
 import { declaredPorts } from './objects.ts';
@@ -113,9 +113,9 @@ export class Gateway {
   }
 
   /** Returns the system with clients that get the pods' addresses and credentials. */
-  adapt(system: ServiceSystem): ServiceSystem {
+  adapt(system: StoreSystem): StoreSystem {
     const context = { addresses: this.addresses, settingsOf: this.#settingsOf.bind(this) };
-    const connect: ServiceSystem['connect'] = async (host, port, given) => {
+    const connect: StoreSystem['connect'] = async (host, port, given) => {
       const pod = this.#podPorts.get(port) as PodPort;
       const detecting = (pod.detecting ??= this.#detectTls(pod));
       try {
@@ -129,7 +129,7 @@ export class Gateway {
         throw error;
       }
     };
-    const answerWithoutClient: ServiceSystem['answerWithoutClient'] = (node, type, endpoint) => {
+    const answerWithoutClient: StoreSystem['answerWithoutClient'] = (node, type, endpoint) => {
       const answer = system.answerWithoutClient?.(node, type, endpoint);
       const pod = this.#podPorts.get(endpoint.port);
       return type === 'harness/ready' && pod !== undefined

@@ -1,8 +1,8 @@
 /** The environment for a store that runs on Kubernetes (see docs/kubernetes.md). */
 import { invariant } from '../../core/errors.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
-import { parseEntry } from '../../protocol/service-entries.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import { parseEntry } from '../../protocol/member-entries.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import type { Environment, KubernetesTarget, Limitations } from '../environment.ts';
 import type { FaultKind, FaultVariant } from '../faults.ts';
 import { attach } from '../running/running-cluster.ts';
@@ -31,7 +31,7 @@ export async function kubernetes(
   const names = services.map((entry) => parseEntry(entry).name);
   const findNodes = () => selectPods(kubectl, target, names);
   const open = async (
-    system: ServiceSystem,
+    system: StoreSystem,
     options: SystemOptions,
     findPods: typeof findNodes,
     signal: AbortSignal,
@@ -56,7 +56,7 @@ export async function kubernetes(
     limitations: listLimitations(target, names.length === 0 ? new Map() : await findNodes()),
     async discover(request, signal) {
       const pods = await selectPods(kubectl, target);
-      const system = bindPods(request.system as ServiceSystem, pods, request.listed ?? []);
+      const system = bindPods(request.system as StoreSystem, pods, request.listed ?? []);
       if (system.project?.open === undefined) return { services: listEntries(system), reasons: [] };
       return await discover(
         kubectl,

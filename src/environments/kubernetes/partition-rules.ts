@@ -1,6 +1,6 @@
 /** The iptables rules that cut a pod off from others. They are installed in the pod's own network namespace. */
 import { isIPv6 } from 'node:net';
-import type { Endpoint } from '../../protocol/service.ts';
+import type { Endpoint } from '../../protocol/store-node.ts';
 import { type Pod, type Service, addressesOf } from './objects.ts';
 
 export interface Cut {

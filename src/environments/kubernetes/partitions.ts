@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { HarnessError, clauseOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import type { NodeId } from '../../core/ids.ts';
-import type { Endpoint } from '../../protocol/service.ts';
+import type { Endpoint } from '../../protocol/store-node.ts';
 import { parseSockets } from '../discovery/sockets.ts';
 import type { FaultId, Link } from '../faults.ts';
 import type { NodePod } from './node-pod.ts';

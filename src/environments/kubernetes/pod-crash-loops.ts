@@ -1,6 +1,6 @@
 /** Reports the exits of the pods' containers to `CrashLoops`. */
 import { type Duration, milliseconds } from '../../core/time.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import { parseSockets } from '../discovery/sockets.ts';
 import { type Activity, CrashLoops } from '../stores/crash-loops.ts';
 import type { Kubectl } from './kubectl.ts';
@@ -13,7 +13,7 @@ const maxLogLines = 200;
 export function watchCrashLoops(
   kubectl: Kubectl,
   session: Session,
-  system: ServiceSystem,
+  system: StoreSystem,
   start: Duration | undefined,
 ): CrashLoops {
   const { namespace } = session;

@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import { Duplex } from 'node:stream';
-import type { Endpoint } from '../../protocol/service.ts';
+import type { Endpoint } from '../../protocol/store-node.ts';
 import type { Kubectl } from './kubectl.ts';
 import { type Multiplexer, multiplex } from './multiplexer.ts';
 import { RemoteProgram, programVariable } from './remote-program.ts';

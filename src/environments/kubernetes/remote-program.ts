@@ -12,14 +12,14 @@ import type { Kubectl, KubectlStream } from './kubectl.ts';
 export const programVariable = 'HARNESS_PROGRAM';
 
 /** One connection to the program. */
-export interface Conversation {
+export interface ProgramConnection {
   /** Sends something that the program answers at once. */
   heartbeat(): void;
   /** Called when the connection has ended. */
   fail(error: Error): void;
 }
 
-export interface RemoteProgramOptions<C extends Conversation> {
+export interface RemoteProgramOptions<C extends ProgramConnection> {
   readonly kubectl: Pick<Kubectl, 'stream'>;
   readonly namespace: string;
   readonly pod: string;
@@ -34,7 +34,7 @@ const heartbeatMs = 2_000;
 const maxSilenceMs = 10_000;
 const retryMs = 1_000;
 
-export class RemoteProgram<C extends Conversation> {
+export class RemoteProgram<C extends ProgramConnection> {
   /** The number of connections that have broken, and the time in milliseconds until they were replaced. */
   readonly outages: { count: number; totalMs: number } = { count: 0, totalMs: 0 };
   readonly #options: RemoteProgramOptions<C>;

@@ -4,11 +4,11 @@ import { nodeNames } from '../../core/ids.ts';
 import { addSecrets } from '../../core/secrets.ts';
 import { listSecrets, outlineProject, outlineService } from '../../protocol/compose-project.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
-import type { ServiceEntry } from '../../protocol/service-entries.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import type { MemberEntry } from '../../protocol/member-entries.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import { poll, withTimeout } from '../os/timeouts.ts';
 import { bypassProxy } from '../real/proxy-bypass.ts';
-import type { NodeLocations } from '../stores/service-start.ts';
+import type { NodeLocations } from '../stores/store-start.ts';
 import type { Agent } from './agent.ts';
 import { AgentNamespace, type RunRecord } from './agent-namespace.ts';
 import { type PodSettings, createReader, readSettings } from './credentials.ts';
@@ -84,7 +84,7 @@ export class Session {
   }
 
   /** Opens the client port of each entry. The first entry is the node n1. */
-  async locate(entries: readonly (ServiceEntry & { readonly port: number })[]): Promise<NodeLocations['nodes']> {
+  async locate(entries: readonly (MemberEntry & { readonly port: number })[]): Promise<NodeLocations['nodes']> {
     const locate = async (name: (typeof names)[number], index: number) => {
       const { name: member, port } = entries[index] as (typeof entries)[number];
       const pod = this.namespace.members.lastPodOf(member);
@@ -119,7 +119,7 @@ export class Session {
 
   /** Removes the run's data through the first entry at which that works. Returns the last error, or null. */
   async tearDown(
-    given: ServiceSystem,
+    given: StoreSystem,
     options: SystemOptions,
     entries: Parameters<Session['locate']>[0],
   ): Promise<string | null> {

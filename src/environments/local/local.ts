@@ -13,7 +13,7 @@ import { whyNoDiskFaults } from './node-disk.ts';
 import { reapDeadOwners } from './owners.ts';
 import { deployPrograms } from './program-cluster.ts';
 import { ProgramSnapshot, ProtocolPlatform } from './protocol-platform.ts';
-import { ServicePlatform } from './service-platform.ts';
+import { StorePlatform } from './store-platform.ts';
 
 export class LocalCluster extends RealCluster {
   readonly #platform: LocalPlatform;
@@ -23,7 +23,7 @@ export class LocalCluster extends RealCluster {
     const { system } = deployment;
     const snapshot = typeof program === 'string' ? new ProgramSnapshot(program) : program;
     const platform =
-      system.kind === 'service' ? new ServicePlatform(deployment, system) : new ProtocolPlatform(deployment, snapshot);
+      system.kind === 'service' ? new StorePlatform(deployment, system) : new ProtocolPlatform(deployment, snapshot);
     super(deployment, platform);
     this.#platform = platform;
   }

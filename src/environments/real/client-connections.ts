@@ -2,8 +2,8 @@
 import type { NodeId } from '../../core/ids.ts';
 import { connectionAdvice } from '../../core/observation-text.ts';
 import type { Observation } from '../../core/observations.ts';
-import type { Endpoint } from '../../protocol/service.ts';
-import type { NodeLocations } from '../stores/service-start.ts';
+import type { Endpoint } from '../../protocol/store-node.ts';
+import type { NodeLocations } from '../stores/store-start.ts';
 
 /** Identifies the server of an endpoint. A container has an address of its own, except behind ports on loopback. */
 const serverOf = ({ host, port }: Endpoint): string => (/^(?:127\.|localhost$)/.test(host) ? `${host}:${port}` : host);

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { ledger } from '../../../tests/fixtures/ledger.ts';
 import { HarnessError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
-import type { ServiceSystem, System } from '../../protocol/system.ts';
+import type { StoreSystem, System } from '../../protocol/system.ts';
 import { type Result, type Fault, defaultStop } from '../faults.ts';
 import type { Exit } from './exit.ts';
 import { type NodePlatform, RealCluster, startCluster } from './real-cluster.ts';
@@ -89,7 +89,7 @@ it('does not require a restarted service node to serve, because its peers may be
       if (!hasQuorum) throw new Error('no quorum');
       return { role: 'node' };
     },
-  } as unknown as ServiceSystem;
+  } as unknown as StoreSystem;
   const platform: Partial<NodePlatform> = {
     addressOf: () => ({ kind: 'tcp', host: 'here', port: 1 }),
     createLauncher: () => ({ absence: 'is not there', launch: runningIncarnation }),

@@ -5,8 +5,8 @@ import { HarnessError, UsageError, messageOf, clauseOf } from '../../core/errors
 import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds, inSeconds } from '../../core/time.ts';
 import { type Observation, environmentError, ofKind } from '../../core/observations.ts';
-import type { AddressMap } from '../../protocol/service.ts';
-import { type ServiceSystem, type System, portsOf } from '../../protocol/system.ts';
+import type { AddressMap } from '../../protocol/store-node.ts';
+import { type StoreSystem, type System, portsOf } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
 import { realClock } from '../os/clock.ts';
 import { exitCodes } from './node/exit-codes.ts';
@@ -25,15 +25,9 @@ import { PermanentErrors, describePermanentError } from '../stores/permanent-err
 import { RealWorld } from '../stores/real-world.ts';
 import { frameChannels } from './client-channel.ts';
 import { RestartHook } from '../stores/restart-hook.ts';
-import { requireTcp, serviceChannels } from '../stores/service-channel.ts';
-import { type ServiceMembers, ServiceMembership } from '../stores/service-membership.ts';
-import {
-  type NodeLocations,
-  explainStartFailure,
-  titleOf,
-  locateNodes,
-  startService,
-} from '../stores/service-start.ts';
+import { requireTcp, storeChannels } from '../stores/store-channel.ts';
+import { type StoreRoster, StoreMembership } from '../stores/store-membership.ts';
+import { type NodeLocations, explainStartFailure, titleOf, locateNodes, startStore } from '../stores/store-start.ts';
 import { NodeStartError, type StartFailure, isRefusal } from '../stores/start-failure.ts';
 import { createStore } from '../stores/store-cluster.ts';
 import { SuspicionWatch } from './suspicion-watch.ts';
@@ -72,7 +66,7 @@ export interface NodePlatform {
   /** Returns handlers for the fault kinds that not every environment supports. */
   extraHandlers?(parts: CommonParts): ReadonlyMap<FaultKind, FaultHandler>;
   /** Tracks the cluster's members. Only set for services. */
-  readonly members?: ServiceMembers | undefined;
+  readonly members?: StoreRoster | undefined;
   /** Cuts and restores the power of the nodes' disks. Set only if the disks support that. */
   readonly power?: RealParts['power'];
   /** Damages a file of a service node that is down, and returns the evidence. */
@@ -102,18 +96,18 @@ export class RealCluster implements Cluster {
   readonly faults: RealFaults;
   readonly store: StoreCluster | undefined;
   readonly diagnostics: Diagnostics = {
-    takeStacks: async (node) => (this.#service === null ? '' : ((await this.#nodes.get(node)?.takeStacks()) ?? '')),
+    takeStacks: async (node) => (this.#store === null ? '' : ((await this.#nodes.get(node)?.takeStacks()) ?? '')),
     messages: () => this.#control.messages(),
   };
   readonly #platform: NodePlatform;
   /** The system under test, if it is a service. Null for protocol systems. */
-  readonly #service: ServiceSystem | null;
+  readonly #store: StoreSystem | null;
   readonly #control: Control;
   readonly #permanent: PermanentErrors | null;
   readonly #admin: AdminCalls;
   readonly #restartHook: RestartHook;
   /** Handles the membership faults of a service. Null for protocol systems, which use `Membership` instead. */
-  readonly #members: ServiceMembership | null;
+  readonly #members: StoreMembership | null;
   readonly #nodes: ReadonlyMap<NodeId, RealNode>;
   readonly #findings: Finding[] = [];
   readonly #observations: Observation[] = [];
@@ -140,16 +134,16 @@ export class RealCluster implements Cluster {
   /** Does not start any node; see `start`. */
   constructor(deployment: Deployment, platform: NodePlatform) {
     this.#platform = platform;
-    this.#service = deployment.system.kind === 'service' ? deployment.system : null;
+    this.#store = deployment.system.kind === 'service' ? deployment.system : null;
     this.nodes = deployment.nodes;
     const { system } = deployment;
     const addressOf = (node: NodeId): Address => platform.addressOf(node);
     const isPending = async (): Promise<boolean> => (await platform.project?.isStarting()) === true;
     const start = deployment.timing?.current.start;
-    this.#permanent = this.#service && new PermanentErrors(this.#service, { start, isPending });
+    this.#permanent = this.#store && new PermanentErrors(this.#store, { start, isPending });
     const open =
       this.#permanent !== null
-        ? serviceChannels(
+        ? storeChannels(
             this.#permanent.system,
             addressOf,
             () => ({
@@ -174,7 +168,7 @@ export class RealCluster implements Cluster {
     this.#nodes = new Map([...folders].map(([name, folder]) => [name, this.#node(name, folder, system)]));
     const parts = { nodes: this.#nodes, links: platform.links, control: this.#control };
     const { members } = platform;
-    this.#members = members === undefined ? null : new ServiceMembership({ ...parts, members, world: this.world });
+    this.#members = members === undefined ? null : new StoreMembership({ ...parts, members, world: this.world });
     const { nodes, world } = this;
     const extraHandlers =
       platform.extraHandlers?.({ ...parts, isCut: (link) => this.faults.isCut(link) }) ??
@@ -199,7 +193,7 @@ export class RealCluster implements Cluster {
   async start(signal: AbortSignal): Promise<void> {
     await this.#platform.prepare(signal);
     signal.throwIfAborted();
-    const [system, { nodes, world }] = [this.#service, this];
+    const [system, { nodes, world }] = [this.#store, this];
     const startNode = (name: NodeId): Promise<void> => this.#startNode(this.#nodes.get(name) as RealNode, signal);
     if (system === null) await Promise.all(nodes.map(startNode));
     else {
@@ -208,7 +202,7 @@ export class RealCluster implements Cluster {
         ofKind(this.observations(), 'environment-error').length + this.#findings.length > 0;
       const first = system.startFirst ?? [];
       const start = { system, nodes, first, world, control: this.#control, startNode, hasFailed };
-      await startService(start, signal).catch((error: unknown) => {
+      await startStore(start, signal).catch((error: unknown) => {
         throw error instanceof UsageError ? (this.#platform.project?.explainFailedStart(error) ?? error) : error;
       });
       this.#restartHook.enable(system);
@@ -245,15 +239,11 @@ export class RealCluster implements Cluster {
     const start = async (): Promise<void> => void (await node.settle());
     await (this.#platform.project?.startInOrder(node.name, start) ?? start()).catch((error: unknown) => {
       if (this.#reported.has(node.name) || this.#hasPlatformFailed()) return;
-      if (this.#service === null || !(error instanceof HarnessError)) throw error;
+      if (this.#store === null || !(error instanceof HarnessError)) throw error;
       // A store that never starts is usually defined incorrectly, which is neither a finding nor a failure of harness.
       const message =
         error instanceof NodeStartError
-          ? explainStartFailure(
-              this.#withUnreachable(error.failure),
-              this.#platform.addressOf(node.name),
-              this.#service,
-            )
+          ? explainStartFailure(this.#withUnreachable(error.failure), this.#platform.addressOf(node.name), this.#store)
           : error.message;
       throw new UsageError(message, { cause: error });
     });
@@ -286,7 +276,7 @@ export class RealCluster implements Cluster {
   }
 
   finalObservations(): readonly Observation[] {
-    const servesClients = (node: NodeId): boolean => this.#service?.servesClients?.(node) !== false;
+    const servesClients = (node: NodeId): boolean => this.#store?.servesClients?.(node) !== false;
     const unconnected = this.#connections.findUnconnected(this.#locations, servesClients);
     return [...(this.#platform.finalObservations?.() ?? []), ...unconnected];
   }
@@ -354,8 +344,8 @@ export class RealCluster implements Cluster {
     await this.#control.ready(node).catch(async (error: unknown) => {
       if (this.#usageError !== null) throw this.#usageError;
       const permanent = await this.#permanent?.find(requireTcp(this.#platform.addressOf(node)));
-      if (!permanent || this.#service === null) throw error;
-      const port = `The port ${portsOf(this.#service, node).clients} of ${titleOf(this.#service, node)}`;
+      if (!permanent || this.#store === null) throw error;
+      const port = `The port ${portsOf(this.#store, node).clients} of ${titleOf(this.#store, node)}`;
       throw new UsageError(describePermanentError(port, permanent));
     });
   }

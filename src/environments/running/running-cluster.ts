@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { HarnessError, UsageError, clauseOf, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds } from '../../core/time.ts';
-import type { Endpoint } from '../../protocol/service.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import type { Endpoint } from '../../protocol/store-node.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import type { ClientId } from '../../protocol/wire.ts';
 import { realClock } from '../os/clock.ts';
 import type { Cluster, Deployment, Finding, StoreCluster, World } from '../environment.ts';
@@ -17,15 +17,15 @@ import { bypassProxy } from '../real/proxy-bypass.ts';
 import { PermanentErrors, describePermanentError } from '../stores/permanent-errors.ts';
 import { RealWorld } from '../stores/real-world.ts';
 import { RestartHook } from '../stores/restart-hook.ts';
-import { serviceChannels } from '../stores/service-channel.ts';
+import { storeChannels } from '../stores/store-channel.ts';
 import { createStore } from '../stores/store-cluster.ts';
-import { type NodeLocations, startService, startTimeoutOf } from '../stores/service-start.ts';
+import { type NodeLocations, startStore, startTimeoutOf } from '../stores/store-start.ts';
 import { poll } from '../os/timeouts.ts';
 
 /** What an environment knows about nodes that it has not started. */
 export interface Attachment {
   /** The system, possibly with another way to connect. */
-  readonly system: ServiceSystem;
+  readonly system: StoreSystem;
   /** The id that the client uses in the names of its data. */
   readonly run: string;
   readonly nodes: NodeLocations['nodes'];
@@ -76,7 +76,7 @@ class RunningCluster implements Cluster {
   readonly world: RealWorld;
   readonly faults: RunningFaults;
   readonly store: StoreCluster;
-  readonly #system: ServiceSystem;
+  readonly #system: StoreSystem;
   readonly #attachment: Attachment;
   readonly #control: Control;
   readonly #permanent: PermanentErrors;
@@ -98,7 +98,7 @@ class RunningCluster implements Cluster {
     this.#permanent = new PermanentErrors(system, { start: timing?.current.start });
     this.world = new RealWorld(
       realClock(Date.now()),
-      serviceChannels(
+      storeChannels(
         this.#permanent.system,
         (node) => ({ kind: 'tcp', ...this.#addressOf(node) }),
         () => place,
@@ -127,7 +127,7 @@ class RunningCluster implements Cluster {
     const { nodes, world } = this;
     using loops = this.#attachment.watchCrashLoops?.();
     const startNode = (node: NodeId): Promise<void> => this.#awaitReady(node, loops, signal);
-    await startService({ system: this.#system, nodes, first: [], world, control: this.#control, startNode }, signal);
+    await startStore({ system: this.#system, nodes, first: [], world, control: this.#control, startNode }, signal);
     this.#restartHook.enable(this.#system);
   }
 

@@ -60,7 +60,7 @@ import { provideImages } from './server/container/store-images.ts';
 import { type PreparedFolders, provideFolders } from './server/prepared-folders.ts';
 import { Servers, type ServersOptions } from './server/servers.ts';
 import { StormDetector } from './storm.ts';
-import { SetupError } from '../stores/service-start.ts';
+import { SetupError } from '../stores/store-start.ts';
 
 /** Settings of the event loop. On virtual time, they do not affect the simulated events. */
 export type LoopOptions = { readonly launcher: ProgramLauncher } & (VirtualLoop | { readonly kind: 'real' });

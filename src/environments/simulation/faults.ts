@@ -23,7 +23,7 @@ import {
 import { ActiveFaults } from '../active-faults.ts';
 import type { Membership } from '../membership.ts';
 import { AdminCalls } from '../stores/admin-calls.ts';
-import type { ServiceMembership } from '../stores/service-membership.ts';
+import type { StoreMembership } from '../stores/store-membership.ts';
 import { ClockFaults } from './clock-faults.ts';
 import { DiskFaults } from './disk-faults.ts';
 import { LinkFaults } from './link-faults.ts';
@@ -64,7 +64,7 @@ export class SimulatedFaults implements Faults {
   readonly #serverDisks: ServerDiskFaults | undefined;
   readonly #calls: CallFaults | undefined;
   readonly #messages: MessageFaults | undefined;
-  readonly #serverMembers: ServiceMembership | undefined;
+  readonly #serverMembers: StoreMembership | undefined;
   readonly #handlers: Handlers;
 
   constructor(parts: SimulatedParts, membership: (faults: Pick<Faults, 'inspect'>) => Membership) {

@@ -5,7 +5,7 @@ import { type Inspection, withoutLeaders } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
 import { type Cancel, type Instant, inMilliseconds, milliseconds } from '../../core/time.ts';
 import type { Attempt } from '../../protocol/client.ts';
-import type { ServiceNode } from '../../protocol/service.ts';
+import type { NodeAddresses } from '../../protocol/store-node.ts';
 import type { ClientId, ErrorBody, MessageCounters, RequestBody, ResponseBody } from '../../protocol/wire.ts';
 import type { ClientConnection, World } from '../environment.ts';
 import { deadlinesOf, retryTimeout } from '../../protocol/store-timing.ts';
@@ -124,7 +124,7 @@ export class Control {
   }
 
   /** Returns the cluster's members as this service node sees them. */
-  async members(node: NodeId, all: readonly ServiceNode[]): Promise<readonly NodeId[]> {
+  async members(node: NodeId, all: readonly NodeAddresses[]): Promise<readonly NodeId[]> {
     const { members } = await this.#request(node, { type: 'harness/members', nodes: all as unknown as Json });
     return members as readonly NodeId[];
   }
@@ -133,7 +133,7 @@ export class Control {
    * Asks a service node to replace the cluster's members with `members`. The request has its own connection, which is
    * closed at the timeout, so that the client does not resume the change later and revert a newer one.
    */
-  async setMembers(node: NodeId, members: readonly ServiceNode[], all: readonly ServiceNode[]): Promise<void> {
+  async setMembers(node: NodeId, members: readonly NodeAddresses[], all: readonly NodeAddresses[]): Promise<void> {
     const lists = { nodes: members as unknown as Json, all: all as unknown as Json };
     const own = new Control(this.#world, { purpose: `members-${++this.#attempts}` });
     await own

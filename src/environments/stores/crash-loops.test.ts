@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { type Duration, seconds } from '../../core/time.ts';
 import { listWaits } from '../../core/waits.ts';
 import { type ComposeService, outlineProject, outlineService } from '../../protocol/compose-project.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import { type Activity, CrashLoops } from './crash-loops.ts';
 
 /** `at` returns the service's state in a second, or the code with which it exits then. */
@@ -15,11 +15,11 @@ const needs = (service: string) => ({ dependencies: [{ service, condition: 'serv
 const api: Scripted = { node: 'n1' as NodeId, origin: 'app', command: ['api'], at: () => 1 };
 
 /** Plays up to 200 s of a start. Returns the second in which it fails, or null. */
-function play(scripted: { readonly [name: string]: Scripted }, start?: Duration, system: Partial<ServiceSystem> = {}) {
+function play(scripted: { readonly [name: string]: Scripted }, start?: Duration, system: Partial<StoreSystem> = {}) {
   const services = Object.entries(scripted).map(([name, one]) => ({ ...outlineService(name), ...one }));
   const project = { ...outlineProject([], []), services };
   let second = 0;
-  const loops = new CrashLoops({ ...system, project } as unknown as ServiceSystem, {
+  const loops = new CrashLoops({ ...system, project } as unknown as StoreSystem, {
     start,
     now: () => seconds(second),
   });

@@ -8,7 +8,7 @@ import { StartupError } from '../../core/errors.ts';
 import { type Duration, inSeconds, seconds } from '../../core/time.ts';
 import { waitingFor } from '../../core/waits.ts';
 import { type ComposeService, isJob } from '../../protocol/compose-project.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import { findCrash } from '../crash-excerpt.ts';
 import { quoteCause, quotedLogLines, withOutput } from '../program-error.ts';
 import { isIdle } from './processes.ts';
@@ -62,7 +62,7 @@ const minExits = 2;
 
 export class CrashLoops implements Disposable {
   isClosed = false;
-  readonly #system: ServiceSystem;
+  readonly #system: StoreSystem;
   readonly #services: readonly ComposeService[];
   readonly #options: Options;
   readonly #limit: Duration;
@@ -78,7 +78,7 @@ export class CrashLoops implements Disposable {
   /** When the time limit started, and which services were listening then. */
   #settled: { readonly listening: readonly string[]; readonly since: number } | null = null;
 
-  constructor(system: ServiceSystem, options: Options) {
+  constructor(system: StoreSystem, options: Options) {
     this.#system = system;
     this.#services = system.project?.services ?? [];
     this.#options = options;

@@ -3,8 +3,8 @@ import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { asLoginRejection } from '../../core/errors.ts';
 import { type Duration, seconds } from '../../core/time.ts';
-import type { ConnectionContext, Endpoint } from '../../protocol/service.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import type { ConnectionContext, Endpoint } from '../../protocol/store-node.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import { PermanentErrors } from './permanent-errors.ts';
 import { findOtherProtocol } from './port-protocol.ts';
 
@@ -33,7 +33,7 @@ async function watch(errorAt: (second: number) => Error, { start, pendingUntil =
   const endpoint = await serve(redis);
   let second = 0;
   const connect = async (host: string) => (host === 'peer' ? {} : await Promise.reject(errorAt(second)));
-  const errors = new PermanentErrors({ usualPorts: [5432], connect } as unknown as ServiceSystem, {
+  const errors = new PermanentErrors({ usualPorts: [5432], connect } as unknown as StoreSystem, {
     start,
     isPending: async () => second < pendingUntil,
     now: () => 1000 * second,

@@ -4,8 +4,8 @@
  */
 import { clauseOf, isLoginRejection, messageOf } from '../../core/errors.ts';
 import { type Duration, inMilliseconds, seconds } from '../../core/time.ts';
-import type { Endpoint } from '../../protocol/service.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import type { Endpoint } from '../../protocol/store-node.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import { findOtherProtocol } from './port-protocol.ts';
 import { isRefusal } from './start-failure.ts';
 
@@ -41,7 +41,7 @@ const keyOf = ({ host, port }: Endpoint): string => `${host}:${port}`;
 
 export class PermanentErrors {
   /** The system, with a `connect` function whose results this class sees. */
-  readonly system: ServiceSystem;
+  readonly system: StoreSystem;
   readonly #options: Options;
   readonly #now: () => number;
   readonly #failing = new Map<string, Failing>();
@@ -49,7 +49,7 @@ export class PermanentErrors {
   #pendingAt = -Infinity;
   #askedAt = -Infinity;
 
-  constructor(system: ServiceSystem, options: Options) {
+  constructor(system: StoreSystem, options: Options) {
     this.#options = options;
     this.#now = options.now ?? (() => performance.now());
     this.system = {

@@ -1,6 +1,6 @@
 /** Identifies the protocol of a port on which the client has kept failing. */
 import { createConnection } from 'node:net';
-import type { Endpoint } from '../../protocol/service.ts';
+import type { Endpoint } from '../../protocol/store-node.ts';
 
 interface Protocol {
   readonly title: string;

@@ -6,7 +6,7 @@ import type { ObservationOf } from '../../core/observations.ts';
 import { clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Instant, milliseconds } from '../../core/time.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import type { World } from '../environment.ts';
 import { Control } from './control.ts';
 
@@ -32,7 +32,7 @@ export class RestartHook {
   }
 
   /** Must be called after the store's setup. Earlier starts are ignored, because the function may need the setup. */
-  enable(system: Pick<ServiceSystem, 'afterRestart'>): void {
+  enable(system: Pick<StoreSystem, 'afterRestart'>): void {
     this.#isEnabled = system.afterRestart !== undefined;
   }
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { seconds } from '../../core/time.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import { formatMissingProgram } from '../../core/log-lines.ts';
 import { UsageError } from '../../core/errors.ts';
-import { ServiceError, addStuckServices, explainStartFailure } from './service-start.ts';
+import { StoreStartError, addStuckServices, explainStartFailure } from './store-start.ts';
 import {
   NodeStartError,
   type StartFailure,
@@ -22,8 +22,8 @@ const failureOf = (end: number | string, log: string): StartFailure => ({
   log,
 });
 
-const explain = (end: number | string, log: string, system: Partial<ServiceSystem> = {}): string =>
-  explainStartFailure(failureOf(end, log), { kind: 'tcp', host: 'n1', port: 80 }, system as ServiceSystem);
+const explain = (end: number | string, log: string, system: Partial<StoreSystem> = {}): string =>
+  explainStartFailure(failureOf(end, log), { kind: 'tcp', host: 'n1', port: 80 }, system as StoreSystem);
 
 test('leads with the cause, and keeps the exit code and the log', () => {
   expect(explain(1, "Error: EROFS: read-only file system, open '/srv/db/log'")).toMatchInlineSnapshot(`
@@ -84,7 +84,7 @@ test('puts a stuck service first only if the node may be waiting for it', () => 
   const errors = [
     new UsageError('n1 timed out.', { cause: new NodeStartError(failureOf('timeout', '')) }),
     new UsageError('n1 exited.', { cause: new NodeStartError(failureOf(1, 'n2 did not respond')) }),
-    new ServiceError('init', 'init exited.'),
+    new StoreStartError('init', 'init exited.'),
   ];
   for (const error of errors) addStuckServices(error, [{ name: 'init', text: 'The job init has not finished.' }]);
   expect(errors.map(({ message }) => message)).toMatchInlineSnapshot(`

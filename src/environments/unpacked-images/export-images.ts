@@ -6,7 +6,7 @@ import { UnsupportedError, UsageError } from '../../core/errors.ts';
 import { projectImages } from '../docker/compose/images.ts';
 import { type Engine, probeEngine } from '../docker/engine.ts';
 import { type BuildOptions, hashContent } from '../docker/images/build.ts';
-import { serviceImage } from '../docker/images/service-image.ts';
+import { storeImage } from '../docker/images/store-image.ts';
 import { currentOwner, reapDeadRuns, runLabels } from '../docker/leftovers.ts';
 import { toGoArchitecture } from '../os/architecture.ts';
 import type { ImageArchives, ImageDescription, ImageRequest } from './unpacked-image.ts';
@@ -36,7 +36,7 @@ async function provideImages(engine: Engine, request: ImageRequest, options: Bui
     const names = await projectImages(engine, request.project, options);
     return request.project.services.map(({ name }) => names.get(name) as string);
   }
-  const name = await serviceImage(engine, request, options);
+  const name = await storeImage(engine, request, options);
   if (name === null) throw new UsageError('The field data names folders of an image. Add image or build.');
   return [name];
 }

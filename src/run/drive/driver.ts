@@ -55,7 +55,7 @@ import { type Operations, createOperations } from './operations.ts';
 import { PauseDetector } from './pause-detector.ts';
 import { type Phase, finalLimit, healLimit, readyLimit, shouldInspect, tick, tickInterval, phases } from './phases.ts';
 import type { Progress } from './progress.ts';
-import { agreementLimit, recoversWithin, serviceRequirement, settlesWithin } from './recovery.ts';
+import { agreementLimit, recoversWithin, servingRequirement, settlesWithin } from './recovery.ts';
 import { type PlayerTargets, ScriptPlayer } from './script-player.ts';
 import { checkStepBudget } from './step-budget.ts';
 import { TermWatch } from './term-watch.ts';
@@ -580,7 +580,7 @@ class Driver {
     if (this.#hasStalled && this.#player !== null && this.#test.plan.stopsEarly === true) return this.#end();
     if (scriptIn(this.#test.plan)?.ending.kind === 'stop') return this.#end();
     const [test, cluster, world, operations] = [this.#test, this.#cluster, this.#world, this.#operations];
-    const requirement = serviceRequirement(test, cluster, this.#injector);
+    const requirement = servingRequirement(test, cluster, this.#injector);
     this.#final = new FinalPhase({
       test,
       cluster,

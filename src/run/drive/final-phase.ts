@@ -15,14 +15,14 @@ import { finalReadId } from '../judge/coverage.ts';
 import type { Test } from '../plan/plan.ts';
 import type { EndedOperation, Operations } from './operations.ts';
 import { finalLimit } from './phases.ts';
-import { type ServiceRequirement, recoversWithin } from './recovery.ts';
+import { type ServingRequirement, recoversWithin } from './recovery.ts';
 
 export interface FinalPhaseOptions {
   readonly test: Test;
   readonly cluster: Pick<Cluster, 'virtualTime'>;
   readonly world: Pick<World, 'after'>;
   readonly operations: Pick<Operations, 'final' | 'runGenerator' | 'stop' | 'keys'>;
-  readonly requirement: ServiceRequirement;
+  readonly requirement: ServingRequirement;
   /** The nodes whose failed reads are retried on another node. Default: none. */
   readonly corrupted?: ReadonlySet<string>;
   readonly done: () => void;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { milliseconds, seconds } from '../../core/time.ts';
-import { serviceRequirement, recoversWithin, recoveryGuarantee } from './recovery.ts';
+import { servingRequirement, recoversWithin, recoveryGuarantee } from './recovery.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
 
@@ -40,7 +40,7 @@ test('a system that fails to restore its membership must still serve if it had t
     const { system, ...rest } = fakeTest({});
     const claims = (): ReturnType<typeof system.claims> =>
       system.claims({ bug: null, values: {} }, []).map((claim) => ({ ...claim, recoversWithin: seconds(within) }));
-    return serviceRequirement({ ...rest, system: { ...system, claims } }, simulated, {
+    return servingRequirement({ ...rest, system: { ...system, claims } }, simulated, {
       isHealed,
       isHealedExceptMembership: isHealedButForMembers,
     });

@@ -94,7 +94,7 @@ export function settlesWithin(test: Test, cluster: Pick<Cluster, 'virtualTime'>)
  * - `members`: all faults have healed except membership changes, which only the system itself can undo.
  * - null: it is not required to.
  */
-export type ServiceRequirement = 'healed' | 'members' | null;
+export type ServingRequirement = 'healed' | 'members' | null;
 
 /**
  * While a membership fault is unhealed, a claimed recovery time is enforced only if it is at most this long. This is
@@ -102,11 +102,11 @@ export type ServiceRequirement = 'healed' | 'members' | null;
  */
 const maxMembershipRecovery = seconds(10);
 
-export function serviceRequirement(
+export function servingRequirement(
   test: Test,
   cluster: Pick<Cluster, 'virtualTime'>,
   faults: { readonly isHealed: boolean; readonly isHealedExceptMembership: boolean },
-): ServiceRequirement {
+): ServingRequirement {
   const within = recoversWithin(test, cluster);
   if (within === null) return null;
   if (faults.isHealed) return 'healed';

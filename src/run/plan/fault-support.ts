@@ -2,7 +2,7 @@
 import type { Environment, EnvironmentName } from '../../environments/environment.ts';
 import type { FaultKind, FaultVariant } from '../../environments/faults.ts';
 import { type ByKind, capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import { type ServiceSystem, type System, adminFunctions } from '../../protocol/system.ts';
+import { type StoreSystem, type System, adminFunctions } from '../../protocol/system.ts';
 import type { NemesisContext } from '../schedule/selection.ts';
 
 export type EnvironmentFaults = Omit<Environment, 'deploy'>;
@@ -91,7 +91,7 @@ function programSupport(_: System, { name }: EnvironmentFaults): Support {
   return { faults: ['partition', 'kill', 'pause', 'clock', 'packets', 'disk'], limitations };
 }
 
-function storeSupport(system: ServiceSystem, environment: EnvironmentFaults): Support {
+function storeSupport(system: StoreSystem, environment: EnvironmentFaults): Support {
   const { name, faults, serviceFaults } = environment;
   const all = new Map(environment.limitations);
   if (name === 'sim') {

@@ -3,7 +3,7 @@
  * be analyzed and repeated. A `Test` is a plan whose names have been resolved.
  */
 import { groupBy } from '../../core/group-by.ts';
-import type { UpgradeSource } from '../../protocol/service.ts';
+import type { UpgradeSource } from '../../protocol/store-node.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Duration, milliseconds } from '../../core/time.ts';
 import type { KubernetesTarget, EnvironmentName } from '../../environments/environment.ts';

@@ -1,6 +1,6 @@
 /** The old version of a run with an upgrade. */
 import { UnsupportedError } from '../../core/errors.ts';
-import { isProgramFolder } from '../../protocol/service.ts';
+import { isProgramFolder } from '../../protocol/store-node.ts';
 import type { PlannedSchedule, RunPlan, Test } from './plan.ts';
 
 /**

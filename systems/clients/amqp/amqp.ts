@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConfirmChannel, Message } from 'amqplib';
 import { messageOf } from '../../../src/core/errors.ts';
 import type { Json } from '../../../src/core/json.ts';
-import { unknownVersion } from '../../../src/protocol/service.ts';
+import { unknownVersion } from '../../../src/protocol/store-node.ts';
 import type { ClientDefinition, StoreAddress, StoreClient } from '../../../src/store-api/definition.ts';
 import { Refused } from '../../../src/store-api/failures.ts';
 import { library } from '../library.ts';

@@ -1,7 +1,7 @@
 /** The client for etcd's v3 API. */
 import type { Etcd3 } from 'etcd3';
 import type { Json } from '../../../src/core/json.ts';
-import { unknownVersion } from '../../../src/protocol/service.ts';
+import { unknownVersion } from '../../../src/protocol/store-node.ts';
 import type { ClientDefinition, StoreAddress, ExtendedStoreClient } from '../../../src/store-api/definition.ts';
 import { Refused } from '../../../src/store-api/failures.ts';
 import { isStaleRead } from '../evidence.ts';

@@ -1,7 +1,7 @@
 /** The client for MongoDB: a replica set, a router or a single server. */
 import type { MongoClientOptions } from 'mongodb';
 import { UsageError } from '../../../src/core/errors.ts';
-import { unknownVersion } from '../../../src/protocol/service.ts';
+import { unknownVersion } from '../../../src/protocol/store-node.ts';
 import type { ClientDefinition, StoreAddress } from '../../../src/store-api/definition.ts';
 import { isLoss, isStaleRead, isWriteSkew } from '../evidence.ts';
 import { library } from '../library.ts';

@@ -1,7 +1,7 @@
 /** The client for MySQL and MariaDB, with replicas or with Galera. Each key is a row of the run's table. */
 import type { Connection } from 'mariadb';
 import type { Json } from '../../../src/core/json.ts';
-import { unknownVersion } from '../../../src/protocol/service.ts';
+import { unknownVersion } from '../../../src/protocol/store-node.ts';
 import type { ClientDefinition, StoreAddress, StoreClient } from '../../../src/store-api/definition.ts';
 import { Redirect } from '../../../src/store-api/failures.ts';
 import { databaseOption, loginOptions } from '../login.ts';

@@ -3,7 +3,7 @@ import type { JetStreamManager } from '@nats-io/jetstream';
 import type { NatsConnection } from '@nats-io/transport-node';
 import { messageOf } from '../../../src/core/errors.ts';
 import type { Json } from '../../../src/core/json.ts';
-import { type Endpoint, unknownVersion } from '../../../src/protocol/service.ts';
+import { type Endpoint, unknownVersion } from '../../../src/protocol/store-node.ts';
 import type {
   ClientDefinition,
   DescribedOption,

@@ -1,7 +1,7 @@
 /** The client for PostgreSQL. Each key is a row of the run's table. */
 import type { Client } from 'pg';
 import type { Json } from '../../../src/core/json.ts';
-import { unknownVersion } from '../../../src/protocol/service.ts';
+import { unknownVersion } from '../../../src/protocol/store-node.ts';
 import type {
   ClientDefinition,
   DescribedOption,

@@ -1,6 +1,6 @@
 /** Opens connections to Redis and Valkey, and classifies their errors. */
 import type { Redis } from 'ioredis';
-import { unknownVersion } from '../../../src/protocol/service.ts';
+import { unknownVersion } from '../../../src/protocol/store-node.ts';
 import type { StoreAddress } from '../../../src/store-api/definition.ts';
 import { Redirect, Refused } from '../../../src/store-api/failures.ts';
 import { library } from '../library.ts';

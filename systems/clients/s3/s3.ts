@@ -8,7 +8,7 @@ import type { ClientDefinition, StoreAddress, ExtendedStoreClient } from '../../
 import { Refused } from '../../../src/store-api/failures.ts';
 import { isCasRace } from '../evidence.ts';
 import { library } from '../library.ts';
-import type { Login } from '../../../src/protocol/service.ts';
+import type { Login } from '../../../src/protocol/store-node.ts';
 import { authenticate, connectTimeoutMs, fromVariables, loginOptions } from '../login.ts';
 import { optional } from '../optional.ts';
 import { type TlsSettings, tlsOptions } from '../tls.ts';

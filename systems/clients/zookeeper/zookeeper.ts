@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import type { Client } from 'node-zookeeper-client';
 import type { Json } from '../../../src/core/json.ts';
-import { type Endpoint, unknownVersion } from '../../../src/protocol/service.ts';
+import { type Endpoint, unknownVersion } from '../../../src/protocol/store-node.ts';
 import type { ClientDefinition, StoreAddress, StoreClient } from '../../../src/store-api/definition.ts';
 import { Refused } from '../../../src/store-api/failures.ts';
 import { isStaleRead } from '../evidence.ts';

@@ -1,6 +1,6 @@
 /** The start script of a PostgreSQL node, and connections to it. */
 import type { Client, ClientConfig } from 'pg';
-import { type Endpoint, translateAddress } from '../../../src/protocol/service.ts';
+import { type Endpoint, translateAddress } from '../../../src/protocol/store-node.ts';
 import type { StartedNode, StoreAddress, StoreNode } from '../../../src/store-api/definition.ts';
 import { execute, open } from '../../clients/postgres/connection.ts';
 import { isStartedByHarness, password, withVariables } from '../password.ts';

@@ -14,7 +14,7 @@ import type { Step } from '../graph/cycles.ts';
 import { sentence, describeCycle, describeOrderEdge, formatGap, the } from '../graph/describe.ts';
 import { Dependency } from '../graph/dependency-graph.ts';
 import type { Sources, Unexplained, Version } from './sources.ts';
-import type { Transaction, Write, Observation } from './transaction.ts';
+import type { Transaction, Write, ObservedState } from './transaction.ts';
 
 export interface Direct {
   readonly anomaly: DirectAnomaly;
@@ -220,7 +220,7 @@ const formatVersion = (version: Version): string => {
   return `${what} of ${formatKey(version.key)}`;
 };
 
-function formatObservation({ key, value, version }: Observation): string {
+function formatObservation({ key, value, version }: ObservedState): string {
   const number = version === undefined ? '' : `version ${version}`;
   if (value === undefined) return `${number} of ${formatKey(key)}`;
   return `${showValue(value)}${number === '' ? '' : ` (${number})`} in ${formatKey(key)}`;

@@ -8,7 +8,7 @@
 import { addToGroup } from '../../grouping.ts';
 import type { Value } from '../../history/operation.ts';
 import { valueKey, type ValueKey } from '../../history/value.ts';
-import type { Observation, Transaction, Write } from './transaction.ts';
+import type { ObservedState, Transaction, Write } from './transaction.ts';
 
 /** A version of a key. `writer` is the transaction that created the version, or -1 for the initial version. */
 export interface Version {
@@ -38,13 +38,13 @@ export interface Sources {
 }
 
 export interface MatchedRead {
-  readonly observation: Observation;
+  readonly observation: ObservedState;
   readonly version: Version;
 }
 
 export interface Unexplained {
   readonly transaction: number;
-  readonly observation: Observation;
+  readonly observation: ObservedState;
 }
 
 /**
@@ -85,7 +85,7 @@ export class VersionIndex {
    * Returns the versions that match an observation. The observer's own writes are excluded, because a versioned
    * transaction never sees its own writes.
    */
-  candidates({ key, value, version }: Observation, observer: number): readonly Version[] {
+  candidates({ key, value, version }: ObservedState, observer: number): readonly Version[] {
     const found =
       value === undefined
         ? [...(this.#byNumber.get(key)?.get(version ?? -1) ?? []), ...(this.#unnumbered.get(key) ?? [])]
@@ -131,7 +131,7 @@ class Tracer {
   readonly #queue: number[] = [];
   #ambiguous: {
     readonly transaction: number;
-    readonly observation: Observation;
+    readonly observation: ObservedState;
     readonly among: readonly Version[];
   }[] = [];
 
@@ -173,7 +173,7 @@ class Tracer {
     }
   }
 
-  #match(transaction: number, observation: Observation): void {
+  #match(transaction: number, observation: ObservedState): void {
     const among = this.#index.candidates(observation, transaction);
     const [only] = among;
     if (only === undefined) this.#unexplained.push({ transaction, observation });
@@ -181,7 +181,7 @@ class Tracer {
     else this.#ambiguous.push({ transaction, observation, among });
   }
 
-  #recordRead(transaction: number, observation: Observation, version: Version): void {
+  #recordRead(transaction: number, observation: ObservedState, version: Version): void {
     this.#seen[transaction]!.push({ observation, version });
     this.#markCommitted(version.writer);
   }
@@ -219,5 +219,5 @@ class Tracer {
   }
 }
 
-const describeAmbiguity = ({ value, version }: Observation): string =>
+const describeAmbiguity = ({ value, version }: ObservedState): string =>
   `${value === undefined ? `version ${version}` : 'an observed value'} has several possible writers`;

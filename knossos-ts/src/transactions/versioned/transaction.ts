@@ -10,7 +10,7 @@ import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue, showKey, showValue, valueKey, type ValueKey } from '../../history/value.ts';
 
 /** The state of a key, as observed by an operation. `value` and `version` are absent if unknown. */
-export interface Observation {
+export interface ObservedState {
   readonly key: ValueKey;
   readonly value?: Value;
   readonly version?: number;
@@ -26,7 +26,7 @@ export interface Transaction {
   /** True if the outcome of the transaction is unknown. */
   readonly isIndeterminate: boolean;
   /** One observation for each key that the transaction read or compared. */
-  readonly observed: readonly Observation[];
+  readonly observed: readonly ObservedState[];
   /** The final write to each key. */
   readonly writes: readonly Write[];
   /** Writes that the same transaction overwrote later. */
@@ -92,7 +92,7 @@ export function parseTransaction(operation: Operation): Transaction {
  */
 function parseRejection(
   operation: Operation,
-  compared: readonly Observation[],
+  compared: readonly ObservedState[],
   current: Value | undefined,
 ): Pick<Transaction, 'observed' | 'inconsistency' | 'omission'> {
   const reported =
@@ -138,7 +138,7 @@ function splitWrites(parts: readonly Part[]): Pick<Transaction, 'writes' | 'inte
 }
 
 /** Parses the result of a read, which is either the value or `{ value, version }`. */
-function parseRead(key: ValueKey, seen: Value): Observation {
+function parseRead(key: ValueKey, seen: Value): ObservedState {
   if (typeof seen !== 'object' || seen === null || isList(seen)) return { key, value: seen };
   const { value, version } = seen;
   const isVersioned = Object.keys(seen).length === 2 && value !== undefined && typeof version === 'number';
@@ -146,8 +146,8 @@ function parseRead(key: ValueKey, seen: Value): Observation {
 }
 
 /** Merges the observations of each key. All micro-operations see the same state, so the observations must agree. */
-function mergeObservations(all: readonly Observation[]): Pick<Transaction, 'observed' | 'inconsistency'> {
-  const observed = new Map<ValueKey, Observation>();
+function mergeObservations(all: readonly ObservedState[]): Pick<Transaction, 'observed' | 'inconsistency'> {
+  const observed = new Map<ValueKey, ObservedState>();
   let inconsistency: string | undefined;
   for (const one of all) {
     const known = observed.get(one.key);
@@ -157,7 +157,7 @@ function mergeObservations(all: readonly Observation[]): Pick<Transaction, 'obse
   return { observed: [...observed.values()], ...(inconsistency === undefined ? {} : { inconsistency }) };
 }
 
-const agrees = (one: Observation, other: Observation): boolean =>
+const agrees = (one: ObservedState, other: ObservedState): boolean =>
   (one.version === undefined || other.version === undefined || one.version === other.version) &&
   (one.value === undefined || other.value === undefined || sameValue(one.value, other.value));
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { NodeId } from '../../../core/ids.ts';
 import type { ComposeMount, ComposeProject } from '../../../protocol/compose-project.ts';
-import type { ServiceSystem } from '../../../protocol/system.ts';
+import type { StoreSystem } from '../../../protocol/system.ts';
 import type { NodeContainers, RunContext } from '../node-containers.ts';
 import { ComposeContainers } from './compose-containers.ts';
 
@@ -13,7 +13,7 @@ it('does not count a config in a volume as data that may be corrupted', () => {
   ];
   const containers: NodeContainers = new ComposeContainers(
     { deployment: { nodes: [node] } } as unknown as RunContext,
-    {} as ServiceSystem,
+    {} as StoreSystem,
     { services: [{ node, mounts }] } as unknown as ComposeProject,
   );
   expect(['/data/cluster.conf', '/data/wal'].map((path) => containers.isData?.(node, path))).toEqual([false, true]);

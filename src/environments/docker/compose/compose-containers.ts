@@ -10,20 +10,20 @@ import { inMilliseconds } from '../../../core/time.ts';
 import { waitingFor } from '../../../core/waits.ts';
 import { type Observation, environmentError } from '../../../core/observations.ts';
 import { type ComposeProject, type ComposeService, isJob } from '../../../protocol/compose-project.ts';
-import type { ServicePorts } from '../../../protocol/service.ts';
-import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
+import type { NodePorts } from '../../../protocol/store-node.ts';
+import { type StoreSystem, portsOf } from '../../../protocol/system.ts';
 import { identify } from '../../real/process-table.ts';
 import type { NodeLauncher } from '../../real/real-node.ts';
 import { StartOrder } from '../../stores/compose-order.ts';
 import { Restarts } from '../../stores/compose-restarts.ts';
 import { CrashLoopError, CrashLoops, type StartExit } from '../../stores/crash-loops.ts';
-import { Roster, type ServiceMembers } from '../../stores/service-membership.ts';
-import { ServiceError, addStuckServices, startTimeoutOf } from '../../stores/service-start.ts';
+import { Roster, type StoreRoster } from '../../stores/store-membership.ts';
+import { StoreStartError, addStuckServices, startTimeoutOf } from '../../stores/store-start.ts';
 import type { ContainerOptions } from '../container-launcher.ts';
 import type { LauncherOptions, NodeContainers, RunContext, SidecarSettings } from '../node-containers.ts';
 import { type DataFolder, listVolumes } from '../save-data.ts';
 import type { Sidecar } from '../sidecar/sidecar.ts';
-import { serviceImage } from '../images/service-image.ts';
+import { storeImage } from '../images/store-image.ts';
 import { writeText } from './copies.ts';
 import { projectImages } from './images.ts';
 import { projectModel } from './model.ts';
@@ -38,10 +38,10 @@ const reserved = new Map<string, AbortSignal>();
 
 export class ComposeContainers implements NodeContainers {
   readonly linkPorts = null;
-  readonly members: ServiceMembers;
+  readonly members: StoreRoster;
   readonly loops: CrashLoops;
   readonly #context: RunContext;
-  readonly #system: ServiceSystem;
+  readonly #system: StoreSystem;
   readonly #project: ComposeProject;
   /** The services that are not nodes. */
   readonly #others: readonly ComposeService[];
@@ -62,7 +62,7 @@ export class ComposeContainers implements NodeContainers {
   /** Rejects when a crash loop ends the start. */
   readonly #failedStart = new Promise<never>((_resolve, reject) => (this.#failStart = reject));
 
-  constructor(context: RunContext, system: ServiceSystem, project: ComposeProject) {
+  constructor(context: RunContext, system: StoreSystem, project: ComposeProject) {
     const { deployment, parts, closed, folder } = context;
     this.#context = context;
     this.#system = system;
@@ -79,7 +79,7 @@ export class ComposeContainers implements NodeContainers {
       },
       reach: ({ service: name, condition }) =>
         this.container({ name }).reach(condition, inMilliseconds(startTimeoutOf(system)), signal),
-      toError: (late, { service }) => new ServiceError(service, late),
+      toError: (late, { service }) => new StoreStartError(service, late),
     });
     const describe = (name: NodeId) => {
       const client = `${serviceAddress(context, project, this.#service(name))}:${this.portsOf(name).clients}`;
@@ -99,7 +99,7 @@ export class ComposeContainers implements NodeContainers {
       });
   }
 
-  portsOf(node: NodeId): ServicePorts {
+  portsOf(node: NodeId): NodePorts {
     return portsOf(this.#system, node);
   }
 
@@ -109,7 +109,7 @@ export class ComposeContainers implements NodeContainers {
     this.#images = await projectImages(parts.engine, this.#project, { ...parts, signal });
     this.#oldImage = findOldImage(deployment, this.#system, this.#project, this.#images);
     if (this.#oldImage !== undefined)
-      await serviceImage(parts.engine, { image: this.#oldImage, packages: [] }, { ...parts, signal });
+      await storeImage(parts.engine, { image: this.#oldImage, packages: [] }, { ...parts, signal });
     const networks = Object.values(projectModel(this.#project).networks ?? {});
     const declared = networks.flatMap(({ ipam }) => ipam?.config ?? []);
     const { subnet: range, gateway } = declared.find(({ subnet }) => subnet === this.#project.subnet) ?? {};

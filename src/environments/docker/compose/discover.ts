@@ -7,13 +7,13 @@ import { inSeconds } from '../../../core/time.ts';
 import { waitingFor } from '../../../core/waits.ts';
 import type { ComposeProject } from '../../../protocol/compose-project.ts';
 import { StoreTiming } from '../../../protocol/store-timing.ts';
-import type { ServiceSystem } from '../../../protocol/system.ts';
+import type { StoreSystem } from '../../../protocol/system.ts';
 import { Prober, type RunningProject } from '../../discovery/prober.ts';
 import { type WatchOptions, watchProject } from '../../discovery/watch-project.ts';
 import type { Discovery, DiscoveryRequest } from '../../environment.ts';
 import { bypassProxy } from '../../real/proxy-bypass.ts';
-import { requireTcp } from '../../stores/service-channel.ts';
-import { startTimeoutOf } from '../../stores/service-start.ts';
+import { requireTcp } from '../../stores/store-channel.ts';
+import { startTimeoutOf } from '../../stores/store-start.ts';
 import { ContainerPlatform } from '../docker-cluster.ts';
 import type { DockerParts } from '../parts.ts';
 import type { ComposeContainers } from './compose-containers.ts';
@@ -21,7 +21,7 @@ import type { ComposeContainers } from './compose-containers.ts';
 /** @throws UsageError if the project does not start, or if its nodes are unclear. */
 export async function discover(request: DiscoveryRequest, parts: DockerParts, signal: AbortSignal): Promise<Discovery> {
   const { options, logFolder, start } = request;
-  const system = request.system as ServiceSystem;
+  const system = request.system as StoreSystem;
   const { services } = system.project as ComposeProject;
   const nodes = services.flatMap(({ node }) => node ?? []);
   const timing = new StoreTiming(start === undefined ? {} : { start });
@@ -76,7 +76,7 @@ export async function discover(request: DiscoveryRequest, parts: DockerParts, si
 }
 
 /** Starts the services in the order of `depends_on`. Rejects if a condition fails. */
-async function startAll(platform: ContainerPlatform, { project }: ServiceSystem, signal: AbortSignal): Promise<void> {
+async function startAll(platform: ContainerPlatform, { project }: StoreSystem, signal: AbortSignal): Promise<void> {
   const launchers = (project as ComposeProject).services.flatMap(({ name, node }) =>
     node === null ? [] : { node, launcher: platform.createLauncher(node, join(platform.folder, `service-${name}`)) },
   );

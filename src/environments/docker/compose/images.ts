@@ -8,7 +8,7 @@ import type { Engine } from '../engine.ts';
 import { type BuildOptions, hashImage } from '../images/build.ts';
 import { pullAdvice } from '../images/pull.ts';
 import { imageLabel } from '../images/recipe.ts';
-import { builtImageName } from '../images/service-image.ts';
+import { builtImageName } from '../images/store-image.ts';
 import { temporaryFolder } from '../leftovers.ts';
 import { replaceBaseImages } from './base-images.ts';
 import { type BuildModel, type ServiceModel, findBuilder, projectModel } from './model.ts';

@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { UsageError } from '../../../core/errors.ts';
 import type { ComposeMount, ComposeProject } from '../../../protocol/compose-project.ts';
-import type { ServiceSystem } from '../../../protocol/system.ts';
+import type { StoreSystem } from '../../../protocol/system.ts';
 import type { Deployment } from '../../environment.ts';
 
 /** A mounted file is the store's configuration, even if it is writable. */
@@ -17,7 +17,7 @@ function canHoldData(mount: ComposeMount): boolean {
  */
 export function findOldImage(
   { upgradeFrom }: Pick<Deployment, 'upgradeFrom'>,
-  system: Pick<ServiceSystem, 'upgradeFrom'>,
+  system: Pick<StoreSystem, 'upgradeFrom'>,
   { services }: ComposeProject,
   images: ReadonlyMap<string, string>,
 ): string | undefined {

@@ -13,7 +13,7 @@ import { readLog, withLog } from '../../real/node-log.ts';
 import type { Incarnation, NodeLauncher } from '../../real/real-node.ts';
 import type { Restarts } from '../../stores/compose-restarts.ts';
 import type { Activity, StartExit } from '../../stores/crash-loops.ts';
-import { ServiceError } from '../../stores/service-start.ts';
+import { StoreStartError } from '../../stores/store-start.ts';
 import { classifyExit, describeLikelyCause, describeProblem } from '../../stores/start-failure.ts';
 import { ContainerLauncher, type ContainerOptions } from '../container-launcher.ts';
 import type { Sidecar } from '../sidecar/sidecar.ts';
@@ -176,11 +176,11 @@ export class ServiceContainer implements NodeLauncher {
     if (exit !== undefined && exit.code !== 0) throw this.#startError(exit);
   }
 
-  #startError(exit: Exit): ServiceError {
+  #startError(exit: Exit): StoreStartError {
     const [node, log] = [this.#title, readLog(this.#options.folder)];
     const failure = { node, problem: classifyExit({ ...exit, how: describeHow(exit) }), log };
     const cause = describeLikelyCause(node, failure, { isCompose: true });
-    return new ServiceError(node, (cause === null ? '' : `${cause}\n`) + describeProblem(node, failure));
+    return new StoreStartError(node, (cause === null ? '' : `${cause}\n`) + describeProblem(node, failure));
   }
 
   #isHealthy(state: State): boolean {
@@ -188,7 +188,7 @@ export class ServiceContainer implements NodeLauncher {
     if (!state.Health?.Status)
       throw new UsageError(`A service waits for ${this.#title} to be healthy, but it has no healthcheck. Add one.`);
     if (state.Health.Status !== 'unhealthy') return state.Health.Status === 'healthy';
-    throw new ServiceError(
+    throw new StoreStartError(
       this.#title,
       withLog(`${this.#title} is unhealthy${describeHealthCheck(state)}`, this.#options.folder, true),
     );

@@ -12,7 +12,7 @@ import { debianImage } from './debootstrap.ts';
 import { ensureImages } from './images.ts';
 import { type PullPolicy, resolvePullPolicy } from './pull-policy.ts';
 import { pullAdvice } from './pull.ts';
-import { serviceImage } from './service-image.ts';
+import { storeImage } from './store-image.ts';
 
 let folder: string;
 let server: Server;
@@ -57,7 +57,7 @@ const buildOptions = (pull: PullPolicy): BuildOptions => ({
 });
 
 const storeImageError = (pull: PullPolicy): Promise<string | null> =>
-  serviceImage(engine, { image: 'kv:1', packages: [] }, buildOptions(pull)).catch(messageOf);
+  storeImage(engine, { image: 'kv:1', packages: [] }, buildOptions(pull)).catch(messageOf);
 
 test('--pull takes precedence over HARNESS_PULL, and an unknown value is rejected', () => {
   expect([
@@ -115,7 +115,7 @@ test.each([
 ] as const)("%s's CLI pulls %s, because it has the credentials", async (product, image, words) => {
   writeFileSync(join(folder, product.toLowerCase()), '#!/bin/sh\necho "$*" >"$0.args"\n', { mode: 0o755 });
   const other = { ...engine, facts: { ...engine.facts, product } };
-  await serviceImage(other, { image, packages: [] }, buildOptions('missing')).catch(() => {});
+  await storeImage(other, { image, packages: [] }, buildOptions('missing')).catch(() => {});
   expect({ posts, args: readFileSync(join(folder, `${product.toLowerCase()}.args`), 'utf8') }).toEqual({
     posts: [],
     args: `${words.replace('SOCKET', engine.location.endpoint)}\n`,
@@ -124,7 +124,7 @@ test.each([
 
 test('the next command pulls again, although a fallback image exists', async () => {
   const fallback = debianImage(engine, ['kv']);
-  const provide = () => serviceImage({ ...engine }, { image: 'kv:1', packages: ['kv'] }, buildOptions('missing'));
+  const provide = () => storeImage({ ...engine }, { image: 'kv:1', packages: ['kv'] }, buildOptions('missing'));
   images.set(fallback, { RootFS: {} });
   expect(await provide()).toBe(fallback);
   answerPull = (response) => (images.set('kv:1', { RootFS: {} }), response.end('{}'));

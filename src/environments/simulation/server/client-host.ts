@@ -7,16 +7,16 @@ import { isUsageError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { type ComposeProject, projectAddresses } from '../../../protocol/compose-project.ts';
 import type { SystemOptions } from '../../../protocol/protocol.ts';
-import type { LaunchContext, ServiceLaunch, ServiceNode } from '../../../protocol/service.ts';
-import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
+import type { LaunchContext, NodeLaunch, NodeAddresses } from '../../../protocol/store-node.ts';
+import { type StoreSystem, portsOf } from '../../../protocol/system.ts';
 import type { ClientId, RequestBody, ResponseBody } from '../../../protocol/wire.ts';
 import type { Address } from '../../os/address.ts';
 import { realClock } from '../../os/clock.ts';
 import type { ClientConnection, Deployment } from '../../environment.ts';
 import { compiledModules } from '../../../core/compiled-modules.ts';
 import { RealWorld } from '../../stores/real-world.ts';
-import { serviceChannels } from '../../stores/service-channel.ts';
-import { locateNodes } from '../../stores/service-start.ts';
+import { storeChannels } from '../../stores/store-channel.ts';
+import { locateNodes } from '../../stores/store-start.ts';
 import { seedRandomFunctions } from './client-randomness.ts';
 import { assignAddresses, describeServer } from './server-addresses.ts';
 
@@ -61,7 +61,7 @@ export type HostRequest =
 /** The response to `load` or `launch`. */
 export type HostAnswer =
   | { readonly kind: 'loaded' }
-  | { readonly kind: 'launched'; readonly launch: ServiceLaunch }
+  | { readonly kind: 'launched'; readonly launch: NodeLaunch }
   | { readonly kind: 'failed'; readonly error: string };
 
 export type HostOutcome = { readonly client: ClientId; readonly attempt: number } & (
@@ -94,7 +94,7 @@ const requestsPerCollection = 256;
 const emit = (message: HostMessage): void => void process.stdout.write(`${messageMarker}${JSON.stringify(message)}\n`);
 
 /** Serves the requests on standard input. */
-export function serveClients(load: (settings: HostSettings) => Promise<ServiceSystem>): void {
+export function serveClients(load: (settings: HostSettings) => Promise<StoreSystem>): void {
   let host: ClientHost | undefined;
   let requests = 0;
   const start = async (settings: HostSettings): Promise<void> => {
@@ -115,14 +115,14 @@ export function serveClients(load: (settings: HostSettings) => Promise<ServiceSy
 }
 
 class ClientHost {
-  readonly #system: ServiceSystem;
+  readonly #system: StoreSystem;
   readonly #settings: HostSettings;
   readonly #nodes: readonly NodeId[];
   readonly #world: RealWorld;
   readonly #connections = new Map<ClientId, ClientConnection>();
   #operations: readonly string[];
 
-  constructor(system: ServiceSystem, settings: HostSettings) {
+  constructor(system: StoreSystem, settings: HostSettings) {
     this.#system = system;
     this.#settings = settings;
     this.#operations = system.operations;
@@ -143,7 +143,7 @@ class ClientHost {
         (service, port) => ({ host: servers[project.services.indexOf(service)] ?? '', port }),
       );
     const locations = locateNodes(described, addressOf, aliases);
-    const channels = serviceChannels(
+    const channels = storeChannels(
       system,
       addressOf,
       () => ({ options: settings.options, run: 'sim', log: '/dev/stderr', ...locations }),
@@ -198,7 +198,7 @@ class ClientHost {
     return connection;
   }
 
-  #describe(name: NodeId): ServiceNode {
+  #describe(name: NodeId): NodeAddresses {
     return describeServer(this.#system, name, this.#ip(name));
   }
 

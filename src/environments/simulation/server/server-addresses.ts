@@ -1,8 +1,8 @@
 /** The IPv4 addresses of a simulated store's servers and clients. */
 import type { NodeId } from '../../../core/ids.ts';
 import type { ComposeProject } from '../../../protocol/compose-project.ts';
-import type { ServiceNode } from '../../../protocol/service.ts';
-import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
+import type { NodeAddresses } from '../../../protocol/store-node.ts';
+import { type StoreSystem, portsOf } from '../../../protocol/system.ts';
 
 export interface ServerAddresses {
   /** The addresses of the nodes, followed by those of a project's other services. */
@@ -30,7 +30,7 @@ export function assignAddresses(nodeCount: number, project: ComposeProject | und
   return { servers: fixed.map((address) => address ?? takeFree()), clients };
 }
 
-export function describeServer(system: ServiceSystem, name: NodeId, address: string): ServiceNode {
+export function describeServer(system: StoreSystem, name: NodeId, address: string): NodeAddresses {
   const { clients, peers } = portsOf(system, name);
   return { name, client: `${address}:${clients}`, peer: `${address}:${peers[0] ?? clients + 1}` };
 }

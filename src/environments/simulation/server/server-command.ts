@@ -1,7 +1,7 @@
 /** Turns the command of a store's definition into the launch of a supervised program. */
 import { closeSync, existsSync, openSync, readSync, realpathSync, statSync } from 'node:fs';
 import { basename, delimiter, isAbsolute, resolve } from 'node:path';
-import type { ServiceLaunch } from '../../../protocol/service.ts';
+import type { NodeLaunch } from '../../../protocol/store-node.ts';
 import type { ProgramLaunch } from '../../program-process.ts';
 import { runtimeVariables } from '../../supervisor/supervised-environment.ts';
 
@@ -22,7 +22,7 @@ export const scriptName: RegExp = /\.(?:py|[cm]?[jt]s|sh|rb|pl|lua|java)$/;
  * own folder, so that the run does not depend on where harness was started. If the command contains a relative path,
  * the server starts in the working directory of harness instead, as local processes do.
  */
-export function toProgramLaunch({ command, environment = {} }: ServiceLaunch, directory: string): ProgramLaunch {
+export function toProgramLaunch({ command, environment = {} }: NodeLaunch, directory: string): ProgramLaunch {
   const start = hasRelativePath({ command, environment }) ? process.cwd() : '.';
   const args = ['-c', 'cd "$0" && unset OLDPWD && exec "$@"', start, ...command.map(String)];
   const runtimes = findRuntimes(splitWords(command.join(' ')), process.env['PATH'] ?? '');
@@ -30,7 +30,7 @@ export function toProgramLaunch({ command, environment = {} }: ServiceLaunch, di
   return { path: '/bin/sh', args, directory, variables, runtimes };
 }
 
-export const hasRelativePath = ({ command, environment = {} }: ServiceLaunch): boolean =>
+export const hasRelativePath = ({ command, environment = {} }: NodeLaunch): boolean =>
   splitWords([...command, ...Object.values(environment)].join(' ')).some((word) => isRelativePath(word));
 
 /**

@@ -1,6 +1,6 @@
 /** Connects the membership changes of a store to its simulated nodes. */
 import type { NodeId } from '../../../core/ids.ts';
-import { ServiceMembership } from '../../stores/service-membership.ts';
+import { StoreMembership } from '../../stores/store-membership.ts';
 import type { NodeFaults } from '../node-faults.ts';
 import type { SimulatedParts } from '../parts.ts';
 import type { Servers } from './servers.ts';
@@ -8,7 +8,7 @@ import type { Servers } from './servers.ts';
 /** Keeps a removed node down. A change can outlast its fault, so it has an id that no fault has. */
 const removal = -1;
 
-export function createServerMembership(parts: SimulatedParts, servers: Servers, faults: NodeFaults): ServiceMembership {
+export function createServerMembership(parts: SimulatedParts, servers: Servers, faults: NodeFaults): StoreMembership {
   const settle = async (name: NodeId): Promise<string> => {
     if (!membership.isDown(name))
       return await new Promise((resolve) => faults.release(removal, [name], () => resolve('was started')));
@@ -27,7 +27,7 @@ export function createServerMembership(parts: SimulatedParts, servers: Servers, 
     ]),
   );
   const { world, control } = servers;
-  const membership = new ServiceMembership({
+  const membership = new StoreMembership({
     nodes,
     world,
     control,

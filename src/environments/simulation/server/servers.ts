@@ -12,8 +12,8 @@ import { testClients } from '../../../core/messages.ts';
 import type { Random } from '../../../core/random.ts';
 import { type Cancel, type Duration, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
 import type { NodeContext, Protocol, ProtocolTypes } from '../../../protocol/protocol.ts';
-import type { ServiceLaunch, ServiceNode } from '../../../protocol/service.ts';
-import { type ServiceSystem, portsOf } from '../../../protocol/system.ts';
+import type { NodeLaunch, NodeAddresses } from '../../../protocol/store-node.ts';
+import { type StoreSystem, portsOf } from '../../../protocol/system.ts';
 import { ProgramLog } from '../program/program-log.ts';
 import { wakeTimer } from '../program/program-node.ts';
 import { supervise } from '../../supervisor/supervised-process.ts';
@@ -35,13 +35,7 @@ import { Control } from '../../stores/control.ts';
 import { CrashLoops } from '../../stores/crash-loops.ts';
 import { withOutput } from '../../program-error.ts';
 import { RestartHook } from '../../stores/restart-hook.ts';
-import {
-  SetupError,
-  explainStartFailure,
-  queryStore,
-  startService,
-  startTimeoutOf,
-} from '../../stores/service-start.ts';
+import { SetupError, explainStartFailure, queryStore, startStore, startTimeoutOf } from '../../stores/store-start.ts';
 import { NodeStartError, type StartFailure, classifyTimeout } from '../../stores/start-failure.ts';
 import type { NodeStep, StepWatcher } from '../node-step.ts';
 import { type Container, type ServerLaunch, createContainers, toContainerSettings } from './container/container.ts';
@@ -56,7 +50,7 @@ import { StatusPoller } from './status-poller.ts';
 import { StoreClients } from './store-clients.ts';
 
 export interface ServersOptions {
-  readonly system: ServiceSystem;
+  readonly system: StoreSystem;
   readonly deployment: Deployment;
   readonly images: StoreImages;
   /** If set, the nodes start from these folders, as after a restart. */
@@ -223,7 +217,7 @@ export class Servers {
     }
     const first = isRestart ? [] : (system.startFirst ?? []);
     const start = { system, nodes, first, isRestart, world: this.world, control: this.control, startNode };
-    await startService(start, signal).catch((error: unknown) => {
+    await startStore(start, signal).catch((error: unknown) => {
       const explained = this.#explainFailedSetup(error);
       throw this.#project?.explainFailedStart(explained) ?? explained;
     });
@@ -288,7 +282,7 @@ export class Servers {
     this.#streams.powerOff(this.#server(node).host);
   }
 
-  describeNodes(): readonly ServiceNode[] {
+  describeNodes(): readonly NodeAddresses[] {
     return [...this.#servers].map(([node, { host }]) => describeServer(this.#options.system, node, host.address));
   }
 
@@ -542,7 +536,7 @@ export class Servers {
     return new StartupError(`${error.message}\n${details}`, { cause: error });
   }
 
-  #launch(node: NodeId, life: number): ServiceLaunch {
+  #launch(node: NodeId, life: number): NodeLaunch {
     const { container, joined } = this.#server(node);
     const upgradeFrom = this.#upgraded.has(node) ? undefined : this.#options.deployment.upgradeFrom;
     return this.#clients.launch({ node, life, folder: container && imageFolder, joined, upgradeFrom });

@@ -8,7 +8,7 @@ import type { Observation } from '../../../core/observations.ts';
 import { StringDecoder } from 'node:string_decoder';
 import { UnsupportedError, UsageError } from '../../../core/errors.ts';
 import { type Cancel, instant, nanoseconds, seconds } from '../../../core/time.ts';
-import type { ServiceLaunch } from '../../../protocol/service.ts';
+import type { NodeLaunch } from '../../../protocol/store-node.ts';
 import { type ClientId, encodeFrame, withField } from '../../../protocol/wire.ts';
 import { quoteErrors } from '../../program-error.ts';
 import { ProgramLog } from '../program/program-log.ts';
@@ -124,7 +124,7 @@ export class StoreClients {
   }
 
   /** Returns the command of an incarnation. */
-  launch(request: LaunchRequest): ServiceLaunch {
+  launch(request: LaunchRequest): NodeLaunch {
     return (this.#ask({ kind: 'launch', ...request }) as HostAnswer & { kind: 'launched' }).launch;
   }
 

@@ -4,7 +4,7 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { SentMessage } from '../../environment.ts';
 import { type RequestEvent, type ResponseEvent, eventKinds } from '../../supervisor/supervisor-channel.ts';
 import { type StreamHost, HostLinks, type HostLinksOptions } from './host-links.ts';
-import { Conversation } from './conversation.ts';
+import { TcpConversation } from './tcp-conversation.ts';
 import { type Connection, type Fate, TcpEnd } from './tcp-end.ts';
 
 export interface StreamsOptions extends HostLinksOptions {
@@ -137,7 +137,7 @@ export class Streams {
     if (target === undefined)
       return incarnation.send({ kind: eventKinds.connected, number: id, data: `${ENETUNREACH}` });
     const { serviceOf, onData } = this.#options;
-    const conversation = serviceOf && host !== target ? new Conversation(serviceOf(host), serviceOf(target)) : null;
+    const conversation = serviceOf && host !== target ? new TcpConversation(serviceOf(host), serviceOf(target)) : null;
     const connection: Connection = {
       number: ++this.#connections,
       port: Number(port),

@@ -13,9 +13,9 @@ import {
   defaultTextMode,
   uncopiedAdvice,
 } from '../../../../protocol/compose-project.ts';
-import type { ServiceLaunch } from '../../../../protocol/service.ts';
+import type { NodeLaunch } from '../../../../protocol/store-node.ts';
 import type { ProgramLaunch } from '../../../program-process.ts';
-import { ServiceError } from '../../../stores/service-start.ts';
+import { StoreStartError } from '../../../stores/store-start.ts';
 import { type RequestEvent, eventKinds } from '../../../supervisor/supervisor-channel.ts';
 import type { UnpackedImage } from '../../../unpacked-images/unpacked-image.ts';
 import type { ScratchFolder } from '../scratch-folder.ts';
@@ -28,7 +28,7 @@ export type ContainerSettings = Pick<
   'entrypoint' | 'command' | 'environment' | 'user' | 'workdir' | 'mounts'
 > &
   Partial<Pick<ComposeService, 'isReadOnly'>> &
-  Pick<ServiceLaunch, 'files'>;
+  Pick<NodeLaunch, 'files'>;
 
 export interface ContainerOptions {
   readonly name: string;
@@ -62,7 +62,7 @@ export const toContainerSettings = ({
   user,
   data = [],
   files = {},
-}: ServiceLaunch): ContainerSettings => ({
+}: NodeLaunch): ContainerSettings => ({
   entrypoint: command.length === 0 ? null : command.map(String),
   command: null,
   environment,
@@ -90,7 +90,7 @@ export class Container {
     return new Container({ ...this.#options, folder });
   }
 
-  /** Sets up the mounts before the first start. Throws a ServiceError if the container could not start. */
+  /** Sets up the mounts before the first start. Throws a StoreStartError if the container could not start. */
   create(settings: ContainerSettings, findUse: (mount: ComposeMount) => MountUse = () => ({ isShared: false })): void {
     try {
       for (const mount of this.#listMounts(settings)) this.#mount(mount, findUse(mount));
@@ -101,7 +101,7 @@ export class Container {
       const { name, image } = this.#options;
       const isDenied = (error as NodeJS.ErrnoException).code === 'EACCES';
       const advice = isDenied ? ` The simulation copies each bind mount as your user. ${uncopiedAdvice}` : '';
-      throw new ServiceError(name, `${name} cannot start in the image ${image.name}: ${clauseOf(error)}.${advice}`, {
+      throw new StoreStartError(name, `${name} cannot start in the image ${image.name}: ${clauseOf(error)}.${advice}`, {
         cause: error,
       });
     }

@@ -17,7 +17,7 @@ import type { ProgramEnd } from '../../../program-process.ts';
 import { StartOrder } from '../../../stores/compose-order.ts';
 import { Restarts } from '../../../stores/compose-restarts.ts';
 import { type Activity, CrashLoopError, type CrashLoops } from '../../../stores/crash-loops.ts';
-import { ServiceError, addStuckServices } from '../../../stores/service-start.ts';
+import { StoreStartError, addStuckServices } from '../../../stores/store-start.ts';
 import { type StartFailure, isTimeout } from '../../../stores/start-failure.ts';
 import type { Timeline } from '../../runtime/timeline.ts';
 import { explainServerEnd, toFailure } from '../server-end.ts';
@@ -244,7 +244,7 @@ export class SimulatedProject {
     const { streams, timeline, random, logService, onRefusal } = this.#options;
     const { service, host, container } = member;
     await this.#create(member).catch((error: unknown) => {
-      if (!(error instanceof ServiceError)) throw error;
+      if (!(error instanceof StoreStartError)) throw error;
       throw new UsageError(`${error.message} ${skipAdvice(service.name)}`, { cause: error });
     });
     const auxiliary: AuxiliaryService = new AuxiliaryService({

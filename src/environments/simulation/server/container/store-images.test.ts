@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { ServiceLaunch } from '../../../../protocol/service.ts';
+import type { NodeLaunch } from '../../../../protocol/store-node.ts';
 import { needsImage } from './store-images.ts';
 
-it.each<[Partial<ServiceLaunch>, boolean]>([
+it.each<[Partial<NodeLaunch>, boolean]>([
   [{}, false],
   [{ build: '/kv' }, true],
   [{ data: ['/kv'] }, true],

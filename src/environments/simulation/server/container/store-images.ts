@@ -4,8 +4,8 @@ import { delimiter, resolve } from 'node:path';
 import { ignoreErrors } from '../../../../core/errors.ts';
 import type { NodeId } from '../../../../core/ids.ts';
 import type { ComposeProject } from '../../../../protocol/compose-project.ts';
-import { type ServiceLaunch, peerPort } from '../../../../protocol/service.ts';
-import { type ServiceSystem, portsOf } from '../../../../protocol/system.ts';
+import { type NodeLaunch, peerPort } from '../../../../protocol/store-node.ts';
+import { type StoreSystem, portsOf } from '../../../../protocol/system.ts';
 import type { Deployment, Executable } from '../../../environment.ts';
 import { requestImages } from '../../../unpacked-images/image-provider.ts';
 import type { UnpackedImage } from '../../../unpacked-images/unpacked-image.ts';
@@ -19,7 +19,7 @@ export const imageFolder = '/data';
 export type StoreImages = ReadonlyMap<string, UnpackedImage>;
 
 export async function provideImages(
-  system: ServiceSystem,
+  system: StoreSystem,
   deployment: Deployment,
   signal: AbortSignal,
 ): Promise<StoreImages> {
@@ -64,7 +64,7 @@ const formatSettings = ({ services }: ComposeProject): string =>
   );
 
 /** Returns null if the definition fails. The client process, which builds the actual command, reports that. */
-function previewLaunch(system: ServiceSystem, { nodes, options }: Deployment, self: NodeId): ServiceLaunch | null {
+function previewLaunch(system: StoreSystem, { nodes, options }: Deployment, self: NodeId): NodeLaunch | null {
   const addressOf = (node: NodeId): string => defaultAddress(nodes.indexOf(node));
   const clientOf = (node: NodeId): string => `${addressOf(node)}:${portsOf(system, node).clients}`;
   const peerOf = (node: NodeId): string => `${addressOf(node)}:${peerPort(portsOf(system, node))}`;
@@ -74,7 +74,7 @@ function previewLaunch(system: ServiceSystem, { nodes, options }: Deployment, se
   );
 }
 
-export function needsImage({ image, build, data, command, environment }: ServiceLaunch, searchPath: string): boolean {
+export function needsImage({ image, build, data, command, environment }: NodeLaunch, searchPath: string): boolean {
   if (build !== undefined || data !== undefined || command.length === 0) return true;
   const folders = (environment?.['PATH'] ?? searchPath).split(delimiter);
   const isInstalled = (program: string): boolean =>

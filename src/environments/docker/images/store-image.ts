@@ -28,7 +28,7 @@ interface ImageOrigin {
  * Returns the name of an image that contains the service's program. Returns null if the service specifies neither an
  * image nor packages, in which case it runs in the node image.
  */
-export async function serviceImage(
+export async function storeImage(
   engine: Engine,
   { image, build, packages }: ImageOrigin,
   buildOptions: BuildOptions,

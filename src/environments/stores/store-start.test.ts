@@ -1,10 +1,10 @@
 import { expect, it, vi } from 'vitest';
 import { nodeNames } from '../../core/ids.ts';
 import { instant, plus } from '../../core/time.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
-import { queryStore, startService } from './service-start.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
+import { queryStore, startStore } from './store-start.ts';
 
-const system = { version: async () => '' } as unknown as ServiceSystem;
+const system = { version: async () => '' } as unknown as StoreSystem;
 const { signal } = new AbortController();
 const remarks = async () => ['A remark.'];
 const warnings = ["The store's version function failed on n2: no answer."];
@@ -36,13 +36,11 @@ it('does not retry after an interruption', async () => {
 
 it('reports each remark once, and no version for a store without a version function', async () => {
   const control = { version: async () => '1.0', remarks };
-  expect(await queryStore({ nodeRemarks: remarks } as unknown as ServiceSystem, control, nodeNames(2), signal)).toEqual(
-    {
-      version: null,
-      remarks: ['A remark.'],
-      warnings: [],
-    },
-  );
+  expect(await queryStore({ nodeRemarks: remarks } as unknown as StoreSystem, control, nodeNames(2), signal)).toEqual({
+    version: null,
+    remarks: ['A remark.'],
+    warnings: [],
+  });
 });
 
 /** Starts two nodes, of which n1 becomes ready only through the setup. Returns the steps. */
@@ -51,7 +49,7 @@ async function start(inspect: () => Promise<{ role: string }>): Promise<readonly
   let now = instant(0);
   let finishSetUp: (() => void) | undefined;
   const isSetUp = new Promise<void>((resolve) => (finishSetUp = resolve));
-  await startService(
+  await startStore(
     {
       system: { ...system, setUp: async () => {}, needsSetUp: (node) => node === 'n1', inspectsAfterSetUp: true },
       nodes: nodeNames(2),

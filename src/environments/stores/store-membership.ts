@@ -7,21 +7,21 @@ import { posix } from 'node:path';
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { milliseconds } from '../../core/time.ts';
-import type { ServiceNode, LaunchContext, UpgradeSource } from '../../protocol/service.ts';
+import type { NodeAddresses, LaunchContext, UpgradeSource } from '../../protocol/store-node.ts';
 import type { World } from '../environment.ts';
 import { failure, success, type Result, type Done, type MembershipFault } from '../faults.ts';
 import type { Control } from './control.ts';
 
-export interface ServiceMembers {
+export interface StoreRoster {
   /** Returns all nodes, with the addresses at which they reach each other. */
-  all(): readonly ServiceNode[];
+  all(): readonly NodeAddresses[];
   readonly roster: Pick<Roster, 'renew' | 'upgrade'>;
 }
 
-export interface ServiceMembershipParts {
+export interface StoreMembershipParts {
   readonly nodes: ReadonlyMap<NodeId, { readonly isAlive: boolean; settle(): Promise<string> }>;
   readonly control: Pick<Control, 'members' | 'setMembers'>;
-  readonly members: Pick<ServiceMembers, 'all'> & { readonly roster: Pick<Roster, 'renew'> };
+  readonly members: Pick<StoreRoster, 'all'> & { readonly roster: Pick<Roster, 'renew'> };
   readonly world: Pick<World, 'now' | 'after'>;
   /** The deadline for confirming a change. */
   readonly timeoutMs?: number;
@@ -43,8 +43,8 @@ const retryInterval = milliseconds(200);
 
 const never = (): boolean => false;
 
-export class ServiceMembership {
-  readonly #parts: ServiceMembershipParts;
+export class StoreMembership {
+  readonly #parts: StoreMembershipParts;
   readonly #timeoutMs: number;
   #change: Change | null = null;
   /** Why the last attempt failed. */
@@ -53,7 +53,7 @@ export class ServiceMembership {
   /** Resolves when the last removal has succeeded or given up, which may be after its timeout was reported. */
   #removal: Promise<unknown> = Promise.resolve();
 
-  constructor(parts: ServiceMembershipParts) {
+  constructor(parts: StoreMembershipParts) {
     this.#parts = parts;
     this.#timeoutMs = parts.timeoutMs ?? defaultTimeoutMs;
   }

@@ -3,16 +3,16 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
 import { nodeNames } from '../../core/ids.ts';
-import type { ConnectionContext, ServiceConnection } from '../../protocol/service.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import type { ConnectionContext, NodeConnection } from '../../protocol/store-node.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import type { ClientId, ResponseBody } from '../../protocol/wire.ts';
-import { serviceChannels } from './service-channel.ts';
+import { storeChannels } from './store-channel.ts';
 
 const [node] = nodeNames(1) as [ConnectionContext['node']];
 const place = { options: { bug: null, values: { serializable: true } }, run: 'r1' };
 
 /** Returns a channel to a fake service that hands out these connections in order, and the outcomes of its requests. */
-function channelTo(...connections: readonly Partial<ServiceConnection>[]) {
+function channelTo(...connections: readonly Partial<NodeConnection>[]) {
   const opened: ConnectionContext[] = [];
   const closed: number[] = [];
   const seen: unknown[] = [];
@@ -22,8 +22,8 @@ function channelTo(...connections: readonly Partial<ServiceConnection>[]) {
       return { close: () => void closed.push(number), ...connections[number] };
     },
     version: async () => '1',
-  } as unknown as ServiceSystem;
-  const channel = serviceChannels(
+  } as unknown as StoreSystem;
+  const channel = storeChannels(
     system,
     () => ({ kind: 'tcp', host: 'here', port: 1 }),
     () => place,
@@ -104,8 +104,8 @@ it('reports that a request was not sent if connecting fails', async () => {
   const { port } = server.address() as AddressInfo;
   server.close();
   const seen: unknown[] = [];
-  const system = { connect: async () => await fetch(`http://127.0.0.1:${port}`) } as unknown as ServiceSystem;
-  const open = serviceChannels(
+  const system = { connect: async () => await fetch(`http://127.0.0.1:${port}`) } as unknown as StoreSystem;
+  const open = storeChannels(
     system,
     () => ({ kind: 'tcp', host: '127.0.0.1', port }),
     () => place,
@@ -119,9 +119,9 @@ it('names the responding node if the client was redirected', async () => {
   const system = {
     connect: async () => answers,
     answeredBy: () => ({ host: 'n2', port: 1 }),
-  } as unknown as ServiceSystem;
+  } as unknown as StoreSystem;
   const seen: unknown[] = [];
-  const open = serviceChannels(
+  const open = storeChannels(
     system,
     (host) => ({ kind: 'tcp', host, port: 1 }),
     () => place,

@@ -12,7 +12,7 @@ const maxNameLength = 70;
  */
 const commit = /^(?:commit|end|exec)$/i;
 
-export class Conversation {
+export class TcpConversation {
   readonly #caller: string;
   readonly #server: string;
   #names: MessageNames | undefined;

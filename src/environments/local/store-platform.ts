@@ -10,8 +10,8 @@ import { basename, dirname, join, normalize, relative, resolve } from 'node:path
 import { HarnessError, UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Observation, environmentError } from '../../core/observations.ts';
-import { peerPort } from '../../protocol/service.ts';
-import { type ServiceSystem, portsOf } from '../../protocol/system.ts';
+import { peerPort } from '../../protocol/store-node.ts';
+import { type StoreSystem, portsOf } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
 import { corruptFolder } from '../corruption.ts';
 import type { Deployment } from '../environment.ts';
@@ -21,7 +21,7 @@ import { FirewalledLinks } from '../real/firewalled-links.ts';
 import { PacketFaults } from '../real/packet-faults.ts';
 import type { CommonParts, NodePlatform } from '../real/real-cluster.ts';
 import type { FaultHandler } from '../real/real-faults.ts';
-import { Roster } from '../stores/service-membership.ts';
+import { Roster } from '../stores/store-membership.ts';
 import { DiskFaults } from './disk-faults.ts';
 import { IoGroup, whyNoIoLimits } from './io-group.ts';
 import { LocalPlatform } from './local-platform.ts';
@@ -32,9 +32,9 @@ import type { ProcessLauncher } from './process-launcher.ts';
 
 const loopback = '127.0.0.1';
 
-export class ServicePlatform extends LocalPlatform {
+export class StorePlatform extends LocalPlatform {
   readonly links: NodePlatform['links'];
-  readonly #system: ServiceSystem;
+  readonly #system: StoreSystem;
   /** The nodes' network namespaces. Null if the run injects no network, disk or clock faults. */
   readonly #network: NamespaceNetwork | null;
   /** The nodes' dedicated disks. A disk is added when its node's launcher is created. */
@@ -59,7 +59,7 @@ export class ServicePlatform extends LocalPlatform {
   readonly #failures: string[] = [];
   #ports: ReadonlyMap<NodeId, { readonly client: number; readonly peer: number }> = new Map();
 
-  constructor(deployment: Deployment, system: ServiceSystem) {
+  constructor(deployment: Deployment, system: StoreSystem) {
     super(deployment, ((deployment.clients ?? 0) + 4) * deployment.nodes.length + spareFiles);
     this.#system = system;
     this.#roster = new Roster(deployment.nodes, deployment.upgradeFrom);

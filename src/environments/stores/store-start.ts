@@ -10,12 +10,17 @@ import { unknownName } from '../../core/suggest.ts';
 import { type Duration, inMilliseconds, inSeconds, milliseconds, seconds } from '../../core/time.ts';
 import { waitingFor } from '../../core/waits.ts';
 import { isJob } from '../../protocol/compose-project.ts';
-import { type AddressMap, type ConnectionContext, type ServiceNode, unknownVersion } from '../../protocol/service.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+import {
+  type AddressMap,
+  type ConnectionContext,
+  type NodeAddresses,
+  unknownVersion,
+} from '../../protocol/store-node.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
 import type { StoreFacts, World } from '../environment.ts';
 import type { Control } from './control.ts';
-import { requireTcp } from './service-channel.ts';
+import { requireTcp } from './store-channel.ts';
 import { NodeStartError, type StartFailure, describeLikelyCause, describeProblem, isTimeout } from './start-failure.ts';
 
 /** The version and the remarks are requested up to this many times, because a busy node may miss the deadline of a single request. */
@@ -24,13 +29,13 @@ const queryAttempts = 3;
 const minSetUpTimeoutMs = 30_000;
 const statusInterval = milliseconds(200);
 
-export const startTimeoutOf = ({ startWithin = seconds(30) }: ServiceSystem): Duration => startWithin;
+export const startTimeoutOf = ({ startWithin = seconds(30) }: StoreSystem): Duration => startWithin;
 
 export type NodeLocations = Required<Pick<ConnectionContext, 'nodes' | 'addresses'>>;
 
 /** Adds the endpoints at which clients reach the nodes. */
 export function locateNodes(
-  nodes: readonly ServiceNode[],
+  nodes: readonly NodeAddresses[],
   addressOf: (node: NodeId) => Address,
   aliases: AddressMap = {},
 ): NodeLocations {
@@ -53,7 +58,7 @@ export class SetupError extends UsageError {
 }
 
 /** The container of the Compose service `service` did not start, or did not meet the condition of a dependency. */
-export class ServiceError extends UsageError {
+export class StoreStartError extends UsageError {
   readonly service: string;
 
   constructor(service: string, message: string, options?: ErrorOptions) {
@@ -62,8 +67,8 @@ export class ServiceError extends UsageError {
   }
 }
 
-export interface ServiceStart {
-  readonly system: ServiceSystem;
+export interface StoreStart {
+  readonly system: StoreSystem;
   readonly nodes: readonly NodeId[];
   /** The nodes that start first, one at a time, before all other nodes. */
   readonly first: readonly string[];
@@ -81,7 +86,7 @@ export interface ServiceStart {
 }
 
 /** Starts the nodes, runs the setup once they are ready, and then waits until each of them reports its status. */
-export async function startService(start: ServiceStart, signal: AbortSignal): Promise<void> {
+export async function startStore(start: StoreStart, signal: AbortSignal): Promise<void> {
   const { system, nodes, first, control, world } = start;
   const startedAt = world.now();
   const startNode = async (node: NodeId): Promise<void> => {
@@ -102,17 +107,17 @@ export async function startService(start: ServiceStart, signal: AbortSignal): Pr
 
 const maxReasonLength = 160;
 
-export function titleOf({ project }: ServiceSystem, node: string): string {
+export function titleOf({ project }: StoreSystem, node: string): string {
   const service = project?.services.find((one) => one.node === node);
   return service === undefined ? node : `${node} (${serviceLabel(service.name)})`;
 }
 
 /** Returns null until the node has failed a check. Before that, it may be waiting for a dependency. */
-function describeWait(system: ServiceSystem, node: NodeId, goal: string, why: string | null = null): string | null {
+function describeWait(system: StoreSystem, node: NodeId, goal: string, why: string | null = null): string | null {
   return why && `${titleOf(system, node)} ${goal}: ${why.replace(/\n.*/s, '').slice(0, maxReasonLength)}`;
 }
 
-async function setUp({ system, control, isRestart, hasFailed }: ServiceStart, node: NodeId | undefined): Promise<void> {
+async function setUp({ system, control, isRestart, hasFailed }: StoreStart, node: NodeId | undefined): Promise<void> {
   if (system.setUp === undefined || node === undefined || isRestart === true || hasFailed?.() === true) return;
   using _ = waitingFor("the store's setup function");
   try {
@@ -122,7 +127,7 @@ async function setUp({ system, control, isRestart, hasFailed }: ServiceStart, no
   }
 }
 
-async function awaitStatus(start: ServiceStart, node: NodeId, signal: AbortSignal): Promise<void> {
+async function awaitStatus(start: StoreStart, node: NodeId, signal: AbortSignal): Promise<void> {
   const { system, control, world } = start;
   const within = startTimeoutOf(system);
   const deadline = world.now() + within;
@@ -143,7 +148,7 @@ async function awaitStatus(start: ServiceStart, node: NodeId, signal: AbortSigna
  * produces a warning and does not end the run.
  */
 export async function queryStore(
-  system: ServiceSystem,
+  system: StoreSystem,
   control: Pick<Control, 'version' | 'remarks'>,
   nodes: readonly NodeId[],
   signal: AbortSignal,
@@ -183,7 +188,7 @@ export interface StuckService {
  */
 export function addStuckServices(error: Error, stuck: readonly StuckService[]): void {
   // An error about the service itself already quotes its log.
-  const others = stuck.filter(({ name }) => !(error instanceof ServiceError && error.service === name));
+  const others = stuck.filter(({ name }) => !(error instanceof StoreStartError && error.service === name));
   if (others.length === 0) return;
   const texts = others.map(({ name, text }) => `${text}\nIts log goes to nodes/service-${name}.`).join('\n');
   const mayBeWaiting = [error, error.cause].some(
@@ -198,7 +203,7 @@ export function addStuckServices(error: Error, stuck: readonly StuckService[]): 
 export function explainStartFailure(
   failure: StartFailure,
   address: Address,
-  system: ServiceSystem,
+  system: StoreSystem,
   isSimulated = false,
 ): string {
   const [{ name, packages, project }, { node, problem, log }] = [system, failure];

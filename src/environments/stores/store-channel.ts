@@ -13,20 +13,20 @@ import type { Attempt } from '../../protocol/client.ts';
 import { codes } from '../../protocol/outcomes.ts';
 import {
   type ConnectionContext,
-  type ServiceConnection,
-  type ServiceNode,
+  type NodeConnection,
+  type NodeAddresses,
   translateAddress,
-} from '../../protocol/service.ts';
-import type { ServiceSystem } from '../../protocol/system.ts';
+} from '../../protocol/store-node.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import { type RequestBody, type ResponseBody, errorBody } from '../../protocol/wire.ts';
 import type { Address } from '../os/address.ts';
 import type { Channel, ChannelEnds } from './real-world.ts';
 import { withTimeout } from '../os/timeouts.ts';
 import { maxCallTimeout, minCallTimeout } from '../../protocol/store-timing.ts';
 
-export const serviceChannels =
+export const storeChannels =
   (
-    system: ServiceSystem,
+    system: StoreSystem,
     addressOf: (node: NodeId) => Address,
     /**
      * Returns the context for a new connection. Called for each connection, because addresses are known only once the
@@ -39,30 +39,30 @@ export const serviceChannels =
     nodes: readonly NodeId[] = [],
   ) =>
   (ends: ChannelEnds): Channel =>
-    new ServiceChannel(system, addressOf, () => ({ ...place(), node: ends.node }), { ...ends, onUsageError, nodes });
+    new StoreChannel(system, addressOf, () => ({ ...place(), node: ends.node }), { ...ends, onUsageError, nodes });
 
-interface ServiceEnds extends ChannelEnds {
+interface StoreEnds extends ChannelEnds {
   readonly onUsageError: (error: UsageError) => void;
   readonly nodes: readonly NodeId[];
 }
 
-class ServiceChannel implements Channel {
-  readonly #system: ServiceSystem;
+class StoreChannel implements Channel {
+  readonly #system: StoreSystem;
   /** Returns a node's address. The lookup is lazy, because the address is known only after the node has started. */
   readonly #address: (node: NodeId) => Address;
   readonly #place: () => ConnectionContext;
-  readonly #ends: ServiceEnds;
+  readonly #ends: StoreEnds;
   /** The current connection. If null, the next request opens a new one. */
-  #connection: Promise<ServiceConnection> | null = null;
+  #connection: Promise<NodeConnection> | null = null;
   /** The start times of the unanswered requests on the connection. */
   #pending = new Set<{ readonly since: number }>();
   #closed = false;
 
   constructor(
-    system: ServiceSystem,
+    system: StoreSystem,
     address: (node: NodeId) => Address,
     place: () => ConnectionContext,
-    ends: ServiceEnds,
+    ends: StoreEnds,
   ) {
     this.#system = system;
     this.#address = address;
@@ -126,13 +126,13 @@ class ServiceChannel implements Channel {
    * pending on it for longer than `allowed`. A client runs one operation at a time, so a pending request belongs to an
    * earlier operation, and its late response could be mistaken for the response to the next operation.
    */
-  #usable(allowed: number): Promise<ServiceConnection> {
+  #usable(allowed: number): Promise<NodeConnection> {
     const [oldest] = this.#pending;
     if (oldest !== undefined && performance.now() - oldest.since > allowed) this.#drop(this.#connection);
     return (this.#connection ??= this.#connect());
   }
 
-  #drop(dropped: Promise<ServiceConnection> | null): void {
+  #drop(dropped: Promise<NodeConnection> | null): void {
     if (this.#connection === dropped) {
       this.#connection = null;
       this.#pending = new Set();
@@ -140,7 +140,7 @@ class ServiceChannel implements Channel {
     dropped?.then((connection) => connection.close()).catch(() => null);
   }
 
-  async #connect(): Promise<ServiceConnection> {
+  async #connect(): Promise<NodeConnection> {
     const { host, port } = requireTcp(this.#address(this.#ends.node));
     const connectTimeout = Math.max(maxCallTimeout, this.#system.failoverWithin ?? 0) / 1e6;
     const dialled = this.#system.connect(host, port, this.#place());
@@ -155,7 +155,7 @@ class ServiceChannel implements Channel {
   }
 
   /** Adds the name of the responding node to the response, if the store's client reports that name. */
-  #withResponder(answer: ResponseBody, connection: ServiceConnection, { type }: RequestBody): ResponseBody {
+  #withResponder(answer: ResponseBody, connection: NodeConnection, { type }: RequestBody): ResponseBody {
     const named = this.#system.answeredBy?.(connection, type);
     if (named === undefined) return answer;
     const from = translateAddress(this.#place(), named);
@@ -166,7 +166,7 @@ class ServiceChannel implements Channel {
     return node === undefined ? answer : { ...answer, answered_by: node };
   }
 
-  async #answer(connection: ServiceConnection, body: RequestBody): Promise<ResponseBody> {
+  async #answer(connection: NodeConnection, body: RequestBody): Promise<ResponseBody> {
     if (!body.type.startsWith('harness/')) return this.#withResponder(await connection.request(body), connection, body);
     if (body.type === 'harness/ready' && (await this.#system.isReady?.(connection)) === false)
       return errorBody(codes.temporarilyUnavailable, 'the ready function returned false');
@@ -211,11 +211,11 @@ class ServiceChannel implements Channel {
     const task = body.type === 'harness/admin' ? this.#system.admin?.get(body['name'] as string) : undefined;
     if (task !== undefined) return await task(connection).then(() => ({ type: 'harness/admin_ok' }));
     const { membership } = this.#system;
-    const nodes = body['nodes'] as unknown as readonly ServiceNode[];
+    const nodes = body['nodes'] as unknown as readonly NodeAddresses[];
     if (body.type === 'harness/members' && membership !== undefined)
       return { type: 'harness/members_ok', members: await membership.members(connection, nodes) };
     if (body.type === 'harness/set-members' && membership !== undefined) {
-      await membership.setMembers(connection, nodes, body['all'] as unknown as readonly ServiceNode[]);
+      await membership.setMembers(connection, nodes, body['all'] as unknown as readonly NodeAddresses[]);
       return { type: 'harness/set-members_ok' };
     }
     return errorBody(codes.notSupported, `${this.#system.name} does not support ${body.type}`);

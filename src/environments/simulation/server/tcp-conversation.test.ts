@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { nameMessage } from '../../../core/messages.ts';
-import { Conversation } from './conversation.ts';
+import { TcpConversation } from './tcp-conversation.ts';
 
 /** Plays writes of the caller, which arrive at once, and replies, which are in a list. Returns the sites of each. */
 function play(...writes: (Buffer | string | [Buffer | string])[]) {
-  const conversation = new Conversation('api', 'db');
+  const conversation = new TcpConversation('api', 'db');
   return writes.map((write) => {
     if (Array.isArray(write)) return conversation.reply(Buffer.from(write[0]));
     const sites = conversation.request(Buffer.from(write as string));

@@ -3,7 +3,7 @@ import { type NodeId, nodeNames } from '../../core/ids.ts';
 import type { Result } from '../faults.ts';
 import { realClock } from '../os/clock.ts';
 import type { MembershipFault } from '../faults.ts';
-import { Roster, ServiceMembership } from './service-membership.ts';
+import { Roster, StoreMembership } from './store-membership.ts';
 
 const clock = realClock(Date.now());
 const names = nodeNames(3);
@@ -25,7 +25,7 @@ function setUp({ refuses = 0, exits = 0, timeoutMs = 5_000, isLagging = false } 
     else running.add(node);
     return isDown ? 'is gone' : 'runs';
   };
-  const membership: ServiceMembership = new ServiceMembership({
+  const membership: StoreMembership = new StoreMembership({
     timeoutMs,
     world: { now: () => clock.monotonic(), after: (delay, fire) => clock.after(delay, fire) },
     nodes: new Map(

@@ -4,20 +4,20 @@ import type { SystemOptions } from './protocol.ts';
 import type { RequestBody, ResponseBody } from './wire.ts';
 
 /** The addresses of a node as seen by the other nodes, both as `host:port`. */
-export interface ServiceNode {
+export interface NodeAddresses {
   readonly name: NodeId;
   readonly client: string;
   readonly peer: string;
 }
 
 /** The TCP ports of a node: the peer ports, which partitions block, and the client port. */
-export interface ServicePorts {
+export interface NodePorts {
   readonly peers: readonly number[];
   readonly clients: number;
 }
 
 /** The port on which a node accepts its peers. */
-export const peerPort = ({ peers, clients }: ServicePorts): number => peers[0] ?? clients;
+export const peerPort = ({ peers, clients }: NodePorts): number => peers[0] ?? clients;
 
 export interface Endpoint {
   readonly host: string;
@@ -39,7 +39,7 @@ export interface ConnectionContext {
   readonly node: NodeId;
   readonly options: SystemOptions;
   /** All nodes, each with the endpoint at which clients reach it. */
-  readonly nodes?: readonly (ServiceNode & Endpoint)[];
+  readonly nodes?: readonly (NodeAddresses & Endpoint)[];
   /** An id that is unique to the run. */
   readonly run: string;
   /** The file that receives the standard error of clients. */
@@ -52,7 +52,7 @@ export interface ConnectionContext {
   /** Called for each TCP connection that a JavaScript client of a Compose project opens. */
   readonly onConnect?: (endpoint: Endpoint) => void;
   /** Kubernetes only: returns the settings of the pod that clients reach at this endpoint. */
-  readonly settingsOf?: (endpoint: Endpoint) => (PodCredentials & Pick<ServiceLaunch, 'environment'>) | undefined;
+  readonly settingsOf?: (endpoint: Endpoint) => (PodCredentials & Pick<NodeLaunch, 'environment'>) | undefined;
 }
 
 export interface Login {
@@ -109,7 +109,7 @@ export interface LaunchContext {
   readonly directory: string;
 }
 
-export interface ServiceLaunch {
+export interface NodeLaunch {
   /** The container image, which is pulled if it is missing. Default: the image of the built-in systems. */
   readonly image?: string;
   /** The user that runs the command in a container. Default: the image's user. */
@@ -126,7 +126,7 @@ export interface ServiceLaunch {
 }
 
 /** A connection to a service node. Several requests may be in progress at the same time. */
-export interface ServiceConnection {
+export interface NodeConnection {
   /** Rejects if it is unknown whether the request took effect. */
   request(body: RequestBody): Promise<ResponseBody>;
   /** Whether the connection failed between two requests, so that the next request needs a new one. */
