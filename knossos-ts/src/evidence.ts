@@ -36,7 +36,7 @@ export type ViolationKind =
 export interface Evidence<Step> {
   /** One English sentence that says which process observed what, and why that is impossible. */
   readonly sentence: string;
-  /** A shorter sentence without the steps of the proof. Absent if `sentence` has none to omit. */
+  /** A shorter form of `sentence` that omits the steps of the proof. Absent if `sentence` has no such steps. */
   readonly brief?: string;
   /** The operations involved, sorted by invocation. */
   readonly operations: readonly Operation[];
@@ -62,7 +62,10 @@ export type Statement = Pick<Evidence<never>, 'sentence' | 'brief'> & { readonly
 export const pickWording = ({ sentence, brief }: Omit<Statement, 'kind'>): Omit<Statement, 'kind'> =>
   brief === undefined ? { sentence } : { sentence, brief };
 
-/** Names an observed value that no earlier write explains. `later` and `failed` are attempts to write it. */
+/**
+ * Classifies the read of a value that no earlier write explains. `later` is a write of that value that started after
+ * the read, and `failed` is a write of that value that failed. Each is undefined if there is no such write.
+ */
 export const classifyUnwritten = (later: Operation | undefined, failed: Operation | undefined): ViolationKind =>
   later === undefined ? (failed === undefined ? 'garbage-read' : 'aborted-read') : 'future-read';
 

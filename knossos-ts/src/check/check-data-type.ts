@@ -27,7 +27,8 @@ export interface DataTypeOptions extends Pick<SyncCheckOptions, 'budget' | 'ties
 
 /**
  * Checks each key of the history with the search engine. If the data type throws, the verdict of that key is `unknown`.
- * So is every verdict that rests on a `step` or a `key` that is shown to be wrong.
+ * If trial calls reveal a mistake in the data type's `step` or `key` function, every verdict that depends on the
+ * mistake is `unknown` too.
  * @throws HistoryError if a malformed event is read before the time runs out.
  */
 export function checkDataType(

@@ -1,6 +1,6 @@
 /**
- * Finds the mistakes in a custom data type that would give a wrong verdict. The shape of a state proves nothing, so
- * each mistake is shown by calling the data type.
+ * Finds the mistakes in a custom data type that would give a wrong verdict, such as a `step` that modifies its state. A
+ * state may be any value, so inspecting it cannot reveal a mistake. The probes call the data type instead.
  */
 import { Rejection, type DataType } from '../data-types/data-type.ts';
 import { readers } from '../formats/names.ts';
@@ -14,7 +14,7 @@ import { KeyTask, unknown, type Limits } from './key-task.ts';
 
 type Custom = DataType<unknown>;
 
-/** The number of operations of each function, of operations in all, and of states that the probes use. */
+/** The size limits of the probes' `Sample`: operations per function, operations in total, and states. */
 const [maxPerFunction, maxOperations, maxStates] = [5, 30, 16];
 
 /** A result that no history contains. */
@@ -36,7 +36,7 @@ interface Sample {
   readonly states: readonly unknown[];
 }
 
-/** The mistakes that a few trial calls show. Each is a clause that says what to change. */
+/** The mistakes that `probe` found. Each is described by a text that tells the data type's author what to change. */
 export interface Mistakes {
   /** A mistake that makes every verdict unreliable. */
   readonly always?: string | undefined;
@@ -67,7 +67,7 @@ export function probe(dataType: Custom, history: readonly Operation[]): Mistakes
       ofViolation: (own) => findRejectedInfo(dataType, own),
     };
   } catch {
-    // The check itself reports an exception, for the keys that it affects.
+    // If the data type throws, report no mistake here. The actual check reports the exception for each affected key.
     return {};
   }
 }
@@ -79,7 +79,10 @@ const isPlainState = (state: unknown): boolean => isState(state) && typeof state
 const isRejected = (dataType: Custom, state: unknown, operation: Operation): boolean =>
   tryStep(dataType, state, operation) instanceof Rejection;
 
-/** Detects a step after which the initial state has another key, or allows other operations. */
+/**
+ * Detects a `step` that modifies the state that it receives. The symptom is that, after a call of `step`, the initial
+ * state has another `key` or allows other operations than before.
+ */
 function findMutation(dataType: Custom, operations: readonly Operation[]): string | undefined {
   const { init } = dataType;
   const observe = (one: Operation): string => `${dataType.key(init)} ${isRejected(dataType, init, one)}`;
@@ -92,13 +95,17 @@ function findMutation(dataType: Custom, operations: readonly Operation[]): strin
   return undefined;
 }
 
-/** Detects the signatures of Porcupine's `Init` and `Step`. */
+/**
+ * Detects a data type that is written like a model of the Porcupine checker: its `step` takes more than two parameters,
+ * or its `init` is a function that creates the initial state.
+ */
 function findWrongForm(dataType: Custom, { operations, states }: Sample): string | undefined {
   const { init } = dataType;
   if (dataType.step.length > 2)
     return 'step has more than two parameters; it receives the state and an operation with f, input and output';
   if (typeof init !== 'function' || init.length > 0) return undefined;
-  // A state may be a function. Then `step` returns functions too, and cannot continue from the result of `init`.
+  // A function as `init` is not always a mistake, because the states themselves may be functions. It is a mistake if
+  // `step` returns a state that is not a function, or accepts an operation on `init()` but not on `init`.
   const isFactory =
     states.some(isPlainState) ||
     operations.some((one) => !isState(tryStep(dataType, init, one)) && isPlainState(tryStep(dataType, init(), one)));
@@ -130,7 +137,10 @@ function findRejectedInfo(dataType: Custom, history: readonly Operation[]): stri
   return undefined;
 }
 
-/** Returns results that an update often takes from the state: a part of it, or the successor of a number in it. */
+/**
+ * Returns plausible outputs for an update in this state: the state's elements or fields, as a dequeue would return, and
+ * each such number plus one, as an increment would return.
+ */
 function resultsFrom(state: unknown): readonly Value[] {
   const parts = typeof state === 'object' && state !== null ? Object.values(state) : [state];
   const ends = [...parts.slice(0, maxResults), parts.at(-1) ?? null] as readonly Value[];
@@ -147,7 +157,10 @@ function changes(dataType: Custom, state: unknown, operation: Operation): boolea
   }
 }
 
-/** Describes a result of `step` that looks like a refusal, as Porcupine's models and others express it. */
+/**
+ * Describes a result of `step` that seems to mean "illegal operation" but is not a `Rejection`, such as `false` or
+ * `{ok: false}`. Returns undefined if the result looks like a state.
+ */
 function describeRefusal(result: unknown, { output }: Operation): string | undefined {
   if (result === false || result === undefined || (result === null && output !== null)) return `${result}`;
   if (Array.isArray(result)) return result.includes(false) && result.length <= 2 ? 'a list with false' : undefined;
@@ -158,7 +171,10 @@ function describeRefusal(result: unknown, { output }: Operation): string | undef
   return flag === undefined ? undefined : `{${flag}: false}`;
 }
 
-/** Detects a `step` that seems to refuse operations in some other way, and rejects not even an impossible result. */
+/**
+ * Detects a `step` that never returns a `Rejection`, not even for an impossible output, and seems to signal illegal
+ * operations in another way, such as by returning false. Every history would pass with such a `step`.
+ */
 function findMissingRejection(dataType: Custom, { operations: sample, states }: Sample): string | undefined {
   let mistake: string | undefined;
   for (const operation of sample) {
@@ -219,12 +235,19 @@ function createExactKey(): (state: unknown) => number {
   return keyOf;
 }
 
-/** The search work for a confirmation: a minimum, and a multiple of the work that found the violation. */
+/**
+ * The work limit of `confirmWithoutKey`: `atLeast` plus `factor` times the work of the search that found the violation,
+ * but no more than `atMost`.
+ */
 const confirmation = { atLeast: 50_000, factor: 2, atMost: 4_000_000 };
 
 /**
- * Searches a violated key again without the data type's `key`, up to the offending operation. That search may be far
- * harder, because `key` may rightly merge equivalent states. If it does not finish, the violation stays unverified.
+ * Confirms a violation by repeating the search up to the offending operation, comparing states by their contents
+ * instead of by the data type's `key` function. If the violation disappears, `key` has merged different states, and the
+ * verdict becomes `unknown`.
+ *
+ * The second search may be far harder than the first, because a correct `key` may merge equivalent states. If it does
+ * not finish, the violation is returned as unverified.
  */
 export function confirmWithoutKey(
   dataType: Custom,

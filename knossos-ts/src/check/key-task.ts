@@ -74,7 +74,7 @@ export class KeyTask {
   #explanation: Generator<void, Counterexample> | undefined;
   #counting: Generator<void, Shortage | undefined> | undefined;
   #hasCounted = false;
-  /** The work of the last search that was released. */
+  /** The work that the search had done when `releaseSearch` last discarded it. */
   #releasedWork: number | undefined;
   #spent = 0;
 
@@ -100,7 +100,7 @@ export class KeyTask {
     return this.#search?.work ?? 0;
   }
 
-  /** The work of the last search, even if it was released. */
+  /** Like `work`, but keeps its value after `releaseSearch` has discarded the search. */
   get lastWork(): number {
     return this.#search?.work ?? this.#releasedWork ?? 0;
   }

@@ -56,8 +56,9 @@ export interface CheckContext {
   /** If set, the result includes the history, truncated to this number of events. */
   readonly maxEvents?: number | undefined;
   /**
-   * Called with the history's file if it is malformed or its verdict is `unknown`, while a copy of a pipe still exists. The
-   * caller may know other kinds of histories.
+   * Called with the path of the history if the history is malformed or its verdict is `unknown`, so that the caller can
+   * try to read it as another kind of history. For piped input, the path names a temporary copy, which still exists
+   * during this call.
    */
   readonly onUnrecognized?: ((file: string) => Promise<void>) | undefined;
 }

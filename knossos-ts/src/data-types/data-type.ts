@@ -76,8 +76,8 @@ export interface DataType<S> {
    */
   guess?(operations: readonly Operation[]): readonly Operation[] | undefined;
   /**
-   * Verifies a guessed order at once, for a data type whose `step` copies a large state. Return true only if `step`
-   * accepts the operations in this order. Default: `step` is called for each operation.
+   * Verifies a whole order from `guess` in one call. This is faster for a data type whose `step` copies a large state.
+   * Return true only if `step` accepts the operations in this order. Default: `step` is called for each operation.
    */
   accepts?(order: readonly Operation[]): boolean;
   /**

@@ -46,8 +46,8 @@ export function queueOrder(
 export function isQueueOrder(order: readonly Operation[], initial: readonly Value[], isOrdered: boolean): boolean {
   const returned = new Set(order.filter(({ f }) => f === 'dequeue').map(({ output }) => valueKey(output)));
   const queued = new Set<ValueKey>();
-  // The values that an indeterminate dequeue takes, oldest first. In an unordered queue, it takes those that no other
-  // dequeue returned.
+  // The enqueued values, oldest first. An indeterminate dequeue is assumed to take `line[first]`. For an unordered
+  // queue, the list holds only the values that no dequeue in the history returned.
   const line: ValueKey[] = [];
   let first = 0;
   const enqueue = (value: Value): boolean => {

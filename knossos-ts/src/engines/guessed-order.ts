@@ -6,8 +6,9 @@ import type { Operation } from '../history/operation.ts';
 import { Rejection, type DataType, type Lookahead } from '../data-types/data-type.ts';
 
 /**
- * The size limit for a guess, in operations, which bounds how long a check can overrun its time limit. It is high,
- * because the search needs memory for every state of a queue, and so cannot decide a long history in its place.
+ * The maximum number of operations for which an order is guessed. It bounds how long a check can overrun its time
+ * limit. The limit is high because the search is no fallback for a long queue history: it would have to keep every
+ * state of the queue in memory.
  */
 export const maxGuessedOperations = 1_000_000;
 

@@ -147,7 +147,7 @@ function stale(valueIndex: ValueIndex, operations: readonly Operation[], subject
     return { kind: 'stale-read', sentence: `${claim}, and no operation that could restore ${shown} took effect.` };
   const other = attemptsItself(subject, seen) ? 'other ' : '';
   const sentence = `${claim}, and no ${other}operation that could restore ${shown} was ever invoked.`;
-  // Readers do not expect a write of null, so the brief sentence need not rule one out.
+  // Users do not expect anything to write null, so for a read of null the brief sentence omits the last clause.
   return { kind: 'stale-read', sentence, ...(seen === null && other === '' && { brief: `${claim}.` }) };
 }
 

@@ -35,7 +35,10 @@ export interface Rechecks {
   readonly totalQueue: () => Promise<readonly KeyVerdict[]>;
   readonly readUncommitted: () => Promise<IsolationVerdict | undefined>;
   readonly unwrittenRead: () => Promise<Verdict>;
-  /** Returns a doubt if a queue's messages come back in envelopes. */
+  /**
+   * Returns why a queue's violation is uncertain if its dequeues seem to return each message inside a wrapper, such as
+   * a record with metadata. Otherwise returns undefined.
+   */
   readonly envelope: () => Promise<string | undefined>;
 }
 
@@ -122,8 +125,9 @@ async function findCertain(
 const isNilAcquire = ({ type, f, value }: HistoryEvent): boolean => type === 'ok' && f === 'acquire' && value === null;
 
 /**
- * Returns the violations that remain if the lock is reentrant, and if its arguments name several locks. `lenient`
- * rewrites the history for either variant.
+ * Returns the violations that remain under two variants of a lock: a reentrant lock, and several reentrant locks that
+ * the operations' arguments name. `lenient(false)` rewrites the history for the first variant, and `lenient(true)` for
+ * the second.
  */
 async function findInLock(
   analysis: FileAnalysis,
@@ -142,8 +146,8 @@ async function findInLock(
 }
 
 /**
- * Returns the violations that remain whether 0 is a token or a refusal. That is a question of how to read the results,
- * so it also arises if the user named the model.
+ * Returns the violations of an owned lock that remain whether a result of 0 is read as a fencing token or as a refusal.
+ * Naming the model does not settle what 0 means, so this check also runs if the model was not detected automatically.
  */
 async function findInOwnedLock(
   analysis: FileAnalysis,
@@ -190,7 +194,7 @@ async function findInTransactions(
   }
   if (analysis.detected?.functions.length === 1) return [];
   const outside = await rechecks.rewritten(() => {
-    // Only the operations outside transactions can then cause a violation.
+    // Make every transaction indeterminate, so that only operations outside transactions can cause a violation.
     const [first, second] = [lenientRegister(usages), indeterminate(() => true)];
     return (event) => (event.f === 'txn' ? second(event) : first(event));
   });

@@ -78,7 +78,10 @@ async function checkPlain(path: string, options: CheckFileOptions, startedAt: nu
   return unlessUntested({ ...kept, milliseconds: performance.now() - startedAt });
 }
 
-/** Reports the field with the fencing tokens as ignored, unless the model checks them. */
+/**
+ * If acquires return a fencing token in a field of their result, adds that field to `ignoredFields`. The exception is
+ * the model `owned-lock`, which checks the tokens.
+ */
 function withUncheckedToken(analysis: FileAnalysis, { lock }: Usages, options: CheckFileOptions): FileAnalysis {
   const name = `result.${lock.tokenField}`;
   if (lock.tokenField === undefined || analysis.model === 'owned-lock' || !mayMatter(name, options)) return analysis;

@@ -1,6 +1,7 @@
 /**
- * Recognizes a queue whose client returns each message inside an envelope, as `BRPOP` and the clients of AMQP and SQS do.
- * Every message would count as invented.
+ * Recognizes a queue history whose dequeues return each message inside an envelope: a list or a record with metadata,
+ * as `BRPOP` and the clients of AMQP and SQS return it. The checker would otherwise report that the dequeued values
+ * were never enqueued.
  */
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList, showValue, valueKey, type ValueKey } from '../history/value.ts';
@@ -10,7 +11,7 @@ export class EnvelopeFinder {
   #envelope: Value | undefined;
   #hasPlainResult = false;
 
-  /** Adds a client event, with the function names of a queue. */
+  /** Adds a client event. Its function must already have the standard name, such as `enqueue` or `dequeue`. */
   add({ type, f, value }: HistoryEvent): void {
     if (type === 'invoke' && f === 'enqueue') this.#enqueued.add(valueKey(value));
     if (type !== 'ok' || f !== 'dequeue' || value === null) return;

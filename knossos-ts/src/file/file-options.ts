@@ -84,7 +84,10 @@ export interface FileAnalysis extends ReadingFacts, Analysis {
     readonly count: number;
     readonly first: { readonly operation: number; readonly f: string; readonly result: Value };
   };
-  /** A value that came back with another type than it was written with. It may explain a verdict other than true. */
+  /**
+   * A value that was returned with another type than it was written with, such as "4" for 4. The mismatch may be the
+   * cause of a violation or of an `unknown` verdict.
+   */
   readonly typeMismatch?: TypeMismatch;
   /** Warnings about results that the model allows but that look suspicious. */
   readonly warnings?: readonly string[];

@@ -10,11 +10,14 @@ export class LockUsage {
   readonly #arguments = new Set<ValueKey>();
   /** The field that holds the fencing token, if acquires return records. */
   tokenField: string | undefined;
-  /** Whether a release had an argument that no earlier acquire had. The arguments may then not be owners. */
+  /**
+   * Whether a release had an argument that no earlier acquire had. If so, the arguments may be something other than the
+   * lock's owners, such as request ids.
+   */
   hasUnmatchedRelease = false;
   /** Whether a result was 0, which may be a refusal. */
   hasZero = false;
-  /** Whether an acquire returned a token other than 0 and 1. Otherwise these numbers may stand for false and true. */
+  /** Whether an acquire returned a token other than 0 and 1. If none did, 0 and 1 may mean false and true. */
   hasOtherTokens = false;
   /** Whether an acquire returned the text OK. A result of null may then be a refusal. */
   answersOk = false;

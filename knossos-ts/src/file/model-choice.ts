@@ -152,14 +152,18 @@ const fitsText = ({ of }: View): boolean =>
   (of('append').inputs !== 0 || (of('get').results & ~of('put').inputs & kind.emptyText) !== 0);
 
 /**
- * Whether acquires name an owner and return fencing tokens, which only an owned lock supports. A mutex accepts a token
- * inside a record, so it remains the model if the arguments may be request ids, as in Jepsen's Hazelcast tests.
+ * Whether the history fits `owned-lock`: its acquires name an owner and return fencing tokens. If the token is a field
+ * of a record, `mutex` can read the history too. `mutex` is then preferred if a release has an argument that no acquire
+ * had, because the arguments may be request ids instead of owners, as in Jepsen's Hazelcast tests.
  */
 const fitsOwnedLock = ({ of, lock }: View): boolean =>
   (of('acquire').inputs & kind.null) === 0 &&
   ((of('acquire').results & kind.number) !== 0 || (lock.tokenField !== undefined && !lock.hasUnmatchedRelease));
 
-/** Whether numbers are added and read. Reads may also return text, so that the counter can report that mistake. */
+/**
+ * Whether the history fits a counter: it has adds, and its reads return numbers. If only numbers are added, reads may
+ * also return text, so that the counter model is still chosen and can report the wrong type.
+ */
 const fitsCounter = ({ of }: View): boolean =>
   of('add').inputs !== 0 &&
   only(of('read').results, kind.number | (only(of('add').inputs, kind.number) ? kind.text : 0));
@@ -296,8 +300,8 @@ export class ModelDetector {
       .map(([model]) => ({ model, unknown: this.unknownTo(model).length }))
       .toSorted((one, other) => one.unknown - other.unknown);
     if (best === undefined || best.unknown > 0) {
-      // A model that has all the functions is closer than one that lacks some, even if the values do not fit it. The
-      // functions of a string are also those of a register or a list, which are more common.
+      // No model fits, so choose the closest. Prefer a model that has all the history's functions, even if the values
+      // do not fit it. Skip `append-string`, because a register or a list has the same functions and is more common.
       const [closest = best?.model ?? 'cas-register'] =
         candidates.find(([model]) => model !== 'append-string' && this.unknownTo(model).length === 0) ?? [];
       return { model: closest, functions, fit: 'partial' };

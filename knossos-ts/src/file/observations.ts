@@ -35,7 +35,10 @@ export class ObservationTracker {
   readonly #writers = new Map<ValueKey, number>();
   /** The process that read each value before anything wrote it, or `severalProcesses`. */
   readonly #earlyReaders = new Map<ValueKey, number>();
-  /** Whether a value was read before another process wrote it. The read saw either that write or the initial value. */
+  /**
+   * Whether a process read a value before another process invoked a write of that value. The read may have seen that
+   * write or the initial value, so it is unknown whether the read observed another process.
+   */
   #mayHaveObserved = false;
 
   /** `model` is undefined when checking consistency models, which apply to registers and lists. */

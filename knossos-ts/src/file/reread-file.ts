@@ -1,14 +1,17 @@
-/** Checks a file again with each rereading of its ignored fields. */
+/** Checks a file again under other interpretations of its ignored fields (see `Rereading`). */
 import { isTransaction } from '../formats/transaction-values.ts';
 import type { FileAnalysis } from './file-options.ts';
 import { type Rereading, findFieldDoubt } from './rereadings.ts';
 import { type Rewrite, indeterminate } from './variants.ts';
 import { readWrittenFile } from './written-file.ts';
 
-/** The time for each rereading in milliseconds, besides twice the time of the first check. */
+/** The time limit of each repeated check is this many milliseconds plus twice the duration of the first check. */
 const minRecheckTime = 10_000;
 
-/** Like `findFieldDoubt`, for a file. `passes` checks the file again with a rewrite, within a budget. */
+/**
+ * Returns why the violation in a file is uncertain, or undefined if no ignored field explains it. `passes` must check
+ * the file again with the given rewrite and time limit, and return whether the history is valid.
+ */
 export async function findFileDoubt(
   path: string,
   { format, ignoredFields, milliseconds }: Pick<FileAnalysis, 'format' | 'ignoredFields' | 'milliseconds'>,

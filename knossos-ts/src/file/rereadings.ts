@@ -1,6 +1,7 @@
 /**
- * Decides whether an ignored field explains a violation. Such a field may be a part of the key, like a table's name, or
- * the outcome, like an HTTP status. Instead of guessing from its name, the history is checked again with that meaning.
+ * Decides whether a field that the reader ignored explains a violation. The field may really be a part of the key, like
+ * a table's name, or the outcome of the operation, like an HTTP status. The field's name does not settle that, so the
+ * history is checked again with the field in each of these roles.
  */
 import { isSameField, mayBeKeyOrOutcome } from '../formats/ignored-fields.ts';
 import { meansSuccess } from '../formats/operation-records.ts';
@@ -16,8 +17,9 @@ export interface Rereading {
   readonly fields: readonly string[];
   readonly role: 'key' | 'outcome';
   /**
-   * Returns a function that must be called for each client event in order. It returns what the fields say about the
-   * event's operation: the additional part of its key, or whether its outcome is indeterminate.
+   * Starts a pass over the history, and returns a function that must be called for each client event in order. For the
+   * role `key`, that function returns the fields' values, which extend the key of the event's operation. For the role
+   * `outcome`, it returns whether the operation is indeterminate.
    */
   readonly follow: () => (event: { readonly process: number; readonly type: EventType }) => Value;
 }
@@ -27,7 +29,7 @@ interface WrittenOperation {
   completion?: WrittenEvent;
 }
 
-/** Each field costs a few more checks. */
+/** The maximum number of ignored fields to try. Each field costs a few more checks of the whole history. */
 const maxFields = 8;
 
 /**
@@ -72,7 +74,10 @@ function groupOperations(events: readonly WrittenEvent[]): ReadonlyMap<number, r
   return byProcess;
 }
 
-/** Returns a field, or a part such as `result.status`. In Jepsen's maps, a result is the value or the last item of `[key value]`. */
+/**
+ * Returns the value of an event's field, or of a nested field such as `result.status`. Jepsen's events have no field
+ * `result`, so for them the result is `value`, or its last item if `value` is a `[key value]` pair.
+ */
 function readField(event: WrittenEvent | undefined, name: string): Value {
   const find = (record: Value | undefined, wanted: string): Value | undefined => {
     if (isList(record ?? null)) return find((record as readonly Value[]).at(-1), wanted);
@@ -94,18 +99,24 @@ const statedFailures: readonly ((value: Value) => boolean)[] = [
   (value) => typeof value === 'number' && value >= 400 && value < 600,
 ];
 
-/** Any other value may be an error's code or text. */
+/** Whether the value could be an error code or message, which is true unless it is blank or means success. */
 const mayBeError = (value: Value): boolean => !isBlank(value) && !meansSuccess(value);
 
 type Read = (operation: WrittenOperation) => Value;
 
-/** A client knows the key before it calls, so a field that only completions have is not a key. */
+/**
+ * Returns a function that reads the fields as a part of an operation's key. It reads them from the invocation, because
+ * a client knows the key before it calls. A field that only completions have is therefore not a key.
+ */
 const keyOf =
   (fields: readonly string[]): Read =>
   ({ invocation, completion }) =>
     fields.map((name) => readField(invocation ?? completion, name));
 
-/** Yields the rereadings that treat some operations differently from the others. */
+/**
+ * Yields the rereadings that are worth checking. A field that gives every operation the same key or the same outcome is
+ * skipped.
+ */
 function* listRereadings(
   byProcess: ReadonlyMap<number, readonly WrittenOperation[]>,
   ignored: readonly string[],
@@ -138,7 +149,8 @@ function* listRereadings(
   for (const name of ignored.filter(mayBeKeyOrOutcome))
     for (const isFailure of [...statedFailures, mayBeError]) {
       const read: Read = ({ completion }) => completion?.type === 'ok' && isFailure(readField(completion, name));
-      // A value that all calls of one function have, such as the time to live of a write, is an argument and no error.
+      // For `mayBeError`, the result must vary among the calls of one function. A value that all those calls have, such
+      // as the time to live of every write, is an argument rather than an error.
       const groups = isFailure === mayBeError ? byFunction : [succeeded];
       if (groups.some((group) => varies(group, read))) yield reread([name], 'outcome', read);
     }

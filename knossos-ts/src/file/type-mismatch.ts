@@ -1,6 +1,7 @@
 /**
- * Finds a value that came back with another type, such as the text "4" for the number 4. Such a value counts as
- * invented, although the usual cause is the client or the file format. The search does not depend on the model.
+ * Finds a value that was returned with another type than it was written with, such as the text "4" for the number 4.
+ * The checker treats such a value as never written, although the usual cause is a conversion in the client or the file
+ * format. This detection works the same for every model.
  */
 import { parseParts } from '../data-types/effects.ts';
 import { withAliases } from '../data-types/function-names.ts';
@@ -11,7 +12,10 @@ import { isPair, valueKey, type ValueKey } from '../history/value.ts';
 /** The number of written scalars, and of returned scalars, to examine. A wrong type shows up early in a history. */
 const maxScalars = 10_000;
 
-/** The store computes the results of these functions and of the reads that follow them, so no input has those values. */
+/**
+ * The functions that make the store compute a number, such as a counter's sum, a balance or a fencing token. The store
+ * may then return numbers that appear in no input.
+ */
 const computing = withAliases(['add', 'transfer', 'acquire'], ['broadcast', 'insert']);
 const releases = withAliases(['release']);
 
@@ -23,7 +27,7 @@ export interface TypeMismatch {
   readonly written?: Value;
 }
 
-/** The distinct scalars among the first ones that were added, at any depth of lists and records. */
+/** Collects the distinct scalars in values, at any depth of lists and records. Stops after `maxScalars` items. */
 class Scalars {
   readonly all = new Map<ValueKey, Scalar>();
   left: number = maxScalars;
@@ -50,7 +54,8 @@ export class TypeMismatchFinder {
     } else if (type === 'ok') {
       if (!updates.has(f) || (computing.has(f) && typeof value !== 'object')) scalars.add(value);
     } else if (f === 'cas' && isPair(value)) {
-      // The expected value of a cas, like the owner in a release, must equal an earlier input.
+      // The expected value of a cas must equal an earlier input, just as a returned value must, so it counts as
+      // returned. The same holds for the owner in a release.
       this.#returned.add(value[0]);
       scalars.add(value[1]);
     } else if (releases.has(f)) this.#returned.add(value);

@@ -122,7 +122,7 @@ export function reentrantLock(isNamed: boolean): Rewrite {
   };
 }
 
-/** The numbers in the results of a lock that are read as false and true instead of as fencing tokens. */
+/** Whether a lock's result of 0 is read as false, and a result of 1 as true, instead of as fencing tokens. */
 export interface Statuses {
   readonly zero: boolean;
   readonly one: boolean;
@@ -141,7 +141,10 @@ export function numericStatuses({ zero, one }: Statuses): (event: ClientEvent) =
   };
 }
 
-/** Returns a rewrite that lets a release pass a token that its process has received in place of the owner. */
+/**
+ * Returns a rewrite for locks whose release takes the fencing token instead of the owner. If the argument of a release
+ * is a token that its process has received, the rewrite replaces it with the owner from that acquire.
+ */
 export function releaseByToken(): (event: ClientEvent) => ClientEvent {
   const owners = new Map<ValueKey, Value>();
   const inputs = new Map<number, Value>();

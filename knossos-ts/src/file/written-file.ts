@@ -16,8 +16,9 @@ export interface WrittenEvent extends Pick<HistoryEvent, 'time' | 'process' | 't
   /** The line on which the event starts, from 1. */
   readonly line: number;
   /**
-   * The fields of the event's map. Field names have no leading colon, but keywords in values become strings that keep
-   * it. A record of a whole operation becomes two maps, and its second one has the field `result`.
+   * The event's fields as the file has them. Field names have no leading colon, but a keyword in a value becomes a
+   * string that keeps its colon. If the file has one record per operation, each record becomes an invocation and a
+   * completion, and the completion may have the field `result`.
    */
   readonly fields: { readonly [name: string]: Value };
 }
@@ -32,7 +33,7 @@ export interface WrittenFile {
 }
 
 export interface WrittenFileOptions {
-  /** Default: detected. */
+  /** The format of the file. Default: it is detected from the contents. */
   readonly format?: FormatName | undefined;
   /** Reads only this number of events. Default: all. */
   readonly maxEvents?: number;
@@ -54,7 +55,8 @@ function readPlainFile(path: string, { format, maxEvents = Infinity }: WrittenFi
   const open = (name: FormatName | undefined) =>
     readAsWritten(filePieces(path), { ...(name && { format: name }), independent: false, allFields: true });
   let reading = open(format);
-  // Jepsen's maps may start like these formats, which demand certain fields.
+  // A file of Jepsen's events may be detected as `jsonl` or as a Porcupine format, whose readers require certain
+  // fields. Use the general JSON or EDN reader instead.
   const lenient = reading.format === 'jsonl' ? 'json' : reading.format.startsWith('porcupine') ? 'edn' : undefined;
   if (lenient !== undefined) {
     reading[Symbol.iterator]().return();
@@ -70,7 +72,7 @@ function readPlainFile(path: string, { format, maxEvents = Infinity }: WrittenFi
     for (const name in all)
       if (name !== 'line' && name !== '__proto__' && all[name] !== undefined) fields[name] = all[name];
     const hasIndex = reading.order !== 'index' && reading.order?.by === 'index';
-    // A nemesis event without a timestamp stays behind the previous event.
+    // An event without a timestamp, as the nemesis may write, is sorted right after the event that precedes it.
     const position = hasIndex ? index : isNoTime(fields['time']) ? (read.at(-1)?.[0] ?? 0) : time;
     if (process !== 'nemesis') logs.add(process, time);
     if (read.push([position, { line, time, process, type, fields }]) >= maxEvents) break;

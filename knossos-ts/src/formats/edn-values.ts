@@ -61,8 +61,8 @@ function toFieldName(key: Edn): string {
 }
 
 /**
- * Returns the list, map or tagged element that a field name spells in JSON or EDN, or else the name itself. Such names
- * come from maps whose keys are not scalars.
+ * Recovers a map's key from a field name. A key that is a list, a map or a tagged element becomes a field name in JSON
+ * or EDN syntax, such as `[1 2]`, which this function parses. Any other name is returned unchanged.
  */
 export function parseFieldName(name: string): Value {
   if (!/^[[({#]/.test(name)) return name;

@@ -17,7 +17,7 @@ export type FormatName =
   | 'csv'
   | 'plume';
 
-/** Properties that a file does not declare. */
+/** Options that tell the reader how to interpret a file, where the file itself does not say. */
 export interface FormatOptions {
   /**
    * Whether values are `[key value]` pairs, as created by jepsen.independent. Default: true. If true, a value that is

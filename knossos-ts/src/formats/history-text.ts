@@ -104,7 +104,7 @@ export class HistoryText implements EventReader {
       type,
       f,
       value: ednToValue(form),
-      // These lines omit all other fields of Jepsen's maps.
+      // This text format omits the other fields of a Jepsen event, so tell a caller that wants all fields.
       ...(this.#options.allFields === true && { 'abridged?': true }),
       ...(this.#isAfterError ? { error: parseError(rest.trim(), data) } : {}),
     });

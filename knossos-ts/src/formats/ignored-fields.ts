@@ -1,6 +1,7 @@
 /**
- * The account of a history's fields. Each field of a record, and each part of a structured argument or result, is used,
- * known to be irrelevant, or reported as ignored. A part is named after its field, as in `result.revision`.
+ * Decides which unused fields of a history are reported as ignored. Every field is either used by the check, known to
+ * be irrelevant, or reported. The same holds for the parts of a structured argument or result, which get names such as
+ * `result.revision`.
  */
 import { withAliases } from '../data-types/function-names.ts';
 import type { Value } from '../history/operation.ts';
@@ -11,7 +12,10 @@ import { readers, updates } from './names.ts';
 
 const oneOf = (words: string): string => `(?:${words.replaceAll(' ', '|')})`;
 
-/** Where an operation ran. A guarantee holds across these places, so they never explain a violation. */
+/**
+ * Names of fields that say where an operation ran. They never explain a violation, because a guarantee must hold across
+ * all nodes and regions.
+ */
 const places = oneOf(
   'node replica region zone az dc datacenter rack site host hostname server broker peer member leader primary coordinator pod endpoint ip port via served-by',
 );
@@ -25,7 +29,10 @@ const irrelevant = new RegExp(
   `(?:^|-)(?:${places}s?|${clients}|${durations}|${remarks})(?:-?${oneOf('id name index number address addr url seconds')})?$`,
 );
 
-/** The store assigns these, or they say who called. As a key or an outcome, they would excuse almost any violation. */
+/**
+ * Matches the names of fields that the store assigns, such as `revision`, or that identify the caller, such as
+ * `session`. They are never tried as a key or an outcome, because that would excuse almost any violation.
+ */
 const details = new RegExp(
   `(?:^|-)${oneOf('version revision rev etag term epoch lsn zxid time timestamp ts at offset token fence owner holder session consumer producer lease attempt retry retries')}(?:-?id)?$`,
 );
@@ -39,14 +46,16 @@ const toWords = (name: string): string =>
     .filter(Boolean)
     .join('-');
 
-/** Bounds the memory for files whose field names contain data. */
+/** The maximum size of the `relevance` cache. A file that uses data as field names could otherwise fill the memory. */
 const maxRememberedNames = 1_000;
-/** A longer name is data, and matching it would take long. */
+/** A field name that is longer than this is assumed to be data. Matching it against the patterns would be slow. */
 const maxNameLength = 200;
 
 const relevance = new Map<string, boolean>();
 
-/** Whether the field could change a verdict. It cannot if it is known to be irrelevant, or if `ignoreFields` names it. */
+/**
+ * Whether the field could change a verdict. It cannot if it is known to be irrelevant, or if `ignoreFields` names it.
+ */
 export function mayMatter(name: string, { ignoreFields }: Pick<FormatOptions, 'ignoreFields'>): boolean {
   let isRelevant = relevance.get(name);
   if (isRelevant === undefined) {
@@ -72,12 +81,13 @@ const withoutArgument = withAliases(['drain', 'delete']);
 const transferParts: ReadonlySet<string> = new Set(['from', 'to', 'amount']);
 
 /**
- * Reports the unused parts of a successful operation. A value that is written or read counts as a whole, so only the
- * results of updates and the arguments of some functions have such parts.
+ * Reports the unused fields inside the argument and the result of a successful operation. The check compares a written
+ * or read value as a whole, so unused fields occur only in the results of updates and in the arguments of some
+ * functions, such as a read or a transfer.
  */
 export function reportParts(f: string, input: Value, result: Value, line: number, options: FormatOptions): void {
   if (isRecord(result) && updates.has(f) && !sameValue(result, input)) {
-    // `checkFile` reports a fencing token if the model does not check it.
+    // Skip the field with the fencing token. `checkFile` reports that field itself if the model does not check it.
     const token = acquires.has(f) ? tokenFieldOf(result) : undefined;
     for (const name in result)
       if (name !== token && !isUsedPart(name, result[name] ?? null, input))

@@ -22,7 +22,10 @@ const sentences = {
   logLines: () => 'Log lines with an incomplete operation were ignored',
 } as const;
 
-/** `fields` reports an ignored field. It has no sentence, because the verdict itself names those fields. */
+/**
+ * A way in which the reader ignored or reinterpreted data. The kind `fields` means that a field was ignored. It has no
+ * entry in `sentences`, because the verdict lists the ignored fields separately.
+ */
 export type Interpretation = keyof typeof sentences | 'fields';
 
 /** Reports an interpretation. `name` is that of a field or a process. */

@@ -183,7 +183,8 @@ function toEvent(record: Fields, written: unknown, line: number, times: Times): 
   const exact = written === undefined ? undefined : times.at(written, typeof rawIndex === 'number' ? rawIndex : 0);
   const timed = exact === undefined || exact === record['time'] ? record : { ...record, time: exact };
   const value = isEvent(timed) ? timed : withDefaults(timed);
-  // The detection of the format cannot read a line that is too deep, so the file may not have our fields at all.
+  // Format detection cannot parse a line that is nested too deeply, so such a file may be in another format. Report the
+  // depth in that case, rather than the missing fields.
   if (!isEvent(value)) throw isTooDeep(record) ? tooDeep(line) : invalidEventError(value, line);
   const { index, time, process, type, f, key, value: data, error, node } = value;
   if (isTooDeep(data) || isTooDeep(key)) throw tooDeep(line);

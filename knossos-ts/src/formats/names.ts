@@ -15,7 +15,7 @@ const mutatorNames = 'write put append add remove enqueue insert delete acquire 
 /** Functions that change an object and usually return nothing. */
 export const mutators: Functions = withAliases(mutatorNames);
 
-/** Functions whose result says how the call went, and is not a value of the store. */
+/** Functions that change an object. Their result reports the outcome of the call, rather than a stored value. */
 export const updates: Functions = withAliases([...mutatorNames, 'cas', 'transfer']);
 
 const otherClientFunctions = withAliases('read dequeue contains cas txn drain transfer send poll'.split(' '));

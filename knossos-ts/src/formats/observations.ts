@@ -115,8 +115,9 @@ export function observed(
 }
 
 /**
- * Interprets an `ok` update whose result holds an error. The update is indeterminate, unless the error is an
- * observation. Returns any other event unchanged.
+ * Interprets an `ok` update whose result holds an error. If the error reveals the state, as "not found" does for a
+ * delete, the update gets the result that the error implies. Otherwise it becomes indeterminate. Returns any other
+ * event unchanged.
  */
 export function withoutErrorResult(
   event: HistoryEvent,

@@ -26,7 +26,7 @@ interface Call {
    * be reused after the call.
    */
   isSpare: boolean;
-  /** Kept only with the option `allFields`. */
+  /** The record's fields that the operation does not use. Undefined unless the option `allFields` is set. */
   readonly unused: Unused | undefined;
 }
 
@@ -41,7 +41,7 @@ export class OperationEvents {
   /** The next unused process number. It is higher than the numbers of all clients. */
   #unused = 0;
   #hasOverlap = false;
-  /** The first ignored fields whose names have no meaning here. One of them may hold the key. */
+  /** The names of the first few ignored fields that the reader does not recognize. One of them may hold the key. */
   readonly #unknown = new Set<string>();
   /** The line of the last event. */
   line = 0;

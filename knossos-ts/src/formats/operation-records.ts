@@ -91,7 +91,10 @@ export class OperationRecords {
   #line = 0;
   readonly #mayBeLog: boolean;
 
-  /** A poll of a log has an offset as its input, whereas that of a queue has none. */
+  /**
+   * `mayBeLog` is true if the history may be of a log such as Kafka's. The input of a `poll` is then kept as an offset,
+   * whereas the `poll` of a queue has no input.
+   */
   constructor(mayBeLog: boolean) {
     this.#mayBeLog = mayBeLog;
   }
@@ -111,7 +114,8 @@ export class OperationRecords {
     const f = hasParts(given ?? null) ? 'txn' : this.#functionOf(named ?? request.type ?? fields.type);
     if (f !== 'cas' && f !== 'transfer')
       for (const role of ['from', 'to'] as const)
-        // Go writes zeros for the fields that an operation does not use, but a poll may start from offset 0.
+        // Only a cas and a transfer use `from` and `to`, so list them as unused. Skip a zero, which Go writes for unset
+        // fields, unless the history may be of a log, where a poll may start from offset 0.
         if (this.#mayBeLog ? request[role] !== undefined : !isZero(request[role]))
           this.unused.push(...this.#names.withRole(isNested ? nested : record, role));
     const response = this.#responseOf(fields, f, named === undefined && request.type === fields.type);

@@ -19,8 +19,9 @@ import { fieldOf, sameValue, showKey, showValue } from '../history/value.ts';
 export class BrokenRule extends HistoryError {}
 
 /**
- * If an `ok` turns out to be indeterminate, its client continues as a new process. The new number is higher by this
- * step, so that its last digits still name the client.
+ * The amount that is added to a process number when the reader turns an `ok` into an `info`. A process cannot continue
+ * after an `info`, so its later events need a new number. Process 7 becomes 1000000007, whose last digits still
+ * identify the client.
  */
 const processStep = 1e9;
 

@@ -49,13 +49,16 @@ export function tokenIn(result: Value): Token | undefined {
   return name === undefined ? undefined : (fieldOf(result, name) as Token);
 }
 
-/** Whether the check uses a part of an update's result, or loses nothing without it. */
+/**
+ * Whether a field of an update's result needs no report as ignored, because the check uses it or because it adds no
+ * information. `part` is the field's value, and `input` is the update's argument.
+ */
 export const isUsedPart = (name: string, part: Value, input: Value): boolean =>
   part === null ||
   name === 'current' ||
   errorFields.includes(name) ||
   (typeof part === 'boolean' && (fields.includes(name) || ownFields.includes(name))) ||
-  // The part repeats the input. A number under another name may equal it by chance.
+  // The field echoes the input. A number counts only in the field `value`, since elsewhere it may match by chance.
   (sameValue(part, input) && (name === 'value' || typeof part !== 'number'));
 
 const errorFields = ['error', 'err', 'Error', 'Err'];

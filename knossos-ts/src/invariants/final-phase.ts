@@ -23,7 +23,10 @@ export class QuietPeriodFinder<Event extends Pick<HistoryEvent, 'process' | 'typ
   #hasKilled = false;
   readonly #activeFaults = new Set<string>();
 
-  /** `isAnnounced` means that final reads may start with this invocation even without a pause. */
+  /**
+   * Adds the next event of the history. Set `isAnnounced` for an invocation that is known to start final reads. It then
+   * needs no pause before it.
+   */
   add(event: Event, isUpdate: boolean, isAnnounced: boolean = false): void {
     const { process, type, time } = event;
     if (process === 'nemesis') {

@@ -34,7 +34,7 @@ export function readingNotes(analysis: FileFacts, holds: boolean, ties?: TieRule
     suggested && `Note: the operations match --model ${suggested}. Omit --model to detect the model automatically.`,
     analysis.inferredFinalPhase === undefined ? undefined : finalPhaseNote(analysis.inferredFinalPhase),
     holds || typeMismatch === undefined ? initialRead && initialNote(initialRead) : typeNote(typeMismatch),
-    // The parts of a record are listed with the ignored fields.
+    // If the ignored result is a record, it needs no note: the warning about ignored fields below names its parts.
     holds && ignoredResults !== undefined && !isRecord(ignoredResults.first.result)
       ? ignoredNote(ignoredResults)
       : undefined,

@@ -141,7 +141,10 @@ const formatKey = ({ key }: Operation, preposition: string): string =>
 
 const describe = (operation: Operation): string => `Process ${operation.process} ${phrase(operation, 'past')}`;
 
-/** Explains why `write` precedes the read. Undefined stands for the initial value. */
+/**
+ * Returns a clause that explains why `write` precedes the reading operation in the first parameter. `write` is
+ * undefined for the initial value.
+ */
 function explainPrecedence(
   { f }: Operation,
   because: readonly Edge[],

@@ -201,7 +201,10 @@ function classify({ kind, pivots: [one, other, third], operations }: ResolvedCer
   return kind !== 'cas-cycle' && (one === undefined || third === undefined) ? 'stale-read' : 'cycle';
 }
 
-/** Returns the updates that lead from the value of one of `ends` to that of the other. */
+/**
+ * Returns the updates among a certificate's `operations`, other than the two `ends`. These updates form the chain that
+ * leads from the value of one end to the value of the other.
+ */
 const findChain = (operations: readonly Operation[], ...ends: readonly (Operation | undefined)[]): Operation[] =>
   operations.filter((operation) => !ends.includes(operation) && operation.f !== 'read');
 

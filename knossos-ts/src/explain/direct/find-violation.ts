@@ -17,8 +17,9 @@ import { findSetViolation } from './set.ts';
 import { findStringViolation } from './append-string.ts';
 
 /**
- * Longer histories are skipped, because scanning them would take longer than one time slice. Queues have the limit of
- * their guess instead, because the two together decide any history with unique values.
+ * The maximum length of a history that is scanned for a direct violation. Scanning a longer one would take more than
+ * one time slice. Queues use the higher `maxGuessedOperations` instead, because this scan and the guessed order
+ * together decide any queue history with unique values.
  */
 const maxOperations = 200_000;
 

@@ -17,7 +17,10 @@ export function formatGap(first: Operation, second: Operation): string {
   return nanoseconds < 1e6 ? 'less than 1 ms' : duration(nanoseconds);
 }
 
-/** The names of an edge's two transactions in its `why`. A brief sentence substitutes their ids. */
+/**
+ * The phrases with which an edge's explanation (`why`) refers to its two transactions. `describeCycle` replaces them
+ * with the transactions' ids in its brief sentence.
+ */
 export const the = { first: 'the first', second: 'the second' } as const;
 
 /** Describes a process or real-time edge. Returns undefined for a data dependency. */
@@ -38,8 +41,9 @@ export function describeOrderEdge(kind: number, first: Operation, second: Operat
 const maxSteps = 5;
 
 /**
- * Describes a dependency cycle. `remark` follows its edges. The brief sentence has one edge, preferably an
- * anti-dependency, because that names a missed write.
+ * Describes a dependency cycle in a full and a brief sentence. The full sentence lists the edges and ends with
+ * `remark`. The brief sentence explains only one edge, preferably an anti-dependency, because that edge shows which
+ * write a transaction missed.
  */
 export function describeCycle(
   edges: readonly TransactionEdge[],
