@@ -17,7 +17,10 @@ export interface CallSite {
   readonly code: string;
   /** The program's functions, innermost first. Empty without symbols, and for interpreters. */
   readonly functions: readonly string[];
-  /** The hashes of the frames that a native Python extension has called. Older scripts have these as `stack` and `code`. */
+  /**
+   * If a native Python extension is on the stack, the hashes of only the frames that the extension has called. Older
+   * fault scripts recorded these hashes as `stack` and `code`, and this field lets them still match.
+   */
   readonly belowExtension?: Pick<CallSite, 'stack' | 'code'>;
   /** The node's previous call, such as `sync wal/*.log`. It tells callers apart that the stack does not. */
   readonly previous: string;
@@ -37,11 +40,17 @@ export interface DiskCall {
 
 /** A disk call as an observer of the run sees it. */
 export interface ObservedCall extends DiskCall {
-  /** The system call, such as `pwrite64`. Empty if it has no path or descriptor of the file, as `msync` has not. */
+  /**
+   * The name of the system call, such as `pwrite64`. Empty for a call such as `msync`, whose arguments include neither
+   * the file's path nor its descriptor.
+   */
   readonly systemCall: string;
   /** The id of the thread, which is unique within an incarnation. */
   readonly thread: number;
-  /** Set if a fault has affected the call. A number is the length of a short write. The innermost frame is first. */
+  /**
+   * The fault that was injected into this call, if any. `result` is the error, `crash`, or the number of bytes that a
+   * short write wrote. `frames` is the call's stack, innermost frame first.
+   */
   readonly injected?: { readonly result: 'ENOSPC' | 'EIO' | 'crash' | number; readonly frames: readonly string[] };
 }
 
@@ -67,7 +76,10 @@ export interface CallProblem {
   readonly effect: CallEffect;
   /** Whether later calls on the same file fail too, until the fault is healed. */
   readonly persists?: true;
-  /** Whether writing the rest of a short write fails, but later writes do not, as when a full disk gets space again. */
+  /**
+   * For the effect `short`: whether the program's attempt to write the remaining bytes fails with ENOSPC. Later writes
+   * succeed, as when a full disk gets space again.
+   */
   readonly failsRetry?: true;
   /** Whether calls are counted from the first start of the node, which precedes the injection. */
   readonly atStart?: true;

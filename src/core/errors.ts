@@ -17,7 +17,10 @@ export class UsageError extends Error {
 export const isUsageError = (error: unknown): error is UsageError =>
   error instanceof Error && error.name === 'UsageError';
 
-/** Marks the error of a client whose logins a node has all rejected. Its message must already be free of secrets. */
+/**
+ * Marks an error as meaning that a node rejected every login that the client tried. The error's message must already be
+ * free of secrets.
+ */
 export const asLoginRejection = (error: Error): Error => Object.assign(error, { isLoginRejection: true });
 
 export const isLoginRejection = (error: unknown): boolean => error instanceof Error && 'isLoginRejection' in error;
@@ -49,7 +52,7 @@ export function invariant(fact: boolean, message: () => string): asserts fact {
 /** A broken invariant of the simulator or the driver. It is never a finding, even if it occurs in a node's step. */
 export class SimulationBug extends Error {}
 
-/** Like `invariant`, for the code on which every finding rests. */
+/** Like `invariant`, but throws a `SimulationBug`, so that the failure is not blamed on the system under test. */
 export function assertSimulation(fact: boolean, message: () => string): asserts fact {
   if (!fact) throw new SimulationBug(`Invariant broken: ${message()}`);
 }

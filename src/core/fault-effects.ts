@@ -1,4 +1,4 @@
-/** What a fault did to a node. An environment reports these facts beside the text of its evidence. */
+/** The effects of a fault on a node, as data. An environment reports them along with the text that confirms a fault. */
 import { pluralize } from './format.ts';
 
 /** The unsynced data that a node lost with its power. */
@@ -7,7 +7,7 @@ export interface DataLoss {
   readonly node: string;
   /** The number of written bytes that were lost. */
   readonly bytes: number;
-  /** The number of lost changes to names and sizes. */
+  /** The number of lost changes to the names and sizes of files. */
   readonly metadataChanges: number;
   /** The number of writes of which only a part survived. */
   readonly tornWrites: number;
@@ -16,10 +16,16 @@ export interface DataLoss {
   readonly fileCount: number;
 }
 
-/** How a node ended after a failed disk call: by an invalid memory access or an unhandled null, or deliberately. */
+/**
+ * How a node's process ended after a failed disk call. `crashed` means an invalid memory access or an unhandled null,
+ * and `exited` means that the program stopped deliberately.
+ */
 export type Reaction = 'crashed' | 'exited';
 
-/** `affected-call` means that the fault took effect at a single disk call or message of the node. */
+/**
+ * One effect of a fault on a node. The kind `affected-call` means that a fault that targets a single disk call or
+ * message has hit one.
+ */
 export type FaultEffect = DataLoss | { readonly kind: 'affected-call' | Reaction; readonly node: string };
 
 /** Returns a phrase such as `600 unsynced bytes (1 torn write) and 2 metadata changes`. */

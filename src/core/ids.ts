@@ -17,7 +17,10 @@ export const processId = (number: number): ProcessId => number as ProcessId;
 export const nodeNames = (count: number, first: number = 1): readonly NodeId[] =>
   Array.from({ length: count }, (_, index) => nodeId(`n${index + first}`));
 
-/** Returns the name of a Compose service for use next to a node's name, which it may resemble. */
+/**
+ * Returns the label of a Compose service for messages that also name nodes. A service whose name looks like a node's,
+ * such as `n1`, is labeled `service n1`.
+ */
 export const serviceLabel = (service: string): string => (/^n\d+$/.test(service) ? `service ${service}` : service);
 
 /** The key of a call that has no single key, such as a transaction. It is recorded as null in a history. */

@@ -45,7 +45,7 @@ export type GroupStatus = {
   readonly name: string;
   readonly leads: boolean;
   readonly term?: number;
-  /** Set by the harness if the group has several writers and no leader. */
+  /** Whether the group has no leader because several of its nodes accept writes. Only the harness sets this field. */
   readonly leaderless?: true;
 };
 
@@ -73,11 +73,17 @@ export const isLeading = ({ role, leads }: Inspection): boolean => leads ?? role
 export const hasLeadership = ({ role, term, leads }: Inspection): boolean =>
   term !== undefined || leads !== undefined || role === 'leader' || role === 'follower';
 
-/** The role of a node with this status in its groups. */
+/**
+ * Returns a node's overall role, given its status in each of its groups: `node` if all the groups are leaderless,
+ * `leader` if the node leads any group, and `follower` otherwise.
+ */
 export const roleInGroups = (groups: readonly Omit<GroupStatus, 'name'>[]): string =>
   groups.every(({ leaderless }) => leaderless) ? 'node' : groups.some(({ leads }) => leads) ? 'leader' : 'follower';
 
-/** Removes a store's role in the leaderless groups from its inspection. Undefined stands for a store without groups. */
+/**
+ * Returns the inspection without the node's leader or follower role in the groups that `leaderless` names. In that set,
+ * undefined stands for the whole cluster of a store that has no groups.
+ */
 export function withoutLeaders(inspection: Inspection, leaderless: ReadonlySet<string | undefined>): Inspection {
   if (leaderless.size === 0) return inspection;
   if (inspection.groups === undefined) return leaderless.has(undefined) ? { ...inspection, role: 'node' } : inspection;
@@ -88,8 +94,8 @@ export function withoutLeaders(inspection: Inspection, leaderless: ReadonlySet<s
 }
 
 /**
- * Returns the leaders of each group in which several nodes lead and none reports a term, sorted by name. The key is
- * undefined for the nodes without groups.
+ * Finds the groups in which several nodes claim to lead and no node reports a term. Maps the name of each such group to
+ * its leaders, sorted by name. The key undefined stands for the nodes that report no groups.
  */
 export function findRivalLeaders(all: ReadonlyMap<NodeId, Inspection>): ReadonlyMap<string | undefined, NodeId[]> {
   const ungrouped = [...all].filter(([, { groups }]) => groups === undefined);

@@ -40,8 +40,8 @@ const plainRole = /^[^",\]\p{C}]+$/u;
 const harnessLine = /^ *(-?\d+\.\d+) (\S+) ([^]*)$/;
 
 /**
- * Returns the source of a pattern for the output of `format`. `fields` are the patterns of its arguments. A parser that
- * is derived from its formatter keeps working when the line is reworded.
+ * Returns the source of a regular expression that matches the output of `format`. `fields` holds one pattern for each
+ * argument of `format`. Deriving a parser from its formatter keeps the parser working when the line is reworded.
  */
 const patternOf = (format: (...texts: string[]) => string, ...fields: readonly string[]): string =>
   format(...fields.map((_, index) => `\0${index}`))
@@ -131,7 +131,7 @@ export function formatRecovery(survived: number, cut: number, written: number | 
 
 export interface Recovery {
   readonly survived: number;
-  /** Equal to `survived` if the node lost no record, or does not know how many it had written. */
+  /** The number of records that the node had written before it stopped. Equal to `survived` if that is unknown. */
   readonly written: number;
   readonly isTorn: boolean;
 }

@@ -1,17 +1,26 @@
-/** The messages between the services of a simulated store, and the faults at a single one. A message is one TCP write. */
+/**
+ * Describes the messages between the services of a simulated store, and the faults that target a single message. A
+ * message is the data of one TCP write.
+ */
 
-/** A kind of message. All replicas of a service share it. */
+/**
+ * A kind of message that a fault can target, such as the `COMMIT` requests from the service `api` to the service `db`.
+ * All replicas of a service share the same sites.
+ */
 export interface MessageSite {
-  /** A hash of the other fields, and of the part of the request that `request` leaves out. */
+  /** A hash that identifies the site. It covers `from`, `to`, `reply`, and the request before it was shortened. */
   readonly id: string;
-  /** Compose services or roles, or `testClients`. */
+  /** The sender and the receiver. Each is the name of a Compose service or of a role, or else `testClients`. */
   readonly from: string;
   readonly to: string;
   /** The request without its data, such as `COMMIT` or `GET /orders/*`. */
   readonly request: string;
-  /** Set for a reply. Replies of different kinds often lead to different code. */
+  /**
+   * The kind of reply, if the message is a reply to `request`. Each kind is a separate site, because the receiver often
+   * handles it with different code.
+   */
   readonly reply?: ReplyKind | undefined;
-  /** Set if the messages of this connection cannot be told apart, as with TLS. */
+  /** Set if the simulation cannot tell the connection's messages apart, for example because they use TLS. */
   readonly isOpaque?: true | undefined;
 }
 
@@ -25,14 +34,14 @@ export const testClients = 'clients';
 export const allConnections: MessageSite = { id: 'all', from: '', to: '', request: 'all connections' };
 
 /**
- * `reset` drops the message and resets its connection. `hold` delays it, and all later ones on its connection, until the
- * fault is healed. `kill` kills its receiver before it arrives.
+ * `reset` drops the message and resets its connection. `hold` delays it, and all later ones on its connection, until
+ * the fault is healed. `kill` kills its receiver before it arrives.
  */
 export const messageEffects = ['reset', 'hold', 'kill'] as const;
 
 export type MessageEffect = (typeof messageEffects)[number];
 
-/** A fault at the next message of a site. */
+/** A fault that affects the next message that matches `site`. */
 export interface MessageProblem {
   readonly type: 'message';
   readonly site: MessageSite;

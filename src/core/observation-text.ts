@@ -76,7 +76,7 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
   'undecided-liveness': ({ text }) => text,
 };
 
-/** Returns whole sentences. Any further lines quote a node's log. */
+/** Describes an observation in whole sentences. If the text has several lines, the later ones quote a node's log. */
 export const describeObservation = (observation: Observation): string =>
   (texts[observation.kind] as (one: Observation) => string)(observation);
 

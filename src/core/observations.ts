@@ -1,10 +1,10 @@
 /**
- * What an environment or the driver has noticed in a run, as data. Whoever notices something neither words it nor
- * decides what it means. To add a kind:
+ * Observations are the facts that an environment or the driver has noticed in a run, as data. The code that reports an
+ * observation neither formats its message nor decides how it affects the verdict. To add a kind:
  *
  * 1. Add it to a union below, and return it from `observations` or `finalObservations` of a `Cluster`. For
  *    real nodes, `NodePlatform` has the same two methods.
- * 2. Word it in observation-text.ts.
+ * 2. Write its message in observation-text.ts.
  * 3. Give it an effect in src/run/judge/observation-effects.ts. The effect decides the verdict, and where it is shown.
  *
  * Observations are stored in the history, so never rename a kind or a field, and `redact` any text from a node. Times
@@ -27,16 +27,20 @@ export const ofKind = <Kind extends Observation['kind']>(
 
 export const environmentError = (message: string): Observation => ({ kind: 'environment-error', message });
 
-/** What a node did. An `exit` or a `state` describes the node's process, and quotes its log. */
+/**
+ * Observations about a node's behavior. The fields `exit` and `state` are texts that describe how the node's process
+ * ended or what state it is in, and that quote its log.
+ */
 type NodeObservation =
   /**
-   * The simulation refused a system call that works on Linux. `node` may be `clients`, and `call` completes "The
-   * simulation refused ...", as in `splice`. Each call is reported once.
+   * The simulation refused a system call that works on Linux. `call` names it, such as `splice`, and must fit the
+   * sentence "The simulation refused ...". `node` is the calling node, or `clients`. Each call is reported once.
    */
   | { readonly kind: 'refused-call'; readonly node: string; readonly call: string; readonly at: number }
   /**
-   * `node` presumed an incarnation dead that was not known to have ended. `wasAlive` is false if the incarnation had not
-   * started yet, or may have been dying. Reported only if the deployment sets `watchesSuspicions`.
+   * `node` presumed that incarnation `life` of `suspect` was dead, although that incarnation was not known to have
+   * ended. `wasAlive` is false if the incarnation had not started yet, or may have been dying. Reported only if the
+   * deployment sets `watchesSuspicions`.
    */
   | {
       readonly kind: 'false-suspicion';
@@ -51,11 +55,11 @@ type NodeObservation =
   | {
       readonly kind: 'unstarted';
       readonly node: NodeId;
-      /** All exits during faults count as one. */
+      /** How often the node has exited since the crash or error. All exits while faults are active count as one. */
       readonly exits: number;
-      /** Whether the node listens, but no client has sent it anything. */
+      /** Whether the node is listening but has received no data from any client, so the client may be what is stuck. */
       readonly isClientStuck: boolean;
-      /** The last exit, or else why the node is not ready. */
+      /** A text that describes the node's last exit or, if it has not exited, why it is not ready. */
       readonly state: string;
     }
   /** The store's `afterRestart` function has not succeeded since the node restarted. */
@@ -72,7 +76,7 @@ type NodeObservation =
       readonly isFlooding: boolean;
     }
   | { readonly kind: 'policy-restarts'; readonly service: string; readonly count: number; readonly exit: string }
-  /** A node exited after the fault with this id had affected a message. It was restarted. */
+  /** A node exited after a fault had affected a message, and was restarted. `fault` is the id of that fault. */
   | { readonly kind: 'exit-after-message'; readonly node: NodeId; readonly fault: number; readonly exit: string }
   /** A client sent a call of an idempotent function again, with the same id, to `node`. */
   | {
@@ -83,9 +87,12 @@ type NodeObservation =
       readonly node: NodeId;
       readonly when: Repetition;
     }
-  /** A remark of the store's client about its nodes. */
+  /** A remark for the report that the store's client has made about the nodes. */
   | { readonly kind: 'store-remark'; readonly text: string }
-  /** Kubernetes restarted a container or replaced a pod, although harness had not killed it. `cause` is that of the last time. */
+  /**
+   * Kubernetes restarted a container or replaced a pod `count` times, although harness had not killed it. `cause`
+   * explains the most recent restart.
+   */
   | { readonly kind: 'pod-restarts'; readonly node: NodeId; readonly count: number; readonly cause: string }
   /** The clients' connections through the API server broke `count` times, for `length` in total. */
   | { readonly kind: 'relay-outages'; readonly count: number; readonly length: number }
@@ -94,15 +101,18 @@ type NodeObservation =
 
 /** The environment cannot continue. */
 type EnvironmentFailure =
-  /** `message` is that of the error that occurred. */
+  /** An error occurred in the environment. `message` is the error's message. */
   | { readonly kind: 'environment-error'; readonly message: string }
-  /** The supervisor has stopped a node that never waits. On Linux, another thread might have ended its loop. */
+  /**
+   * The supervisor has stopped a node that ran in a loop without ever waiting. The node is not necessarily at fault:
+   * outside the simulation, another thread might have ended the loop.
+   */
   | { readonly kind: 'spin'; readonly node: string; readonly message: string }
   | { readonly kind: 'external-pause'; readonly node: NodeId; readonly at: Instant }
   /** The log in which a node records its suspicions cannot be read. */
   | { readonly kind: 'unreadable-log'; readonly node: NodeId; readonly error: string };
 
-/** What the setup has kept from being tested. */
+/** Observations that the test covered less than intended, because of its configuration or its machine. */
 type SetupObservation =
   /** The run has fallen behind the real clock, because the machine is overloaded. */
   | { readonly kind: 'fell-behind'; readonly lag: number }
@@ -126,11 +136,17 @@ type SetupObservation =
   | { readonly kind: 'unused-volumes'; readonly use: 'unwritten' }
   | { readonly kind: 'unused-volumes'; readonly use: 'unsynced' | 'startup-only'; readonly path: string };
 
-/** Why the driver could not finish a phase as planned. `limit` is set for a store, whose deadlines are measured. */
+/**
+ * Observations about why the driver could not finish a phase as planned. `limit` is the time that the phase was
+ * allowed. It is set only for a store, whose time limits are derived from measurements.
+ */
 type DriverObservation =
   | { readonly kind: 'interruption'; readonly message: string }
   | { readonly kind: 'unsaved-history'; readonly error: string }
-  /** `why` is a clause about the nodes' roles, and `hint` has whole sentences. */
+  /**
+   * The cluster did not become ready in time. `why` is a clause that describes the nodes' roles, and `hint` is advice
+   * in whole sentences.
+   */
   | {
       readonly kind: 'not-ready';
       readonly phase: 'setup' | 'quiesce';
@@ -142,7 +158,7 @@ type DriverObservation =
     }
   | { readonly kind: 'late-healing' }
   | { readonly kind: 'late-final-reads'; readonly limit?: number }
-  /** Every node has redirected the reads of these keys. */
+  /** For `count` keys, such as `example`, every node answered the read of its local value with a redirect. */
   | { readonly kind: 'unowned-keys'; readonly count: number; readonly example: string }
   | { readonly kind: 'step-budget'; readonly steps: number }
   /** The healthy nodes have taken many steps without recovering. */

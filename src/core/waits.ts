@@ -7,8 +7,11 @@ export interface Wait {
   /** Returns a phrase that follows "waiting for", or null if the wait has nothing to say at the moment. */
   readonly describe: () => string | null;
   /**
-   * `start` and `run` are whole stages, which are named only if no other wait has something to say. A `problem`, such as a
-   * crash loop, hides all other waits. A command's first problem is reported after 1 s, even if there is other output.
+   * Determines which waits are reported:
+   * - `problem` marks something like a crash loop, and hides all other waits. A command's first problem is reported
+   *   after 1 s, even if there is other output.
+   * - Undefined marks an ordinary wait.
+   * - `start` and `run` mark whole stages, which are reported only if no other wait has a description.
    */
   readonly kind: 'start' | 'run' | 'problem' | undefined;
 }

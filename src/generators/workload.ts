@@ -66,9 +66,9 @@ export interface Workload {
    * events of the main phase before it starts.
    */
   final(plan: WorkloadPlan): Generator;
-  /** Returns how long that generator waits on purpose. The time limit of the final phase is that much longer. */
+  /** Returns how long the generator from `final` deliberately waits. The final phase gets that much more time. */
   finalWait?(values: OptionValues): Duration;
-  /** Returns the workload for this system, if its functions are those that the system defines. */
+  /** Returns a copy of the workload that is adapted to the system. Needed if the system defines its own operations. */
   forSystem?(system: System): Workload;
 }
 
@@ -81,15 +81,19 @@ export interface ProgramWorkload extends Workload {
     readonly hasFinalPhase?: true;
     /** The functions that must succeed in the history. Default: all functions of the workload. */
     readonly functions?: readonly string[];
-    /** A clause that describes the accepted operations, for the error about another one. */
+    /** A clause that describes the accepted forms of operations. It is appended to the error about any other form. */
     readonly forms?: string;
     /** The subject of the verdict. Default: `the program`. */
     readonly subject?: string;
-    /** Replaces members of the workload, if the recorded operations differ from those of a run. */
+    /**
+     * Members that replace the workload's own when a history file is checked. Needed if the operations in such files
+     * differ from those that a run generates.
+     */
     readonly overrides?: Pick<ProgramWorkload, 'api' | 'functions' | 'property' | 'remarks'>;
     /**
-     * Classifies an invocation, to find the final phase: it follows the last `update`, and may begin at a `start`.
-     * Default: `add` and `broadcast` are updates.
+     * Classifies an invocation, which helps to find the final phase. That phase comes after the last invocation that is
+     * classified as `update`. An invocation that is classified as `start` may be its first. Default: `add` and
+     * `broadcast` are updates.
      */
     readonly classify?: (invocation: Omit<RecordedEvent, 'process'>) => 'update' | 'start' | undefined;
     /**
@@ -104,7 +108,10 @@ export interface ProgramWorkload extends Workload {
 export type LabWorkload = Omit<ProgramWorkload, 'recorded'>;
 
 export interface RecordedConverter {
-  /** Whether the converter uses or reports this field of an event. Other fields, except Jepsen's own, are reported for it. */
+  /**
+   * Whether the converter handles this field of an event, by using it or by reporting it as ignored. The caller reports
+   * every other field as ignored, except Jepsen's standard fields.
+   */
   readonly knowsField?: (name: string) => boolean;
   /**
    * Converts an invocation to a call. Returns `skip` to ignore the operation, or null if the workload has no such
@@ -179,7 +186,7 @@ export interface PropertyViolation {
   readonly others: readonly Operation[];
   /** Set if only the final phase can show this anomaly, so that shrinking must keep that phase. */
   readonly needsFinalPhase?: true;
-  /** A setting or a weaker claim that would explain the anomaly, in full sentences. */
+  /** Advice in full sentences that names a setting that would explain the anomaly, or a weaker claim that allows it. */
   readonly hint?: string;
   /** Set if the only anomaly is an update that had not arrived by the end of the run. More time might resolve it. */
   readonly isOverdue?: true;

@@ -90,8 +90,8 @@ export interface ShortFaultContext {
   /** Whether the system is a store. Short faults cut a store's links in both directions. Default: false. */
   readonly isStore?: boolean | undefined;
   /**
-   * If set, `sideline` cuts its nodes off from all others. With `severs`, it also drops the messages in flight. With
-   * `isOneWay`, the nodes still receive messages.
+   * If set, the hook `ChurnHooks.sideline` partitions its nodes from all others. With `severs`, the partition also
+   * drops the messages in flight. With `isOneWay`, the partitioned nodes cannot send messages but still receive them.
    */
   readonly isolation?: { readonly severs: boolean; readonly isOneWay?: boolean } | undefined;
 }
