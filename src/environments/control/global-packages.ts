@@ -1,6 +1,7 @@
 /**
  * Makes globally installed packages available to the control container. npm keeps them below a prefix such as
- * /opt/homebrew, which Docker Desktop and Colima do not share, so a copy in the cache is mounted at their path.
+ * /opt/homebrew, which Docker Desktop and Colima cannot mount into containers. The packages are therefore copied to the
+ * cache folder, and each copy is mounted at the path of its original.
  */
 import { constants, cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +13,10 @@ import type { Mount } from './mounts.ts';
 /** Whether the path is in npm's global folder, where each package contains its own dependencies. */
 export const isGlobalPackage = (path: string): boolean => /\/lib\/node_modules(?:\/|$)/.test(path);
 
-/** Disposing removes the copies. */
+/**
+ * Returns the planned mounts, in which each read-only global package outside the home folder is replaced by a copy.
+ * Disposing of the result removes the copies.
+ */
 export function copyGlobalPackages(planned: readonly Mount[]): { readonly mounts: readonly Mount[] } & Disposable {
   let folder: string | undefined;
   const remove = (): void => (folder === undefined ? undefined : rmSync(folder, { recursive: true, force: true }));

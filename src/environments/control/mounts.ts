@@ -21,7 +21,10 @@ export interface SharedPaths {
 const systemPath =
   /^(?:\/usr(?:\/local)?)?(?:\/(?:s?bin|lib(?:32|64|exec)?|include)(?:\/.*)?)?\/?$|^\/(?:etc|dev|usr\/share)$|^\/(?:proc|sys)(?:\/|$)|^\/harness(?:$|\/(?:cache|tmp|dist|src|node_modules))/;
 
-/** A single global package hides nothing that the container needs. */
+/**
+ * Whether a mount at this path would hide the container's own files. A single global npm package is exempt: it is in a
+ * system folder, but hides nothing that the container needs.
+ */
 const isSystem = (path: string): boolean => systemPath.test(path) && !/\/lib\/node_modules\/[^/]/.test(path);
 
 const contains = (folder: string, path: string): boolean => path === folder || path.startsWith(join(folder, '/'));

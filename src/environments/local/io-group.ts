@@ -36,7 +36,10 @@ const v2: Controller = {
 
 const findController = (): Controller => (existsSync(join(v2.root, 'cgroup.controllers')) ? v2 : v1);
 
-/** Whether `io` can be enabled in the root. A container's root has a type, and its processes would prevent that. */
+/**
+ * Whether the `io` controller of cgroup v2 can be enabled in the root cgroup. In a container, the apparent root is an
+ * ordinary cgroup, as its file `cgroup.type` shows. That cgroup has processes, so it cannot enable the controller.
+ */
 const offersIo = (): boolean =>
   !existsSync(join(v2.root, 'cgroup.type')) && /\bio\b/.test(readFileSync(join(v2.root, 'cgroup.controllers'), 'utf8'));
 
@@ -48,7 +51,8 @@ export function whyNoIoLimits(): string | null {
   try {
     const controller = findController();
     const trial = join(controller.root, `harness-trial-${process.pid}-${threadId}`);
-    // This runs for every plan, so it must not enable a controller of v2, which would change the whole machine.
+    // Create only an empty cgroup. This function runs whenever a test is planned, so it must not enable the `io`
+    // controller of v2, which would affect the whole machine.
     mkdirSync(trial);
     const canLimit = existsSync(join(trial, controller.limits)) || (controller === v2 && offersIo());
     rmdirSync(trial);
@@ -85,7 +89,7 @@ export class IoGroup {
   readonly created: string[] = [];
   readonly #controller = findController();
 
-  /** Call it only if `whyNoIoLimits` returns null. */
+  /** Creates the cgroup. The caller must first check that `whyNoIoLimits` returns null. */
   constructor(name: string) {
     const { root } = this.#controller;
     this.path = join(root, name);
@@ -93,8 +97,9 @@ export class IoGroup {
       if (this.#controller === v2) {
         // The controller stays enabled in the root afterward, because other cgroups may have started to use it.
         enableIo(root);
-        // systemd disables it there when the last of its own units that uses it stops, which would drop the limits.
-        // An empty child cgroup with `io` enabled prevents that. It is separate, because it cannot hold processes.
+        // systemd disables `io` in the root when the last of its own units that uses it stops, which would drop the
+        // limits. It cannot do so while a child of the root has `io` enabled too. Such a child cannot hold processes,
+        // so it is a separate, empty cgroup.
         enableIo(this.#create(`${this.path}-pin`));
       }
       this.#create(this.path);

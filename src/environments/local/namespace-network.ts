@@ -36,7 +36,10 @@ export function whyNoNamespaces(alternative: 'docker' | 'sim' = 'docker'): strin
   return `Each node of the store needs its own network namespace. ${cachedReason} use --env ${alternative}.`;
 }
 
-/** Returns the cause and its fix, as a text that continues with an alternative. */
+/**
+ * Returns why network namespaces are unavailable or how to fix that, or null if they work. The text ends in
+ * mid-sentence, because `whyNoNamespaces` appends "use --env ...".
+ */
 function checkPrerequisites(): string | null {
   if (process.platform !== 'linux') return 'Only Linux has namespaces;';
   if (process.getuid?.() !== 0) return 'Run harness as root, or';

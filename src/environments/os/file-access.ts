@@ -11,8 +11,9 @@ export function canAccess(path: string, mode: number): boolean {
 }
 
 /**
- * Calls `use` while the owner may read and write the file, or list and change the directory, and then restores the
- * mode. A server in an image may access every file, so it can leave files that an ordinary user could not open.
+ * Temporarily lets the owner read and write the file, or list and change the directory, calls `use`, and then restores
+ * the mode. A server in an image may access every file regardless of its mode, so it can leave files that harness, as
+ * an ordinary user, could not open.
  */
 export function withOwnerAccess<Result>(path: PathLike, use: () => Result): Result {
   const status = lstatSync(path);

@@ -1,5 +1,8 @@
 import { homedir } from 'node:os';
 import { ignoreErrors } from '../../core/errors.ts';
 
-/** Returns a path that does not exist if HOME is unset and the user has no entry in /etc/passwd, as in many containers. */
+/**
+ * Returns the user's home folder. In many containers, HOME is unset and the user has no entry in /etc/passwd. The
+ * result is then a path that does not exist.
+ */
 export const homeFolder = (): string => ignoreErrors(homedir) || '/nonexistent';

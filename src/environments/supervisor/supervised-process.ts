@@ -273,7 +273,7 @@ function decodeDiagnosis(events: readonly ResponseEvent[]): ProcessDiagnosis {
   return { declinedCalls: list(0), hiddenPaths: list(1), missingPaths: list(2), threads, pids: list(4).map(Number) };
 }
 
-/** `UNSUPPORTED_SPIN` in the supervisor. */
+/** The event number with which the supervisor reports a program that never waits (`UNSUPPORTED_SPIN` in base.h). */
 const spinCode = 1;
 
 function decodeEnd({ kind, number, bytes }: ResponseEvent): ProgramEnd {

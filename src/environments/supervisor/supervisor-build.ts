@@ -86,13 +86,16 @@ export function buildSupervisor(extraFlags: readonly string[] = []): string {
 
 const isCached = (path: string): boolean => (statSync(path, { throwIfNoEntry: false })?.size ?? 0) > 0;
 
-/** How long to wait for the compilation of another process, which may be suspended. */
+/**
+ * How long to wait while another process compiles the supervisor. The wait is limited because that process may be
+ * suspended.
+ */
 const lockTimeoutMs = 180_000;
 
 /**
- * Compiles, or waits for the result of another thread or process that is already compiling. The lock belongs to
- * the open file, so it outlasts `flock`, and the kernel releases it if this process is killed. If locking fails, each
- * process compiles for itself, which only costs time.
+ * Compiles the supervisor, or waits for another thread or process that is already compiling it. The `flock` command
+ * locks a file that this process has open, so the lock remains after that command exits, and the kernel releases it if
+ * this process is killed. If locking fails, each process compiles for itself, which only costs time.
  */
 function compileOnce(args: readonly string[], path: string): void {
   const searchPath = (process.env['PATH'] ?? '').split(':');

@@ -148,9 +148,10 @@ void session_before_end(void (*stop)(void));
 _Noreturn void session_end(EventKind kind, uint32_t number, const char *text);
 // Ends the session with a reason that completes "The simulation cannot run the program on n0, because ...".
 _Noreturn void unsupported(const char *format, ...) __attribute__((format(printf, 1, 2)));
-// The number of EVENT_UNSUPPORTED if the program never waits.
+// The `number` of an EVENT_UNSUPPORTED that reports a spinning program, which runs without ever waiting.
 enum { UNSUPPORTED_SPIN = 1 };
-// Records why the program counts as spinning, but lets it run on. However the session ends later, it reports that.
+// Records why the program counts as spinning, but lets it keep running. When the session ends later, for whatever
+// cause, it reports UNSUPPORTED_SPIN with this reason.
 void session_set_reason(const char *reason);
 bool session_has_reason(void);
 // Tells harness that a call fails although it works on Linux, so that a later failure is not blamed on the program.
@@ -191,7 +192,7 @@ Address vdso_share(const Thread *thread, const void *bytes, size_t length);
 
 void clock_start(void);
 void clock_set_read_time(Time time);
-// Makes a reading take a multiple of that time.
+// Makes each reading of a clock advance virtual time by `factor` times the value given to clock_set_read_time.
 void clock_scale_read_time(int factor);
 // Starts a step, setting the program's clocks from the monotonic and wall times of harness.
 void clock_set(Time monotonic, Time wall);

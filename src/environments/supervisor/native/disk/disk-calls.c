@@ -86,8 +86,9 @@ bool disk_handle(Thread *thread) {
   return is_handled;
 }
 
-// The event's text is "ERRNO" or "ERRNO QUICK_WRITES QUICK_WRITE_NANOSECONDS". Its number identifies the thread or the
-// asynchronous request that it answers. If that is 0, the error says whether the disk is full.
+// Handles a disk event from harness. The event's text is "ERRNO" or "ERRNO QUICK_WRITES QUICK_WRITE_NANOSECONDS". Its
+// number identifies the thread or the asynchronous request that it answers. An event with the number 0 instead sets
+// whether the disk is full, which it is if ERRNO is not 0.
 void disk_receive(const Event *event) {
   char text[64];
   snprintf(text, sizeof text, "%.*s", (int)event->length, event->bytes);

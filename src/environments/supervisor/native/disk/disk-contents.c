@@ -53,7 +53,8 @@ off_t contents_write_start(int file, off_t offset, int options) {
 long contents_write(int file, const Buffer *data, off_t offset, int options) {
   if (data->length == 0) return 0;
   int flags = direct_get_flags(file);
-  // A file that was opened with O_TMPFILE or through /proc still has the real flag.
+  // A file that was opened with O_TMPFILE or through /proc may still have the kernel's O_DIRECT flag. Replace that flag
+  // with the emulated one (see disk-direct.c).
   if (flags & O_DIRECT) direct_set_flags(file, flags);
   struct stat before = status_of(file);
   if (before.st_blocks * S_BLKSIZE > DISK_BYTES) disk_report_overflow();

@@ -11,7 +11,7 @@
 
 enum { DIRECT_MARK = SIGURG };
 
-// Saves programs without O_DIRECT the cost of looking up their descriptors.
+// Whether the program has ever set O_DIRECT. Until it does, descriptors need not be checked for the mark.
 static bool is_used;
 
 static bool is_marked(int file) { return is_used && fcntl(file, F_GETSIG) == DIRECT_MARK; }

@@ -131,7 +131,8 @@ static Time resolve_time(struct timespec time, Time current) {
   return (seconds > MAX_SECONDS ? MAX_SECONDS : seconds) * SECOND + time.tv_nsec;
 }
 
-// A file that is set through its descriptor may have no name any more.
+// Sets the modification time of a file in the image's root. A file that has been unlinked has no path, so it is reached
+// through the thread's descriptor in /proc.
 static void set_time_in_root(const Thread *thread, const Entry *entry, struct timespec modified) {
   root_touch_status(entry);
   if (modified.tv_nsec == UTIME_OMIT || !S_ISREG(entry->status.st_mode)) return;

@@ -8,7 +8,8 @@
 
 static bool is_halted;
 
-// Returns the name of the thread's system call, or "" if a tracer could not select that call by the path of its file.
+// Returns the name of the thread's system call. Returns "" for a call such as msync, which a tracer like strace cannot
+// select by the path of the affected file.
 static const char *name_call(const Thread *thread) {
 #define NAME(call) [SYS_##call] = #call
   static const char *const names[CALL_TABLE_SIZE] = {

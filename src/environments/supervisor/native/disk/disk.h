@@ -193,7 +193,7 @@ DiskHandler on_disk_fcntl;
 enum { KNOWN_OPTIONS = RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_NOWAIT | RWF_APPEND };
 
 void contents_set_full(bool value);
-// Returns true, and reports that, if the disk is full and a range of a file is not allocated yet.
+// Whether a write to this range of the file needs new space while the disk is full. If so, also tells harness.
 bool contents_lacks_space(int file, off_t start, off_t end);
 off_t contents_write_start(int file, off_t offset, int options);
 // Returns the number of written bytes, or a negative errno.

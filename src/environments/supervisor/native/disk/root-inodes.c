@@ -1,15 +1,16 @@
 // The virtual inode numbers and timestamps of the files in an image's root that are not on the simulated disk.
 //
-// An overlay has no stable inode numbers, so a file's number is a hash of its path. The real modification time holds
-// the virtual one, in whole milliseconds. A time that comes from the kernel's clock is hidden. The kernel lets nobody
-// set the time of a status change, so that of the latest changes is kept in memory.
+// An overlay has no stable inode numbers, so a file's number is a hash of its path. A file's virtual modification time
+// is stored as its real modification time, in whole milliseconds. If the kernel's clock set that time instead, the
+// program sees WALL_START. The status change time (ctime) cannot be set on a real file, so the virtual ctimes of
+// recently changed files are kept in memory.
 #include "disk.h"
 
 #include <fcntl.h>
 #include <string.h>
 
-// A pre-forking server such as Gunicorn watches the status of one file per worker, which the worker changes as a
-// heartbeat. Files that share a slot forget each other's change.
+// A hash table of virtual ctimes, by inode number. If two files share a slot, only the later change is remembered.
+// Pre-forking servers such as Gunicorn need these times: each worker changes the status of a file as its heartbeat.
 #define CHANGE_SLOTS 4096
 static struct {
   uint64_t number;

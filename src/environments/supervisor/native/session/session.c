@@ -113,7 +113,8 @@ static void stop_program(void) {
   sockets_drain();
 }
 
-// Runs a program that the watchdog has aborted until it has printed its stacks and exited, for up to a second.
+// After the watchdog has sent SIGABRT, keeps the program running so that it can print its stacks and exit. Ends the
+// session after at most a second of virtual time.
 static _Noreturn void await_stacks(Time monotonic, Time wall) {
   for (Time elapsed = 0; elapsed < SECOND; elapsed += 10 * MILLISECOND) {
     clock_set(monotonic + elapsed, wall + elapsed);

@@ -106,7 +106,8 @@ void thread_wake(Thread *thread, Wake wake);
 // Ends the turn of a thread whose call found nothing to do. If the thread makes too many such calls, this function
 // makes it wait in `state` and returns true.
 bool thread_throttle(Thread *thread, ThreadState state);
-// Returns the thread that has last made such a call, or null.
+// Returns the thread that polled last, with a call that found nothing to do or with a very short wait. Returns null if
+// there is no such thread, or if it has died.
 Thread *thread_find_poller(void);
 
 // ids.c
@@ -133,8 +134,9 @@ void watchdog_idle(void);
 void watchdog_check_usage(const Thread *thread);
 // Must be called after each step. Stops a node program that polls instead of waiting.
 void watchdog_count_step(bool is_idle);
-// Ends the session of a server as unsupported. A node program first gets SIGABRT in the spinning thread, at which Go
-// and Python print their stacks, and must then be allowed to run.
+// Stops a program whose thread spins, with a reason in printf format. For a server, this ends the session as
+// unsupported at once. A node program instead gets SIGABRT in the spinning thread, which makes Go and Python print
+// their stacks. In that case this function returns, and the caller must let the program run on.
 void watchdog_stop_spin(const Thread *thread, const char *format, ...) __attribute__((format(printf, 2, 3)));
 // Records that the running thread has stopped.
 void watchdog_reset(void);

@@ -31,7 +31,8 @@ void thread_wait(Thread *thread, ThreadState state) {
   Time min_wait = sleeps_alone ? LOOKAHEAD : MIN_WAIT;
   if (thread->wake != WAKE_NONE || deadline_remaining(thread->deadline) >= min_wait) return;
   thread->deadline = deadline_after(min_wait);
-  // In a node program, a call such as sleep(0) does not count as a voluntary wait.
+  // In a node program, which runs without the simulated network, the watchdog counts a very short wait such as sleep(0)
+  // as polling rather than as idle time.
   thread->is_throttled = !network_is_enabled();
   poller_id = thread->id;
 }

@@ -26,15 +26,17 @@
 // has doubled. One single step is allowed per STEP_ALLOWANCE of it.
 #define MIN_SPIN_TIME (10 * MILLISECOND)
 #define STEP_ALLOWANCE (100 * MICROSECOND)
-// A node program may poll for this much virtual time. The time in which it is idle is deducted, divided by
-// IDLE_DIVISOR. Servers have no such limit, because some poll by design.
+// A node program is stopped once it has polled for this much virtual time in total. Idle time, divided by IDLE_DIVISOR,
+// is subtracted from the total. Servers have no such limit, because some poll by design.
 #define MAX_POLLING_TIME SECOND
 #define IDLE_DIVISOR 4
-// Polling counts only after this much time without a wait, because ordinary work also reads the clock. Readings then
-// take POLLING_FACTOR times as long, so that a slow loop reaches the limit soon.
+// A program counts as polling only after it has run for this much virtual time without a wait, because ordinary work
+// also reads the clock. From then on, each clock reading takes POLLING_FACTOR times as much virtual time, so that even
+// a slow loop soon reaches MAX_POLLING_TIME.
 #define MIN_POLLING_TIME (60 * MILLISECOND)
 #define POLLING_FACTOR 10
-// The longest time between the steps of a polling program, unless it is paused.
+// The maximum virtual time that one step adds to the polling time. A longer gap between the steps of a polling program
+// means that the program was paused.
 #define MAX_STEP_TIME (4 * MILLISECOND)
 
 static Time cpu_limit;
@@ -76,7 +78,7 @@ void watchdog_stop_spin(const Thread *thread, const char *format, ...) {
   va_end(values);
   if (network_is_enabled() || session_has_reason()) session_end(EVENT_UNSUPPORTED, UNSUPPORTED_SPIN, reason);
   session_set_reason(reason);
-  // A limit of one byte also stops a core that Linux would pipe to a crash reporter.
+  // Prevent a core dump. Unlike 0, a limit of 1 byte also works if Linux pipes core dumps to a crash reporter.
   prlimit(thread->process->pid, RLIMIT_CORE, &(struct rlimit){1, 1}, NULL);
   syscall(SYS_tgkill, thread->process->pid, thread->tid, SIGABRT);
   watchdog_reset();
@@ -89,7 +91,8 @@ void watchdog_count_step(bool is_idle) {
   static Time last_step;
   static bool was_idle = true;
   if (is_idle) watchdog_idle();
-  // A JVM reads the clock for each class that it loads, so its start does not count.
+  // Servers may poll. So may a program that has written no output yet, because a starting JVM reads the clock for each
+  // class that it loads, which looks like polling.
   if (network_is_enabled() || !streams_have_output()) return;
   const Time elapsed = clock_now() - last_step;
   const Time step_time = elapsed < MAX_STEP_TIME ? elapsed : MAX_STEP_TIME;
