@@ -1,9 +1,15 @@
-/** The evidence that the hints of several stores require. A hint without evidence sends the user the wrong way. */
+/**
+ * Predicates on violations, which the clients of several stores use to decide whether to suggest a likely cause. A
+ * suggestion that the violation does not support would mislead the user.
+ */
 import type { Violation } from '../../src/protocol/system.ts';
 
 export const isStaleRead = ({ anomaly }: Violation): boolean => anomaly === 'stale read';
 
-/** Whether an acknowledged write was undone. In a list, that shows as two reads of which neither is a prefix. */
+/**
+ * Whether an acknowledged write was undone. For a list, the symptom is `incompatible orders`: two reads, neither of
+ * which is a prefix of the other.
+ */
 export const isLoss = ({ anomaly = '' }: Violation): boolean =>
   ['lost write', 'lost update', 'incompatible orders'].includes(anomaly);
 

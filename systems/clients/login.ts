@@ -1,4 +1,7 @@
-/** Finds the credentials for a node: in the options, in the variables of the Compose services or pods, or in the defaults. */
+/**
+ * Finds the credentials for a node: in the options, in the variables of the Compose services or pods, or in the
+ * defaults.
+ */
 import { UsageError, asLoginRejection, clauseOf } from '../../src/core/errors.ts';
 import { addSecrets, redact } from '../../src/core/secrets.ts';
 import type { Login } from '../../src/protocol/store-node.ts';
@@ -44,7 +47,8 @@ export function authenticate<T>(method: Authentication<T>): (address: StoreAddre
     const logins = listLogins(method, address);
     const known = accepted.get(address.url);
     const tls = tlsSettings(address);
-    // A node that is still starting may not have its accounts and certificates yet, so only a running cluster fails at once.
+    // Without `addresses`, the cluster was already running, so a rejection is a usage error and fails the run at once.
+    // A node that the harness has just started may not have its accounts and certificates yet.
     const Rejection = address.addresses === undefined ? UsageError : Error;
     let denial: unknown;
     for (const login of logins.toSorted((one, other) => Number(other === known) - Number(one === known)))
@@ -61,7 +65,8 @@ export function authenticate<T>(method: Authentication<T>): (address: StoreAddre
       }
     const names = ['user', 'password', 'database'].filter((name) => name in address.options);
     const settings = names.map((name) => `${name}=${name === 'password' ? 'TEXT' : 'NAME'}`).join();
-    // Only pods have `logins`. An operator such as CloudNativePG keeps the login in a Secret that no pod mounts.
+    // Suggest --secret only on Kubernetes, where `logins` is set. The flag is needed because an operator such as
+    // CloudNativePG keeps the login in a Secret that no pod mounts.
     const secret = address.logins === undefined ? '' : '--secret NAME (a Secret in the namespace) or ';
     const advice = names.length === 0 ? '' : ` Set the right one with ${secret}--set ${settings}`;
     // MariaDB reports a lack of TLS or of a client certificate as a wrong login.

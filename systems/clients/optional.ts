@@ -1,9 +1,11 @@
-/** Asks for information that a client can do without, because a compatible store or a restricted account may lack it. */
+/**
+ * Asks for information that a client can do without, because a compatible store or a restricted account may lack it.
+ */
 
 /**
- * Returns a function that gives the answer to the first of the questions that the server supports and allows, or null.
- * It does not repeat a question that was declined. Any other error is thrown, because a replica that is only busy must
- * not pass for a primary.
+ * Returns a function that tries the `questions` in order, and returns the first answer, or null if the server declines
+ * them all. `isDeclined` recognizes the error for an unsupported or forbidden question, which is never asked again. Any
+ * other error is thrown. Otherwise, a replica that is too busy to report its role could be taken for a primary.
  */
 export function firstAnswer<T>(
   isDeclined: (error: unknown) => boolean,

@@ -25,7 +25,10 @@ export function isolationLevel({
   return isClaimed(/committed/) ? 'read committed' : 'serializable';
 }
 
-/** Transactions depend on the isolation level, and single-key reads on the nodes that serve them. */
+/**
+ * Returns the settings that the guarantee depends on: the isolation level if the workload has transactions, and
+ * otherwise which nodes serve reads.
+ */
 export const sqlSettings: NonNullable<ClientDefinition['settings']> = (run) =>
   run.functions.includes('txn') ? { level: isolationLevel(run) } : { reads: run.options['reads'] ?? 'primary' };
 

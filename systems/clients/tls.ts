@@ -32,11 +32,15 @@ export interface TlsSettings {
 const usesTls = ({ options, tls }: StoreAddress): boolean =>
   tls?.isUsed === true || Object.entries(tlsOptions).some(([name, { value }]) => (options[name] ?? value) !== value);
 
-/** Returns undefined if TLS is off. @throws UsageError if a file cannot be used. */
+/**
+ * Returns the TLS settings for a connection to the node, or undefined if TLS is off.
+ * @throws UsageError if a certificate or key file cannot be used.
+ */
 export function tlsSettings(address: StoreAddress): TlsSettings | undefined {
   if (!usesTls(address)) return undefined;
   const { host, port, service, options, nodes = [] } = address;
-  // After a redirect, only the host and the port are those of the other node.
+  // Look the node up by its host and port. After a redirect, `address` has the host and port of the new node, but its
+  // other fields still describe the original node.
   const { tls: pod } = nodes.find((node) => node.host === host && node.port === port) ?? address;
   const names = options['tlsServerName']
     ? [String(options['tlsServerName'])]
@@ -49,7 +53,8 @@ export function tlsSettings(address: StoreAddress): TlsSettings | undefined {
     // SNI does not allow IP addresses.
     ...(isIP(name) === 0 && { servername: name }),
     rejectUnauthorized: options['tlsVerify'] !== false,
-    // Ignore the library's host, which is localhost if it upgrades an open socket.
+    // Check the certificate against `names`. The host that the client library passes may be wrong: it is localhost if
+    // the library upgrades an open socket to TLS.
     checkServerIdentity(_host, certificate) {
       const errors = names.map((one) => checkServerIdentity(one, certificate));
       return errors.includes(undefined) ? undefined : errors[0];

@@ -72,7 +72,10 @@ const queueOf = (key: string): string => `harness-${key}`;
 
 const parse = ({ content }: Message): Json => JSON.parse(content.toString()) as Json;
 
-/** A drain ends at this message, which is not JSON. It is not empty, because some brokers wait for a body forever. */
+/**
+ * The body of the marker message, which a drain publishes and then reads up to. It is not JSON, so it differs from
+ * every test message. It is not empty, because some brokers would wait forever for the body.
+ */
 const markerText = 'marker';
 const isMarker = ({ content }: Message): boolean => content.toString() === markerText;
 

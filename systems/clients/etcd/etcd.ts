@@ -56,8 +56,8 @@ interface GrpcCredentials {
 }
 
 /**
- * Sets the options of the library's TLS connections. Its own options can neither skip the verification nor change the
- * server name of the connection that logs in.
+ * Applies the TLS settings by patching the internals of the etcd3 library. For the connection that logs in, the
+ * library's public options can neither skip certificate verification nor change the server name.
  */
 function applyTls(connection: Etcd3, tls: TlsSettings): Etcd3 {
   const { credentials } = (Reflect.get(connection, 'pool') as { authenticator: { credentials: GrpcCredentials } })

@@ -14,9 +14,11 @@ export const loadMariadb: () => Promise<Pick<typeof import('mariadb'), 'createCo
 export const errnoOf = (error: unknown): number => (error as Partial<SqlError>).errno ?? 0;
 
 /**
- * Whether the server lacks or forbids a statement. Beside the SQLSTATE classes for that, these are an unknown variable
- * (1193), the code that Vitess and others use for any error (1105), and TiDB's errors for an isolation level (8048), a
- * statement (8108) and a privilege (8121).
+ * Whether the error means that the server does not support or does not allow a statement. The SQLSTATE classes 42, 0A
+ * and 28 mean that, and so do these error numbers:
+ * - 1105: the generic error of Vitess and others.
+ * - 1193: an unknown variable.
+ * - 8048, 8108 and 8121: TiDB's errors for an isolation level, a statement and a privilege.
  */
 export const isDeclined = (error: unknown): boolean =>
   /^(?:42|0A|28)/.test((error as Partial<SqlError>).sqlState ?? '') ||
@@ -53,7 +55,8 @@ export const connect: (address: StoreAddress) => Promise<Session> = authenticate
     // through a proxy may end the session of another client.
     const socket = createConnection({ host, port, noDelay: true }).on('error', () => {});
     const close = (): void => {
-      // The event makes the library reject its pending calls. An error would too, but with TLS it would be uncaught.
+      // Emit `end`, so that the library rejects its pending calls. Emitting an error would do that too, but on a TLS
+      // connection it would be an uncaught exception.
       socket.emit('end');
       socket.destroy();
     };

@@ -35,7 +35,7 @@ export interface MysqlClient extends Session, Required<Pick<StoreClient, (typeof
   peek(key: string): Promise<Json>;
 }
 
-/** Returns those of the named variables that the server has and shows. */
+/** Returns the values of the named system or status variables, except those that the server lacks or hides. */
 async function show(
   connection: Connection,
   kind: 'variables' | 'status',
@@ -48,7 +48,10 @@ async function show(
   return new Map(rows?.map((row) => [row.Variable_name, row.Value]));
 }
 
-/** Whether the claim needs `wsrep_sync_wait` and `innodb_snapshot_isolation`, unless the server's values are kept. */
+/**
+ * Returns whether the claimed models need the session variables `wsrep_sync_wait` (`syncWait`) and
+ * `innodb_snapshot_isolation` (`snapshots`). Both are false with `session=server`, which keeps the server's values.
+ */
 function sessionNeeds({ options, claims = [] }: Pick<StoreAddress, 'options' | 'claims'>) {
   const needs = (models: RegExp): boolean =>
     options['session'] !== 'server' && claims.some((claim) => models.test(claim));
@@ -87,7 +90,7 @@ function replicaTest(connection: Connection): () => Promise<boolean> {
   const replicates = firstAnswer(
     isDeclined,
     hasSource('show replica status'),
-    // Older servers have only the former syntax.
+    // Older servers know the statement only by this name.
     hasSource('show slave status'),
     () => runsReplicaThreads(connection),
   );
@@ -105,14 +108,15 @@ async function hidesReplication(connection: Connection): Promise<boolean> {
 }
 
 /**
- * Throws if several unrelated servers accept writes, and the user may not ask which of them are replicas. The test would
- * write to a replica, and blame the store for the stale reads that follow.
+ * Throws if several unrelated servers accept writes, and the user may not ask which of them are replicas. The test
+ * would write to a replica, and blame the store for the stale reads that follow.
  */
 async function requireKnownPrimary(first: MysqlClient, address: StoreAddress): Promise<void> {
   if (first.isGalera || !(await hidesReplication(first.connection))) return;
   const identify = async (own: MysqlClient): Promise<string | undefined> => {
     const variables = await show(own.connection, 'variables', 'group_replication_group_name', 'server_id');
-    // All members of a group may accept writes, and several proxies may lead to one server.
+    // Identify a writable node by its replication group, because all members of one group may accept writes. Otherwise
+    // use its server id, because several proxies may lead to the same server.
     return (await own.isReplica())
       ? undefined
       : variables.get('group_replication_group_name') || variables.get('server_id');

@@ -96,7 +96,8 @@ async function client(address: StoreAddress): Promise<NatsClient> {
     connection,
     manager,
     stream,
-    // The library first asks whether the stream exists, which the user may not be allowed to do.
+    // `buckets.create` first asks whether the stream exists, which the account may not be allowed to do. In that case,
+    // create the bucket's stream directly.
     create: async () =>
       (await optional(isDeclined, buckets.create(bucket, { ...settings }))) ??
       (await manager.streams.add({ ...config, num_replicas: settings.replicas, allow_direct: settings.allow_direct })),

@@ -61,16 +61,16 @@ export const connect: (address: StoreAddress) => Promise<Client> = authenticate(
   fallback: superuser,
   open: (login, { host, port }, ssl) =>
     open({ host, port, ...login, ssl }).catch((error: unknown) => {
-      // Like sslmode=allow in libpq: use TLS if the server rejects a connection without it. PostgreSQL does so with
-      // 28000, PgBouncer and CockroachDB with 08P01, and each in its own words.
+      // Like sslmode=allow in libpq: retry with TLS if the server rejects a connection without it. PostgreSQL rejects
+      // it with the code 28000, and PgBouncer and CockroachDB with 08P01. Their messages differ, so test only the code.
       const hadTls = ssl !== undefined || /^(?:prefer|require|verify)/.test(process.env['PGSSLMODE'] ?? '');
       if (hadTls || !isFromServer(error) || !/^(?:28000|08|XX000)/.test(codeOf(error))) throw error;
       return open({ host, port, ...login, ssl: { rejectUnauthorized: false } }).catch((second: unknown) => {
         throw isFromServer(second) ? second : error;
       });
     }),
-  // Class 28 is invalid authorization, and 3D000 an unknown database. The library itself reports a missing password, and
-  // PgBouncer has one code for all errors.
+  // SQLSTATE class 28 is invalid authorization, and 3D000 is an unknown database. Two cases show only in the message: a
+  // missing password, which the library itself reports, and the errors of PgBouncer, which all have the same code.
   isDenied: (error) =>
     /^(?:28|3D000)/.test(codeOf(error)) ||
     /client password must be|authentication failed|no such (?:user|database)/.test(String(error)),

@@ -27,7 +27,7 @@ import { codeOf, connect, execute, isDeclined, loadPg } from './connection.ts';
 
 const functions = ['read', 'write', 'cas', 'delete', 'insert', 'add', 'elements', 'increment', 'count', 'txn'] as const;
 
-/** A worker belongs to Citus, and does not have the run's table. */
+/** A node's role. `worker` is a worker node of the Citus extension, which does not have the run's table. */
 type Role = 'primary' | 'standby' | 'worker';
 
 export interface PostgresClient extends Required<Pick<StoreClient, (typeof functions)[number] | 'close'>> {
@@ -55,7 +55,7 @@ async function ask(
 const hasCitus = async (connection: Client): Promise<boolean> =>
   (await ask(connection, "select extname from pg_extension where extname = 'citus'")) !== null;
 
-/** The coordinator of Citus is in group 0. */
+/** Whether the node is a Citus worker. Citus puts its coordinator in group 0, and its workers in higher groups. */
 const isWorker = async (connection: Client): Promise<boolean> =>
   (await hasCitus(connection)) && Number(await ask(connection, 'select groupid from pg_dist_local_group')) > 0;
 

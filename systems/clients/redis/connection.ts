@@ -18,7 +18,10 @@ export interface Connection {
   readonly version: string;
 }
 
-/** Whether the server lacks or forbids a command. Stores and proxies word that differently, so any other reply counts. */
+/**
+ * Whether the error means that the server does not support or does not allow a command. Stores and proxies word such
+ * errors differently, so every error reply counts, except those with a known other cause, such as `LOADING`.
+ */
 export const isDeclined = (error: unknown): boolean =>
   (error as Error).name === 'ReplyError' &&
   !(error as Error).message.startsWith('ERR max number of clients') &&

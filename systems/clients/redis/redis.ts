@@ -69,7 +69,10 @@ const toRole = ([name, host, port, link]: readonly (string | undefined)[]): Role
     ? { isReplica: true, link, ...(host && { primary: `${host}:${port}` }) }
     : { isReplica: false };
 
-/** Returns a function that asks for the node's role. ROLE and INFO are in the ACL category `dangerous`. */
+/**
+ * Returns a function that asks for the node's role. It falls back on HELLO and on a trial write, because ROLE and INFO
+ * are in the ACL category `dangerous`, which an account may lack.
+ */
 function roleQuestion({ server }: Connection, { run }: StoreAddress): RedisClient['role'] {
   const fields = ['role', 'master_host', 'master_port', 'master_link_status'];
   return firstAnswer(
@@ -86,7 +89,10 @@ function roleQuestion({ server }: Connection, { run }: StoreAddress): RedisClien
   );
 }
 
-/** The states of a link before a replica has synced. Stores agree more on these than on the state that follows. */
+/**
+ * Matches the states of a replica's link to its primary before the replica has synced. The pattern lists these states
+ * because Redis-compatible stores differ more in what they call the synced state.
+ */
 const unsynced = /^(?:none|unknown|down|connect|connecting|handshake|preparation|sync|full.sync)$/;
 
 /** Like `role`, but throws until a replica has synced. Before that, it could be promoted with no data. */

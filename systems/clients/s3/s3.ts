@@ -67,7 +67,7 @@ async function probe(api: S3, Bucket: string): Promise<true> {
   const limit = { abortSignal: AbortSignal.timeout(connectTimeoutMs) };
   const list = await optional(isDeclined, api.listBuckets({}, limit));
   if (list === null)
-    // The key may be restricted to its own buckets.
+    // The access key may be restricted to its own buckets, and so cannot list them. Test it with a read instead.
     await api.getObject({ Bucket, Key: 'absent' }, limit).catch((error: unknown) => {
       if (!nameOf(error).startsWith('NoSuch')) throw error;
     });
@@ -76,8 +76,8 @@ async function probe(api: S3, Bucket: string): Promise<true> {
 }
 
 /**
- * The region of each login that has worked. A new connection does not test the login again, because that may need a
- * quorum.
+ * Maps each login that has worked to its region. A new connection does not call `probe` again for such a login, because
+ * the probe may need a quorum.
  */
 const verified = new Map<string, string>();
 
@@ -95,7 +95,7 @@ async function open(login: Login, address: StoreAddress, tls: TlsSettings | unde
     if (!verified.has(key)) await probe(api, bucketOf(address));
   } catch (error) {
     api.destroy();
-    // A store that rejects the region names its own.
+    // If the store rejects the region, its error names the right one. Retry once with that region.
     const { Region } = error as { readonly Region?: string };
     if (Region === undefined || named !== undefined) throw error;
     return await open(login, address, tls, Region);

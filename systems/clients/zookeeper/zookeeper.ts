@@ -124,7 +124,7 @@ export const zookeeper: ClientDefinition<ZookeeperClient> = {
   async status(own, address) {
     const info = await serverInfo(address);
     if (/^Mode: |not currently serving/m.test(info)) return { leader: /^Mode: (?:leader|standalone)/m.test(info) };
-    // The server lacks or forbids the command, unless it has just exited.
+    // Either the server does not support or allow `srvr`, or it has just exited. This read throws if it has exited.
     await own.read(`${address.run}-ready`);
     return [];
   },
