@@ -1,7 +1,7 @@
 /**
- * The final reads of a workload whose service finishes its work in the background. They wait for the whole deadline,
- * because a job that is already done may run again when its lease expires. An earlier read shows whether the service is
- * still making progress by then.
+ * The final reads of a workload whose service finishes its work in the background, within a deadline after the faults
+ * have healed. The last read always waits for the whole deadline, because a job that is already done may run again when
+ * its lease expires. Comparing it with an earlier read shows whether the service was still making progress.
  */
 import type { Operation } from 'knossos-ts';
 import { groupBy } from '../src/core/group-by.ts';
@@ -23,7 +23,7 @@ export const deadlineOption = (fallback: number, goal: string): OptionDefinition
 
 export const deadlineOf = (values: OptionValues): Duration => seconds(Number(values['deadline']));
 
-/** The part of the deadline in which a change counts as progress. */
+/** The fraction of the deadline between the early read and the last read. A change in that time counts as progress. */
 const lastPart = 1 / 3;
 const retries = 2;
 
@@ -43,8 +43,9 @@ export function readAtDeadline(calls: readonly Call[], values: OptionValues): Ge
 }
 
 /**
- * Judges the final reads of each replica, since one of them may have a stale cache, and returns the worst result. A
- * replica whose last read failed has no say. Returns undefined if that holds for all.
+ * Calls `judge` with the first successful and the last final read of each replica, and returns the worst result.
+ * Replicas are judged separately because one of them may have a stale cache. A replica whose last read failed is
+ * skipped. Returns undefined if all replicas are skipped.
  */
 export function judgeReplicas(
   reads: readonly Operation[],

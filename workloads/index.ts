@@ -74,7 +74,9 @@ export const programWorkloads: { readonly [name: string]: ProgramWorkload } = {
   kafka,
 };
 
-/** The workloads whose histories `harness check` reads. `log` reads the logs of Jepsen's Kafka tests and other tools. */
+/**
+ * The workloads whose histories `harness check` reads. `log` reads the logs of Jepsen's Kafka tests and other tools.
+ */
 export const recordedWorkloads: typeof programWorkloads = {
   ...programWorkloads,
   log: { ...kafka, name: 'log', recorded: { ...recordedLog({ isConfigurable: true }, null), subject: 'the store' } },

@@ -1,6 +1,7 @@
 /**
- * The operations and invariants that a service defines for itself. The history records what each invariant has read, and
- * its `check` judges that afterward, so a failed read is never mistaken for a broken invariant.
+ * A workload that runs the operations and checks the invariants that the service under test defines. Each invariant
+ * reads the service's state, and the history records the result. The invariant's `check` function judges that result
+ * afterward, so a failed read is never mistaken for a broken invariant.
  */
 import type { Operation } from 'knossos-ts';
 import { UsageError, messageOf } from '../src/core/errors.ts';
@@ -24,7 +25,10 @@ import {
   worstOf,
 } from './deadline.ts';
 
-/** The fraction of the calls that read an atomic invariant. It falls in a long run, because each check sees all earlier operations. */
+/**
+ * Returns the probability that call number `count` reads an atomic invariant instead of running an operation. The
+ * probability falls in a long run, because checking a read takes time in proportion to all earlier operations.
+ */
 const readFraction = (count: number): number => Math.min(0.25, 250 / count);
 
 /** The number of operations that the evidence of a violation shows. */
@@ -61,7 +65,10 @@ const ownCalls = (own: OwnChecks, count: number): Generator => ({
   },
 });
 
-/** The id is the key, so that a script keeps it. */
+/**
+ * Draws a random call of one of the service's operations. The call's unique id is stored as its key, so that a saved
+ * script replays the call with the same id.
+ */
 function drawCall({ operations }: OwnChecks, random: Random): Call {
   const f = random.pick(Object.keys(operations));
   const key = formatUuid(() => random.below(16));
@@ -79,7 +86,7 @@ const shorten = (text: string): string => {
   return line.length > maxTextLength ? `${line.slice(0, maxTextLength)}...` : line;
 };
 
-/** The properties of Node's assertions. Those of other libraries may lack them. */
+/** An error from `node:assert`. The fields are optional, because other assertion libraries may not set them. */
 interface Assertion extends Error {
   readonly generatedMessage?: boolean;
   readonly actual?: unknown;
@@ -87,7 +94,10 @@ interface Assertion extends Error {
   readonly operator?: string;
 }
 
-/** Node compares even two numbers in a diff, which cannot be read on one line, and has colors in a terminal. */
+/**
+ * Returns the message of a failed assertion without color codes. For two unequal numbers, it writes its own message,
+ * because Node would show a diff, which is unreadable on one line.
+ */
 function describeAssertion({ message, generatedMessage, operator, actual, expected }: Assertion): string {
   return generatedMessage === true &&
     operator === 'strictEqual' &&
@@ -146,7 +156,10 @@ function checkInvariants(own: OwnChecks, history: readonly Operation[], finalFro
   return worstOf(results) ?? held;
 }
 
-/** Nothing says which operations broke the invariant, so the evidence has those in doubt and the latest ones. */
+/**
+ * Builds the result for a broken invariant. It is unknown which operations broke it, so the evidence shows a few
+ * earlier ones: preferably the indeterminate operations, and then the most recent.
+ */
 function toViolation(
   name: string,
   message: string,

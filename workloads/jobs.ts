@@ -53,7 +53,8 @@ function checkListing(
   isOnce: boolean,
 ): PropertyResult {
   const runs = groupBy(executionsIn(last), (job) => job);
-  // An idempotent call that outlasts its time is recorded once more.
+  // Group the submits by job. A job may have several, because an idempotent call is recorded again if a retry may
+  // arrive after the service has forgotten its id. Each submit that did not fail allows one run of the job.
   const all = Array.from(
     groupBy(
       history.filter(({ f }) => f === 'submit'),
@@ -97,7 +98,7 @@ function checkListing(
     );
   const lost = accepted.filter(({ count }) => count === 0);
   if (lost[0] !== undefined) {
-    // Unless some job has run, the client may be looking in the wrong place.
+    // If no job ran at all, `listDone` may be looking in the wrong place, so do not report lost jobs.
     if (runs.size === 0)
       return { valid: 'unknown', summary: 'no job ran. listDone must return the strings that submit received' };
     if (new Set(executionsIn(early)).size < runs.size)

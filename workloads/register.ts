@@ -108,7 +108,10 @@ interface Settings {
 class RegisterCalls implements Generator {
   readonly #settings: Settings;
   readonly #keys: KeyRotation<Register>;
-  /** The keys that the last epoch has replaced. Each is read once more, because a restart may repair the damage. */
+  /**
+   * The keys that were retired when `keyEpoch` last increased, and that still await one more read. That read can reveal
+   * a lost write before a restart repairs the damage.
+   */
   readonly #replaced: readonly string[];
 
   constructor(settings: Settings, keys: KeyRotation<Register>, replaced: readonly string[] = []) {

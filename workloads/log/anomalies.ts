@@ -21,7 +21,7 @@ export interface LogRules {
   readonly isConfigurable?: true;
   /** Whether another tool recorded the history. Its consumers may then start at any offset. */
   readonly isRecorded?: true;
-  /** Formats an offset for a message, if the numbers only stand for the offsets of the history. */
+  /** Formats an offset as the history file wrote it. Needed if large offsets were replaced by small numbers. */
   readonly formatOffset?: (offset: number) => string;
 }
 
@@ -31,7 +31,7 @@ interface LogAnalysis {
   readonly acknowledged: number;
   /** The number of acknowledged sends that were not delivered. */
   readonly unpolled: number;
-  /** Whether the final polls found the log empty, although it had delivered messages. */
+  /** Whether the final polls found the log empty, although earlier polls had returned messages from it. */
   readonly isEmptied: boolean;
   /** Whether an undelivered message is followed by a delivered one. */
   readonly hasHole: boolean;
@@ -72,7 +72,7 @@ export const catchUpTime: Duration = seconds(25);
  */
 const lateAfter = seconds(10);
 
-/** A message at an offset. Its source is the acknowledged send or the poll that first showed it there. */
+/** A message at an offset. `source` is the first acknowledged send or poll that showed the message at this offset. */
 interface Entry extends SeenMessage {
   readonly offset: number;
 }
@@ -100,7 +100,8 @@ export function analyzeLog(history: LogHistory, final: FinalPhase | null, rules:
   const sent = [...history.sends.values()].filter(isJudged).toSorted((one, other) => one.called - other.called);
   const reported = sent.flatMap((send) => toEntry(send, send.output));
   const { entries, firsts, moved, conflicts } = collectEntries(reported, polls);
-  // If a send lacks its offset, a poll shows it, unless that poll may have returned a duplicate.
+  // If the reply to a send has no offset, use the offset at which a poll returned the message. That is unsafe if the
+  // log allows duplicates, because the poll may have returned another copy.
   const polledAt = ({ input }: Operation) => (rules.allowsDuplicates ? null : firsts.get(valueKey(input))?.offset);
   const acknowledged = sent
     .filter(({ input }) => !history.retried.has(valueKey(input)))
@@ -236,7 +237,7 @@ function checkMessage(log: Log, first: SeenMessage, other: Entry | undefined): r
   return [{ ...anomaly(log, 'duplicate message', clause, [other.source, ...new Set([first.source, send])]), hint }];
 }
 
-/** Returns a hint if a message that no client sent has the digits of a sent one, as text in place of a number or the reverse. */
+/** Returns a hint if a message that no client sent differs from a sent message only in type, such as "7" and 7. */
 function explainDigits({ sends }: Log, message: Json): Pick<PropertyViolation, 'hint'> {
   const other = typeof message === 'number' ? `${message}` : Number(message);
   if (typeof message === 'object' || `${other}` !== `${message}` || !sends.has(valueKey(other))) return {};
@@ -348,7 +349,10 @@ function findUncommittedOffsets(log: Log): readonly PropertyViolation[] {
   });
 }
 
-/** Returns each node's last empty poll after `minFinalWait`, in order. Returns none unless every node has one. */
+/**
+ * Returns each node's last empty poll, in history order. Only polls that started at least `minFinalWait` into the final
+ * phase count. The result is empty unless every node has such a poll.
+ */
 function findLastEmptyPolls({ polls }: Log, final: FinalPhase): readonly Poll[] {
   const late = polls.filter(
     ({ operation, from, isEmpty }) => isEmpty && from !== null && operation.invokedAt >= final.startedAt + minFinalWait,
@@ -380,7 +384,8 @@ function findUnseen(log: Log, unpolled: readonly Operation[], final: FinalPhase)
   const lastByNode = findLastEmptyPolls(log, final);
   const last = lastByNode.at(-1);
   if (last === undefined || unpolled.length === 0) return [];
-  // A message without an offset can only be beyond the part of the log that polls have covered without a break.
+  // `covered` is the end of the range that polls have read without a gap, starting from offset 0. An unpolled message
+  // cannot be in that range, so `covered` is the lowest possible offset of a message whose offset is unknown.
   let covered = 0;
   for (const poll of log.polls.toSorted((one, other) => (one.from ?? 0) - (other.from ?? 0)))
     if (poll.from !== null && poll.from <= covered && poll.messages.length > 0)

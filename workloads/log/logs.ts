@@ -9,7 +9,7 @@ export type Offsets = { readonly [key: string]: number };
 export type OffsetMessage = readonly [offset: number, message: Json];
 /** The result of a Kafka consumer's poll. */
 export type Messages = { readonly [key: string]: readonly OffsetMessage[] };
-/** A history file may omit offsets. */
+/** Like `Messages`, but for a history file, in which the offset of a message may be missing. */
 export type RecordedMessages = { readonly [key: string]: readonly (readonly [offset: number | null, message: Json])[] };
 
 /** Identifies a message by its content. */
@@ -41,7 +41,10 @@ export interface LogHistory {
   readonly key: string;
   /** The sends by message, whatever their outcome. */
   readonly sends: Map<MessageId, Operation>;
-  /** The first send of each message that was sent again after a timeout. `sends` has an acknowledged one, if any. */
+  /**
+   * For each message that was sent again after a timeout, its first send. For such a message, `sends` holds the
+   * acknowledged retry if there is one.
+   */
   readonly retried: Map<MessageId, Operation>;
   readonly polls: Poll[];
   /** The messages of the polls that lack an offset. `polls` omits those polls. */
@@ -58,7 +61,10 @@ export interface LogHistory {
   regularUntil: number;
 }
 
-/** If `isRecorded` is set, clients may poll from offsets that they have not reached, and retry sends that timed out. */
+/**
+ * Returns the operations on each log. `isRecorded` means that another tool recorded the history. Its clients may then
+ * poll from offsets that they have not reached, and retry sends that timed out.
+ */
 export function splitIntoLogs(operations: readonly Operation[], isRecorded: boolean): readonly LogHistory[] {
   const logs = new Map<string, LogBuilder>();
   const logOf = (key: string): LogBuilder => {
@@ -106,7 +112,10 @@ class LogBuilder {
     this.#isRecorded = isRecorded;
   }
 
-  /** A client may send a message again after a definite failure. */
+  /**
+   * Records a send. A client may send a message again after a definite failure and, in a recorded history, after a
+   * timeout. Any other repeated send that does not fail sets `regularUntil`.
+   */
   addSend(operation: Operation): void {
     const id = valueKey(operation.input);
     const earlier = this.history.sends.get(id);

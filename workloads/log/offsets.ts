@@ -1,18 +1,21 @@
 /**
- * The offsets of a recorded log. The checker computes with numbers, so 64-bit integers and the ids of a Redis stream are
- * replaced by small numbers in the same order.
+ * The offsets of a recorded log. The checker computes with numbers, so 64-bit integers and the ids of a Redis stream
+ * are replaced by small numbers in the same order.
  */
 import type { Json } from '../../src/core/json.ts';
 
-/** A safe integer, or else the text of a larger integer or of a stream id. `(5-0` is the position after the id `5-0`. */
+/**
+ * A safe integer, or else the text of a larger integer or of a stream id. `(5-0` is the position after the id `5-0`.
+ */
 export type Offset = number | string;
 
 export const isStreamId = (value: Json | undefined): value is string =>
   typeof value === 'string' && /^\(?\d{1,20}-\d{1,20}$/.test(value);
 
 /**
- * Returns undefined if the value is no offset, and null if the offset is unknown. Kafka's clients report that with a
- * negative number, and Redis has `$` and `>` for positions that the server chooses.
+ * Parses an offset in a history file. Returns undefined if the value is not an offset, and null if it stands for an
+ * unknown offset. Kafka's clients write a negative number for an unknown offset, and Redis has `$` and `>` for
+ * positions that the server chooses.
  */
 export function readOffset(value: Json): Offset | null | undefined {
   if (typeof value === 'number') return !Number.isSafeInteger(value) ? undefined : value < 0 ? null : value;
@@ -24,7 +27,10 @@ export function readOffset(value: Json): Offset | null | undefined {
   return Number(digits) <= Number.MAX_SAFE_INTEGER ? readOffset(Math.max(-1, Number(digits))) : digits;
 }
 
-/** A stream id has two parts of 64 bits. As one integer, it is above every 64-bit offset. */
+/**
+ * The lowest integer that stands for a stream id. `toInteger` combines the two 64-bit parts of a stream id into one
+ * integer, which is greater than every 64-bit offset.
+ */
 const firstStreamId = 1n << 64n;
 
 function toInteger(offset: Offset): bigint {
@@ -33,7 +39,10 @@ function toInteger(offset: Offset): bigint {
   return (BigInt(time) + 1n) * firstStreamId + BigInt(sequence) + (offset.startsWith('(') ? 1n : 0n);
 }
 
-/** Numbers the offsets of a history. Zero stays zero, and only adjacent offsets get adjacent numbers. */
+/**
+ * Maps the offsets of a history to small numbers in the same order. Zero maps to zero, and two numbers are adjacent
+ * only if their offsets are. For example, 0, 2^60, 2^60 + 1 and 2^61 become 0, 2, 3 and 5.
+ */
 export class OffsetScale {
   readonly #numbers = new Map<bigint, number>();
   readonly #integers = new Map<number, bigint>();
@@ -70,8 +79,9 @@ export class OffsetScale {
   }
 
   /**
-   * Returns the lowest number that a poll from `from` must not skip. `first` is the first offset that it returned. XRANGE
-   * starts at a stream id and XREAD after it, and a history does not say which of them a poll was.
+   * Returns the number of the lowest offset that a poll from `from` must not skip, or null if that is unknown. `first`
+   * is the first offset that the poll returned. In Redis, XRANGE includes its start id and XREAD excludes it. A history
+   * does not say which command a poll used, so the start id counts as included only if the poll returned it.
    */
   toStart(from: Offset | null, first: Offset | null | undefined): number | null {
     const start = this.toNumber(from);

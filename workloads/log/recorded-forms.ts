@@ -16,9 +16,12 @@ export type Send = {
   /** The topic of which the log is a partition. Null if the history names no partition. */
   readonly topic: string | null;
   readonly message: Json;
-  /** Null if the history does not show it. */
+  /** The offset that the log assigned to the message. Null if the history does not show it. */
   readonly offset: Offset | null;
-  /** Set if the offset equals the message, so that the completion may only have repeated its input. */
+  /**
+   * Set if the send's result is a number that equals its message. That result may be an echo of the input rather than
+   * an offset.
+   */
   readonly mayBeInput?: true;
 };
 
@@ -28,19 +31,19 @@ export type Batch = Pick<Send, 'log' | 'topic'> & {
 };
 
 export type RecordedPoll = {
-  /** The offsets that the poll itself names. Otherwise, it continues at the positions of its consumer. */
+  /** The start offsets that the poll names. If it names none, it continues at the positions of its consumer. */
   readonly from: Positions;
-  /** Null if the history does not show them. None is empty. */
+  /** The returned messages, with one non-empty batch per log. Null if the history does not show the poll's result. */
   readonly batches: readonly Batch[] | null;
 };
 
 export type Part = Send | RecordedPoll;
 
-/** Advice for a history in another form. */
+/** Describes the accepted forms of operations, for the error about a history that has another form. */
 export const forms =
   'a send returns an offset, which is an integer or a stream id; a poll starts from one, and returns a list of [offset, message]; the operations of a queue are enqueue and dequeue';
 
-/** The name of Jepsen's `txn` here, where `txn` means a transaction on keys. */
+/** The name that replaces `txn` of jepsen.tests.kafka, because in harness `txn` means a transaction on keys. */
 const mixed = 'send-and-poll';
 
 export const hasParts = (f: string): boolean => f === 'send' || f === 'poll' || f === mixed;
@@ -52,8 +55,9 @@ const isList = (value: Json | undefined): value is readonly Json[] => Array.isAr
 const isPair = (value: Json | undefined): value is readonly [Json, Json] => isList(value) && value.length === 2;
 
 /**
- * The names of the fields for each role, in lower case and without punctuation. They are those of kafkajs, librdkafka,
- * the Java client, franz-go and Redis' clients. `metadata` cannot affect a verdict.
+ * Maps each role that a field can have to the field names with that role, in lower case and without punctuation. The
+ * names come from kafkajs, librdkafka, the Java client, franz-go and Redis' clients. Fields with the role `metadata`
+ * cannot affect a verdict.
  */
 const names = {
   key: 'key',
@@ -72,12 +76,15 @@ const names = {
 type Role = keyof typeof names;
 type Roles = { [role in Role]?: Json };
 
-/** The role of each name, and of the first other spellings that occur. Null is no role. */
+/**
+ * Maps a field name to its role, or to null if it has none. It starts with the entries of `names`, and `roleOf` caches
+ * other spellings in it, such as `baseOffset`.
+ */
 const roles = new Map<string, Role | null>(
   Object.entries(names).flatMap(([role, all]) => all.split(' ').map((name) => [name, role as Role] as const)),
 );
 
-/** Bounds the memory for files whose field names contain data. */
+/** The maximum size of `roles`. A file that uses data as field names could otherwise fill the memory. */
 const maxSpellings = 1_000;
 
 function roleOf(name: string): Role | undefined {
@@ -94,7 +101,7 @@ const hasRole = (record: Json | undefined, role: Role): record is Fields =>
 
 const holdsError = ({ error = null }: Roles): boolean => errorIn({ error }) !== undefined;
 
-/** What names a log. With a partition, the key is the topic. */
+/** Identifies a log, either by a key alone or by a topic and a partition. In the second case, `key` is the topic. */
 interface Place {
   readonly key: Json;
   readonly partition: Json;
@@ -102,7 +109,9 @@ interface Place {
 
 const placeOf = (key: Json): Place => ({ key, partition: null });
 
-/** Applies the topic and the partition that a record names. A negative partition means that the producer chooses one. */
+/**
+ * Applies the topic and the partition that a record names. A negative partition means that the producer chooses one.
+ */
 function narrow(place: Place, { topic = null, partition = null }: Roles): Place {
   const number = readOffset(partition);
   return {
@@ -122,7 +131,10 @@ function readAll<T, U>(items: readonly T[], read: (item: T, index: number) => U 
   return results.includes(null) ? null : (results as U[]);
 }
 
-/** Returns the same name for a key and for the field of a poll's result that stands for it. */
+/**
+ * Returns the name of the log with this key. A key may appear as a value in a send, and as a field name in the result
+ * of a poll. Both forms get the same name.
+ */
 function logName(key: Json): string {
   const value = typeof key === 'string' ? parseFieldName(key) : key;
   if (typeof value !== 'object' || value === null) return `${value}`.replace(/^:|^harness\/number:/, '');
@@ -156,10 +168,16 @@ export const hasSend = ({ f, value }: Recorded): boolean =>
 /** The functions that say nothing about messages or positions. */
 const ignored = /^(crash|debug-topic-partitions|commit([_-]offsets)?|list[_-]committed[_-]offsets)$/;
 
-/** The fields that make an assign seek. An abridged event, as in history.txt, lacks the field that would show that. */
+/**
+ * Matches the fields which show that an assign may also seek. `abridged?` marks an event from a format such as
+ * history.txt, which omits those fields, so a seek cannot be ruled out.
+ */
 const seeks = /seek|offset|^abridged\?$/i;
 
-/** The roles that each kind of record uses. A `key` next to a message is the key by which Kafka chooses a partition. */
+/**
+ * The roles of the fields that are used in each kind of record. Next to a message, `key` is not the name of the log,
+ * but the message key from which Kafka chooses a partition.
+ */
 const usedRoles = {
   send: ['key', 'topic', 'partition', 'offset'],
   poll: ['key', 'topic', 'partition', 'offset', 'from'],
@@ -175,12 +193,12 @@ interface Request {
   readonly start: Json;
 }
 
-/** A result is null if it has an unknown form, and `error` if it holds an error. */
+/** The outcome of reading an operation's result: a `T`, `error` if it holds an error, or null for an unknown form. */
 type Completed<T> = T | 'error' | null;
 
 /**
- * The calls are `send`, `poll` and `send-and-poll` with parts, and `subscribe`, `assign`, `assign-and-seek` and `seek`
- * with positions.
+ * Converts the events of a log's history file to calls. The value of a `send`, `poll` or `send-and-poll` call is a list
+ * of `Part`. The value of a `subscribe`, `assign`, `assign-and-seek` or `seek` call is `Positions`.
  */
 export class LogConverter implements RecordedConverter {
   readonly knowsField = (name: string): boolean => roleOf(name) !== undefined || /seek|^topic.?partition$/i.test(name);
@@ -228,7 +246,10 @@ export class LogConverter implements RecordedConverter {
     return found;
   }
 
-  /** Reads the log and the start of an operation. Its key is a field, the first half of a pair, or missing. */
+  /**
+   * Reads the log, the input and the start offset of an invocation. The log's key may be in a field of the event, in
+   * the first half of a `[key value]` pair, or missing.
+   */
   #readRequest(f: string, { value, fields }: Recorded): Request {
     const unread = hasParts(f)
       ? fields
@@ -239,7 +260,7 @@ export class LogConverter implements RecordedConverter {
       hasPartList({ value, fields }) ? [] : f === 'send' ? usedRoles.send : usedRoles.poll,
     );
     const { key = null, topic = null, partition = null, from = null, offset = null } = found;
-    // Next to a topic, a key may stand for the partition or belong to the message.
+    // With a topic but no partition, `key` could be the partition or the message's key, so report it as ignored.
     if (key !== null && topic !== null && partition === null && !sameJson(key, topic)) this.#report('key');
     const isPaired =
       key === null && topic === null && isPair(value) && !isPartList(value) && (hasParts(f) || f === 'seek');
@@ -268,7 +289,9 @@ export class LogConverter implements RecordedConverter {
     return [{ log, topic, message: found.message ?? null, offset: null }];
   }
 
-  /** Reads one offset in the log at `place`, a record such as `{topic, partition, offset}`, or a map of keys to offsets. */
+  /**
+   * Reads one offset in the log at `place`, a record such as `{topic, partition, offset}`, or a map of keys to offsets.
+   */
   #readPositions(place: Place, value: Json): Positions | null {
     if (value === null) return {};
     const isRecord =
@@ -285,7 +308,10 @@ export class LogConverter implements RecordedConverter {
     return read && Object.fromEntries(read);
   }
 
-  /** Reads an assign, a subscribe or a seek. An assign may also seek, to a position that the history need not show. */
+  /**
+   * Reads an operation that moves a consumer: an assign, a subscribe or a seek. An assign that may also have seeked
+   * becomes `assign-and-seek`, whose target offsets may be unknown.
+   */
   #readMove(f: string, invocation: Recorded, { place, input, start }: Request): ReturnType<RecordedConverter['call']> {
     if (f === 'seek') {
       const value = this.#readPositions(place, start);
@@ -391,8 +417,8 @@ export class LogConverter implements RecordedConverter {
   }
 
   /**
-   * Passes each record of a poll's result to `add`, and returns undefined. The result is a record, a batch of records, a
-   * list of either, or a map of keys to lists.
+   * Passes each record of a poll's result to `add`, and returns undefined. The result is a record, a batch of records,
+   * a list of either, or a map of keys to lists.
    */
   #readRecords(place: Place, result: Json, add: AddRecord): Completed<undefined> {
     if (result === null) return undefined;
@@ -437,7 +463,10 @@ function findProblem<T>(items: readonly T[], read: (item: T) => Completed<undefi
   return undefined;
 }
 
-/** Whether a field shows that its record is one position, and not a map in which a key is named like a role. */
+/**
+ * Whether the field shows that its record describes one position, like `{topic: "a", offset: 3}`. The record could
+ * otherwise be a map from logs to offsets, in which a log happens to be called `topic` or `offset`.
+ */
 function isPositionField(name: string, value: Json, { key }: Place): boolean {
   const role = roleOf(name);
   return role === 'topic' ? readOffset(value) === undefined : key !== null && (role === 'from' || role === 'offset');

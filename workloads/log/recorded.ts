@@ -25,12 +25,15 @@ import {
 /** The position at which a consumer starts a newly assigned log. Null is a committed offset, which is unknown. */
 type Start = 0 | null;
 
-/** The numbers of offsets by log. Null is an unknown offset. */
+/** Maps each log to a start offset, as a number from `OffsetScale`. Null is an unknown offset. */
 type Starts = { readonly [log: string]: number | null };
 
 /** Follows the positions of one consumer. */
 class Consumer {
-  /** The assigned logs. Undefined unless the consumer chose them itself, because a group may move it at any time. */
+  /**
+   * The consumer's position in each assigned log. Undefined unless the consumer has assigned the logs itself, because a
+   * consumer group may change the positions of a subscriber at any time.
+   */
   #positions: Map<string, number | null> | undefined;
 
   get positions(): Starts {
@@ -90,8 +93,9 @@ function collectContents(operations: readonly Operation[]): Contents {
 }
 
 /**
- * Returns a function that finds the partitions of a send that names only its topic, as after a timeout. They are those
- * from which polls returned its message. Without `mayRepeat`, the only send of a message explains only one of them.
+ * Returns a function that finds the partitions of a send that names only its topic, as after a timeout. The function
+ * returns one copy of the send for each partition from which polls returned its message. If `mayRepeat` is false and
+ * the message was sent only once, the send can explain only one of those partitions, and gets the first.
  */
 function findPartitions(contents: Contents): (send: Send, mayRepeat: boolean) => readonly Send[] {
   const { topics } = contents;
@@ -112,7 +116,9 @@ function findPartitions(contents: Contents): (send: Send, mayRepeat: boolean) =>
   };
 }
 
-/** Returns one operation for each send and each poll with a result. The parts of an operation share its id and times. */
+/**
+ * Returns one operation for each send and each poll with a result. The parts of an operation share its id and times.
+ */
 function splitOperations(
   operations: readonly Operation[],
   contents: Contents,
@@ -166,11 +172,13 @@ function splitOperations(
 
 const kindOf = (value: Json): string => (Array.isArray(value) ? 'list' : typeof value);
 
-/** Go's JSON encoder writes the bytes of a record in Base64. */
+/** Whether the value looks like Base64, in which Go's JSON encoder writes the bytes of a message. */
 const mayBeBase64 = (value: Json): boolean =>
   typeof value === 'string' && value.length % 4 === 0 && /^[a-z\d+/]+={0,2}$/i.test(value);
 
-/** Returns why the polls cannot be compared with the sends, if they name their logs or write their messages differently. */
+/**
+ * Returns why the polls cannot be compared with the sends, if they name their logs or write their messages differently.
+ */
 function findMismatch({ sends, batches, topics }: Contents): string | undefined {
   if (batches.length === 0) return undefined;
   if (batches.some(({ log }) => topics.has(log)))
@@ -195,8 +203,8 @@ const lacksResult = (operation: Operation): boolean =>
   operation.type === 'ok' && partsOf(operation).some((part) => 'from' in part && part.batches === null);
 
 /**
- * Whether the final polls have no recorded results, but ended before their time limit. Maelstrom records them like
- * that, and ends them early only when they have reached the end of every log.
+ * Whether the final polls have no recorded results, but ended before their time limit. Maelstrom omits the results of
+ * its final polls, and ends those polls early only when they have reached the end of every log.
  */
 function endsWithoutResults(operations: readonly Operation[], finalFrom: number | null): boolean {
   const final = operations.filter(({ called }) => called > (finalFrom ?? Infinity));
@@ -256,7 +264,8 @@ function listUnchecked(operations: readonly Operation[], start: Start): readonly
 }
 
 export const recordedLog = (rules: LogRules, start: Start): ProgramWorkload['recorded'] => ({
-  // The property itself requires that sends and polls succeeded, in whichever operations.
+  // No particular function has to succeed, because sends and polls may also be parts of `send-and-poll` operations. The
+  // log's property checks for successful sends and polls itself.
   functions: [],
   classify: (invocation) => (hasSend(invocation) ? 'update' : isRewind(invocation) ? 'start' : undefined),
   converter: (report) => new LogConverter(report),

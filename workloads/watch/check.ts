@@ -32,8 +32,8 @@ export function checkWatches(operations: readonly Operation[], finalFrom: number
 }
 
 /**
- * Remarks on progress notices that go back behind an earlier response. They are no violation: a notice guarantees only
- * that all events up to its revision have been delivered, which is then still true.
+ * Returns a remark if a watch received a progress notice with a lower revision than an earlier response. Such a notice
+ * is not a violation: it guarantees only that all events up to its revision have been delivered, which is still true.
  */
 export function staleProgressRemarks(operations: readonly Operation[]): readonly string[] {
   const stale = operations.filter((watch) => {
@@ -83,7 +83,7 @@ const violation = (name: string, watch: Operation, text: string, change?: Change
   others: change === undefined ? [] : [change.write],
 });
 
-/** Finds a response before the start revision, or an event that goes back behind an earlier one. */
+/** Finds a response from before the watch's start revision, a duplicate event, or an event that is out of order. */
 function checkOrder(watch: Operation, changes: ReadonlyMap<number, Change>): PropertyViolation | undefined {
   const { from } = watch.input as WatchRequest;
   const received: WatchEvent[] = [];
@@ -92,7 +92,7 @@ function checkOrder(watch: Operation, changes: ReadonlyMap<number, Change>): Pro
   for (const response of responsesOf(watch)) {
     if ('progress' in response) {
       const notice = `a progress notice for revision ${response.progress}`;
-      // A client that resumes after such a notice gets events that it did not ask for.
+      // A client that resumed from a notice before its start revision would get events that it did not request.
       if (response.progress < from - 1)
         return violation('progress notice before the start', watch, `${notice}, which is before its start`);
     }
