@@ -1,6 +1,7 @@
 /** Prints the summary at the end of a run: the answer in a few lines, or with `--verbose` all statistics. */
 import { printable } from 'knossos-ts';
 import { styleText } from 'node:util';
+import { traitsOf } from '../src/core/environment-traits.ts';
 import { formatDuration, formatElapsed, formatTime } from '../src/core/time-format.ts';
 import { capitalize, formatCount, pluralize } from '../src/core/format.ts';
 import type { ReportFiles, Reporter } from '../src/report/reporter.ts';
@@ -377,7 +378,7 @@ function operationLines({ plan, counts, functions, durations, timing, leaderChan
     .map(({ f, operations, ok }) => `${sanitize(f)} ${formatCount(ok)} of ${formatCount(operations)} ok`)
     .join(', ');
   const leaders = leaderChanges === null ? '' : `; ${pluralize(leaderChanges, 'leader change')}`;
-  const took = `ran for ${formatDuration(durations.run * 1e9)}${plan.environment === 'sim' ? ' of virtual time' : ''}, checked in ${formatDuration(durations.check * 1e9)}${leaders}`;
+  const took = `ran for ${formatDuration(durations.run * 1e9)}${traitsOf(plan.environment).hasVirtualTime ? ' of virtual time' : ''}, checked in ${formatDuration(durations.check * 1e9)}${leaders}`;
   return [
     `${formatCount(counts.operations)} total: ${split}; ${formatCount(counts.okDuringFaults)} ok during faults`,
     ...(each === '' ? [] : [each]),

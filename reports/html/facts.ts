@@ -1,4 +1,5 @@
 /** Key figures of a run: the system tested, the duration, and the operation counts. */
+import { traitsOf } from '../../src/core/environment-traits.ts';
 import { formatDuration } from '../../src/core/time-format.ts';
 import { upgradeSettings } from '../../src/core/aliases.ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
@@ -19,7 +20,7 @@ export function facts(run: RunReport): Markup {
   return html`<dl class="facts">
     ${fact('Operations', formatCount(counts.operations), `${formatCount(counts.ok)} ok · ${formatCount(counts.fail)} fail · ${formatCount(counts.info)} info`)}
     ${fact('System', plan.system, `${version ?? bug} · ${plan.environment}, ${pluralize(plan.nodes.length, 'node')}`)}
-    ${fact(plan.environment === 'sim' ? 'Virtual time' : 'Duration', formatDuration(durations.run * 1e9), `setup ${formatDuration(durations.setup * 1e9)} · checked in ${formatDuration(durations.check * 1e9)}`)}
+    ${fact(traitsOf(plan.environment).hasVirtualTime ? 'Virtual time' : 'Duration', formatDuration(durations.run * 1e9), `setup ${formatDuration(durations.setup * 1e9)} · checked in ${formatDuration(durations.check * 1e9)}`)}
     ${fact('Seed', String(plan.seed), `harness ${versions.harness} · Node ${versions.node}`)}
     ${fact('Workload', plan.workload, settings.join(' · ') || pluralize(plan.concurrency, 'client'))}
     ${fact('Succeeded during faults', during === 0 ? '–' : formatCount(counts.okDuringFaults), during === 0 ? (faults.length === 0 ? 'no fault was active' : 'no operation ran during a fault') : `${formatPercent(counts.ok, counts.operations)} of all operations succeeded`)}

@@ -1,4 +1,5 @@
 /** Summarizes a run as one row. */
+import { traitsOf } from '../../src/core/environment-traits.ts';
 import { formatDuration, formatTime } from '../../src/core/time-format.ts';
 import { computeFigures } from '../../src/report/figures.ts';
 import { type Evidence, type Incident, type RoleChange, rolesByGroup, nameRole } from '../../src/report/incident.ts';
@@ -33,7 +34,7 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
     startedAt,
     // A report does not record how long a simulation took in wall-clock time, so count 0. The command that ran the
     // simulation overwrites `seconds` later.
-    seconds: durations.setup + (plan.environment === 'sim' ? 0 : durations.run) + durations.check,
+    seconds: durations.setup + (traitsOf(plan.environment).hasVirtualTime ? 0 : durations.run) + durations.check,
     kind: outcome.kind,
     exitCode: getVerdict(run) === 'valid' ? outcome.exitCode : rowExitCode(outcome, plan.bug),
     brief: first === undefined ? labelOutcome(run) : labelIncident(first),

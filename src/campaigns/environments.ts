@@ -1,11 +1,12 @@
 /** Selects the environment from `--env`, or by what is available on this machine. */
 import { catalogue } from '../catalogue/built-in.ts';
+import type { EnvironmentName } from '../core/environment-traits.ts';
 import { UsageError, UnsupportedError, invariant } from '../core/errors.ts';
 import type { DockerOptions } from '../environments/docker/docker.ts';
 import type { Engine } from '../environments/docker/engine.ts';
 import type { PullPolicy } from '../environments/docker/images/pull-policy.ts';
 import type { NodeLimits } from '../environments/docker/parts.ts';
-import type { Environment, EnvironmentName } from '../environments/environment.ts';
+import type { Environment } from '../environments/environment.ts';
 import { simulation } from '../environments/simulation/simulation.ts';
 import { isProgramFolder } from '../protocol/store-node.ts';
 import type { System } from '../protocol/system.ts';
@@ -24,7 +25,7 @@ export interface ChosenEnvironment {
 /** An environment that has not been opened yet. Opening it may be slow and may fail. */
 export interface EnvironmentChoice extends Pick<
   Environment,
-  'name' | 'faults' | 'limitations' | 'serviceFaults' | 'serviceLimitations'
+  'name' | 'faults' | 'limitations' | 'protocolLimitations' | 'serviceFaults' | 'serviceLimitations'
 > {
   readonly reason: string;
   readonly open: (options: Omit<DockerOptions, 'limits'> & { readonly pull: PullPolicy }) => Promise<Environment>;
@@ -141,7 +142,7 @@ async function chooseDocker(engine: Engine, reason: string, limits: Partial<Node
 }
 
 function toChoice(environment: Environment, reason: string, limits: Partial<NodeLimits>): EnvironmentChoice {
-  const { name, faults, limitations = new Map() } = environment;
+  const { name, faults, limitations = new Map(), protocolLimitations = new Map() } = environment;
   if (Object.keys(limits).length > 0)
     throw new UsageError(`--node-memory and --node-cpus need --env docker. Remove them to use --env ${name}.`);
   const { serviceFaults = new Set(), serviceLimitations = () => new Map() } = environment;
@@ -149,6 +150,7 @@ function toChoice(environment: Environment, reason: string, limits: Partial<Node
     name,
     faults,
     limitations,
+    protocolLimitations,
     serviceFaults,
     serviceLimitations,
     reason,

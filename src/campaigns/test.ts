@@ -1,9 +1,9 @@
 /** `test`: one run, or several with consecutive seeds. */
 import type { Definitions } from '../catalogue/configuration.ts';
+import { traitsOf, type EnvironmentName } from '../core/environment-traits.ts';
 import { UsageError } from '../core/errors.ts';
 import { includesAll } from '../core/nemesis-list.ts';
 import { resolvePullPolicy } from '../environments/docker/images/pull-policy.ts';
-import type { EnvironmentName } from '../environments/environment.ts';
 import { type PlanRequest, expand, listOmittedVariants } from '../run/plan/expand.ts';
 import { type RunPlan, type Test, defaultsOf, scheduleIn } from '../run/plan/plan.ts';
 import { timeLimitFor } from '../run/plan/scheduled-faults.ts';
@@ -70,7 +70,7 @@ export async function test(
 async function runOnce(setup: Setup, planned: Test, signal: AbortSignal): Promise<TestResult> {
   const { emit, writeReports } = setup.observer;
   const start = performance.now();
-  using grace = planned.plan.environment === 'sim' ? new GracePeriod(signal, planned.system) : null;
+  using grace = traitsOf(planned.plan.environment).hasVirtualTime ? new GracePeriod(signal, planned.system) : null;
   const chosen = { ...setup.chosen, environment: grace?.cuttingOff ?? setup.chosen.environment };
   const running = runTest({ ...setup, chosen }, planned, signal, (progress) =>
     emit({ type: 'run-progressed', progress }),
@@ -88,7 +88,7 @@ async function runMany(setup: Setup, seeds: number, signal: AbortSignal): Promis
   const { environment, reason } = setup.chosen;
   requireFolder(setup.store, '--store');
   const start = performance.now();
-  await using pool = environment.name === 'sim' ? new SeedPool(reason, seeds) : null;
+  await using pool = traitsOf(environment.name).hasVirtualTime ? new SeedPool(reason, seeds) : null;
   const batch = await runBatch(setup, seeds, pool, signal);
   return { kind: 'batch', batch, setup, seconds: (performance.now() - start) / 1000 };
 }

@@ -2,7 +2,7 @@
  * Describes what an environment supports on this machine, as reported by `harness doctor`. Capabilities are detected by
  * trying each fault, because containers may be denied features that the kernel has.
  */
-import type { EnvironmentName } from './environment.ts';
+import type { EnvironmentName } from '../core/environment-traits.ts';
 
 export interface Capabilities {
   readonly environment: EnvironmentName;

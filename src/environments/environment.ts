@@ -4,6 +4,7 @@
  */
 import type { Choices } from '../core/choices.ts';
 import type { ObservedCall } from '../core/disk-calls.ts';
+import type { EnvironmentName } from '../core/environment-traits.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { RoleChange } from '../core/inspection.ts';
 import type { Observation, ObservationOf } from '../core/observations.ts';
@@ -17,8 +18,6 @@ import type { Fault, FaultKind, Faults, FaultVariant, Link } from './faults.ts';
 import type { MessageSite } from '../core/messages.ts';
 import type { ProgramDebugger } from './program-process.ts';
 import type { StoreTiming } from '../protocol/store-timing.ts';
-
-export type EnvironmentName = 'sim' | 'local' | 'docker' | 'attached' | 'kubernetes';
 
 /** The pods that `--env kubernetes` tests. `EnvironmentOptions` describes the fields. */
 export interface KubernetesTarget {
@@ -35,11 +34,14 @@ export interface KubernetesTarget {
 export type Limitations = ReadonlyMap<FaultKind | FaultVariant, string>;
 
 export interface Environment {
+  /** The name in `--env` and in stored plans. `traitsOf` returns the traits that the environment declares under it. */
   readonly name: EnvironmentName;
   /** The supported fault kinds. */
   readonly faults: ReadonlySet<FaultKind>;
   /** Explains what is unsupported: variants of the kinds in `faults`, and further kinds that the user can enable. */
   readonly limitations?: Limitations;
+  /** The additional limitations that apply to protocols. */
+  readonly protocolLimitations?: Limitations;
   /** Fault kinds that are supported for services only. */
   readonly serviceFaults?: ReadonlySet<FaultKind>;
   /**

@@ -12,6 +12,7 @@ import type { SavedRun } from '../campaigns/replay/saved-run.ts';
 import { formatRunCommand } from '../campaigns/run-test.ts';
 import { type Failure, describeFailure } from '../campaigns/shrink/failure.ts';
 import type { NearbyResult, NearbySchedule } from '../campaigns/shrink/nearby-schedules.ts';
+import { traitsOf } from '../core/environment-traits.ts';
 import { formatCount, pluralize } from '../core/format.ts';
 import { formatTime } from '../core/time-format.ts';
 import type { RunReport } from '../report/run-report.ts';
@@ -43,7 +44,9 @@ export async function showReplay(options: ReplayArguments, terminal: Terminal, {
     else if (repeat > 1) print(`Run ${event.number} of ${repeat}: ${describeRun(event.run, event.failure)}`);
   };
   // Of several real runs, the reports are only saved.
-  const output = plan.environment === 'sim' ? { json } : { print: repeat === 1 && !json ? print : () => {} };
+  const output = traitsOf(plan.environment).isDeterministic
+    ? { json }
+    : { print: repeat === 1 && !json ? print : () => {} };
   const observer = { emit, writeReports: (run: FinishedRun) => showRun({ terminal, reports, ...output }, run) };
   const result = await interruptible(terminal, (signal) => replay(saved, options, observer, signal));
   if (result.kind === 'simulated') return runResult(result.run.report.outcome, result.run, store);

@@ -1,4 +1,5 @@
 /** Writes the reports of a run. They are not in the catalogue, because the threads that run seeds do not need them. */
+import { traitsOf } from '../core/environment-traits.ts';
 import { reports } from '../../reports/index.ts';
 import type { RunRole } from '../campaigns/events.ts';
 import type { Reporter } from '../report/reporter.ts';
@@ -48,7 +49,7 @@ export async function showSeed(
   if (role !== 'seed' && role !== 'only-seed' && print !== null)
     return await showRun({ terminal, reports: own, print }, run, role === 'never-worked' ? ['console'] : []);
   // A real run is saved before the verdict is known, so it gets a summary if it failed itself.
-  if (plan.environment !== 'sim') {
+  if (!traitsOf(plan.environment).isDeterministic) {
     const chosen = role === 'only-seed' ? [...Object.values(reporters), ...own] : reportersOfBatches;
     const screen = { print: print ?? terminal.note, colour: terminal.colour && !json, verbose: terminal.verbose };
     return void (await writeReports(run, without(chosen, outcome.exitCode === 1 ? [] : ['console']), screen));

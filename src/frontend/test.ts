@@ -1,4 +1,5 @@
 /** Runs `test`, prints its events and its result, and records the result. */
+import { traitsOf } from '../core/environment-traits.ts';
 import { summarizeRun } from '../../reports/index.ts';
 import { type Result, interruptedResult } from './result.ts';
 import type { Observer } from '../campaigns/events.ts';
@@ -68,7 +69,7 @@ export async function showTest(
     const writeReports: Observer['writeReports'] = (run, role) =>
       role === 'result'
         ? showSingleRun(output, run, store, signal)
-        : showSeed(output, json && run.report.plan.environment === 'sim' ? null : print, run, role);
+        : showSeed(output, json && traitsOf(run.report.plan.environment).isDeterministic ? null : print, run, role);
     const times = { timeLimit: given.timeLimit, defaultTimeLimit: options.timeLimit };
     const result = await test({ ...options, ...times }, definitions, { emit, writeReports }, signal);
     if (result.kind === 'interrupted') return interruptedResult();
@@ -127,7 +128,8 @@ const maxEventsAfterSignal = 50_000;
 
 async function showSingleRun(output: RunOutput, run: FinishedRun, store: string, signal: AbortSignal): Promise<void> {
   const { report, history, folder } = run;
-  const skipsPages = report.plan.environment === 'sim' && signal.aborted && history.length > maxEventsAfterSignal;
+  const skipsPages =
+    traitsOf(report.plan.environment).hasVirtualTime && signal.aborted && history.length > maxEventsAfterSignal;
   await showRun(output, run, skipsPages ? ['plots', 'html'] : []);
   if (skipsPages && folder !== null)
     output.terminal.note(

@@ -1,5 +1,6 @@
 /** Creates the folder of a run, and keeps its plan up to date. */
 import { dirname, join } from 'node:path';
+import { traitsOf } from '../core/environment-traits.ts';
 import { Interruption, messageOf } from '../core/errors.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import type { RunReport } from '../report/run-report.ts';
@@ -93,7 +94,7 @@ export class RunFiles {
   applyKeepData(isClean: boolean): readonly string[] {
     const { keepData = 'failed', environment, test } = this.#settings;
     const keeps = keepData === 'always' || (keepData === 'failed' && !isClean);
-    if (keeps || this.folder === null || environment.name === 'attached') return [];
+    if (keeps || this.folder === null || !traitsOf(environment.name).hasNodeAccess) return [];
     const { files, errors } = deleteNodeData(this.folder.path, {
       keepsLogs: capabilitiesOf(test.system).writesLogFiles,
     });

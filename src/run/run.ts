@@ -1,5 +1,6 @@
 /** Runs one test: creates its folder, deploys the cluster, drives it through all phases, and analyzes the history. */
 import type { HistoryEvent } from 'knossos-ts';
+import { traitsOf } from '../core/environment-traits.ts';
 import { StartupError, UnsupportedError, UsageError } from '../core/errors.ts';
 import type { Environment, ObservedMessage } from '../environments/environment.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
@@ -51,7 +52,7 @@ function withNextSteps(error: unknown, settings: RunSettings, folder: RunFolder 
   const { test, program, environment } = settings;
   if (test.system.kind !== 'service' || !(error instanceof UsageError)) return error;
   const services = test.system.project?.services.map(({ name }) => `service-${name}`);
-  const isSimulated = environment.name === 'sim';
+  const isSimulated = traitsOf(environment.name).simulatesHardware;
   const isFailedStart = error instanceof StartupError || error instanceof UnsupportedError;
   if (isSimulated ? !isFailedStart : services === undefined || folder === null) return error;
   if (folder !== null && listLogFiles(folder.path, [...test.plan.nodes, ...(services ?? [])]).length === 0)
@@ -71,7 +72,7 @@ function observeMessages(settings: RunSettings): {
   messageSource: (events: readonly HistoryEvent[]) => MessageSource;
 } {
   const { environment, test, resultsFolder } = settings;
-  const isSupervised = environment.name === 'sim' && capabilitiesOf(test.system).isSupervised;
+  const isSupervised = traitsOf(environment.name).simulatesHardware && capabilitiesOf(test.system).isSupervised;
   const opening = isSupervised && resultsFolder !== null ? [] : undefined;
   return {
     observed: opening === undefined ? settings : { ...settings, environment: observeOpening(environment, opening) },

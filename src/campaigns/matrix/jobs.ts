@@ -1,6 +1,6 @@
 /** Decides how many cells may run at the same time. */
+import { type EnvironmentName, traitsOf } from '../../core/environment-traits.ts';
 import { pluralize } from '../../core/format.ts';
-import type { EnvironmentName } from '../../environments/environment.ts';
 
 /**
  * A run on real nodes needs about this many processors. With fewer, fault probes miss their deadlines and healthy
@@ -16,8 +16,8 @@ export interface Jobs {
 
 /** Simulated cells run one at a time, because each of them uses all processors. */
 export function limitJobs(environment: EnvironmentName, requested: number, processors: number): Jobs {
-  if (environment === 'sim') return { count: 1, reason: null };
-  if (environment === 'attached' || environment === 'kubernetes')
+  if (traitsOf(environment).hasVirtualTime) return { count: 1, reason: null };
+  if (!traitsOf(environment).startsCluster)
     return { count: 1, reason: requested > 1 ? 'Using 1 job, because all runs share the same cluster.' : null };
   const max = Math.max(1, Math.floor(processors / processorsPerRun));
   if (requested <= max) return { count: requested, reason: null };

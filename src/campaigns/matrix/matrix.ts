@@ -1,6 +1,7 @@
 /** `matrix`: runs every combination of systems, option sets, workloads and nemeses. */
 import { availableParallelism } from 'node:os';
 import type { Definitions } from '../../catalogue/configuration.ts';
+import { traitsOf } from '../../core/environment-traits.ts';
 import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import { quote } from '../../run/plan/command.ts';
 import { type EnvironmentChoice, unlessAborted, chooseEnvironment, openEnvironment } from '../environments.ts';
@@ -97,7 +98,7 @@ async function runCells({ cells, titles, progress, setup, ...options }: Matrix, 
   const processors = availableParallelism();
   const jobs = limitJobs(name, options.jobs ?? 1, processors);
   if (jobs.reason !== null) note(observer, jobs.reason);
-  await using pool = name === 'sim' ? new SeedPool(chosen.reason, options.jobs ?? processors) : null;
+  await using pool = traitsOf(name).hasVirtualTime ? new SeedPool(chosen.reason, options.jobs ?? processors) : null;
   const limit = pLimit(jobs.count);
   const all = progress.left;
   const runOne = async (index: number, position: number): Promise<void> => {

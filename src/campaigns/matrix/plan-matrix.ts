@@ -1,4 +1,5 @@
 /** Plans a matrix: its axes, its cells, and the cells that this machine runs. */
+import { traitsOf } from '../../core/environment-traits.ts';
 import { formatTitle } from '../../../reports/rows/summary.ts';
 import { type Definitions, listReadySystems } from '../../catalogue/configuration.ts';
 import { UsageError } from '../../core/errors.ts';
@@ -58,7 +59,7 @@ function locateBug({ bug, system: [only, ...others] = [] }: MatrixOptions): Axes
 
 /** Returns the default number of seeds per cell. In simulation, the slowest kind of system determines it. */
 export const countSeeds = (cells: readonly Cell[], { name }: EnvironmentChoice): number =>
-  name === 'sim' ? Math.min(...listTests(cells).map(({ system }) => kindOf(system).seeds.matrix)) : 1;
+  traitsOf(name).hasVirtualTime ? Math.min(...listTests(cells).map(({ system }) => kindOf(system).seeds.matrix)) : 1;
 
 export const listTests = (cells: readonly (Cell | undefined)[]): readonly Test[] =>
   cells.flatMap((cell) => (cell?.kind === 'possible' ? [cell.test] : []));

@@ -1,6 +1,7 @@
 /** `replay --step`, `--at` and `--break`: repeats a replay once more, and saves the core file of a node. */
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -36,7 +37,7 @@ export interface SavedCore extends Pick<StoppedNode, 'node' | 'at' | 'line' | 'p
 /** Throws a UsageError for the mistakes that are known before the replay. */
 export function checkDebugOptions(saved: SavedRun, { step, at, node, last, break: line }: DebugOptions): void {
   const { plan, path } = saved;
-  if (plan.environment !== 'sim')
+  if (!traitsOf(plan.environment).isDeterministic)
     throw new UsageError(
       `${path} ran on real time, so its steps do not repeat. To stop a node, find the failure with explore or --env sim.`,
     );

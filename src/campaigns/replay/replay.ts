@@ -1,4 +1,5 @@
 /** `replay`: runs a saved run or a script again. A simulated run repeats step for step. */
+import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { failoverItem } from '../../run/judge/script-coverage.ts';
@@ -48,7 +49,7 @@ export async function replay(
     (options.step ?? options.at ?? options.break ?? options.node) !== undefined || options.last === true;
   const debug = isDebugged ? await import('./debug.ts') : undefined;
   debug?.checkDebugOptions(saved, options);
-  if (saved.plan.environment !== 'sim') {
+  if (!traitsOf(saved.plan.environment).isDeterministic) {
     if (record !== undefined)
       throw new UsageError(`Only a simulated run has a script, and ${saved.path} ran on real nodes. Remove --record.`);
     return await (await import('./replay-real.ts')).replayOnRealNodes(saved, options, observer, signal);

@@ -1,4 +1,5 @@
 /** `shrink`: reduces a failed run to a smaller run with the same kind of failure. */
+import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import { quote } from '../../run/plan/command.ts';
 import type { Observer } from '../events.ts';
@@ -15,7 +16,7 @@ export async function shrink(
   observer: Observer,
   signal: AbortSignal,
 ): Promise<ShrinkResult> {
-  if (saved.plan.environment !== 'sim')
+  if (!traitsOf(saved.plan.environment).isDeterministic)
     return await (await import('./shrink-real.ts')).shrinkOnRealNodes(requireFailure(saved), options, observer, signal);
   // A script file has no results, so its failure is found by running it.
   const failure = saved.report === null ? null : requireFailure(saved).failure;

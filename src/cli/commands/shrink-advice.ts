@@ -1,5 +1,6 @@
 /** Advises what to do with the result of `harness shrink`. */
 import { join } from 'node:path';
+import { traitsOf } from '../../core/environment-traits.ts';
 import { quote } from '../../run/plan/command.ts';
 import { scriptFile } from '../../run/results/stored-plan.ts';
 import type { RunReport } from '../../report/run-report.ts';
@@ -16,7 +17,7 @@ interface ShrunkRun {
 export function describeNextSteps({ folder, report: { plan, shrunk } }: ShrunkRun, store: string): readonly string[] {
   if (folder === null || shrunk === undefined) return [];
   const next = shrunk.isComplete ? [] : [`  continue    ${formatRunCommand('shrink', folder.path, { store })}`];
-  if (plan.environment !== 'sim' || !isSmaller(shrunk)) return next;
+  if (!traitsOf(plan.environment).isDeterministic || !isSmaller(shrunk)) return next;
   const fix = plan.bug === null ? 'after the fix' : 'with --bug none';
   return [
     ...next,

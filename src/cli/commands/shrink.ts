@@ -3,6 +3,7 @@ import { findChangedBinaries, formatBinariesRow } from '../../campaigns/replay/c
 import { formatRunCommand } from '../../campaigns/run-test.ts';
 import type { ShrunkSchedule } from '../../campaigns/shrink/schedule-search.ts';
 import { shrink } from '../../campaigns/shrink/shrink.ts';
+import { traitsOf } from '../../core/environment-traits.ts';
 import { pluralize } from '../../core/format.ts';
 import { type FlagValues, readOptions } from '../../frontend/options/flag.ts';
 import { shrinkFlags } from '../../frontend/options/saved-run-flags.ts';
@@ -20,7 +21,7 @@ export async function shrinkCommand(flags: FlagValues, terminal: Terminal): Prom
   const saved = await openPlacedRun(readString(flags, 'path'), options);
   const { json } = options;
   const { plan, reports, store } = saved;
-  const isSimulated = plan.environment === 'sim';
+  const isSimulated = traitsOf(plan.environment).isDeterministic;
   const observer = {
     // Each real run prints a line too, so its progress is rarely needed.
     emit: await showEvents(terminal, { progressEvery: isSimulated ? 5_000 : 60_000 }),

@@ -44,18 +44,25 @@ const onlySlowLinks =
   'The links of local processes can only be slowed down. Choose packets without a variant, or use --env sim.';
 
 /** The faults that local processes support on a machine with all prerequisites. */
-export const localFaultSupport: Pick<Environment, 'faults' | 'serviceFaults' | 'limitations'> = {
-  faults: new Set([...basicFaultKinds, 'packets']),
-  serviceFaults: new Set(['disk', 'clock']),
-  limitations: new Map([
-    ['disk:torn', onlySimulated],
-    ['disk:sync-error', onlySimulated],
-    ['packets:loss', onlySlowLinks],
-    ['packets:duplicate', onlySlowLinks],
-    ['packets:reorder', onlySlowLinks],
-    ['packets:hold', onlySlowLinks],
-  ]),
-};
+export const localFaultSupport: Pick<Environment, 'faults' | 'serviceFaults' | 'limitations' | 'protocolLimitations'> =
+  {
+    faults: new Set([...basicFaultKinds, 'packets']),
+    serviceFaults: new Set(['disk', 'clock']),
+    limitations: new Map([
+      ['disk:torn', onlySimulated],
+      ['disk:sync-error', onlySimulated],
+      ['packets:loss', onlySlowLinks],
+      ['packets:duplicate', onlySlowLinks],
+      ['packets:reorder', onlySlowLinks],
+      ['packets:hold', onlySlowLinks],
+    ]),
+    protocolLimitations: new Map([
+      [
+        'packets:rate',
+        'On local processes, only stores support packets:rate. Choose packets:delay, or use --env docker or --env sim.',
+      ],
+    ]),
+  };
 
 /**
  * Creates the local environment. `nodeProgram` is the program that each node runs, such as node-bundle.js; a source

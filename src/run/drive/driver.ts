@@ -5,6 +5,7 @@
  * The driver uses only callbacks and the cluster's clock, so the same code drives simulations and real processes. Every
  * wait has a deadline; a missed deadline adds a note to the history.
  */
+import { traitsOf } from '../../core/environment-traits.ts';
 import { type Observation, type ObservationOf, ofKind } from '../../core/observations.ts';
 import { operationsIn } from 'knossos-ts';
 import type { Choices } from '../../core/choices.ts';
@@ -33,7 +34,7 @@ import { findKeptKeys } from '../judge/replicas.ts';
 import { ViolationWatch } from '../judge/violation-watch.ts';
 import { byzantineNodes, honestNodes } from '../plan/byzantine.ts';
 import { maxPodRestart } from '../../protocol/store-timing.ts';
-import { type Test, canPeek, keepsKeys, primaryTargets, restartsByItself, scriptIn } from '../plan/plan.ts';
+import { type Test, canPeek, keepsKeys, primaryTargets, scriptIn } from '../plan/plan.ts';
 import { isStartFault, mainPhaseLength } from '../plan/scheduled-faults.ts';
 import type { Journal } from '../results/journal.ts';
 import { type Mark, markEvent } from '../results/marks.ts';
@@ -358,7 +359,10 @@ class Driver {
     this.#journal.flush();
     this.#report();
     // End early if the history cannot be saved, except in simulation: those runs are short and must stay deterministic.
-    if (this.#events.environmentFailed || (this.#journal.failure !== null && this.#test.plan.environment !== 'sim')) {
+    if (
+      this.#events.environmentFailed ||
+      (this.#journal.failure !== null && !traitsOf(this.#test.plan.environment).isDeterministic)
+    ) {
       this.#interrupted = true;
       this.#end();
     } else if (capabilitiesOf(this.#test.system).endsAtFinding && this.#cluster.findings().length > 0) this.#end();
@@ -531,7 +535,7 @@ class Driver {
   /** Enters the heal phase. `violated` is set if a violation ended the main phase early. */
   #heal(violated?: true): void {
     const { plan } = this.#test;
-    const limit = restartsByItself(plan)
+    const limit = traitsOf(plan.environment).restartsKilledNodes
       ? maxPodRestart
       : nanoseconds(Math.max(healLimit, 1.5 * plan.operationTimeout));
     this.#enter('heal', limit, violated === undefined ? {} : { violated });

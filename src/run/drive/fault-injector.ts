@@ -3,6 +3,7 @@
  * the journal records them.
  */
 import { effectsOf } from 'knossos-ts';
+import { traitsOf } from '../../core/environment-traits.ts';
 import { maxPodRestart } from '../../protocol/store-timing.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { judgesLastMajority } from './supervised-liveness.ts';
@@ -36,7 +37,6 @@ import {
   primaryTargets,
   hasFixedFaults,
   paceIn,
-  restartsByItself,
   scheduleIn,
 } from '../plan/plan.ts';
 import { injectedFaults } from '../plan/scheduled-faults.ts';
@@ -229,7 +229,7 @@ const schedulePlan = (test: Test, nodes: readonly NodeId[]): SchedulePlan => ({
   nodes,
   roles: nodesByRole(test),
   interval: test.plan.nemesisInterval,
-  ...(restartsByItself(test.plan) && { resultTimeout: maxPodRestart }),
+  ...(traitsOf(test.plan.environment).restartsKilledNodes && { resultTimeout: maxPodRestart }),
   random: seeded(test.plan.seed).fork('nemesis'),
   assumes: strictestAssumptions(claimsOf(test)),
   clocks: boundedClocks(test),

@@ -4,6 +4,7 @@
  * the run would be inconclusive. Real time is not as cheap as virtual time, so there a given time limit is final.
  */
 import { type HistoryEvent, operationsIn } from 'knossos-ts';
+import { traitsOf } from '../../core/environment-traits.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { checkOperationCoverage, wroteDuringChurn } from '../judge/coverage.ts';
 import { faultLog } from '../judge/fault-log.ts';
@@ -53,7 +54,7 @@ export class MainExtension {
  * protocol runs with short faults: those leave operations enough time, and must be fast.
  */
 const mayExtend = (test: Test): boolean =>
-  (test.plan.environment === 'sim' || openTimes(test).includes('timeLimit')) &&
+  (traitsOf(test.plan.environment).hasVirtualTime || openTimes(test).includes('timeLimit')) &&
   isFaulty(test) &&
   test.plan.pattern.kind !== 'schedule' &&
   (paceIn(test.plan) === undefined || capabilitiesOf(test.system).isSupervised);

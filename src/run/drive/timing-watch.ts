@@ -4,6 +4,7 @@
  * the first fault waits for a write, lasts until clients have used the new leader, and is followed by a full recovery.
  */
 import { effectsOf } from 'knossos-ts';
+import { traitsOf } from '../../core/environment-traits.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import { quantile } from '../../core/quantile.ts';
@@ -13,7 +14,7 @@ import { keepsMajorities, largestConnectedGroup } from '../../nemesis/bounds.ts'
 import { type StoreTiming, maxFailoverWait, retryTimeout, roundTime } from '../../protocol/store-timing.ts';
 import type { Call } from '../../protocol/client.ts';
 import { isStateless } from '../../protocol/system.ts';
-import { type RunPlan, type Test, faultNemesisNames, nodesByRole, restartsByItself } from '../plan/plan.ts';
+import { type RunPlan, type Test, faultNemesisNames, nodesByRole } from '../plan/plan.ts';
 import { openTimes, withTiming } from '../plan/timing.ts';
 import type { Mark } from '../results/marks.ts';
 import type { Pacing } from '../schedule/scheduler-context.ts';
@@ -106,7 +107,11 @@ export class TimingWatch implements Pacing {
   get #lacksFailover(): boolean {
     const { plan, selections } = this.#test;
     const isUnknown = this.#timing.current.failover === undefined && this.#failover === null && this.#lost === 0;
-    return restartsByItself(plan) && isUnknown && selections.some(({ nemesis }) => !nemesis.needs.includes('kill'));
+    return (
+      traitsOf(plan.environment).restartsKilledNodes &&
+      isUnknown &&
+      selections.some(({ nemesis }) => !nemesis.needs.includes('kill'))
+    );
   }
 
   get sparesMajorities(): boolean {
@@ -228,7 +233,8 @@ export class TimingWatch implements Pacing {
     const hasMajorities = !isStateless(this.#test.system) && keepsMajorities(faults, all, nodesByRole(this.#test));
     const isPossible = hasMajorities && nodes.length < all.length && known !== null && this.#lost === 0;
     // A node that is restarted at once may still lead, so only a partition or a pause shows the failover.
-    const isBrief = restartsByItself(this.#test.plan) && faults.some(({ kind }) => kind === 'kill');
+    const isBrief =
+      traitsOf(this.#test.plan.environment).restartsKilledNodes && faults.some(({ kind }) => kind === 'kill');
     const failover = isPossible && !isBrief ? this.#leaders.expect(since, nodes) : null;
     // A fault during a failover would distort its time.
     const isMeasured = failover !== null && this.#failover === null && known === undefined;

@@ -3,6 +3,7 @@
  * history. On real nodes the result is an upper bound, because a fault takes effect at some time between its request
  * and its confirmation.
  */
+import { traitsOf } from '../../core/environment-traits.ts';
 import { formatElapsed } from '../../core/time-format.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { ClockSkew } from '../../environments/faults.ts';
@@ -33,7 +34,7 @@ export function readClocks(test: Test, faults: readonly LoggedFault[], end: numb
   if (clocks === undefined) return undefined;
   const skews = faults.flatMap(({ begin: { fault }, begunAt, endedAt, active }): readonly TimedSkew[] => {
     if (fault.kind !== 'clock') return [];
-    if (test.plan.environment !== 'sim')
+    if (!traitsOf(test.plan.environment).simulatesHardware)
       return [{ ...fault, possible: { from: begunAt, to: endedAt ?? end }, certain: active }];
     const exact = { from: begunAt, to: Math.max(active.from, active.to) };
     return [{ ...fault, possible: exact, certain: exact }];

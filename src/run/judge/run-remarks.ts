@@ -1,5 +1,6 @@
 /** The remarks on a run. They do not affect the verdict. */
 import { repeatableReadNote } from 'knossos-ts';
+import { traitsOf } from '../../core/environment-traits.ts';
 import { capitalize, formatCount } from '../../core/format.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import type { Incident } from '../../report/incident.ts';
@@ -15,7 +16,6 @@ import {
   randomPrimaryRemarks,
   hasFixedFaults,
   paceIn,
-  restartsByItself,
 } from '../plan/plan.ts';
 import { type MarkEvent, mainPhaseStart } from '../results/marks.ts';
 import { callsAdmin } from '../schedule/selection.ts';
@@ -59,7 +59,9 @@ export function collectNotes(
   const { pattern } = plan;
   const timing =
     pattern.kind === 'rounds' ? { pattern: pattern.name, pace: pattern.pace ?? estimatePace(test) } : undefined;
-  const lasting = restartsByItself(plan) ? faults.filter(({ begin }) => begin.fault.kind !== 'kill') : faults;
+  const lasting = traitsOf(plan.environment).restartsKilledNodes
+    ? faults.filter(({ begin }) => begin.fault.kind !== 'kill')
+    : faults;
   const failover = system.hasFixedLeader === true ? null : failoverRemark(lasting, marks, plan.nodes, timing);
   const missing = findMissingVariants(plan, faults).filter((name) => !namedTargets(test).includes(name));
   // Infer this from the history, because a user's protocol or store may be leaderless without declaring it.

@@ -1,5 +1,6 @@
 /** Reports what a run has measured of a store's speed, and how to give an inconclusive run more time. */
 import type { Operation } from 'knossos-ts';
+import { traitsOf } from '../../core/environment-traits.ts';
 import { type Duration, inSeconds, nanoseconds } from '../../core/time.ts';
 import {
   type Timing,
@@ -34,7 +35,7 @@ export function findTiming(test: Test, marks: readonly MarkEvent[]): Timing {
  */
 export function asMeasured(test: Test, marks: readonly MarkEvent[]): Test {
   const [found, timing] = [findMark(marks), findTiming(test, marks)];
-  if (found === undefined || test.plan.environment === 'sim') return test;
+  if (found === undefined || traitsOf(test.plan.environment).isDeterministic) return test;
   const plan = withTiming(test, timing);
   return isSlow(test, plan.timing ?? {}) ? { ...test, plan: { ...plan, timeLimit: found.timeLimit } } : test;
 }

@@ -3,6 +3,7 @@
  * later events cannot undo a violation. Expensive checks time out here and are left to the final analysis.
  */
 import { HistoryError, type HistoryEvent, checkSync } from 'knossos-ts';
+import { traitsOf } from '../../core/environment-traits.ts';
 import { type Duration, type Instant, seconds, since } from '../../core/time.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
 import { keyType } from './consistency.ts';
@@ -48,7 +49,7 @@ export class ViolationWatch {
   constructor(test: Test, history: () => readonly HistoryEvent[]) {
     this.#history = history;
     this.#judge = test.plan.stopsEarly === true ? createJudge(test) : null;
-    this.#limits = test.plan.environment === 'sim' ? simulationLimits : realTimeLimits;
+    this.#limits = traitsOf(test.plan.environment).hasVirtualTime ? simulationLimits : realTimeLimits;
   }
 
   /** Records a client event. */

@@ -1,4 +1,5 @@
 /** The initial offsets of the wall clocks, for a system that relies on a bound on the clock error. */
+import { traitsOf } from '../../core/environment-traits.ts';
 import { seeded } from '../../core/random.ts';
 import { nanoseconds } from '../../core/time.ts';
 import type { BoundedClocks } from '../../nemesis/nemesis.ts';
@@ -19,7 +20,7 @@ export function boundedClocks({ system, plan }: Pick<Test, 'system' | 'plan'>): 
   const scripted = scriptIn(plan)?.disturbances.filter((one) => one.kind === 'clock-offset');
   const offsetOf = (node: string): number => {
     // Real nodes share one machine's clock, so they have no initial offset.
-    if (plan.environment !== 'sim' || capabilitiesOf(system).isSupervised) return 0;
+    if (!traitsOf(plan.environment).simulatesHardware || capabilitiesOf(system).isSupervised) return 0;
     if (scripted !== undefined) return scripted.find((one) => one.node === node)?.by ?? 0;
     const unit = seeded(plan.seed).fork(`clock offset ${node}`).unit();
     return Math.trunc((2 * unit - 1) * maxInitialFraction * bound);

@@ -1,4 +1,5 @@
 /** Expands a request into a complete plan, and rejects invalid or unsupported input before anything starts. */
+import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import { type NemesisList, includesAll } from '../../core/nemesis-list.ts';
 import type { Settings } from '../../core/settings.ts';
@@ -173,7 +174,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     ...readTiming(request, system),
     ...readLiveness(request),
     ...readUpgrade(request, selections),
-    ...readPrepared(request, system.kind === 'service' && environment.name === 'sim'),
+    ...readPrepared(request, system.kind === 'service' && traitsOf(environment.name).simulatesHardware),
     ...(request.stopsEarly === true ? { stopsEarly: true } : {}),
     ...(claim === undefined ? {} : { claim }),
     ...(request.availability === undefined ? {} : { availability: request.availability }),

@@ -1,4 +1,5 @@
 /** Chooses and validates the fault pattern of a run. */
+import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import type { ChurnPreset } from '../schedule/churn/profile.ts';
@@ -9,8 +10,11 @@ import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { isStateless, projectOf } from '../../protocol/system.ts';
 import { givenTiming } from './timing.ts';
 
-const supportsPatterns = ({ plan, system }: Test): boolean =>
-  (plan.environment === 'local' || plan.environment === 'docker') && !capabilitiesOf(system).alwaysSimulatesNetwork;
+/** Whether the test runs on real nodes that support rounds of short faults. */
+function supportsPatterns({ plan, system }: Test): boolean {
+  const { startsCluster, simulatesHardware } = traitsOf(plan.environment);
+  return startsCluster && !simulatesHardware && !capabilitiesOf(system).alwaysSimulatesNetwork;
+}
 
 /** The settings of `--fault-pattern`. */
 export interface PatternRequest {
@@ -29,7 +33,7 @@ const defaultQuorumChanges = 40;
 export function choosePattern(test: Test, request: PatternRequest, isAll: boolean): PlannedPattern {
   const { plan } = test;
   const { pace, changes, profile } = request;
-  const isSimulated = plan.environment === 'sim';
+  const isSimulated = traitsOf(plan.environment).simulatesHardware;
   const hasChurnSettings = changes !== undefined || profile !== undefined;
   const name =
     request.name ?? (hasChurnSettings ? 'churn' : pace === undefined ? defaultPattern(test, isAll) : 'bursts');

@@ -1,5 +1,6 @@
 /** The faults that each kind of system supports in each environment, and the reason for each unsupported one. */
-import type { Environment, EnvironmentName } from '../../environments/environment.ts';
+import { type EnvironmentName, traitsOf } from '../../core/environment-traits.ts';
+import type { Environment } from '../../environments/environment.ts';
 import type { FaultKind, FaultVariant } from '../../environments/faults.ts';
 import { type ByKind, capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type StoreSystem, type System, adminFunctions } from '../../protocol/system.ts';
@@ -27,7 +28,8 @@ const faultsByKind: ByKind<KindFaults> = {
   service: {
     support: storeSupport,
     // Duplicates affect only a store that uses UDP.
-    optIn: (name) => (name === 'sim' ? ['admin', 'membership', 'partition:one-way', 'packets:duplicate'] : ['admin']),
+    optIn: (name) =>
+      traitsOf(name).simulatesHardware ? ['admin', 'membership', 'partition:one-way', 'packets:duplicate'] : ['admin'],
   },
 };
 
@@ -37,15 +39,16 @@ export const optInFaults = ({ kind }: System, environment: EnvironmentName): Rea
 
 export function faultSupport(system: System, environment: EnvironmentFaults): NemesisContext['environment'] {
   const { name } = environment;
+  const { simulatesHardware, hasNodeAccess, startsCluster } = traitsOf(name);
   const { faults, limitations } = faultsByKind[system.kind].support(system, environment);
   const { advice, isSupervised } = capabilitiesOf(system);
-  if (name !== 'sim' || !isSupervised)
+  if (!simulatesHardware || !isSupervised)
     for (const variant of ['disk:call', 'disk:nearly-full'] as const)
       limitations.set(variant, `${variant} works only for stores and node programs, with --env sim.`);
-  if (name === 'attached' || system.kind !== 'service')
+  if (!hasNodeAccess || system.kind !== 'service')
     for (const variant of ['kill:graceful', 'kill:upgrade'] as const)
       limitations.set(variant, 'Graceful stops and upgrades work only for stores that harness starts. Use kill.');
-  if (name === 'attached' || name === 'kubernetes') {
+  if (!startsCluster) {
     limitations.set('admin', 'Admin functions are not called on a running cluster. Remove admin from --nemesis.');
     limitations.set('corrupt', noCorruption);
   } else if (adminFunctions(system).length === 0)
@@ -64,14 +67,13 @@ const noSmallSteps = 'Clock steps within an error bound are too small to confirm
 const noTransfer = ({ name }: System): string =>
   `The system ${name} does not support leadership transfer. Choose another membership variant.`;
 
-function protocolSupport(system: System, { name, faults, limitations }: EnvironmentFaults): Support {
+function protocolSupport(
+  system: System,
+  { name, faults, limitations, protocolLimitations = new Map() }: EnvironmentFaults,
+): Support {
   const all = new Map(limitations).set('kill:power', noPowerLoss).set('corrupt', noCorruption);
-  if (name === 'local')
-    all.set(
-      'packets:rate',
-      'On local processes, only stores support packets:rate. Choose packets:delay, or use --env docker or --env sim.',
-    );
-  if (name !== 'sim') all.set('clock:within-bound', noSmallSteps);
+  for (const [fault, reason] of protocolLimitations) all.set(fault, reason);
+  if (!traitsOf(name).simulatesHardware) all.set('clock:within-bound', noSmallSteps);
   if (system.membership?.transfer === undefined) all.set('membership:transfer', noTransfer(system));
   return { faults, limitations: all };
 }
@@ -83,7 +85,7 @@ function programSupport(_: System, { name }: EnvironmentFaults): Support {
     ['membership', "Maelstrom's protocol has no membership changes. Choose another nemesis."],
     ['packets:rate', 'The network of node programs cannot limit bandwidth. Choose another variant of packets.'],
   ]);
-  if (name !== 'sim')
+  if (!traitsOf(name).simulatesHardware)
     limitations
       .set('clock', 'The clocks of a node program can be changed only in simulation. Add --env sim.')
       .set('disk', noDisk)
@@ -94,7 +96,7 @@ function programSupport(_: System, { name }: EnvironmentFaults): Support {
 function storeSupport(system: StoreSystem, environment: EnvironmentFaults): Support {
   const { name, faults, serviceFaults } = environment;
   const all = new Map(environment.limitations);
-  if (name === 'sim') {
+  if (traitsOf(name).simulatesHardware) {
     all.set('membership:transfer', 'Stores transfer leadership through an admin function. Use --nemesis admin.');
     return { faults, limitations: all };
   }
@@ -103,7 +105,8 @@ function storeSupport(system: StoreSystem, environment: EnvironmentFaults): Supp
     'partition:one-way',
     'On real nodes, stores do not support one-way partitions. Choose another partition, or use --env sim.',
   );
-  if (name !== 'local') all.set('kill:power', noPowerLoss);
+  // A power loss needs the same control over the nodes' disks as a disk fault.
+  if (serviceFaults?.has('disk') !== true) all.set('kill:power', noPowerLoss);
   if (!all.has('disk') && serviceFaults?.has('disk') !== true)
     all.set(
       'disk',
@@ -114,7 +117,7 @@ function storeSupport(system: StoreSystem, environment: EnvironmentFaults): Supp
       'clock',
       `The clocks of ${system.name} cannot be changed on real nodes, where clock faults need a program that works with libfaketime and a store definition that reports the time (clock). Use --env sim.`,
     );
-  else if (name !== 'local')
+  else if (serviceFaults?.has('clock') !== true)
     all.set('clock', 'Clock faults of stores are supported only with --env sim, or as root with --env local.');
   all.set('clock:within-bound', noSmallSteps).set('membership:transfer', noTransfer(system));
   return { faults: [...faults, ...(serviceFaults ?? [])], limitations: all };

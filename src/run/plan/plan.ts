@@ -2,11 +2,12 @@
  * The plan of a run: everything that determines the run, as plain data. It is saved in test.json, so that the run can
  * be analyzed and repeated. A `Test` is a plan whose names have been resolved.
  */
+import { type EnvironmentName, traitsOf } from '../../core/environment-traits.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { UpgradeSource } from '../../protocol/store-node.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Duration, milliseconds } from '../../core/time.ts';
-import type { KubernetesTarget, EnvironmentName } from '../../environments/environment.ts';
+import type { KubernetesTarget } from '../../environments/environment.ts';
 import type { OptionValues, Workload, WorkloadPlan } from '../../generators/workload.ts';
 import type { ChurnPreset } from '../schedule/churn/profile.ts';
 import type { FaultPattern } from '../schedule/real/pattern.ts';
@@ -49,10 +50,6 @@ export interface Source {
   /** The flags whose defaults the file overrides. */
   readonly defaults: readonly string[];
 }
-
-/** Whether a killed node is restarted by Kubernetes, at once or after a back-off, instead of at the end of its fault. */
-export const restartsByItself = ({ environment }: Pick<RunPlan, 'environment'>): boolean =>
-  environment === 'kubernetes';
 
 export const isProgramSource = (source: Source | null | undefined): boolean =>
   source?.flag === 'bin' || source?.flag === 'lab';
@@ -211,8 +208,8 @@ export const defaultsOf = (environment: EnvironmentName): Defaults => ({
   nemesis: ['none'],
   concurrency: '2n',
   rate: 100,
-  timeLimit: environment === 'sim' ? 20 : 60,
-  nemesisInterval: environment === 'sim' ? 2 : 5,
+  timeLimit: traitsOf(environment).hasVirtualTime ? 20 : 60,
+  nemesisInterval: traitsOf(environment).hasVirtualTime ? 2 : 5,
   attemptTimeout: 1,
   operationTimeout: 5,
 });
@@ -285,7 +282,7 @@ export function survivalOf({ system, plan }: Pick<Test, 'system' | 'plan'>): Sur
 
 /** Returns a remark on the nemeses for stores that `--nemesis all` never selects. */
 export function byNameRemarks({ system, plan }: Test, known: { readonly [name: string]: Nemesis }): readonly string[] {
-  if (system.kind !== 'service' || plan.environment === 'attached') return [];
+  if (system.kind !== 'service' || !traitsOf(plan.environment).hasNodeAccess) return [];
   const omitted = Object.values(known).filter((one) => one.byNameOnly === true && !namesNemesis(plan.nemeses, one));
   return omitted.length === 0 ? [] : [`Used only if named: ${omitted.map(({ name }) => name).join(', ')}.`];
 }
@@ -320,7 +317,8 @@ const short = milliseconds(1000);
 export const hasShortFaults = (plan: RunPlan): boolean =>
   scriptIn(plan)?.quickChecks ??
   (paceIn(plan) !== undefined ||
-    (plan.environment === 'sim' && scheduleIn(plan)?.faults.some(({ at, until }) => until - at < short) === true));
+    (traitsOf(plan.environment).hasVirtualTime &&
+      scheduleIn(plan)?.faults.some(({ at, until }) => until - at < short) === true));
 
 /**
  * Whether fault bursts may be triggered by broadcasts: the system's crashes interrupt broadcasts, and `kill` is the

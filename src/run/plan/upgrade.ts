@@ -1,4 +1,5 @@
 /** The old version of a run with an upgrade. */
+import { traitsOf } from '../../core/environment-traits.ts';
 import { UnsupportedError } from '../../core/errors.ts';
 import { isProgramFolder } from '../../protocol/store-node.ts';
 import type { PlannedSchedule, RunPlan, Test } from './plan.ts';
@@ -33,7 +34,7 @@ export function validateUpgrade({ plan, system }: Test): void {
   const isImage = source === true ? system.upgradeFrom?.image !== undefined : !isProgramFolder(source);
   if (!isImage && system.project !== undefined)
     throw new UnsupportedError('A Compose project can be upgraded only from an image. Pass one to --upgrade-from.');
-  if (isImage && plan.environment !== 'docker')
+  if (isImage && !traitsOf(plan.environment).swapsImages)
     throw new UnsupportedError(
       'An upgrade from an image works only with --env docker. To name a folder of programs, start it with / or ./',
     );

@@ -1,4 +1,5 @@
 /** Rejects a plan whose parts contradict each other, or that its system does not support. */
+import { traitsOf } from '../../core/environment-traits.ts';
 import { UnsupportedError, UsageError } from '../../core/errors.ts';
 import { inSeconds } from '../../core/time.ts';
 import { affectedNodes } from '../../environments/faults.ts';
@@ -12,11 +13,12 @@ import { supportedBy, unsupported } from './workload-support.ts';
 export function validate(test: Test): void {
   const { plan, system, workload } = test;
   const { isSupervised, claimsLiveness, alwaysSimulatesNetwork, hasClientLibrary } = capabilitiesOf(system);
-  if (plan.assertions === false && (plan.environment !== 'sim' || isSupervised))
+  const { simulatesHardware, hasVirtualTime, hasNodeAccess } = traitsOf(plan.environment);
+  if (plan.assertions === false && (!simulatesHardware || isSupervised))
     throw new UsageError('--no-assertions works only for protocols in simulation. Remove it.');
   if (plan.recoveryTime !== undefined && claimsLiveness)
     throw new UsageError(`The claims of ${system.name} determine its recovery time. Remove --recovery-time.`);
-  if (plan.recoveryTime !== undefined && plan.environment !== 'sim')
+  if (plan.recoveryTime !== undefined && !hasVirtualTime)
     throw new UsageError('--recovery-time works only in simulation. Add --env sim, or remove the flag.');
   validateUpgrade(test);
   if (plan.attemptTimeout > plan.operationTimeout)
@@ -24,11 +26,11 @@ export function validate(test: Test): void {
       `--attempt-timeout ${inSeconds(plan.attemptTimeout)} must not be longer than --operation-timeout ` +
         `${inSeconds(plan.operationTimeout)}, or clients never try a second node. Lower --attempt-timeout.`,
     );
-  if (system.kind !== 'service' && plan.environment === 'attached')
+  if (system.kind !== 'service' && !hasNodeAccess)
     throw new UnsupportedError(
       `${system.name} runs only on nodes that harness starts. Remove --nodes, or choose a store with --system ./mystore.mjs.`,
     );
-  if (plan.environment !== 'sim' && !alwaysSimulatesNetwork && Object.keys(plan.network).length > 0)
+  if (!simulatesHardware && !alwaysSimulatesNetwork && Object.keys(plan.network).length > 0)
     throw new UsageError(
       '--network works only in simulation and for node programs. Add --env sim, or remove the flag.',
     );
@@ -81,7 +83,7 @@ function validateOperations({ plan, system, workload }: Test): void {
 
 /** Throws a UsageError if fault bursts or quorum churn conflict with the rest of the plan. */
 function validateFaultBursts({ plan, selections }: Test): void {
-  const isSimulated = plan.environment === 'sim';
+  const isSimulated = traitsOf(plan.environment).simulatesHardware;
   const pattern = plan.pattern.kind === 'rounds' ? plan.pattern.name : plan.pattern.kind;
   if (pattern === 'long' || hasFixedFaults(plan)) return;
   const capable = selections

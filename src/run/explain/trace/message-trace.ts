@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Operation, operationsIn } from 'knossos-ts';
 import * as v from 'valibot';
+import { traitsOf } from '../../../core/environment-traits.ts';
 import { type LogLine, type RoleChange, rolesInGroup } from '../../../report/incident.ts';
 import type { MessageTrace } from '../../../report/message-trace.ts';
 import type { RunReport } from '../../../report/run-report.ts';
@@ -45,7 +46,7 @@ export async function buildMessageTrace(
   warn: (text: string) => void,
 ): Promise<MessageTrace | null> {
   const { plan, outcome, roles = [] } = report;
-  if (plan.environment !== 'sim' || outcome.exitCode === 2) return null;
+  if (!traitsOf(plan.environment).isDeterministic || outcome.exitCode === 2) return null;
   const operations = operationsIn(recording.events);
   const built = await (outcome.exitCode === 0 ? tracePass : traceFailure)(
     report,

@@ -1,0 +1,40 @@
+/**
+ * How the environments differ. Code asks for a trait instead of comparing an environment's name. The traits are looked
+ * up by name, because a saved run is checked and reported without opening its environment.
+ */
+
+export type EnvironmentName = 'sim' | 'local' | 'docker' | 'attached' | 'kubernetes';
+
+/** The traits of an environment in which harness starts real nodes. Each environment lists only its differences. */
+const defaults = {
+  /** Whether a run's times are virtual. They are then exact, and independent of how fast the machine is. */
+  hasVirtualTime: false,
+  /** Whether the same plan gives the same run, so that a run can be repeated, scripted and stepped through. */
+  isDeterministic: false,
+  /**
+   * Whether harness implements the nodes' network, disks and clocks. It then sees every message, and can inject any
+   * fault at an exact instant.
+   */
+  simulatesHardware: false,
+  /** Whether each run starts its own cluster. Otherwise all runs share a cluster that belongs to the user. */
+  startsCluster: true,
+  /** Whether harness can reach the nodes' processes and logs. Otherwise it knows only the addresses of a store. */
+  hasNodeAccess: true,
+  /** Whether the environment restarts a killed node by itself, instead of leaving it down until its fault ends. */
+  restartsKilledNodes: false,
+  /** Whether a node can start on one image and restart on another, as an upgrade from an image requires. */
+  swapsImages: false,
+};
+
+export type EnvironmentTraits = Readonly<typeof defaults>;
+
+const traits: { readonly [name: string]: EnvironmentTraits } = {
+  sim: { ...defaults, hasVirtualTime: true, isDeterministic: true, simulatesHardware: true },
+  local: defaults,
+  docker: { ...defaults, swapsImages: true },
+  attached: { ...defaults, startsCluster: false, hasNodeAccess: false },
+  kubernetes: { ...defaults, startsCluster: false, restartsKilledNodes: true },
+} satisfies Record<EnvironmentName, EnvironmentTraits>;
+
+/** A report stores the name as any string. A name that this version does not know gets the default traits. */
+export const traitsOf = (environment: string): EnvironmentTraits => traits[environment] ?? defaults;
