@@ -26,8 +26,15 @@ export { translateAddress } from './protocol/store-node.ts';
 
 // Running the commands from a test suite.
 export { assertPassed } from './api/assert-passed.ts';
-export { check, explore, replay, test } from './api/commands.ts';
-export type { CheckOptions, ExploreOptions, ReplayOptions, TestOptions } from './api/options.ts';
+export { check, explore, replay, sweep, test } from './api/commands.ts';
+export type {
+  CheckOptions,
+  DiskSweepOptions,
+  ExploreOptions,
+  NetworkSweepOptions,
+  ReplayOptions,
+  TestOptions,
+} from './api/options.ts';
 export type { Result, ResultIncident } from './frontend/result.ts';
 
 // Recording a history from existing tests.

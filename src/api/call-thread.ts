@@ -7,13 +7,14 @@
 import { createInterface } from 'node:readline';
 import { finished } from 'node:stream/promises';
 import { Worker, getEnvironmentData } from 'node:worker_threads';
+import type { SweepKind } from '../campaigns/options.ts';
 import { HarnessError, UnsupportedError, UsageError, messageOf } from '../core/errors.ts';
 import { MachineError } from '../core/machine-error.ts';
 import type { CallOptions } from './options.ts';
 import { type Result, interruptedResult } from '../frontend/result.ts';
 
 export interface CallRequest {
-  readonly command: 'test' | 'explore' | 'replay' | 'check';
+  readonly command: 'test' | 'explore' | `sweep ${SweepKind}` | 'replay' | 'check';
   readonly path: string | undefined;
   /** Set if the option `system` was a definition. `files` are the modules that may export it. */
   readonly definition: { readonly name: string; readonly files: readonly string[] } | undefined;

@@ -2,8 +2,18 @@
  * The commands as functions. Each resolves to a result, whatever the verdict. It rejects only if the command could not
  * run, for example because of an invalid option.
  */
+import type { SweepKind } from '../campaigns/options.ts';
+import { UsageError } from '../core/errors.ts';
 import { call } from './call.ts';
-import type { CheckOptions, ExploreOptions, Path, ReplayOptions, TestOptions } from './options.ts';
+import type {
+  CheckOptions,
+  DiskSweepOptions,
+  ExploreOptions,
+  NetworkSweepOptions,
+  Path,
+  ReplayOptions,
+  TestOptions,
+} from './options.ts';
 import type { Result } from '../frontend/result.ts';
 
 /** Runs a system under faults and checks its history, as `harness test` does. */
@@ -14,6 +24,19 @@ export function test(options: TestOptions = {}): Promise<Result> {
 /** Simulates many seeds with random faults and shrinks the first failure, as `harness explore` does. */
 export function explore(options: ExploreOptions = {}): Promise<Result> {
   return call({ command: 'explore', entry: explore }, options);
+}
+
+/**
+ * Repeats one simulated run many times, each time with a fault at another disk call or message, as `harness sweep disk`
+ * and `harness sweep network` do.
+ */
+export async function sweep<Kind extends SweepKind>(
+  kind: Kind,
+  options: { disk: DiskSweepOptions; network: NetworkSweepOptions }[Kind] = {},
+): Promise<Result> {
+  if (kind !== 'disk' && kind !== 'network')
+    throw new UsageError("The first argument of sweep must be 'disk' or 'network'.");
+  return await call({ command: `sweep ${kind}`, entry: sweep }, options);
 }
 
 /** Repeats the script file or run folder at `path`, as `harness replay` does. */

@@ -1,17 +1,20 @@
 /** The options of the API. They are those of the commands, and also accept the text of the flags. */
 import type {
+  DiskSweepOptions as DiskSweep,
   ExploreOptions as Explore,
   FaultPattern,
+  NetworkSweepOptions as NetworkSweep,
   ReplayOptions as Replay,
   StoreOption,
   TestOptions as Test,
   TimeBudget,
 } from '../campaigns/options.ts';
-import type { FileOptions, Selection } from '../catalogue/selection.ts';
+import type { FileOptions, Selection, StoreSelection } from '../catalogue/selection.ts';
 import type { Json } from '../core/json.ts';
 import type { Optional } from '../core/option-values.ts';
 import type { Settings } from '../core/settings.ts';
 import type { HistoryOptions } from '../frontend/check/check-options.ts';
+import type { FormerSweepOptions } from '../frontend/options/former-sweep.ts';
 import type { OutputOptions } from '../frontend/options/output-options.ts';
 import type { System } from '../protocol/system.ts';
 import type { Shard } from '../report/run-summary.ts';
@@ -54,6 +57,8 @@ type SavedRunCall = Omit<CallOptions, 'system'> &
   }>;
 
 export type TestOptions = RunCall & Inputs<Test>;
-export type ExploreOptions = RunCall & Inputs<Explore>;
+export type ExploreOptions = RunCall & Inputs<Explore & FormerSweepOptions>;
+export type DiskSweepOptions = RunCall & Inputs<DiskSweep>;
+export type NetworkSweepOptions = CallOptions & Inputs<Omit<StoreSelection, 'system'> & OutputOptions & NetworkSweep>;
 export type ReplayOptions = SavedRunCall & Inputs<FileOptions & StoreOption & Replay>;
 export type CheckOptions = SavedRunCall & Inputs<Pick<FileOptions, 'config'> & StoreOption & HistoryOptions>;

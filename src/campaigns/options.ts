@@ -139,10 +139,6 @@ export type TestOptions = RunOptions &
     logNetRecv: boolean;
   }>;
 
-export const sweepReactions = ['crash', 'down'] as const;
-
-export type SweepReaction = (typeof sweepReactions)[number];
-
 export type ExploreOptions = RunOptions &
   Optional<{
     /** The mix of fault patterns. Default: `deep`. */
@@ -159,19 +155,56 @@ export type ExploreOptions = RunOptions &
     shrink: boolean;
     /** The number of seeds that run twice, to compare their steps. */
     checkDeterminism: number;
-    /** Runs one seed many times, each time with a fault at another disk call, or with the nemesis `packets` at another message. */
-    sweep: boolean;
-    /** Ends a sweep after this stage. The first stage is small, and covers every call site after the first start. */
-    stages: number;
-    /** The reactions to an error that fail a sweep too: a node crashes, or refuses to start again. */
-    failOn: readonly SweepReaction[];
-    /** The only call sites to sweep: names from the table of a sweep, or parts of the names of files or functions. */
-    site: readonly string[];
-    /** The call sites to leave out of a sweep, given like `site`. */
-    skipSite: readonly string[];
-    /** How long a network sweep delays a message, in seconds. It should outlast every lease. Default: 35. */
-    hold: number;
   }>;
+
+export const sweepReactions = ['crash', 'down'] as const;
+
+export type SweepReaction = (typeof sweepReactions)[number];
+
+/** The options that choose faults, which a sweep does itself, and those that apply only to protocols. */
+type NotInSweeps =
+  | 'nemesis'
+  | 'nemesisInterval'
+  | 'faultPattern'
+  | 'liveness'
+  | 'recoveryTime'
+  | 'upgradeFrom'
+  | 'seeds'
+  | 'bug'
+  | 'assertions';
+
+export type DiskSweepOptions = Omit<RunOptions, NotInSweeps> &
+  Optional<{
+    /** Ends the sweep after this stage. The first stage is small, and covers every site. */
+    stages: number;
+    /** The reactions to a fault that fail the sweep too: a node crashes, or refuses to start again. */
+    failOn: readonly SweepReaction[];
+    /** The only sites to sweep: names from the table of a sweep, or parts of their calls or messages. */
+    site: readonly string[];
+    /** The sites to leave out, given like `site`. */
+    skipSite: readonly string[];
+    /** How long to start new cases. */
+    for: TimeBudget;
+    /** The number of cases that run at once. Default: one per CPU. */
+    jobs: number;
+    /** The part of the cases to run, such as `2/5`. */
+    shard: Shard;
+    /** Whether to shrink the first failure. Default: true. */
+    shrink: boolean;
+  }>;
+
+export type NetworkSweepOptions = Omit<DiskSweepOptions, 'topology'> &
+  Optional<{
+    /** How long a message is delayed. It should outlast every lease. Default: 35 seconds. */
+    hold: Seconds;
+  }>;
+
+export type SweepOptions =
+  | (DiskSweepOptions & { readonly kind: 'disk' })
+  | (NetworkSweepOptions & { readonly kind: 'network' });
+
+/** What a sweep injects its faults into: the calls that change the disk, or the messages between services. */
+export type SweepKind = SweepOptions['kind'];
 
 export type MatrixOptions = Omit<RunOptions, 'workload' | 'set' | 'bug' | 'nemesis' | 'topology'> &
   Pick<ExploreOptions, 'jobs' | 'shard' | 'shrink'> &

@@ -27,6 +27,9 @@ export type Selection = FileOptions &
     lab: '6.5840';
   }>;
 
+/** The part of a selection that can name a store. */
+export type StoreSelection = Omit<Selection, 'bin' | 'binArg' | 'lab' | 'solution'>;
+
 /** A selection, with the options of a run that may conflict with it. */
 export type LoadOptions = Selection &
   Optional<{ workload: string; bug: string; nemesis: readonly string[]; nodes: readonly string[]; env: string }>;

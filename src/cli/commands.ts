@@ -5,7 +5,15 @@
  * The code of `harness NAME` is in `commands/NAME.ts` or, if the API has the command too, in `src/frontend/`.
  */
 import { readFileSync } from 'node:fs';
-import { type SharedCommand, checkCommand, exploreCommand, replayCommand, testCommand } from '../frontend/commands.ts';
+import {
+  type SharedCommand,
+  checkCommand,
+  diskSweepCommand,
+  exploreCommand,
+  networkSweepCommand,
+  replayCommand,
+  testCommand,
+} from '../frontend/commands.ts';
 import { type Choices, type Flags, type FlagValues, noChoices, readOptions } from '../frontend/options/flag.ts';
 import { shrinkFlags } from '../frontend/options/saved-run-flags.ts';
 import type { Terminal } from '../frontend/terminal.ts';
@@ -104,6 +112,34 @@ const testing: Commands = {
       ['explore --system raft --seeds 100 --check-determinism 100', 'Run each seed twice and compare the steps'],
     ],
     ...adapt(exploreCommand),
+  },
+  'sweep disk': {
+    summary: 'repeat one simulated run, each time with a crash or an error at another disk call',
+    shortHelp: {
+      flags: 'system compose client bin workload set claim stages site skip-site fail-on for seed jobs store json',
+      others: ['the load, the number of nodes, the simulated network, node programs, shards and CI'],
+    },
+    examples: [
+      ['sweep disk --system etcd --stages 1', 'Inject faults at every call site of the installed etcd'],
+      ['sweep disk --system ./mystore.mjs --site rename', 'Only the renames of your own store, in all stages'],
+      ['sweep disk --bin ./node --workload g-set --for 10m', 'A node program that keeps files, for ten minutes'],
+    ],
+    ...adapt(diskSweepCommand),
+  },
+  'sweep network': {
+    summary: 'repeat one simulated run, each time with a reset, a kill or a delay at another message',
+    shortHelp: {
+      flags: 'system compose client workload set claim stages site skip-site fail-on hold for seed jobs store json',
+      others: ['the load, the number of nodes, the simulated network, shards and CI'],
+    },
+    examples: [
+      [
+        'sweep network --compose compose.yaml --client ./client.mjs --stages 1',
+        'Every kind of message in your project',
+      ],
+      ['sweep network --system ./shop.mjs --site INCRBY --hold 2m', 'One command, with delays of two minutes'],
+    ],
+    ...adapt(networkSweepCommand),
   },
   matrix: {
     summary: 'run every combination of systems, options and faults, and print one table',
@@ -305,6 +341,19 @@ export const commandGroups: { readonly [title: string]: Commands } = {
 };
 
 export const commands: Commands = { ...testing, ...results, ...setup };
+
+/** The words with which the names of the commands start. The name of a sweep has a second word, its kind. */
+export const firstWords: readonly string[] = [...new Set(Object.keys(commands).map((name) => name.replace(/ .*/, '')))];
+
+/** Returns the kinds of a command, such as `disk` and `network` for `sweep`. Most commands have none. */
+export const listKinds = (word: string | undefined): readonly string[] =>
+  Object.keys(commands).flatMap((name) => (name.startsWith(`${word} `) ? name.replace(/.* /, '') : []));
+
+/** If the word at `index` is followed by one of its kinds, joins the two into the name of that command. */
+export const joinKind = (words: readonly string[], index: number): readonly string[] =>
+  listKinds(words[index]).includes(words[index + 1] ?? '')
+    ? words.toSpliced(index, 2, `${words[index]} ${words[index + 1]}`)
+    : words;
 
 /** Returns the name and definition of the command with this name or alias. */
 export const findCommand = (word: string | undefined): readonly [name: string, command: Command] | undefined =>

@@ -3,7 +3,7 @@ import { currentFlagName, faultPatternSettings } from '../core/aliases.ts';
 import { noChoices } from '../frontend/options/flag.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { Catalogue } from '../run/plan/catalogue.ts';
-import { commands, findCommand } from './commands.ts';
+import { findCommand, firstWords, joinKind, listKinds } from './commands.ts';
 import { visibleFlags } from './flag-definitions.ts';
 
 /**
@@ -17,10 +17,13 @@ export async function complete(line: string): Promise<readonly string[]> {
 }
 
 async function findCandidates(words: readonly string[], word: string): Promise<readonly string[]> {
-  const name = words.find((one) => one !== 'help');
-  if (name === undefined) return word.startsWith('-') ? ['--help', '--version'] : [...Object.keys(commands), 'help'];
+  const [name, ...rest] = joinKind(
+    words.filter((one) => one !== 'help'),
+    0,
+  );
+  if (name === undefined) return word.startsWith('-') ? ['--help', '--version'] : [...firstWords, 'help'];
   const command = findCommand(name)?.[1];
-  if (command === undefined) return [];
+  if (command === undefined) return rest.length === 0 ? listKinds(name) : [];
   const flags = await command.flags(noChoices);
   // Matches the prefix of a word such as --system=raft.
   const assigned = /^--[^=]+=/.exec(word)?.[0] ?? '';
@@ -56,6 +59,7 @@ interface CompletionContext {
 /** Completes the values of flags that take names. In `matrix`, several of them take lists. */
 const valueCompleters: { readonly [flag: string]: (context: CompletionContext) => Promise<readonly string[]> } = {
   system: async ({ name, value }) => {
+    if (name.startsWith('sweep ')) return await stores();
     const names = [...Object.keys((await catalogue()).systems), ...(name !== 'bugs' ? await stores() : [])];
     return name === 'matrix' ? completeList(value, names) : names;
   },
@@ -96,7 +100,7 @@ const valueCompleters: { readonly [flag: string]: (context: CompletionContext) =
   pull: async () => (await import('../environments/docker/images/pull-policy.ts')).pullPolicies,
   env: async ({ name }) => {
     const { environmentNames } = await import('../campaigns/options.ts');
-    if (name === 'explore' || name === 'bugs') return ['sim'];
+    if (name === 'explore' || name === 'bugs' || name.startsWith('sweep ')) return ['sim'];
     if (name === 'maelstrom') return ['local', 'sim'];
     return environmentNames.filter((environment) => name !== 'doctor' || environment !== 'attached');
   },

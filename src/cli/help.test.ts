@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { loadChoices } from '../frontend/options/flag.ts';
 import { commands } from './commands.ts';
-import { formatCommandHelp, formatProgramHelp } from './help.ts';
+import { formatCommandHelp, formatKindsHelp, formatProgramHelp } from './help.ts';
 
 /** The path to the manual depends on whether the code is compiled. */
 const withPlainPaths = (help: string): string => help.replaceAll(/\((?:\.\.\/)+docs\//g, '(docs/');
@@ -16,6 +16,6 @@ test('the help of the program and of every command', async () => {
       ),
     ),
   );
-  const all = [formatProgramHelp(100), ...pages].join(`\n\n${'-'.repeat(100)}\n\n`);
+  const all = [formatProgramHelp(100), formatKindsHelp('sweep', 100), ...pages].join(`\n\n${'-'.repeat(100)}\n\n`);
   await expect(`${withPlainPaths(all)}\n`).toMatchFileSnapshot('testdata/help.txt');
 });

@@ -4,7 +4,7 @@ import { invariant } from '../core/errors.ts';
 import { capitalize, wrap } from '../core/format.ts';
 import type { Choices, Flag, Flags } from '../frontend/options/flag.ts';
 import { type Section, formatSections } from './columns.ts';
-import { type Command, commandGroups } from './commands.ts';
+import { type Command, commandGroups, commands, listKinds } from './commands.ts';
 import { formatUsage, visibleFlags } from './flag-definitions.ts';
 
 const generalFlags: Section = {
@@ -20,9 +20,9 @@ const purpose =
   'Tests whether a replicated store keeps its consistency guarantees while nodes, networks, disks and clocks fail.';
 
 export function formatProgramHelp(width: number): string {
-  const groups = Object.entries(commandGroups).map(([title, commands]): Section => ({
+  const groups = Object.entries(commandGroups).map(([title, group]): Section => ({
     title: `${title}:`,
-    rows: Object.entries(commands).map(([name, { summary }]) => [name, summary]),
+    rows: Object.entries(group).map(([name, { summary }]) => [name, summary]),
   }));
   return [
     'Usage: harness COMMAND [flags]',
@@ -31,6 +31,17 @@ export function formatProgramHelp(width: number): string {
     resolveDocLinks(
       'Run harness COMMAND --help for flags and examples, or start with the tutorial (docs/tutorial.md).',
     ),
+  ].join('\n\n');
+}
+
+/** Returns the help of a command that has several kinds, such as `sweep`. Returns null for any other word. */
+export function formatKindsHelp(name: string | undefined, width: number): string | null {
+  const rows = listKinds(name).map((kind) => [kind, commands[`${name} ${kind}`]?.summary ?? ''] as const);
+  if (rows.length === 0) return null;
+  return [
+    `Usage: harness ${name} KIND [flags]`,
+    ...formatSections([{ title: 'Kinds:', rows }], width),
+    `Run harness ${name} KIND --help for flags and examples.`,
   ].join('\n\n');
 }
 

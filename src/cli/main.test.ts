@@ -43,3 +43,40 @@ describe.each(['test', 'explore', 'matrix'])('harness %s', { timeout: 60_000 }, 
     });
   });
 });
+
+async function run(line: string): Promise<{ code: number; text: string }> {
+  const lines: string[] = [];
+  const print = (text: string): void => void lines.push(text);
+  return { code: await main(line.split(' '), { print, note: print, colour: false }), text: lines.join('\n') };
+}
+
+const chooseKind = 'Choose a kind of sweep: harness sweep disk or harness sweep network. See harness sweep --help.';
+
+it.each([
+  ['sweep', chooseKind],
+  ['sweep --system etcd', chooseKind],
+  ['sweep netwrok', 'Unknown kind of sweep "netwrok". Did you mean network? Known: disk, network.'],
+  ['explore --sweep --seeds 3', 'A sweep chooses its own faults for one seed. Remove --seeds.'],
+  ['explore --sweep --fault-bursts 1', 'A sweep chooses its own faults for one seed. Remove --fault-pattern.'],
+  [
+    'explore --stages 1',
+    '--stages is a flag of a sweep. Remove it, or run harness sweep disk or harness sweep network.',
+  ],
+  ['explore --sweep --hold 3', '--hold is a flag of the network sweep. Remove it, or run harness sweep network.'],
+  [
+    'explore --sweep --nemesis packets,kill',
+    'A sweep chooses its own faults. Run harness sweep disk or harness sweep network.',
+  ],
+])('harness %s says how to run a sweep', async (line, text) => {
+  expect(await run(line)).toEqual({ code: 254, text });
+});
+
+it.each([
+  ['sweep --help', 'sweep KIND'],
+  ['help sweep', 'sweep KIND'],
+  ['sweep disk -h', 'sweep disk'],
+  ['help sweep network', 'sweep network'],
+])('harness %s shows the help of %s', async (line, name) => {
+  const { code, text } = await run(line);
+  expect([code, text.split('\n')[0]]).toEqual([0, `Usage: harness ${name} [flags]`]);
+});

@@ -9,7 +9,7 @@ import { loadChoices, noChoices } from '../frontend/options/flag.ts';
 import { reportWaits } from '../frontend/silence.ts';
 import { type Terminal, createTerminal } from '../frontend/terminal.ts';
 import { terminalWidth } from './columns.ts';
-import { commands, findCommand } from './commands.ts';
+import { findCommand, firstWords, joinKind, listKinds } from './commands.ts';
 import { reportErrors, reportUncaughtErrors } from './exit-codes.ts';
 import { readString } from './flag-values.ts';
 import { beforeSeparator, parseFlags } from './parse.ts';
@@ -36,19 +36,20 @@ export const wholeProgram: WholeProgram = {
 
 /** Prints the help or the version if the arguments ask for it, and otherwise runs the command. */
 async function dispatch(argv: readonly string[], screen: Terminal): Promise<number> {
-  const words = argv[0] === 'help' ? [...argv.slice(1), '--help'] : argv;
-  const index = words.findIndex((word) => !word.startsWith('-'));
+  const typed = argv[0] === 'help' ? [...argv.slice(1), '--help'] : argv;
+  const index = typed.findIndex((word) => !word.startsWith('-'));
+  const words = joinKind(typed, index);
   const name = words[index];
   const found = findCommand(name);
   const args = words.filter((_, other) => other !== index);
   const ownArgs = beforeSeparator(args);
   const showsAll = ownArgs.includes('--help-all');
   if (showsAll || ownArgs.includes('--help') || ownArgs.includes('-h') || args.join(' ') === 'help') {
-    const { formatCommandHelp, formatProgramHelp } = await import('./help.ts');
+    const { formatCommandHelp, formatKindsHelp, formatProgramHelp } = await import('./help.ts');
     const width = terminalWidth();
     screen.print(
       found === undefined
-        ? formatProgramHelp(width)
+        ? (formatKindsHelp(name, width) ?? formatProgramHelp(width))
         : await formatCommandHelp(...found, { width, choices: await loadChoices(), showsAll }),
     );
     return 0;
@@ -57,9 +58,8 @@ async function dispatch(argv: readonly string[], screen: Terminal): Promise<numb
     screen.print(harnessVersion());
     return 0;
   }
-  if (name === undefined)
-    throw new UsageError(`Choose a command: ${Object.keys(commands).join(', ')}. See harness --help.`);
-  if (found === undefined) throw unknownName('command', name, Object.keys(commands));
+  if (name === undefined) throw new UsageError(`Choose a command: ${firstWords.join(', ')}. See harness --help.`);
+  if (found === undefined) throw unknownCommand(name, words[index + 1]);
   const [, { flags, positional, run }] = found;
   const values = parseFlags(args, { name, flags: await flags(noChoices), positional });
   configureImages({ pull: readString(values, 'pull'), progress: screen.note });
@@ -71,4 +71,13 @@ async function dispatch(argv: readonly string[], screen: Terminal): Promise<numb
     const { continueInContainer } = await import('../frontend/control-container.ts');
     return (await continueInContainer(error, { kind: 'command', words: argv }, screen)).code;
   }
+}
+
+/** `next` is the word after `name`, where a command such as `sweep` expects its kind. */
+function unknownCommand(name: string, next: string | undefined): UsageError {
+  const kinds = listKinds(name);
+  if (kinds.length === 0) return unknownName('command', name, firstWords);
+  if (next !== undefined && !next.startsWith('-')) return unknownName(`kind of ${name}`, next, kinds);
+  const choices = kinds.map((kind) => `harness ${name} ${kind}`).join(' or ');
+  return new UsageError(`Choose a kind of ${name}: ${choices}. See harness ${name} --help.`);
 }

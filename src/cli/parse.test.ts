@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { noChoices } from '../frontend/options/flag.ts';
-import { commands, findCommand } from './commands.ts';
+import { commands, findCommand, joinKind } from './commands.ts';
 import { parseFlags } from './parse.ts';
 
 async function parse(line: string): Promise<unknown> {
-  const [word, ...args] = line.split(' ');
+  const [word, ...args] = joinKind(line.split(' '), 0);
   const found = findCommand(word);
   if (found === undefined) throw new Error(`Unknown command in: ${line}`);
   const [name, command] = found;
@@ -33,6 +33,9 @@ test('positional arguments stay strings, even a dash or a number', async () => {
 
 test.each([
   ['serve --weather x', 'Unknown flag of harness serve "--weather".'],
+  ['sweep disk --hold 3', 'Unknown flag of harness sweep disk "--hold".'],
+  ['sweep network --bin x', 'Unknown flag of harness sweep network "--bin".'],
+  ['sweep network --nemesis packets', 'Unknown flag of harness sweep network "--nemesis".'],
   ['test --system', '--system needs a value. See harness test --help-all.'],
   ['test --set', '--set needs a value. See harness test --help-all.'],
   ['test --seed --json', '--seed needs a value.'],

@@ -120,6 +120,19 @@ export const storedOptions = (plan: OptionsOfPlan): Pick<OptionsOfPlan, 'systemO
 export const upgradeFlags = (flags: { readonly [flag: string]: unknown }): { readonly [flag: string]: unknown } =>
   renameKeys(flags, (flag) => renamedFlags.get(flag) ?? flag);
 
+/** The flags of `explore` that `harness sweep` lacks. With `--sweep`, they only chose its kind, or had no effect. */
+const formerSweepFlags = new Set(['sweep', 'nemesis', 'liveness', 'no-liveness', 'keep-going', 'no-keep-going']);
+
+/** `explore --sweep` accepts no nemesis but `packets`, which selects the network sweep. */
+export const formerSweepKind = (hasNemesis: boolean): 'disk' | 'network' => (hasNemesis ? 'network' : 'disk');
+
+/** Rewrites the flags of `explore --sweep` to those of `harness sweep`, with the kind of sweep under `sweep`. */
+export function upgradeSweepFlags(flags: { readonly [flag: string]: unknown }): { readonly [flag: string]: unknown } {
+  if (flags['sweep'] !== true) return flags;
+  const kept = Object.entries(flags).filter(([flag]) => !formerSweepFlags.has(flag));
+  return { ...Object.fromEntries(kept), sweep: formerSweepKind(flags['nemesis'] !== undefined) };
+}
+
 interface Tested {
   readonly system: string;
   readonly workload: string;
@@ -173,3 +186,14 @@ export const upgradeCommand = (command: string, tested: Tested): string =>
     if (flag === 'set') return `--set${upgradeSettings(value, tested)}`;
     return `--${flag}${flag === 'network' ? value.replaceAll(/[\w-]+(?==)/g, currentNetworkKey) : value}`;
   });
+
+/** Rewrites a stored `explore --sweep` command to `harness sweep`. */
+export function upgradeSweepCommand(command: string): string {
+  const flags = Array.from(command.matchAll(flagWithValue), ([, flag]) => flag);
+  if (!flags.includes('sweep')) return command;
+  return command
+    .replace(' explore --', ` sweep ${formerSweepKind(flags.includes('nemesis'))} --`)
+    .replaceAll(new RegExp(` ${flagWithValue.source}`, 'g'), (text, flag: string) =>
+      formerSweepFlags.has(flag) ? '' : text,
+    );
+}

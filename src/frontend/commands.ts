@@ -1,7 +1,14 @@
 /** The commands that the command line and the API share. Their code is loaded only when it is needed. */
+import { upgradeSweepFlags } from '../core/aliases.ts';
 import type { CheckArguments } from './options/check-flags.ts';
 import type { Choices, FlagsFor } from './options/flag.ts';
-import type { ExploreArguments, TestArguments } from './options/run-flags.ts';
+import type {
+  DiskSweepArguments,
+  ExploreArguments,
+  NetworkSweepArguments,
+  SweepArguments,
+  TestArguments,
+} from './options/run-flags.ts';
 import type { ReplayArguments } from './options/saved-run-flags.ts';
 import type { Invocation } from './options/work-flags.ts';
 import type { Terminal } from './terminal.ts';
@@ -19,7 +26,24 @@ export const testCommand: SharedCommand<TestArguments> = {
 
 export const exploreCommand: SharedCommand<ExploreArguments> = {
   flags: async (choices) => (await import('./options/run-flags.ts')).exploreFlags(choices),
-  run: async (...args) => (await import('./explore.ts')).showExplore(...args),
+  async run(options, terminal, invocation) {
+    const sweep = (await import('./options/former-sweep.ts')).toSweep(options);
+    if (sweep === null) return await (await import('./explore.ts')).showExplore(options, terminal, invocation);
+    return await runSweep(sweep, terminal, { ...invocation, flags: upgradeSweepFlags(invocation.flags) });
+  },
+};
+
+const runSweep: SharedCommand<SweepArguments>['run'] = async (...args) =>
+  (await import('./sweep.ts')).showSweep(...args);
+
+export const diskSweepCommand: SharedCommand<DiskSweepArguments> = {
+  flags: async (choices) => (await import('./options/run-flags.ts')).diskSweepFlags(choices),
+  run: (options, ...rest) => runSweep({ ...options, kind: 'disk' }, ...rest),
+};
+
+export const networkSweepCommand: SharedCommand<NetworkSweepArguments> = {
+  flags: async (choices) => (await import('./options/run-flags.ts')).networkSweepFlags(choices),
+  run: (options, ...rest) => runSweep({ ...options, kind: 'network' }, ...rest),
 };
 
 export const replayCommand: SharedCommand<ReplayArguments> = {

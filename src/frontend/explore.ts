@@ -5,7 +5,6 @@ import { requireClaim } from '../campaigns/request.ts';
 import { kindOf } from '../campaigns/kinds/kind-of.ts';
 import { formatRunCommand, planTest } from '../campaigns/run-test.ts';
 import type { SeedTotals } from '../campaigns/seeds/seed-totals.ts';
-import { checkSweepOptions } from '../campaigns/sweep/sweep.ts';
 import { catalogue as builtIn } from '../catalogue/built-in.ts';
 import { describeServices } from '../catalogue/compose-store.ts';
 import { type Definitions, loadDefinitions } from '../catalogue/configuration.ts';
@@ -32,16 +31,26 @@ import { placeProgram, placeSystems } from './placement.ts';
 import { createCommandRows } from './records/row-reporters.ts';
 import { Summaries, showSeed } from './run-reports.ts';
 import { campaignRemarks, showEvents } from './show-events.ts';
-import { showSweep } from './sweep.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 import type { Result } from './result.ts';
 
-export async function showExplore(given: ExploreArguments, terminal: Terminal, { flags }: Invocation): Promise<Result> {
+/** The state of `explore` or `sweep` once the system under test is loaded. */
+export interface SearchView<Options> extends Omit<ExploreRecording, 'options'> {
+  readonly options: Options;
+  readonly definitions: Definitions;
+  readonly terminal: Terminal & { readonly verbose: boolean };
+}
+
+/** Loads the system, applies the configured defaults, and finds the nodes. Sweeps are recorded as `explore` too. */
+export async function prepareSearch<Options extends ExploreArguments>(
+  given: Options,
+  terminal: Terminal,
+  { flags }: Invocation,
+): Promise<SearchView<Options>> {
   await placeProgram(given);
   const loaded = await loadDefinitions(given, builtIn);
   const options = withDefaults(given, loaded, (flag) => isConfigurable(flag, loaded));
   requireSharedSeed(options);
-  checkSweepOptions(options);
   requireClaim(options, loaded);
   const definitions = await withNodes(loaded, { ...options, env: options.env ?? 'sim' }, terminal);
   await placeSystems(options, definitions, [definitions.system]);
@@ -52,18 +61,19 @@ export async function showExplore(given: ExploreArguments, terminal: Terminal, {
     { ...flags, ...withoutFormerFlags(flags, options), env: undefined },
     definitions.catalogue,
   );
-  const view = {
-    options,
-    definitions,
-    terminal: { ...terminal, verbose },
-    rows,
-    workFlags,
-    summaries: new Summaries(),
-  };
+  return { options, definitions, terminal: { ...terminal, verbose }, rows, workFlags };
+}
+
+export async function showExplore(
+  given: ExploreArguments,
+  terminal: Terminal,
+  invocation: Invocation,
+): Promise<Result> {
+  const view = { ...(await prepareSearch(given, terminal, invocation)), summaries: new Summaries() };
+  const { options, definitions } = view;
   // JSON includes the trace hash of each failure, and a shard's result may be merged into JSON.
   const hashesFailures = options.json === true || options.shard !== undefined;
   const work = async (signal: AbortSignal): Promise<Result> => {
-    if (options.sweep === true) return await showSweep(view, signal);
     const result = await explore({ ...options, hashesFailures }, definitions, await observe(view, signal), signal);
     printResult(view, result);
     return await recordExploration(view, result);
@@ -71,10 +81,7 @@ export async function showExplore(given: ExploreArguments, terminal: Terminal, {
   return await interruptible(terminal, work, 'Interrupted: reporting the results so far.');
 }
 
-interface View extends ExploreRecording {
-  readonly options: ExploreArguments;
-  readonly definitions: Definitions;
-  readonly terminal: Terminal & { readonly verbose: boolean };
+interface View extends SearchView<ExploreArguments> {
   readonly summaries: Summaries;
 }
 

@@ -1,4 +1,4 @@
-/** The result of `test`, `explore`, `replay` and `check`. The command line takes its exit code from the same value. */
+/** The result of `test`, `explore`, `sweep`, `replay` and `check`. The command line takes its exit code from the same value. */
 import type { Incident } from '../report/incident.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 

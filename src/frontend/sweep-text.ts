@@ -1,7 +1,7 @@
 /** Formats the cost and the result of a sweep: its findings, and a table of the sites and their outcomes. */
 import { printable } from 'knossos-ts';
 import { statusMark } from '../../reports/index.ts';
-import type { ExploreOptions } from '../campaigns/options.ts';
+import type { SweepOptions } from '../campaigns/options.ts';
 import type { Scope } from '../campaigns/sweep/cases.ts';
 import {
   type CaseOutcome,
@@ -13,7 +13,7 @@ import {
   isUnstarted,
   listFindings,
 } from '../campaigns/sweep/results.ts';
-import { type StageCost, sweepsNetwork } from '../campaigns/sweep/sweep.ts';
+import type { StageCost } from '../campaigns/sweep/sweep.ts';
 import { pluralize } from '../core/format.ts';
 import { groupBy } from '../core/group-by.ts';
 import { type MessageEffect, describeSite, messageEffects } from '../core/messages.ts';
@@ -70,19 +70,15 @@ const stageNames = {
   network: ['every kind of message', 'more messages of each kind, and more faults at handshakes'],
 };
 
-export function formatCosts(stages: readonly StageCost[], options: ExploreOptions): string {
-  const isNetwork = sweepsNetwork(options);
+export function formatCosts(stages: readonly StageCost[], options: SweepOptions): string {
   const lines = stages.map(({ stage, cases, sites, seconds, isSkipped }) => {
     const cost =
       cases === 0
         ? 'no case in this shard'
         : `${pluralize(cases, 'case')} at ${pluralize(sites, 'site')}, about ${formatEstimate(seconds)}`;
-    return field(
-      `stage ${stage}`,
-      `${stageNames[isNetwork ? 'network' : 'disk'][stage - 1]}: ${cost}${isSkipped ? ' (skipped)' : ''}`,
-    );
+    return field(`stage ${stage}`, `${stageNames[options.kind][stage - 1]}: ${cost}${isSkipped ? ' (skipped)' : ''}`);
   });
-  if (!isNetwork && stages.some(({ isPrepared }) => isPrepared))
+  if (options.kind === 'disk' && stages.some(({ isPrepared }) => isPrepared))
     lines.push(
       'The store is installed once. Stages 1 and 2 start from copies of its data folders, and stage 3 from empty ones.',
     );

@@ -1,4 +1,4 @@
-/** Runs `explore --sweep`, prints its events and its result, and records the result. */
+/** Runs `harness sweep`, prints its events and its result, and records the result. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { outcomeLabels, statusMark, summarizeRun } from '../../reports/index.ts';
@@ -17,9 +17,8 @@ import {
   judgeSweep,
 } from '../campaigns/sweep/results.ts';
 import { bugReportFile } from '../campaigns/sweep/save-case.ts';
-import { type SweepEvent, type SweepResult, sweep, sweepsNetwork } from '../campaigns/sweep/sweep.ts';
+import { type SweepEvent, type SweepResult, sweep } from '../campaigns/sweep/sweep.ts';
 import { describeServices } from '../catalogue/compose-store.ts';
-import type { Definitions } from '../catalogue/configuration.ts';
 import { formatCount, pluralize } from '../core/format.ts';
 import { groupBy } from '../core/group-by.ts';
 import { formatEstimate, formatRunTime } from '../core/time-format.ts';
@@ -27,29 +26,37 @@ import type { RunOutcome } from '../report/run-report.ts';
 import type { RunSummary } from '../report/run-summary.ts';
 import { formatShard } from '../run/plan/shard.ts';
 import { field, formatSavedFailure, formatVerdict, locateShrunkRun, savedFailures } from './campaign-text.ts';
-import type { ExploreArguments } from './options/run-flags.ts';
-import { formatCommand } from './options/work-flags.ts';
-import type { ExploreRecording } from './records/record-exploration.ts';
+import { type SearchView, prepareSearch } from './explore.ts';
+import type { SweepArguments } from './options/run-flags.ts';
+import { type Invocation, sweepCommandLine } from './options/work-flags.ts';
 import type { Result } from './result.ts';
 import { showSeed } from './run-reports.ts';
 import { recordedOutcome, runResult } from './run-result.ts';
 import { campaignRemarks, showEvents } from './show-events.ts';
 import { formatCosts, formatFinding, formatFindings, formatSiteTable } from './sweep-text.ts';
-import type { Terminal } from './terminal.ts';
+import { type Terminal, interruptible } from './terminal.ts';
 
-interface View extends ExploreRecording {
-  readonly options: ExploreArguments;
-  readonly definitions: Definitions;
-  readonly terminal: Terminal;
+type View = SearchView<SweepArguments>;
+
+export async function showSweep(given: SweepArguments, terminal: Terminal, invocation: Invocation): Promise<Result> {
+  const view = await prepareSearch(given, terminal, {
+    ...invocation,
+    flags: { ...invocation.flags, sweep: given.kind },
+  });
+  return await interruptible(
+    terminal,
+    (signal) => runSweep(view, signal),
+    'Interrupted: reporting the results so far.',
+  );
 }
 
-export async function showSweep(view: View, signal: AbortSignal): Promise<Result> {
+async function runSweep(view: View, signal: AbortSignal): Promise<Result> {
   const { options, definitions, terminal, rows, workFlags } = view;
   const { shard } = options;
   const result = await sweep(options, definitions, await observe(view), signal);
   const { setup, results, baseline, saved, shrunk, seconds } = result;
   const outcome = judge(result, options);
-  const repeat = formatCommand('explore', workFlags, { seed: setup.request.seed, shard: shard && formatShard(shard) });
+  const repeat = sweepCommandLine(workFlags, { seed: setup.request.seed, shard: shard && formatShard(shard) });
   const [worst] = saved;
   if (options.json === true) {
     const failures = saved.filter(({ first }) => first.outcome === 'failed');
@@ -101,10 +108,10 @@ export function sweepRow(row: RunSummary, { cases }: SweepResults, outcome: RunO
   return { ...whole, kind, exitCode, seeds, holds: [], brief: outcomeLabels[kind], sentence: reasons[0] ?? headline };
 }
 
-function judge({ baseline, results }: SweepResult, options: ExploreArguments): RunOutcome {
+function judge({ baseline, results }: SweepResult, { kind }: SweepArguments): RunOutcome {
   const { outcome } = baseline.report;
   if (outcome.exitCode === 0) return judgeSweep(results);
-  const headline = `The sweep did not start, because its first run, which has no ${sweepsNetwork(options) ? '' : 'disk '}fault, did not pass. ${outcome.headline}`;
+  const headline = `The sweep did not start, because its first run, which has no ${kind === 'network' ? '' : 'disk '}fault, did not pass. ${outcome.headline}`;
   return { ...outcome, headline };
 }
 

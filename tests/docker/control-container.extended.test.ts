@@ -7,6 +7,7 @@ import { expect, test } from 'vitest';
 import { requireEngine } from '../../src/environments/docker/engine.ts';
 import { broadcastNode, flags, writeProgram } from '../integration/gossip-program.ts';
 import { LabProject } from '../integration/lab-project.ts';
+import { setNode } from '../integration/set-program.ts';
 import { type CommandResult, TempProject, program } from '../integration/temp-project.ts';
 import { exampleImage } from './compose-images.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
@@ -69,6 +70,22 @@ test('the host finds the nodes of a Compose project and streams its image, and s
   expect(found).toMatchObject({ code: 1, out: expect.stringContaining('violated linearizability') });
   expect(found.err.match(/to find its nodes/g)).toHaveLength(1);
   expect(await replayPrinted(project, found, image)).toMatchObject(sameSteps);
+});
+
+test('a disk sweep finds a file that is rewritten in place, from the command line and from the API', async () => {
+  using project = new TempProject(variables);
+  writeProgram(project, 'node.py', setNode("write('state')"));
+  const cases = '--workload g-set --node-count 1 --seed 1 --stages 1 --site truncate --no-shrink';
+  const found = await run(project, `sweep disk --bin ./node.py ${cases}`);
+  expect(found).toMatchObject({ code: 1, out: expect.stringMatching(/FAIL .* truncate state/) });
+  expect(await replayPrinted(project, found)).toMatchObject(sameSteps);
+  const script = `
+    import { sweep } from '${new URL('../../dist/program/index.js', import.meta.url).href}';
+    const options = { workload: 'g-set', nodeCount: 1, seed: 1, stages: 1, site: 'truncate', shrink: false };
+    console.log((await sweep('disk', { ...options, bin: './node.py', log: console.log })).verdict);`;
+  writeFileSync(project.path('sweep.mjs'), script);
+  const { stdout } = await execa(process.execPath, ['sweep.mjs'], { cwd: project.folder, env: variables });
+  expect([stdout.includes(notice), stdout.split('\n').at(-1)]).toEqual([true, 'failed']);
 });
 
 test('the API returns the result, and an abort ends a search', async () => {

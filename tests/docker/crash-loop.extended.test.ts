@@ -49,7 +49,7 @@ test.each([
   ['test', 'service-api'],
   ['test --services api:8080', 'n1'],
   ['explore --services api:8080 --timing start=1h', 'n1'],
-  ['explore --sweep --services api:8080 --timing start=1h', 'n1'],
+  ['sweep disk --services api:8080 --timing start=1h', 'n1'],
 ])('%s names a crash loop in its progress, and keeps the logs after Ctrl-C', async (command, folder) => {
   using project = await withServices(broken);
   const client = readFileSync(project.path('client.mjs'), 'utf8');

@@ -35,7 +35,7 @@ export class ApiProject extends TempProject {
   async evaluate<Value>(body: string): Promise<Value> {
     writeFileSync(
       this.path('main.mjs'),
-      `import { check, defineStore, explore, replay, test } from 'harness-ts';
+      `import { check, defineStore, explore, replay, sweep, test } from 'harness-ts';
       console.log(JSON.stringify(await (async () => { ${body} })()));`,
     );
     const { code, out, err } = await this.shell('exec node main.mjs');

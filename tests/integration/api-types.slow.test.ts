@@ -13,7 +13,8 @@ async function compareWithFlags(command: string): Promise<string> {
     [...listOptions(flags)].map(([option, flag]) => [option, flags[flag]?.value === undefined]),
   );
   const all = JSON.stringify({ ...switches, system: false, signal: false, log: false });
-  return `export const ${command}: Switches<harness.${capitalize(command)}Options> = ${all};`;
+  const name = command.split(' ').toReversed().map(capitalize).join('');
+  return `export const of${name}: Switches<harness.${name}Options> = ${all};`;
 }
 
 it('the vitest example and its configuration compile under strict, and the option types match the flags', async () => {
@@ -28,7 +29,7 @@ it('the vitest example and its configuration compile under strict, and the optio
       export default defineStore({ name: 'shop', compose: 'compose.yaml', ...service });`,
     'example/options.ts': `import type * as harness from 'harness-ts';
       type Switches<T> = { [Name in keyof T]-?: T[Name] extends boolean | undefined ? true : false };
-      ${(await Promise.all(['test', 'explore', 'replay', 'check'].map(compareWithFlags))).join('\n')}`,
+      ${(await Promise.all(['test', 'explore', 'sweep disk', 'sweep network', 'replay', 'check'].map(compareWithFlags))).join('\n')}`,
   });
   expect(await project.shell('node_modules/.bin/tsc -p example')).toEqual({ code: 0, out: '', err: '' });
 });

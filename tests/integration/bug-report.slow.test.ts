@@ -9,8 +9,8 @@ import { smallStores } from './small-stores.ts';
 it('has the command, the real system call, its stack and a recipe for strace', needs(whyNoServers), async () => {
   const name = 'truncate-then-write';
   using project = smallStores(name);
-  const flags = `--system ${name} --set mistake=true --sweep --seed 1 --stages 1 --site truncate --no-shrink --jobs 1`;
-  const { out } = await project.inProcess('explore', ...flags.split(' '));
+  const flags = `--system ${name} --set mistake=true --seed 1 --stages 1 --site truncate --no-shrink --jobs 1`;
+  const { out } = await project.inProcess('sweep', 'disk', ...flags.split(' '));
   const [, folder = ''] = /harness replay (\S+)/.exec(out) ?? [];
   const lines = readFileSync(project.path(folder, bugReportFile), 'utf8').split('\n');
   expect(lines.filter((line) => /^# |^mkdir|^rm |^set \(/.test(line))).toEqual([

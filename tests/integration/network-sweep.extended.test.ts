@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
-import { smallService, sweepService } from './small-service.ts';
+import { ApiProject } from './api-project.ts';
+import { addSmallService, smallService, sweepService } from './small-service.ts';
 
 const add = 'reply to `GET /add';
 const passed = { reset: 'passed', kill: 'passed', hold: 'passed' };
@@ -10,7 +11,7 @@ describe('a network sweep', { timeout: 600_000, ...needs(whyNoServers) }, () => 
   it('names the swept message, also if it closely follows the reset of all connections', async () => {
     using project = smallService();
     const flags =
-      'explore --sweep --nemesis packets --seed 2 --stages 1 --time-limit 1 --hold 3 --no-shrink --system counter --set mistake=retry';
+      'sweep network --seed 2 --stages 1 --time-limit 1 --hold 3 --no-shrink --system counter --set mistake=retry';
     const { out } = await project.harness(...flags.split(' '), '--site', 'reply to `GET /add');
 
     expect(out).toMatch(/incident +After db's reply to `GET \/add/);
@@ -55,5 +56,20 @@ describe('a network sweep', { timeout: 600_000, ...needs(whyNoServers) }, () => 
     const { code, out } = await sweepService(project, '--system idempotent --set mistake=retry', add);
     expect(code).toBe(1);
     expect(out).toMatch(/Process \d+ repeated its increment with the same id/);
+  });
+
+  it('runs from the API, and the released options of explore lead to the same command', async () => {
+    using project = addSmallService(new ApiProject());
+    const results = await project.evaluate(`
+      const options = { system: 'counter', set: 'mistake=retry', site: 'reply to \`GET /add', seed: 1, stages: 1, timeLimit: 2, hold: 3, shrink: false };
+      return [
+        await sweep('network', options),
+        await explore({ sweep: true, nemesis: 'packets', ...options }),
+        await sweep(options).catch(({ message }) => message),
+      ];`);
+    const command =
+      "harness sweep network --system counter --set mistake=retry --site 'reply to `GET /add' --seed 1 --stages 1 --time-limit 2 --hold 3";
+    const failed = { verdict: 'failed', repeatCommand: expect.stringContaining(command) };
+    expect(results).toMatchObject([failed, failed, "The first argument of sweep must be 'disk' or 'network'."]);
   });
 });

@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import type { SweepResults } from '../../src/campaigns/sweep/results.ts';
 import { TempProject } from './temp-project.ts';
 
-export function smallService(): TempProject {
-  const project = new TempProject();
+export const smallService = (): TempProject => addSmallService(new TempProject());
+
+export function addSmallService<Project extends TempProject>(project: Project): Project {
   const folder = join(import.meta.dirname, '../fixtures/small-service');
   for (const name of readdirSync(folder)) copyFileSync(join(folder, name), project.path(name.replace(/\.txt$/, '')));
   return project;
@@ -13,7 +14,7 @@ export function smallService(): TempProject {
 
 /** `outcomes` has the outcome of each effect at the site. */
 export async function sweepService(project: TempProject, flags: string, site: string) {
-  const common = 'explore --sweep --nemesis packets --seed 1 --stages 1 --time-limit 2 --hold 3 --json=all.json';
+  const common = 'sweep network --seed 1 --stages 1 --time-limit 2 --hold 3 --json=all.json';
   const run = await project.harness(...`${common} ${flags}`.split(' '), '--site', site);
   const { sweep } = JSON.parse(readFileSync(project.path('all.json'), 'utf8')) as { sweep: SweepResults };
   return { ...run, outcomes: Object.fromEntries(sweep.cases.map(({ effect, outcome }) => [effect, outcome])) };

@@ -32,7 +32,7 @@ const installer = `if (access("installed", F_OK) != 0) {
 }`;
 
 async function sweep(project: TempProject, flags: string) {
-  const run = await project.harness(...`explore --system ${name} --sweep --seed 1 --json=all.json ${flags}`.split(' '));
+  const run = await project.harness(...`sweep disk --system ${name} --seed 1 --json=all.json ${flags}`.split(' '));
   const { sweep: results } = JSON.parse(readFileSync(project.path('all.json'), 'utf8')) as { sweep: SweepResults };
   const saved = results.cases.flatMap(({ outcome, folder }) => (folder === undefined ? [] : { outcome, folder }));
   const plans = saved.map(({ folder }) => readFileSync(project.path('store', folder, 'test.json'), 'utf8'));
@@ -59,7 +59,7 @@ describe('a sweep', needs(whyNoServers), () => {
 
   it('keeps the logs of a store that does not start', async () => {
     using project = fragileStore('puts("no configuration"); exit(3);');
-    const { code, err } = await project.harness(...`explore --system ${name} --sweep`.split(' '));
+    const { code, err } = await project.harness(...`sweep disk --system ${name}`.split(' '));
     const [, folder = ''] = /files are in (\S+)/.exec(err) ?? [];
     const log = readFileSync(project.path(folder, 'nodes/n1/node.log'), 'utf8');
     expect([code, log]).toEqual([254, expect.stringContaining('no configuration')]);

@@ -1,4 +1,4 @@
-/** The commands around `explore --sweep`, on a small store in C. */
+/** The commands around `sweep disk`, on a small store in C. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
@@ -12,7 +12,7 @@ beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
 const name = 'truncate-then-write';
 const sweep = (project: TempProject, flags: string) =>
-  project.harness(...`explore --system ${name} --sweep --seed 1 ${flags}`.split(' '));
+  project.harness(...`sweep disk --system ${name} --seed 1 ${flags}`.split(' '));
 
 const readSweep = (project: TempProject, file: string): SweepResults =>
   (JSON.parse(readFileSync(project.path(file), 'utf8')) as { sweep: SweepResults }).sweep;
@@ -40,19 +40,25 @@ it('leads with the call, and shrinks to a script that finds its site in another 
   expect((await project.harness('replay', `${folder}/script.json`)).code).toBe(1);
 });
 
-it('runs each case in exactly one shard, and merges the shards into one verdict', async () => {
+it('runs each case in exactly one shard, and merges the shards of both spellings into one verdict', async () => {
   using project = smallStores(name);
-  const cases = async (flags: string): Promise<readonly string[]> => {
-    const { out } = await sweep(project, `--site rename --json ${flags}`);
+  const cases = async (flags: string, command = 'sweep disk'): Promise<readonly string[]> => {
+    const line = `${command} --system ${name} --seed 1 --site rename --json ${flags}`;
+    const { out } = await project.harness(...line.split(' '));
     return (JSON.parse(out) as SweepResults).cases.map((one) => JSON.stringify(one));
   };
   const whole = await cases('--store whole');
-  const shards = [...(await cases('--shard 1/2 --store a')), ...(await cases('--shard 2/2 --store b'))];
+  const shards = [
+    ...(await cases('--shard 1/2 --store a')),
+    ...(await cases('--shard 2/2 --store b', 'explore --sweep --keep-going')),
+  ];
   expect(shards.toSorted()).toEqual(whole.toSorted());
   expect(await project.harness('merge', 'a', 'b', '--store', 'both')).toMatchObject({
     code: 0,
     out: expect.stringContaining(`✓ No failure in ${whole.length} cases at 1 call site.`),
   });
+  const repeat = expect.stringMatching(/harness sweep disk --system truncate-then-write --seed 1 --site rename$/);
+  expect(JSON.parse((await project.harness('runs', '--store', 'both', '--json')).out)).toMatchObject([{ repeat }]);
   const statuses = async (...folders: string[]) => {
     const { code } = await project.harness(
       'merge',

@@ -83,7 +83,7 @@ describe("on a user's machine", needs(whyNoMachine), () => {
   });
 
   it("the sweep of the guide to services finds the wallet's bug, and its fix passes", async () => {
-    const [folder, sweep] = [join(project, 'wallet'), findCommand('docs/services.md', '--sweep')];
+    const [folder, sweep] = [join(project, 'wallet'), findCommand('docs/services.md', 'sweep network')];
     expect(await run(folder, sweep)).toEqual(ends(1, "redis's reply to `INCRBY wallet:*` was lost"));
     expect(existsSync(join(folder, 'store/latest/index.html'))).toBe(true);
     expect(await run(folder, `FIXED=1 ${sweep} --site 'redis to api'`)).toMatchObject({ code: 0 });

@@ -114,6 +114,7 @@ interface Case {
 const keyStep = '"isDecisive": true';
 const script = '"actions": [';
 const explore = 'explore --seed 1 --jobs 1 --no-shrink';
+const sweep = 'sweep disk --seed 1 --jobs 1 --no-shrink';
 const echo = `${explore} --workload echo --node-count 4 --seeds 2`;
 
 const protocols: readonly Case[] = [
@@ -167,14 +168,14 @@ const supervised: readonly Case[] = [
   },
   {
     title: 'a sweep of the first start of a store',
-    commands: [`${explore} --system truncate-then-write --sweep --site recover`],
+    commands: [`${sweep} --system truncate-then-write --site recover`],
     exitCodes: [0],
     shows: ['crashed', 'refused', 'exited', 'passed'].map((outcome) => `"outcome": "${outcome}"`),
     wording: 'failed with',
   },
   {
     title: 'a store that loses data in a power loss',
-    commands: [`${explore} --system unsynced --sweep --site rename`, 'shrink'],
+    commands: [`${sweep} --system unsynced --site rename`, 'shrink'],
     exitCodes: [1, 1],
     shows: ['"outcome": "failed"', keyStep, script],
     wording: 'lost power',

@@ -9,7 +9,9 @@ import { configureImages } from '../../environments/unpacked-images/image-provid
 import {
   type SharedCommand,
   checkCommand,
+  diskSweepCommand,
   exploreCommand,
+  networkSweepCommand,
   replayCommand,
   testCommand,
 } from '../../frontend/commands.ts';
@@ -60,6 +62,8 @@ const commands: {
 } = {
   test: (...args) => runCall(testCommand, ...args),
   explore: (...args) => runCall(exploreCommand, ...args),
+  'sweep disk': (...args) => runCall(diskSweepCommand, ...args),
+  'sweep network': (...args) => runCall(networkSweepCommand, ...args),
   replay: (...args) => runCall(replayCommand, ...args),
   check: (...args) => runCall(checkCommand, ...args),
 };

@@ -1,11 +1,25 @@
 import { expect, it } from 'vitest';
-import { checkCommand, exploreCommand, replayCommand, testCommand } from '../../frontend/commands.ts';
+import {
+  checkCommand,
+  diskSweepCommand,
+  exploreCommand,
+  networkSweepCommand,
+  replayCommand,
+  testCommand,
+} from '../../frontend/commands.ts';
 import { type Flags, noChoices, readOptions } from '../../frontend/options/flag.ts';
 import { formatCommand } from '../../frontend/options/work-flags.ts';
 import type { CallRequest } from '../call-thread.ts';
 import { checkOptions, spellOptions } from './call-options.ts';
 
-const commands = { test: testCommand, explore: exploreCommand, replay: replayCommand, check: checkCommand };
+const commands = {
+  test: testCommand,
+  explore: exploreCommand,
+  'sweep disk': diskSweepCommand,
+  'sweep network': networkSweepCommand,
+  replay: replayCommand,
+  check: checkCommand,
+};
 
 async function read(command: CallRequest['command'], options: CallRequest['options']) {
   const flags: Flags = await commands[command].flags(noChoices);
@@ -45,6 +59,13 @@ it.each([
     { shrink: false, for: { seconds: 90, text: '90s' }, shard: { index: 2, count: 5 } },
     '--no-shrink --for 90 --shard 2/5',
   ],
+  [
+    'sweep network',
+    { hold: '1m', failOn: 'crash' },
+    { hold: 60, failOn: ['crash'] },
+    '--shrink --hold 1m --fail-on crash',
+  ],
+  ['explore', { sweep: true, site: 'a' }, { sweep: true, site: ['a'] }, '--shrink --sweep --site a'],
   ['check', { init: '0', independent: false }, { init: '"0"', independent: false }, `--init '"0"' --no-independent`],
 ] as const)('%s reads %j', async (command, given, options, line) => {
   expect(await read(command, given)).toMatchObject({ options, line });
@@ -53,6 +74,8 @@ it.each([
 it.each([
   ['test', { 'time-limit': 3 }, 'Unknown option of test "time-limit". Did you mean timeLimit?'],
   ['explore', { singal: undefined }, 'Unknown option of explore "singal". Did you mean signal?'],
+  ['sweep disk', { hold: 3 }, 'Unknown option of sweep disk "hold".'],
+  ['explore', { latency: 3 }, 'Unknown option of explore "latency".'],
   ['test', { liveness: 'false' }, "The option liveness must be true or false; got 'false'."],
   ['test', { nemesis: [] }, 'The option nemesis must be a list of at least one name; got [].'],
   ['test', { nemesis: [null] }, 'The option nemesis must be a string or a list of strings; got [ null ].'],

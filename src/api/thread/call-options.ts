@@ -9,19 +9,20 @@ import type { CallRequest } from '../call-thread.ts';
 export const listOptions = (flags: Flags): ReadonlyMap<string, string> =>
   new Map(
     Object.keys(flags)
-      .filter((flag) => flags[flag]?.isHidden !== true && flag !== 'json')
+      .filter((flag) => (flags[flag]?.isHidden !== true || flags[flag].isFormerOption === true) && flag !== 'json')
       .map((flag) => [optionName(flag), flag]),
   );
 
 /** Returns the values by flag name, with the switches that are on by default. Throws for an unknown option. */
 export function checkOptions({ command, options }: Pick<CallRequest, 'command' | 'options'>, flags: Flags): FlagValues {
   const known = listOptions(flags);
+  const current = [...known].flatMap(([option, flag]) => (flags[flag]?.isHidden === true ? [] : option));
   const defaults = Object.keys(flags).flatMap((flag) => (flags[flag]?.isOnByDefault === true ? [[flag, true]] : []));
   const given = Object.entries(options).flatMap(([option, value]) => {
     const flag = known.get(option);
     if (flag === undefined && option === 'system')
       throw new UsageError(`The option system of ${command} must be a definition. To name its file, use config.`);
-    if (flag === undefined) throw unknownName(`option of ${command}`, option, [...known.keys(), 'log', 'signal']);
+    if (flag === undefined) throw unknownName(`option of ${command}`, option, [...current, 'log', 'signal']);
     // Any value is a valid `init`, so the checker takes it as JSON.
     return value === undefined ? [] : [[flag, flag === 'init' ? JSON.stringify(value) : value]];
   });

@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { upgradeFlags } from '../../core/aliases.ts';
+import { upgradeFlags, upgradeSweepFlags } from '../../core/aliases.ts';
 import { seedRange } from '../../run/plan/shard.ts';
 import { type SeedTotals, mergeTotals, emptyTotals } from '../seeds/seed-totals.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
@@ -15,7 +15,7 @@ import type { SweepResults } from '../sweep/results.ts';
 
 export interface ShardResult {
   readonly schema: 1;
-  /** The flags that determine which runs are executed, by name. */
+  /** The flags that determine which runs are executed, by name. A sweep has its kind under `sweep`. */
   readonly asked: { readonly [flag: string]: unknown };
   /** The number of seeds over all shards. */
   readonly wanted: number;
@@ -44,7 +44,8 @@ export function readShardResult(store: string, record: string): ShardResult | nu
   const path = resultPath(store, record);
   if (!existsSync(path)) return null;
   const part = JSON.parse(readFileSync(path, 'utf8')) as ShardResult | null;
-  return part?.schema === 1 ? { ...part, asked: upgradeFlags(part.asked), totals: withCauses(part.totals) } : null;
+  if (part?.schema !== 1) return null;
+  return { ...part, asked: upgradeSweepFlags(upgradeFlags(part.asked)), totals: withCauses(part.totals) };
 }
 
 /** Older results have their reasons only as text. */

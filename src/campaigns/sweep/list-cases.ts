@@ -1,7 +1,7 @@
 /** Runs the further baselines of a sweep, and lists the cases of all of them. */
 import { pluralize } from '../../core/format.ts';
 import { survivalOf } from '../../run/plan/plan.ts';
-import type { ExploreOptions } from '../options.ts';
+import type { DiskSweepOptions } from '../options.ts';
 import { type Setup, planTest } from '../run-test.ts';
 import { type Baseline, runBaseline, runPrepared } from './baseline.ts';
 import { type SweepCase, planCases } from './cases.ts';
@@ -11,7 +11,7 @@ import { canPlan, canPrepare, tryBaseline } from './listing.ts';
 export async function listCases(
   setup: Setup,
   whole: Baseline,
-  { nodeCount }: Pick<ExploreOptions, 'nodeCount'>,
+  { nodeCount }: Pick<DiskSweepOptions, 'nodeCount'>,
   signal: AbortSignal,
 ): Promise<readonly SweepCase[]> {
   // Replicas hide the damage to one node's files, so a cluster of one node is swept too, if the store allows one.

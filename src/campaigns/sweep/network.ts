@@ -19,7 +19,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import { survivalOf } from '../../run/plan/plan.ts';
 import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
 import { note } from '../events.ts';
-import type { ExploreOptions } from '../options.ts';
+import type { NetworkSweepOptions } from '../options.ts';
 import { type Setup, planTest } from '../run-test.ts';
 import { pause, withFaults, withLoad } from './baseline.ts';
 import { type Listing, canPrepare, runListing, tryBaseline } from './listing.ts';
@@ -55,7 +55,7 @@ export interface NetworkBaseline extends Listing {
 /** Returns a run without a fault if that does not pass, and otherwise the fastest one that lists the most. */
 export async function runNetworkBaseline(
   setup: Setup,
-  { hold = defaultHold }: Pick<ExploreOptions, 'hold'>,
+  { hold = defaultHold }: Pick<NetworkSweepOptions, 'hold'>,
   signal: AbortSignal,
 ): Promise<NetworkBaseline> {
   const { seed, timeLimit = times.steady, attemptTimeout = hold + 10 } = setup.request;

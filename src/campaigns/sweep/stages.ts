@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { UsageError } from '../../core/errors.ts';
 import { type MessageProblem, describeSite } from '../../core/messages.ts';
-import type { ExploreOptions } from '../options.ts';
+import type { SweepOptions } from '../options.ts';
 import type { SweepCase } from './cases.ts';
 
 /**
@@ -97,7 +97,7 @@ export interface StagePlan {
 /** Applies `--site`, `--skip-site`, `--shard` and `--stages`. Returns the stages that have cases in any shard, and a hash of the cases of all shards. */
 export function planStages(
   all: readonly AnyCase[],
-  { site, skipSite = [], shard, stages = Infinity }: Pick<ExploreOptions, 'site' | 'skipSite' | 'shard' | 'stages'>,
+  { site, skipSite = [], shard, stages = Infinity }: Pick<SweepOptions, 'site' | 'skipSite' | 'shard' | 'stages'>,
 ): { readonly plans: readonly StagePlan[]; readonly listId: string } {
   if (all.length === 0)
     throw new UsageError(

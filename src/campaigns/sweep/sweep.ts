@@ -1,5 +1,5 @@
 /**
- * `explore --sweep`: lists the disk calls or the messages of one simulated run, and repeats that run with one fault at
+ * `harness sweep`: lists the disk calls or the messages of one simulated run, and repeats that run with one fault at
  * one site each time, as SQLite's I/O error tests do.
  */
 import { availableParallelism } from 'node:os';
@@ -11,7 +11,7 @@ import type { FinishedRun } from '../../run/finish.ts';
 import { simulated } from '../environments.ts';
 import { type Observer, note } from '../events.ts';
 import { startClock } from '../explore/time-budget.ts';
-import { type ExploreOptions, defaultResultsFolder } from '../options.ts';
+import { type SweepOptions, defaultResultsFolder } from '../options.ts';
 import { buildRequest } from '../request.ts';
 import { type Setup, planTest, runTest } from '../run-test.ts';
 import { runInOrder } from '../seeds/run-in-order.ts';
@@ -58,7 +58,7 @@ export interface SweepResult {
 }
 
 export async function sweep(
-  options: ExploreOptions,
+  options: SweepOptions,
   definitions: Definitions,
   observer: Observer<SweepEvent>,
   signal: AbortSignal,
@@ -80,7 +80,7 @@ export async function sweep(
     const results = { cases: [], planned: 0, isOutOfTime: false, stages: [] };
     const seconds = secondsSince(start);
     // Repeated calls can make this run fail without any fault.
-    const shrinks = sweepsNetwork(options) && options.shrink !== false;
+    const shrinks = options.kind === 'network' && options.shrink !== false;
     const shrunk = shrinks ? await shrinkBaseline(setup, whole, baseline, signal) : null;
     return { setup, results, baseline, saved: [], shrunk, seconds };
   }
@@ -106,11 +106,9 @@ export async function sweep(
   return { setup, results, baseline: whole.run, saved: findings.list(), shrunk, seconds };
 }
 
-export const sweepsNetwork = ({ nemesis }: Pick<ExploreOptions, 'nemesis'>): boolean => nemesis?.join() === 'packets';
-
 /** Returns the run that lists the sites, and a function that plans the cases once that run has passed. */
-async function runFirst(setup: Setup, options: ExploreOptions, signal: AbortSignal) {
-  if (sweepsNetwork(options)) {
+async function runFirst(setup: Setup, options: SweepOptions, signal: AbortSignal) {
+  if (options.kind === 'network') {
     const whole = await runNetworkBaseline(setup, options, signal);
     return { whole, list: async () => planMessageCases(setup, whole) };
   }
@@ -218,66 +216,25 @@ async function runStage(
   return results;
 }
 
-const excludedOptions = {
-  nemesisInterval: '--nemesis-interval',
-  faultPattern: '--fault-pattern',
-  search: '--search',
-  seeds: '--seeds',
-  recoveryTime: '--recovery-time',
-  checkDeterminism: '--check-determinism',
-} as const;
-
-const sweepOptions = {
-  stages: '--stages',
-  failOn: '--fail-on',
-  site: '--site',
-  skipSite: '--skip-site',
-  hold: '--hold',
-} as const;
-
-/** Throws a UsageError if a flag conflicts with `--sweep`, or needs it. Call it before starting a Compose project. */
-export function checkSweepOptions(options: ExploreOptions): void {
-  if (options.sweep !== true) {
-    const given = Object.entries(sweepOptions).find(
-      ([name]) => options[name as keyof typeof sweepOptions] !== undefined,
-    );
-    if (given === undefined) return;
-    throw new UsageError(`${given[1]} is an option of a sweep. Add --sweep.`);
-  }
-  if (options.nemesis !== undefined && !sweepsNetwork(options))
-    throw new UsageError(
-      '--sweep chooses its own faults for one seed. Remove --nemesis, or sweep the network with --nemesis packets.',
-    );
-  if (options.hold !== undefined && !sweepsNetwork(options))
-    throw new UsageError('--hold is an option of a network sweep. Add --nemesis packets.');
-  const pattern = Object.values(options.faultPattern ?? {}).find((value) => value !== undefined);
-  const chosen = { ...options, faultPattern: pattern };
-  for (const [name, flag] of Object.entries(excludedOptions))
-    if (chosen[name as keyof typeof excludedOptions] !== undefined)
-      throw new UsageError(`--sweep chooses its own faults for one seed. Remove ${flag}.`);
-}
-
-function planSweep(options: ExploreOptions, definitions: Definitions, observer: Observer) {
+function planSweep(options: SweepOptions, definitions: Definitions, observer: Observer) {
   const { catalogue } = definitions;
   const { store = defaultResultsFolder, keepData } = options;
-  const given = buildRequest(
-    { ...options, nemesis: undefined, liveness: false },
-    definitions,
-    listReadySystems(catalogue),
-  );
+  const given = buildRequest(options, definitions, listReadySystems(catalogue));
   const system = catalogue.systems[given.system];
   const hasProject = system?.kind === 'service' && system.project !== undefined;
   const request = { ...given, nodeCount: given.nodeCount ?? system?.nodeCount ?? (hasProject ? undefined : 3) };
   const setup: Setup = { request, chosen: simulated(), catalogue, store, keepData, observer };
   requireFolder(store, '--store');
   const test = planTest(setup, request.seed);
-  if (sweepsNetwork(options) && test.system.kind !== 'service')
-    throw new UsageError(`A network sweep needs a store or a service, and ${given.system} is neither. Remove --sweep.`);
+  if (options.kind === 'network' && test.system.kind !== 'service')
+    throw new UsageError(
+      `A network sweep needs a store or a service, and ${given.system} is neither. Use harness explore with --nemesis packets instead.`,
+    );
   if (!capabilitiesOf(test.system).isSupervised)
     throw new UsageError(
-      `--sweep needs a store or a node program, because ${given.system} has no real files. Remove --sweep, and add --nemesis disk.`,
+      `A disk sweep needs a store or a node program, because ${given.system} has no real files. Use harness explore with --nemesis disk instead.`,
     );
-  if (survivalOf(test) === 'nothing' && !sweepsNetwork(options))
+  if (survivalOf(test) === 'nothing' && options.kind === 'disk')
     throw new UsageError(
       `With these options, the data of ${given.system} need not survive a kill, so a sweep has nothing to check. Turn persistence on, or correct survives in its definition.`,
     );

@@ -27,7 +27,7 @@ import {
   locateShrunkRun,
 } from '../../frontend/campaign-text.ts';
 import { type FlagValues, readOptions } from '../../frontend/options/flag.ts';
-import { formatCommand, singleSeedCommand } from '../../frontend/options/work-flags.ts';
+import { formatCommand, singleSeedCommand, sweepCommandLine } from '../../frontend/options/work-flags.ts';
 import type { CommandRows } from '../../frontend/records/command-rows.ts';
 import { createCommandRows } from '../../frontend/records/row-reporters.ts';
 import type { Terminal } from '../../frontend/terminal.ts';
@@ -154,7 +154,7 @@ interface Output {
 }
 
 function showSweep({ results, outcome, asked, row }: JudgedSweep, { rows, timing, store, json }: Output): RunSummary {
-  const repeat = (site?: string): string => formatCommand('explore', asked, site === undefined ? {} : { site });
+  const repeat = (site?: string): string => sweepCommandLine(asked, site === undefined ? {} : { site });
   // Older shards do not say where a case was saved.
   const details = ({ siteId, folder }: CaseResult): readonly string[] =>
     folder === undefined

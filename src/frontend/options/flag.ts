@@ -22,6 +22,8 @@ export interface Flag<Value = unknown> {
   readonly isOnByDefault?: true;
   /** Marks a flag that is accepted, but left out of help and completion. */
   readonly isHidden?: true;
+  /** Marks a hidden flag that the API accepts too, because it was released as an option. */
+  readonly isFormerOption?: true;
 }
 
 /** Flags by name, without the leading dashes. */

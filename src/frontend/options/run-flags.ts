@@ -1,21 +1,25 @@
-/** The flags of `test`, `explore` and `matrix`. */
+/** The flags of `test`, `explore`, `sweep` and `matrix`. */
 import { type Search, searches } from '../../campaigns/explore/searches.ts';
 import {
+  type DiskSweepOptions,
   type ExploreOptions,
   type MatrixOptions,
+  type NetworkSweepOptions,
+  type SweepOptions,
   type TestOptions,
   maxSeeds,
   environmentNames,
   sweepReactions,
 } from '../../campaigns/options.ts';
 import { stageNumbers } from '../../campaigns/sweep/stages.ts';
-import type { Selection } from '../../catalogue/selection.ts';
+import type { Selection, StoreSelection } from '../../catalogue/selection.ts';
 import { topologyNames } from '../../protocol/maelstrom/topologies.ts';
 import { splitNetwork } from '../../run/plan/network.ts';
 import { parseShard } from '../../run/plan/shard.ts';
 import {
   type Choices,
   type Flag,
+  type Flags,
   type FlagsFor,
   hidden,
   inGroup,
@@ -25,6 +29,7 @@ import {
   withValue,
 } from './flag.ts';
 import type { FormerOptions } from './former-flags.ts';
+import type { FormerSweepOptions } from './former-sweep.ts';
 import type { JsonOptions, OutputOptions } from './output-options.ts';
 import {
   asAvailability,
@@ -63,7 +68,12 @@ type RunArguments = OutputOptions & JsonOptions & FormerOptions;
 export type TestArguments = Selection & TestOptions & RunArguments;
 export type ExploreArguments = Selection &
   ExploreOptions &
+  FormerSweepOptions &
   Omit<RunArguments, 'quorumChurn' | 'churnProfile'> & { readonly env?: 'sim' };
+type SweepOutput = OutputOptions & JsonOptions & { readonly env?: 'sim' };
+export type DiskSweepArguments = Selection & DiskSweepOptions & SweepOutput;
+export type NetworkSweepArguments = StoreSelection & NetworkSweepOptions & SweepOutput;
+export type SweepArguments = Selection & SweepOptions & SweepOutput;
 export type MatrixArguments = Omit<Selection, 'system' | 'lab' | 'solution'> &
   Omit<MatrixOptions, 'assertions'> &
   RunArguments & { readonly resume?: boolean; readonly schedule?: string };
@@ -254,6 +264,8 @@ export const testFlags = ({ systems, stores, workloads, nemeses }: Choices): Fla
 
 const perSeed = '(default: varies by seed)';
 
+const someDefaults = 'of its defaults, only system, workload, reporter and keep-data apply';
+
 const exploreRuns = inGroup('Runs', {
   seeds: seeds('number of runs, with consecutive seeds (default 1000; with --bin, 200; for a store, 100)'),
   for: withReader(
@@ -273,30 +285,92 @@ const exploreRuns = inGroup('Runs', {
   ),
 });
 
-const sweepFlags = {
-  sweep: toggle('instead of random faults, fail each disk call once, or with --nemesis packets each kind of message'),
+const sweptCases = {
   stages: withReader(
     asCount(1, stageNumbers.length),
     'N',
-    'end the sweep after this stage; the first is small, and covers every site',
+    'end the sweep after this stage; the first is small, and covers every site (default: run all stages)',
   ),
+  site: withReader(asNames, 'SITES', 'sweep only these sites: names from the table, or parts of the text beside them'),
+  'skip-site': withReader(asNames, 'SITES', 'leave these sites out of the sweep'),
   'fail-on': withReader(
     (given, flag) => asNames(given, flag).map((name) => asOneOf('value of --fail-on', sweepReactions)(name, flag)),
     'crash,down',
-    'fail the sweep too if a node crashes after an error, or refuses to start again',
-  ),
-  site: withReader(
-    asNames,
-    'SITES',
-    'sweep only these sites: names from the table, or parts of their calls or messages',
-  ),
-  'skip-site': withReader(asNames, 'SITES', 'leave these sites out of the sweep'),
-  hold: withReader(
-    asHoldTime,
-    'TIME',
-    'how long a network sweep delays a message; it should outlast every lease (default: 35s)',
+    'also fail if a node crashes after a fault, or refuses to start again',
   ),
 };
+
+const hold = withReader(
+  asHoldTime,
+  'TIME',
+  'how long a message is delayed; it should outlast every lease (default 35s)',
+);
+
+const hideAll = <Some extends Flags>(flags: Some): Some =>
+  Object.fromEntries(
+    Object.entries(flags).map(([name, flag]) => [name, { ...flag, isHidden: true, isFormerOption: true }]),
+  ) as Some;
+
+const formerSweepFlags = hideAll({ sweep: toggle(''), ...sweptCases, hold });
+
+/** The flags of both kinds of sweep. The arguments are the flags and the help texts in which the kinds differ. */
+const sweepFlags = <Own extends Flags>(
+  { stores, workloads }: Choices,
+  own: Own,
+  help: { readonly [Name in 'timeLimit' | 'concurrency' | 'rate' | 'nodeCount']: string },
+) => ({
+  ...inGroup('What to test', {
+    system: withValue(
+      'NAME',
+      `store to test: a file such as ./mystore.mjs, a configured name, or ${stores.join(', ')}`,
+    ),
+    workload: withValue('NAME', `client workload: ${workloads.join(', ')} (default: usually register)`),
+    set,
+    claim,
+    availability,
+    ...compose,
+    config: withPath('FILE', `configuration with your own stores; ${someDefaults}`),
+  }),
+  ...inGroup('Cases', sweptCases),
+  ...own,
+  ...inGroup('Load', {
+    'time-limit': withTime(help.timeLimit),
+    concurrency: clients(`number of clients, such as 10, or 2n for two per node (default ${help.concurrency})`),
+    rate: withNumber(`operations per second, across all clients (default ${help.rate})`),
+    'attempt-timeout': withTime('time before a client retries on another node'),
+    'operation-timeout': withTime('time before a client gives up on an operation'),
+    timing,
+  }),
+  ...inGroup('Environment', {
+    env: simulationOnly,
+    'node-count': withNumber(`number of nodes (default: ${help.nodeCount})`),
+    network,
+  }),
+  ...inGroup('Runs', {
+    for: withReader(asTimeBudget, 'TIME', 'start new cases for this long, such as 10m'),
+    seed: withNumber('random seed of the run that every case repeats (default: chosen at random and printed)'),
+    jobs: withCount('cases to run at once, at most one per CPU (default: one per CPU)'),
+    shard,
+    shrink: onByDefault('do not shrink the first failure'),
+  }),
+  ...output,
+});
+
+export const diskSweepFlags = (choices: Choices): FlagsFor<DiskSweepArguments> =>
+  sweepFlags(choices, inGroup('Node programs', { ...program, ...lab, topology }), {
+    timeLimit: 'additional workload before the first admin call, in virtual time (default: none)',
+    concurrency: '3n',
+    rate: '40',
+    nodeCount: "the store's own number, or both 1 and 3",
+  });
+
+export const networkSweepFlags = (choices: Choices): FlagsFor<NetworkSweepArguments> =>
+  sweepFlags(choices, inGroup('Cases', { hold }), {
+    timeLimit: 'length of the workload before all connections are reset, in virtual time (default 10s)',
+    concurrency: '2n',
+    rate: '10',
+    nodeCount: "the store's own number, or 3",
+  });
 
 export const exploreFlags = ({ systems, workloads, nemeses }: Choices): FlagsFor<ExploreArguments> => ({
   ...inGroup('What to test', {
@@ -308,10 +382,7 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): FlagsFor
     claim,
     availability,
     ...compose,
-    config: withPath(
-      'FILE',
-      'configuration with your own protocols, workloads and nemeses; of its defaults, only system, workload, reporter and keep-data apply',
-    ),
+    config: withPath('FILE', `configuration with your own protocols, workloads and nemeses; ${someDefaults}`),
   }),
   ...inGroup('Faults', {
     nemesis: nemesisList(`faults to choose from, as in partition,kill: ${nemeses.join(', ')}, or all (default all)`),
@@ -333,7 +404,7 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): FlagsFor
     'recovery-time': withTime(`${recoverySummary} (default: at least 40 of its timeouts)`),
     'upgrade-from': upgradeFrom,
   }),
-  ...inGroup('Sweep', sweepFlags),
+  ...formerSweepFlags,
   ...inGroup('Load', {
     'time-limit': withTime(`length of the main phase, in virtual time ${perSeed}`),
     concurrency: clients(`number of clients, such as 10, or 2n for two per node ${perSeed}`),

@@ -64,6 +64,10 @@ export function formatCommand(command: string, workFlags: FlagValues, overrides:
 export const singleSeedCommand = (flags: FlagValues, seed: number): string =>
   formatCommand('explore', flags, { seed, seeds: 1, for: undefined, 'keep-going': undefined });
 
+/** Returns the command of a sweep. `workFlags` has the kind of sweep under `sweep`. */
+export const sweepCommandLine = ({ sweep, ...workFlags }: FlagValues, overrides: FlagValues): string =>
+  formatCommand(`sweep ${String(sweep)}`, workFlags, overrides);
+
 /** @throws UsageError for a shard without a seed, because each shard would then pick its own first seed. */
 export function requireSharedSeed({ shard, seed }: Pick<ExploreOptions, 'shard' | 'seed'>): void {
   if (shard !== undefined && seed === undefined)

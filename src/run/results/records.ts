@@ -8,7 +8,13 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import { ignoreErrors } from '../../core/errors.ts';
 import type { CommandRecord, Shard } from '../../report/run-summary.ts';
-import { upgradeCommand, upgradeFlags, upgradeSettings, upgradeTestCommand } from '../../core/aliases.ts';
+import {
+  upgradeCommand,
+  upgradeFlags,
+  upgradeSettings,
+  upgradeSweepCommand,
+  upgradeTestCommand,
+} from '../../core/aliases.ts';
 import { maxShards } from '../plan/shard.ts';
 import { writeAtomically } from './atomic-write.ts';
 import { formatFolderTime, listEntries } from './run-folders.ts';
@@ -191,7 +197,7 @@ const upgradeRecord = (stored: CommandRecord): CommandRecord => ({
     title: upgradeSettings(summary.title, summary),
     set: upgradeSettings(summary.set, summary),
     plan: upgradeTestCommand(summary.plan, summary),
-    repeat: upgradeCommand(summary.repeat, summary),
+    repeat: upgradeSweepCommand(upgradeCommand(summary.repeat, summary)),
   })),
   ...(stored.matrix && { matrix: { ...stored.matrix, asked: upgradeFlags(stored.matrix.asked) } }),
 });
