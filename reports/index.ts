@@ -9,6 +9,7 @@ import { htmlReport } from './html/report.ts';
 import { jsonReport } from './json.ts';
 import { plotsReport } from './plots/report.ts';
 
+export { bugReportFile, formatBugReport } from './bug-report/bug-report.ts';
 export { type Row, explanationRows, outputLines, summaryText } from './console.ts';
 export { getIncidentFaults, getIncidents, withObservedEnds } from './incidents.ts';
 export { type LogEntry, mergeLog } from './merged-log.ts';

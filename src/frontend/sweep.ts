@@ -1,7 +1,7 @@
 /** Runs `harness sweep`, prints its events and its result, and records the result. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { outcomeLabels, statusMark, summarizeRun } from '../../reports/index.ts';
+import { bugReportFile, formatBugReport, outcomeLabels, statusMark, summarizeRun } from '../../reports/index.ts';
 import type { Observer } from '../campaigns/events.ts';
 import { writeShardResult } from '../campaigns/explore/shard-result.ts';
 import { defaultResultsFolder } from '../campaigns/options.ts';
@@ -16,7 +16,6 @@ import {
   isMessageResult,
   judgeSweep,
 } from '../campaigns/sweep/results.ts';
-import { bugReportFile } from '../campaigns/sweep/save-case.ts';
 import { type SweepEvent, type SweepResult, sweep } from '../campaigns/sweep/sweep.ts';
 import { describeServices } from '../catalogue/compose-store.ts';
 import { formatCount, pluralize } from '../core/format.ts';
@@ -154,6 +153,7 @@ async function observe({ options, definitions, terminal, rows }: View): Promise<
           announce(`Running stage ${stage}: ${pluralize(total, 'case')}, about ${formatEstimate(seconds)}.`);
         Object.assign(progress, { stage, total, done: 0, found: 0, next: performance.now() + 2 * rows.progressEvery });
       } else if (event.type === 'case-finished') onCase(event);
+      else if (event.type === 'bug-facts-collected') event.folder.write(bugReportFile, formatBugReport(event.facts));
       else if (event.type !== 'stage-ended') show(event);
       else {
         const outcome = judgeSweep(event.results);

@@ -1,7 +1,7 @@
 /** The report that a sweep writes for the maintainers of a store. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { bugReportFile } from '../../src/campaigns/sweep/save-case.ts';
+import { bugReportFile } from '../../reports/index.ts';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
 import { smallStores } from './small-stores.ts';

@@ -1,65 +1,23 @@
-/** Collects what a store's maintainers need to know about one case of a sweep. `bug-report.ts` words it. */
+/** Collects what a store's maintainers need to know about one case of a sweep. `reports/bug-report/` renders it. */
 import { readFileSync, realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import { type HistoryEvent, type Operation, pairOperations } from 'knossos-ts';
-import { type CallProblem, type ObservedCall, identifySite } from '../../core/disk-calls.ts';
+import { type CallProblem, identifySite } from '../../core/disk-calls.ts';
 import { ignoreErrors } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { type LogLine, isLifecycleLine, teardownText } from '../../core/log-lines.ts';
+import { isLifecycleLine, teardownText } from '../../core/log-lines.ts';
+import { findCrash } from '../../environments/crash-excerpt.ts';
 import { imageFolder } from '../../environments/simulation/server/container/store-images.ts';
 import { describeServer } from '../../environments/simulation/server/server-addresses.ts';
 import { hasRelativePath, scriptName } from '../../environments/simulation/server/server-command.ts';
-import type { NodeLaunch } from '../../protocol/store-node.ts';
-import type { Survival } from '../../protocol/system.ts';
-import type { Binary, RunReport } from '../../report/run-report.ts';
+import type { BugFacts, NodeStart, TimedCall, Trigger } from '../../report/bug-facts.ts';
+import type { RunReport } from '../../report/run-report.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { type Test, survivalOf, systemOptionsOf } from '../../run/plan/plan.ts';
 import { marksOf } from '../../run/results/marks.ts';
 import { createLogReader } from '../../run/results/node-logs.ts';
 
-export interface TimedCall extends ObservedCall {
-  readonly node: NodeId;
-  /** Nanoseconds since the start of the run, like all times here. */
-  readonly at: number;
-}
-
-export interface NodeStart extends Pick<NodeLaunch, 'command' | 'environment' | 'files' | 'image'> {
-  readonly node: string;
-  /** The folder to which the paths of disk calls are relative. Empty in a container. */
-  readonly folder: string;
-  readonly service?: string;
-  /** Whether the command must run in the folder of the test, instead of the node's. */
-  readonly isRelative?: boolean;
-}
-
-/** What made the node issue the call: its start, an admin function or a client's call. */
-export type Trigger = { readonly at: number } & (
-  | { readonly kind: 'start' | 'client' }
-  | { readonly kind: 'admin'; readonly name: string }
-);
-
-export interface BugFacts {
-  readonly report: Pick<RunReport, 'outcome' | 'incidents' | 'faults' | 'refusedToStart' | 'plan' | 'versions'>;
-  readonly isProgram: boolean;
-  /** Whether the nodes started from the folders of an earlier first start. */
-  readonly isPrepared: boolean;
-  readonly claims: readonly string[];
-  readonly survives: Survival;
-  readonly problem: CallProblem;
-  /** The first call that the fault has affected. It is one of `calls`. */
-  readonly hit: TimedCall;
-  /** The calls of that node. */
-  readonly calls: readonly TimedCall[];
-  readonly trigger: Trigger;
-  readonly starts: readonly NodeStart[];
-  /** The executables, without the scripts and the shell that starts them. */
-  readonly binaries: readonly Binary[];
-  readonly operations: readonly (Operation & { readonly error?: string })[];
-  /** The output of each incarnation since the fault, of the node that refused to start or else of `hit.node`. */
-  readonly logs: readonly (readonly LogLine[])[];
-  /** The scripts and the functions of the definition, by path or name. */
-  readonly sources: { readonly [name: string]: string };
-}
+const maxCrashLines = 16;
 
 /** Returns null if the fault has affected no call. */
 export async function collectBugFacts(
@@ -75,7 +33,7 @@ export async function collectBugFacts(
   if (hit === undefined) return null;
   const calls = all.filter(({ node }) => node === hit.node);
   const operations = pairOperations(history).map((one) => ({ ...one, ...findError(history, one) }));
-  const logs: LogLine[][] = [[]];
+  const logs: string[][] = [[]];
   const logged = report.refusedToStart?.[0] ?? hit.node;
   await createLogReader(
     folder?.path ?? null,
@@ -85,7 +43,7 @@ export async function collectBugFacts(
     // Log times are rounded to microseconds.
     if (line.at < hit.at - 1000 || line.text === teardownText) return;
     if (line.role?.role === 'down') logs.push([]);
-    else if (!isLifecycleLine(line.text)) logs.at(-1)?.push(line);
+    else if (!isLifecycleLine(line.text)) logs.at(-1)?.push(line.text);
   });
   const shell = realpathSync('/bin/sh');
   const { binaries = [] } = report.versions;
@@ -94,7 +52,7 @@ export async function collectBugFacts(
     isProgram: test.system.kind === 'program',
     isPrepared: test.plan.prepared === true,
     claims: report.models.filter(({ claimed }) => claimed).map(({ model }) => model),
-    survives: survivalOf(test),
+    survivesPowerLoss: survivalOf(test) === 'power',
     problem,
     hit,
     calls,
@@ -102,7 +60,7 @@ export async function collectBugFacts(
     starts: test.plan.nodes.map((node) => describeStart(test, node)),
     binaries: binaries.filter(({ path }) => path !== shell && !scriptName.test(path) && !/\.ya?ml$/.test(path)),
     operations,
-    logs,
+    logs: logs.map((lines) => ({ lines, ending: findCrash(lines.join('\n'), maxCrashLines).lines })),
     sources: listSources(test, report),
   };
 }

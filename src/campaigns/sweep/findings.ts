@@ -1,12 +1,12 @@
 /** Saves the first case of each finding of a sweep, and shrinks the first failure. */
 import type { RunFolder } from '../../run/results/run-folders.ts';
-import { type Setup, planTest } from '../run-test.ts';
+import { planTest } from '../run-test.ts';
 import { type SavedRun, saveRuns } from '../seeds/campaign.ts';
 import type { SeedPool } from '../seeds/seed-pool.ts';
 import type { SeedResult } from '../seeds/seed-result.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { type CaseResult, caseOutcomes, identifyFinding, isFinding } from './results.ts';
-import { reportShrunkCase, saveCase, saveOnlyPlan } from './save-case.ts';
+import { type SweepSetup, reportShrunkCase, saveCase, saveOnlyPlan } from './save-case.ts';
 import type { PlannedCase } from './stages.ts';
 
 export interface SavedCase extends SavedRun {
@@ -16,13 +16,13 @@ export interface SavedCase extends SavedRun {
 }
 
 export class SavedFindings implements AsyncDisposable {
-  readonly #setup: Setup;
+  readonly #setup: SweepSetup;
   readonly #signal: AbortSignal;
   readonly #saved = new Map<string, SavedCase>();
   /** The cases are repeated one at a time, while the sweep goes on in the worker threads. */
   #saving = Promise.resolve();
 
-  constructor(setup: Setup, signal: AbortSignal) {
+  constructor(setup: SweepSetup, signal: AbortSignal) {
     this.#setup = setup;
     this.#signal = signal;
   }

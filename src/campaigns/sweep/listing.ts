@@ -3,6 +3,7 @@ import type { DiskCall } from '../../core/disk-calls.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Deployment, Environment, SentMessage } from '../../environments/environment.ts';
+import type { TimedCall } from '../../report/bug-facts.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
@@ -30,13 +31,22 @@ export interface Listing {
   readonly seconds: number;
 }
 
-/** Returns an environment that adds the listeners to its deployments. */
+interface Listeners {
+  readonly onCall?: ((call: TimedCall) => void) | undefined;
+  readonly onMessage?: ((message: SentMessage) => void) | undefined;
+}
+
+/** Wraps an environment, so that each deployment reports its disk calls and TCP messages to the listeners for it. */
 export const listening = (
   environment: Environment,
-  listeners: (deployment: Deployment) => Pick<Deployment, 'onDiskCall' | 'onTcpMessage'>,
+  listenersFor: (deployment: Deployment) => Listeners,
 ): Environment => ({
   ...environment,
-  deploy: (deployment, signal) => environment.deploy({ ...deployment, ...listeners(deployment) }, signal),
+  deploy(deployment, signal) {
+    const { onCall, onMessage } = listenersFor(deployment);
+    const onDiskCall: Deployment['onDiskCall'] = onCall && ((node, at, call) => onCall({ ...call, node, at }));
+    return environment.deploy({ ...deployment, onDiskCall, onTcpMessage: onMessage }, signal);
+  },
 });
 
 interface ListingPlan {
@@ -64,8 +74,8 @@ export async function runListing(
     list.push(item);
   };
   const environment = listening(grace.cuttingOff, () => ({
-    onDiskCall: listsCalls ? (node, at, call) => add(calls, { ...call, node, at }) : undefined,
-    onTcpMessage: listsMessages ? (message) => add(messages, message) : undefined,
+    onCall: listsCalls ? (call) => add(calls, call) : undefined,
+    onMessage: listsMessages ? (message) => add(messages, message) : undefined,
   }));
   const runWith = (logFolder?: string) => run({ ...unsavedRun, test, completed, environment, logFolder, signal });
   const finished = await (test.system.kind === 'service' ? withStartLogs(setup, 'sweep', runWith) : runWith());

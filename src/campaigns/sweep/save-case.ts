@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { CallProblem } from '../../core/disk-calls.ts';
 import { messageOf } from '../../core/errors.ts';
-import type { Deployment, Environment } from '../../environments/environment.ts';
+import type { BugFacts, TimedCall } from '../../report/bug-facts.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { type PlanRequest, resolve } from '../../run/plan/expand.ts';
 import type { RunPlan, Test } from '../../run/plan/plan.ts';
@@ -11,23 +11,30 @@ import type { RunFolder } from '../../run/results/run-folders.ts';
 import { readStoredPlan } from '../../run/results/stored-plan.ts';
 import { run as runOnce } from '../../run/run.ts';
 import { savePlan } from '../../run/run-files.ts';
-import { note } from '../events.ts';
+import { type Observer, note } from '../events.ts';
 import { unsavedRun } from '../explore/calibration.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { type Setup, planTest, runTest, savingSettings } from '../run-test.ts';
-import { type TimedCall, collectBugFacts } from './bug-facts.ts';
-import { formatBugReport } from './bug-report.ts';
+import { collectBugFacts } from './bug-facts.ts';
 import { listening } from './listing.ts';
 
-/** The report for the store's maintainers, in the folder of a case whose fault has affected a disk call. */
-export const bugReportFile = 'bug-report.md';
+/** Asks the observer to write the report for the store's maintainers into the folder of a saved case. */
+export interface BugFactsEvent {
+  readonly type: 'bug-facts-collected';
+  readonly facts: BugFacts;
+  readonly folder: RunFolder;
+}
+
+export interface SweepSetup extends Setup {
+  readonly observer: Observer<BugFactsEvent>;
+}
 
 export const saveOnlyPlan = (setup: Setup, request: PlanRequest): RunFolder =>
   savePlan(setup.store, { ...savingSettings(setup), test: planTest({ ...setup, request }, request.seed) });
 
 /** `folder` is the result of `saveOnlyPlan`. */
 export async function saveCase(
-  setup: Setup,
+  setup: SweepSetup,
   request: PlanRequest,
   folder: RunFolder,
   signal: AbortSignal,
@@ -37,9 +44,11 @@ export async function saveCase(
   const test = planTest({ ...setup, request }, request.seed);
   using grace = new GracePeriod(signal, test.system);
   const calls: TimedCall[] = [];
-  // The repetitions that explain the run have no directory.
   const hasProblem = listCallProblems(test.plan).length > 0;
-  const environment = listingCalls(grace.abandoning, calls, ({ directory }) => hasProblem && directory !== null);
+  // harness explains a failure by simulating the run again without a directory. Those calls must not be listed twice.
+  const environment = listening(grace.abandoning, ({ directory }) =>
+    hasProblem && directory !== null ? { onCall: (call) => calls.push(call) } : {},
+  );
   const chosen = { ...setup.chosen, environment };
   const own = { ...setup, request: { ...request, schedule }, chosen, folder };
   // The run gets no signal, because a partial run would have a different verdict.
@@ -50,32 +59,22 @@ export async function saveCase(
 }
 
 /** Gives a shrunk run a report too, which can list all of its few operations. The run is repeated to see its calls. */
-export async function reportShrunkCase(setup: Setup, shrunk: FinishedRun, signal: AbortSignal): Promise<void> {
+export async function reportShrunkCase(setup: SweepSetup, shrunk: FinishedRun, signal: AbortSignal): Promise<void> {
   const { folder } = shrunk;
   if (folder === null || signal.aborted) return;
   await writeBugReport(setup, shrunk, async () => {
     const test = resolve(readStoredPlan(folder.path).plan, setup.catalogue);
     using grace = new GracePeriod(signal, test.system);
     const calls: TimedCall[] = [];
-    const environment = listingCalls(grace.abandoning, calls);
+    const environment = listening(grace.abandoning, () => ({ onCall: (call) => calls.push(call) }));
     await runOnce({ ...unsavedRun, test, environment, signal: new AbortController().signal });
     return { test, calls };
   });
 }
 
-/** Returns an environment that adds the disk calls of the selected deployments to `calls`. */
-function listingCalls(
-  environment: Environment,
-  calls: TimedCall[],
-  isSelected: (deployment: Deployment) => boolean = () => true,
-): Environment {
-  const onDiskCall: Deployment['onDiskCall'] = (node, at, call) => void calls.push({ ...call, node, at });
-  return listening(environment, (deployment) => (isSelected(deployment) ? { onDiskCall } : {}));
-}
-
 /** An error is only noted, because the run is saved, and remains a result. */
 async function writeBugReport(
-  { observer }: Setup,
+  { observer }: SweepSetup,
   run: FinishedRun,
   observe: () => Promise<{ readonly test: Test; readonly calls: readonly TimedCall[] }>,
 ): Promise<void> {
@@ -83,9 +82,9 @@ async function writeBugReport(
     const { test, calls } = await observe();
     const [problem] = listCallProblems(test.plan);
     const facts = problem && (await collectBugFacts(test, run, problem, calls));
-    if (facts) run.folder?.write(bugReportFile, formatBugReport(facts));
+    if (facts && run.folder) observer.emit({ type: 'bug-facts-collected', facts, folder: run.folder });
   } catch (error) {
-    note(observer, `${bugReportFile} could not be written. ${messageOf(error)}`);
+    note(observer, `The bug report could not be written. ${messageOf(error)}`);
   }
 }
 

@@ -25,11 +25,12 @@ import { listCases } from './list-cases.ts';
 import type { Listing } from './listing.ts';
 import { planMessageCases, runNetworkBaseline } from './network.ts';
 import { type CaseResult, type StageResult, type SweepResults, countSites, toCaseResult } from './results.ts';
-import { saveCase, saveOnlyPlan } from './save-case.ts';
+import { type BugFactsEvent, type SweepSetup, saveCase, saveOnlyPlan } from './save-case.ts';
 import { type Stage, type StagePlan, type PlannedCase, planStages } from './stages.ts';
 
 /** The times are estimates of the wall-clock time, in seconds. */
 export type SweepEvent =
+  | BugFactsEvent
   | { readonly type: 'planned'; readonly test: Test }
   | { readonly type: 'listed'; readonly stages: readonly StageCost[] }
   | { readonly type: 'stage-started'; readonly cost: StageCost }
@@ -216,14 +217,14 @@ async function runStage(
   return results;
 }
 
-function planSweep(options: SweepOptions, definitions: Definitions, observer: Observer) {
+function planSweep(options: SweepOptions, definitions: Definitions, observer: Observer<SweepEvent>) {
   const { catalogue } = definitions;
   const { store = defaultResultsFolder, keepData } = options;
   const given = buildRequest(options, definitions, listReadySystems(catalogue));
   const system = catalogue.systems[given.system];
   const hasProject = system?.kind === 'service' && system.project !== undefined;
   const request = { ...given, nodeCount: given.nodeCount ?? system?.nodeCount ?? (hasProject ? undefined : 3) };
-  const setup: Setup = { request, chosen: simulated(), catalogue, store, keepData, observer };
+  const setup: SweepSetup = { request, chosen: simulated(), catalogue, store, keepData, observer };
   requireFolder(store, '--store');
   const test = planTest(setup, request.seed);
   if (options.kind === 'network' && test.system.kind !== 'service')

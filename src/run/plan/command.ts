@@ -11,6 +11,7 @@ import { projectOf } from '../../protocol/system.ts';
 import { inSeconds } from '../../core/time.ts';
 import type { OptionValues } from '../../generators/workload.ts';
 import { currentFlagName, formatFaultPattern } from '../../core/aliases.ts';
+import { quoteLiteral } from '../../core/shell-quote.ts';
 import type { PlanIdentity } from '../../report/run-report.ts';
 import {
   type Test,
@@ -256,6 +257,3 @@ export const quote = (value: string): string =>
     .split(/(?<==)(\$HARNESS_\w+)(?=,|$)/)
     .map((part, index) => (index % 2 === 1 ? `"${part}"` : part === '' && index > 0 ? '' : quoteLiteral(part)))
     .join('');
-
-const quoteLiteral = (value: string): string =>
-  /^[\w@%+=:,./-]+$/.test(value) ? value : `'${value.replaceAll("'", String.raw`'\''`)}'`;

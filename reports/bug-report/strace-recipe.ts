@@ -1,8 +1,8 @@
 /** Explains how to inject the fault of a case into a real server with strace (see "Tampering" in strace(1)). */
 import { basename } from 'node:path';
-import { codeBlock, codeSpan } from '../../../reports/rows/markdown.ts';
-import { quote } from '../../run/plan/command.ts';
-import type { BugFacts } from './bug-facts.ts';
+import { codeBlock, codeSpan } from '../rows/markdown.ts';
+import { quoteLiteral } from '../../src/core/shell-quote.ts';
+import type { BugFacts } from '../../src/report/bug-facts.ts';
 
 type Input = Pick<BugFacts, 'problem' | 'hit' | 'calls' | 'trigger' | 'starts' | 'isPrepared'>;
 
@@ -53,7 +53,7 @@ function formatCommands(input: Input, paths: readonly string[]): readonly string
   ];
   const strace = [
     'rm -f strace.log; strace -f -y -o strace.log',
-    ...(paths.length === 0 ? [`-e trace=${systemCall}`] : paths.map((one) => `-P ${quote(one)}`)),
+    ...(paths.length === 0 ? [`-e trace=${systemCall}`] : paths.map((one) => `-P ${quoteLiteral(one)}`)),
     `-e inject=${systemCall}:${action.join(':')}:when=${countCalls(input, paths.length > 0)}${persists === true ? '+' : ''}`,
     trigger.kind === 'start' ? 'COMMAND &' : '-p PID &',
   ].join(' ');

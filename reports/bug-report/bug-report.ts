@@ -1,19 +1,21 @@
 /** Words one case of a sweep as Markdown for the store's maintainers, who have neither harness nor the run's files. */
 import { basename } from 'node:path';
 import { type Operation, effectsOf } from 'knossos-ts';
-import { codeBlock, codeSpan, escapeMarkdown } from '../../../reports/rows/markdown.ts';
-import { clip } from '../../../reports/wording.ts';
-import type { CallEffect } from '../../core/disk-calls.ts';
-import { formatCount, pluralize } from '../../core/format.ts';
-import { groupBy } from '../../core/group-by.ts';
-import { isErrorLine } from '../../core/log-message.ts';
-import { formatExactTime } from '../../core/time-format.ts';
-import { findCrash } from '../../environments/crash-excerpt.ts';
-import type { FaultReport } from '../../report/run-report.ts';
-import { quote } from '../../run/plan/command.ts';
-import type { BugFacts, NodeStart, TimedCall } from './bug-facts.ts';
+import { codeBlock, codeSpan, escapeMarkdown } from '../rows/markdown.ts';
+import { clip } from '../wording.ts';
+import type { CallEffect } from '../../src/core/disk-calls.ts';
+import { formatCount, pluralize } from '../../src/core/format.ts';
+import { groupBy } from '../../src/core/group-by.ts';
+import { isErrorLine } from '../../src/core/log-message.ts';
+import { formatExactTime } from '../../src/core/time-format.ts';
+import type { FaultReport } from '../../src/report/run-report.ts';
+import { quoteLiteral } from '../../src/core/shell-quote.ts';
+import type { BugFacts, IncarnationLog, NodeStart, TimedCall } from '../../src/report/bug-facts.ts';
 import { hideCredentials } from './hide-credentials.ts';
 import { describeStrace } from './strace-recipe.ts';
+
+/** The name of the report in the folder of its run. */
+export const bugReportFile = 'bug-report.md';
 
 const limits = {
   frames: 12,
@@ -24,7 +26,6 @@ const limits = {
   allWrites: 15,
   errors: 2,
   logLines: 4,
-  crashLines: 16,
   width: 300,
 };
 
@@ -80,9 +81,13 @@ const textBlock = (lines: readonly string[]): string =>
 const sourceBlock = (text: string, language = ''): string =>
   codeBlock(hideCredentials(text).replaceAll('\t', '  ').trimEnd().split(/\r?\n/), language);
 
-function describeResult({ report, claims, survives }: BugFacts): Record<'title' | 'seen' | 'expected', string> {
+function describeResult({
+  report,
+  claims,
+  survivesPowerLoss,
+}: BugFacts): Record<'title' | 'seen' | 'expected', string> {
   const { outcome, incidents: [incident] = [], refusedToStart = [], faults } = report;
-  const guarantee = `The test assumes ${claims.length === 0 ? '' : `the guarantee ${claims.map(codeSpan).join(' and ')}, and `}that acknowledged writes survive ${survives === 'power' ? 'a power loss' : 'a kill'}.`;
+  const guarantee = `The test assumes ${claims.length === 0 ? '' : `the guarantee ${claims.map(codeSpan).join(' and ')}, and `}that acknowledged writes survive ${survivesPowerLoss ? 'a power loss' : 'a kill'}.`;
   if (outcome.exitCode === 1) {
     const lost = incident?.lostWrites?.count ?? 0;
     const extent =
@@ -130,7 +135,9 @@ function formatStart({
 }: NodeStart): readonly string[] {
   if (service !== undefined) return [`# ${node} is the service ${service} of the Compose project.`];
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-  const words = [...(variables.length === 0 ? [] : ['env', ...variables]), ...command.map(String)].map(quote).join(' ');
+  const words = [...(variables.length === 0 ? [] : ['env', ...variables]), ...command.map(String)]
+    .map(quoteLiteral)
+    .join(' ');
   if (image !== undefined) return [`# ${node}, in a container of ${image}, with a volume at /data`, words];
   return [`mkdir -p ${folder} && ${isRelative === true ? '' : `cd ${folder} && `}${words}`];
 }
@@ -276,17 +283,16 @@ function describeCall({ systemCall, site: { call }, path, target, size, start, e
 }
 
 function describeLogs({ logs, report, hit }: BugFacts): readonly string[] {
-  const [first = [], ...later] = logs.map((lines) => lines.map(({ text }) => text));
+  const empty: IncarnationLog = { lines: [], ending: [] };
+  const [first = empty, ...later] = logs;
   const hasEnded = report.faults.some(({ effects = [] }) =>
     effects.some(({ kind, node }) => node === hit.node && (kind === 'crashed' || kind === 'exited')),
   );
-  const last = later.findLast((lines) => lines.length > 0) ?? [];
-  const lastWords = (lines: readonly string[]): readonly string[] =>
-    findCrash(lines.join('\n'), limits.crashLines).lines;
-  const errors = (lines: readonly string[]): readonly string[] =>
+  const last = later.findLast(({ lines }) => lines.length > 0) ?? empty;
+  const errors = ({ lines }: IncarnationLog): readonly string[] =>
     [...new Set(lines.filter(isErrorLine))].slice(0, limits.logLines);
-  const ending = hasEnded ? lastWords(first) : errors(first);
-  const beginning = first.slice(0, limits.logLines).filter((line) => !ending.includes(line));
+  const ending = hasEnded ? first.ending : errors(first);
+  const beginning = first.lines.slice(0, limits.logLines).filter((line) => !ending.includes(line));
   const isDown =
     report.refusedToStart !== undefined ||
     report.incidents?.some(({ evidence }) => !('operations' in evidence)) === true;
@@ -295,9 +301,9 @@ function describeLogs({ logs, report, hit }: BugFacts): readonly string[] {
       'after the fault',
       hasEnded
         ? [...beginning, ...ending]
-        : [...new Set(first)].filter((line) => [...beginning, ...ending].includes(line)),
+        : [...new Set(first.lines)].filter((line) => [...beginning, ...ending].includes(line)),
     ],
-    ['after the restart', isDown ? lastWords(last) : errors(last)],
+    ['after the restart', isDown ? last.ending : errors(last)],
   ] as const;
   const node = report.refusedToStart?.[0] ?? hit.node;
   const shown = excerpts.flatMap(([when, lines]) =>

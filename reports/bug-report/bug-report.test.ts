@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import type { CallProblem, CallSite } from '../../core/disk-calls.ts';
-import { nodeId } from '../../core/ids.ts';
-import type { FaultReport, RunPlanSummary } from '../../report/run-report.ts';
-import type { BugFacts, TimedCall } from './bug-facts.ts';
+import type { CallProblem, CallSite } from '../../src/core/disk-calls.ts';
+import { nodeId } from '../../src/core/ids.ts';
+import type { FaultReport, RunPlanSummary } from '../../src/report/run-report.ts';
+import type { BugFacts, TimedCall } from '../../src/report/bug-facts.ts';
 import { describeStrace } from './strace-recipe.ts';
 
 // Other test files in this thread may have added secrets.
@@ -66,7 +66,7 @@ const hit = call(205, 'write', 'pwrite64', "it's `a` log", {
   end: 4106,
   injected: { result: 'ENOSPC', frames: ['save (db+0x10)'] },
 });
-const log = (text: string) => ({ at: 0, node, text }) as BugFacts['logs'][number][number];
+const log = (...lines: string[]) => ({ lines, ending: lines });
 
 const facts: BugFacts = {
   report: {
@@ -79,7 +79,7 @@ const facts: BugFacts = {
   isProgram: false,
   isPrepared: true,
   claims: ['linearizable'],
-  survives: 'power',
+  survivesPowerLoss: true,
   problem: { type: 'call', effect: 'enospc', occurrence: 1 },
   hit,
   // Of these, strace counts the third and the last.
@@ -104,7 +104,7 @@ const facts: BugFacts = {
   ],
   binaries: [],
   operations: [write(99, 'k1'), write(210, 'k2', 'disk full'), write(220, 'k3')],
-  logs: [[log('cannot save')], [log('starting'), log('fatal: \u001B[31mbad index')]],
+  logs: [log('cannot save'), log('starting', 'fatal: bad index')],
   sources: { 'admin.compact': "(client) => client.send('COMPACT')" },
 };
 

@@ -1,5 +1,5 @@
 /** Redacts a text that is meant to be published. Beyond the known secrets, it can only guess, by names and formats. */
-import { isSecretName, redact } from '../../core/secrets.ts';
+import { isSecretName, redact } from '../../src/core/secrets.ts';
 
 const mask = '[redacted]';
 

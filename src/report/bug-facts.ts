@@ -1,0 +1,64 @@
+/** The facts of one case of a disk sweep, from which `reports/bug-report/` writes a report for the store's maintainers. */
+import type { Operation } from 'knossos-ts';
+import type { CallProblem, ObservedCall } from '../core/disk-calls.ts';
+import type { NodeId } from '../core/ids.ts';
+import type { Binary, RunReport } from './run-report.ts';
+
+export interface TimedCall extends ObservedCall {
+  readonly node: NodeId;
+  /** Nanoseconds since the start of the run, like all times in this file. */
+  readonly at: number;
+}
+
+/** How a reader of the report starts one node by hand. */
+export interface NodeStart {
+  readonly node: string;
+  readonly command: readonly string[];
+  readonly environment?: { readonly [name: string]: string };
+  /** The contents of the files that the node needs, by their path in its data folder. */
+  readonly files?: { readonly [path: string]: string };
+  readonly image?: string;
+  /** The folder to which the paths of disk calls are relative. It is empty if the node runs in a container. */
+  readonly folder: string;
+  /** The node's Compose service, which takes the place of a command. */
+  readonly service?: string;
+  /** Whether the command has a relative path, and so must run in the folder of the test instead of the node's folder. */
+  readonly isRelative?: boolean;
+}
+
+/** The event that made the node issue a disk call: its start, an admin function or a client's operation. */
+export type Trigger = { readonly at: number } & (
+  | { readonly kind: 'start' | 'client' }
+  | { readonly kind: 'admin'; readonly name: string }
+);
+
+/** The output of one incarnation of a node. */
+export interface IncarnationLog {
+  readonly lines: readonly string[];
+  /** The start of its crash report, or else its last lines. */
+  readonly ending: readonly string[];
+}
+
+export interface BugFacts {
+  readonly report: Pick<RunReport, 'outcome' | 'incidents' | 'faults' | 'refusedToStart' | 'plan' | 'versions'>;
+  readonly isProgram: boolean;
+  /** Whether the nodes started from copies of the data folders of an earlier first start. */
+  readonly isPrepared: boolean;
+  readonly claims: readonly string[];
+  /** Whether acknowledged writes must survive a power loss. They must always survive a kill. */
+  readonly survivesPowerLoss: boolean;
+  readonly problem: CallProblem;
+  /** The first call that the fault has affected. It is one of `calls`. */
+  readonly hit: TimedCall;
+  /** All disk calls of `hit.node`. */
+  readonly calls: readonly TimedCall[];
+  readonly trigger: Trigger;
+  readonly starts: readonly NodeStart[];
+  /** The store's executables. Scripts and the shell are left out. */
+  readonly binaries: readonly Binary[];
+  readonly operations: readonly (Operation & { readonly error?: string })[];
+  /** One node's output since the fault. The node is the first that refused to start, or else `hit.node`. */
+  readonly logs: readonly IncarnationLog[];
+  /** The source code of the test: its scripts by file name, and the functions of the store's definition by name. */
+  readonly sources: { readonly [name: string]: string };
+}
