@@ -1,4 +1,7 @@
-/** Words one case of a sweep as Markdown for the store's maintainers, who have neither harness nor the run's files. */
+/**
+ * Renders one case of a disk sweep as Markdown for the store's maintainers, who have neither harness nor the run's
+ * files.
+ */
 import { basename } from 'node:path';
 import { type Operation, effectsOf } from 'knossos-ts';
 import { codeBlock, codeSpan, escapeMarkdown } from '../rows/markdown.ts';
@@ -29,7 +32,7 @@ const limits = {
   width: 300,
 };
 
-/** The fault, as it precedes the name of the system call. */
+/** The words for each fault. The name of the system call follows them, as in "a kill right after `rename`". */
 const faultNames: { readonly [Effect in CallEffect]: string } = {
   kill: 'a kill right after',
   power: 'a power loss (all unsynced changes are lost) right after',
@@ -314,7 +317,10 @@ function describeLogs({ logs, report, hit }: BugFacts): readonly string[] {
 
 const maxFunctionLines = 30;
 
-/** Reduces a long `client` function to its members with these names, by their indentation. */
+/**
+ * Shortens the source of a `client` function to the methods with these names. A method's end is found by its
+ * indentation.
+ */
 function excerptClient(code: string, names: ReadonlySet<string>): string {
   const members = [...code.matchAll(/^([ \t]+)(?:async )?(\w+)[(:].*(?:\n\1[\s)}].*)*/gm)];
   return members.flatMap(([text, , name = '']) => (names.has(name) ? text : [])).join('\n');

@@ -1,9 +1,15 @@
-/** Redacts a text that is meant to be published. Beyond the known secrets, it can only guess, by names and formats. */
+/**
+ * Removes credentials from a text that is meant to be published. It removes the secrets that harness knows, and guesses
+ * others from their names and formats.
+ */
 import { isSecretName, redact } from '../../src/core/secrets.ts';
 
 const mask = '[redacted]';
 
-/** A name, what separates it from its value, and the value: in quotes, or else one word that is not a call. */
+/**
+ * Matches an assignment such as `password = "x"`. It captures any opening quote, the name, the separator and the value.
+ * The value is a quoted string, or one word that is not a function call.
+ */
 const assignment =
   /(["']?)(?<![\w-])([\w-]+)(["']? *[:=] *|["'], *(?=["'])|["']? +(?![:=]))(?=("[^"\n]*"|'[^'\n]*'|[^\s"',;()]+(?![^\s"',;)])))/g;
 
@@ -27,6 +33,6 @@ export function hideCredentials(text: string): string {
     result += `${masked.slice(from, start)}${own}${mask}${own}`;
     from = Math.max(closing, start + value.length);
   }
-  // The known secrets come last, because one of them may be the word `password`.
+  // Redact the known secrets last. One of them may be the word `password`, which the patterns above need to see.
   return redact(result + masked.slice(from));
 }

@@ -26,7 +26,10 @@ function listPaths({ hit: { path, site, systemCall }, calls, trigger }: Input, f
   return [`${folder}/${path}`, ...(hasDescriptor || folder === '' ? [] : [path])];
 }
 
-/** strace counts the matching calls of each thread. The sync of a synchronous write is no system call of its own. */
+/**
+ * Returns the number for strace's `when=`, which counts the matching calls of each thread. A synchronous write is
+ * listed as a write and a sync, but strace sees only one system call.
+ */
 const countCalls = ({ hit, calls, trigger }: Input, isByPath: boolean): number =>
   calls
     .slice(0, calls.indexOf(hit) + 1)
@@ -35,8 +38,9 @@ const countCalls = ({ hit, calls, trigger }: Input, isByPath: boolean): number =
     .length;
 
 /**
- * Whether a delay holds the thread after the call, until the shell has killed the node or detached strace. A signal from
- * strace would arrive before the call, and a goroutine could get the error again on its next thread.
+ * Whether the recipe makes strace pause the thread after the call. For a kill, the pause lets the shell kill the node
+ * after the call, whereas a signal from strace would arrive before it. For a single error, the pause lets the shell
+ * detach strace, which would otherwise inject the error again on another thread.
  */
 const holdsThread = ({ problem, trigger }: Input): boolean =>
   problem.effect === 'kill' || (problem.persists !== true && trigger.kind !== 'start');

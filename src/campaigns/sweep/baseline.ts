@@ -17,7 +17,7 @@ import { type Setup, planTest } from '../run-test.ts';
 import { type Listing, runListing } from './listing.ts';
 
 export interface Baseline extends Listing {
-  /** When each write was acknowledged, since the start of the main phase, in ascending order. */
+  /** The times at which writes were acknowledged, in ascending order. They count from the start of the main phase. */
   readonly acknowledgedAt: readonly number[];
   /** When all nodes are killed, since the start of the main phase. */
   readonly killedAt: number;
@@ -26,13 +26,13 @@ export interface Baseline extends Listing {
 }
 
 export interface Pace {
-  /** The time for one admin call. */
+  /** The time that the schedule allows for one call of an admin function. */
   readonly admin: Duration;
-  /** The time after the start or a restart until the clients are served. */
+  /** The time that the schedule allows a started or restarted node before it must serve clients. */
   readonly recovery: Duration;
 }
 
-/** How long the clients write before each step of a run, and how long a killed node stays down. */
+/** The gap between two steps of the baseline, in which the clients write. A killed node also stays down this long. */
 export const pause: Duration = milliseconds(400);
 
 const firstPace: Pace = { admin: milliseconds(500), recovery: seconds(1) };
@@ -41,13 +41,16 @@ const maxAttempts = 3;
 
 const withMargin = (time: number): Duration => nanoseconds(Math.ceil(1.2 * time));
 
-/** A store may treat its first snapshot or compaction differently from the later ones. */
+/**
+ * The baseline makes at least this many admin calls, because a store may treat its first snapshot or compaction
+ * differently from later ones.
+ */
 const minAdminCalls = 3;
 
 /** Many keys with few writes each, so that a later or concurrent write rarely hides a loss from the final reads. */
 const workloadSettings = { keys: 10, 'operations-per-key': 6, read: 10, write: 90, cas: 0 };
 
-/** Only a write that spans a block can be cut or torn. */
+/** Values larger than a disk block, because only a write that spans two blocks can be cut short or torn. */
 const largeValues = { 'value-bytes': 6000 };
 
 /** Runs the baseline with large values, or else with short ones, because a store or its client may limit their size. */
@@ -64,7 +67,7 @@ export async function runBaseline(setup: Setup, signal: AbortSignal): Promise<Ba
   return short;
 }
 
-/** Runs a baseline again, from data folders that an earlier first start has prepared. */
+/** Runs a baseline again, this time from copies of data folders in which the store is already installed. */
 export const runPrepared = (setup: Setup, { prefersLarge }: Baseline, signal: AbortSignal): Promise<Baseline> =>
   runAtPace({ ...setup, request: { ...setup.request, prepared: true } }, prefersLarge, signal);
 
@@ -73,7 +76,7 @@ function addsLargeValues(setup: Setup): boolean {
   return supportsLargeValues(test) && !Object.hasOwn(userSettings(setup.request, test).workload, 'value-bytes');
 }
 
-/** Runs the baseline again if the system was too slow for the first schedule. */
+/** Runs the baseline, and repeats it with longer gaps if its admin calls or its restart took longer than scheduled. */
 async function runAtPace(setup: Setup, prefersLarge: boolean, signal: AbortSignal): Promise<Baseline> {
   let baseline = await listCalls(setup, prefersLarge, firstPace, signal);
   for (let attempt = 1; attempt < maxAttempts && !signal.aborted; attempt++) {
@@ -86,7 +89,7 @@ async function runAtPace(setup: Setup, prefersLarge: boolean, signal: AbortSigna
   return baseline;
 }
 
-/** `at` and `until` count from the start of the main phase. */
+/** Returns a fault that lasts from `at` until `until`. Both times count from the start of the main phase. */
 export const schedule = (fault: Fault & { nodes: readonly NodeId[] }, at: number, until: number): ScriptedFault => ({
   nemesis: fault.kind,
   variant: fault.kind === 'admin' ? fault.name : fault.kind === 'disk' ? fault.trouble.type : 'scheduled',
@@ -104,7 +107,7 @@ export const withFaults = (request: PlanRequest, faults: readonly ScriptedFault[
   timeLimit: Math.ceil(10 * inSeconds(nanoseconds(end))) / 10,
 });
 
-/** The defaults of a sweep. `settings` apply only to a workload that has such options. */
+/** The load of a sweep, unless the user has chosen another. A setting is ignored if the workload has no such option. */
 interface Load extends Required<Pick<PlanRequest, 'rate' | 'concurrency'>> {
   readonly settings: { readonly [name: string]: number };
 }
@@ -159,7 +162,7 @@ function measurePace({ run: { report, history }, pace }: Baseline): Pace {
   const calls = report.faults.filter(({ kind, proof }) => kind === 'admin' && proof.held);
   const admin = Math.max(firstPace.admin, ...calls.map(({ begunAt, endedAt }) => (endedAt ?? begunAt) - begunAt));
   const { endedAt, writes } = report.faults.find(({ kind }) => kind === 'kill') ?? {};
-  // If no write followed the restart, the final reads show by when the nodes were back.
+  // If no write succeeded after the restart, use the last successful read as the time by which the nodes had recovered.
   const readAt = pairOperations(history).findLast(({ type }) => type === 'ok')?.completedAt ?? 0;
   const recovery = writes?.againAfter ?? Math.max(pace.recovery + pause, readAt - (endedAt ?? Infinity));
   return { admin: nanoseconds(admin), recovery: withMargin(recovery) };

@@ -84,7 +84,8 @@ function findTrigger(
   const served = since.find(({ type, completedAt }) => type === 'ok' && completedAt <= hit.at);
   const isAtSite = ({ site }: TimedCall): boolean => identifySite(site) === identifySite(hit.site);
   if (served === undefined && (restart !== undefined || since.length === 0)) return { kind: 'start', at: startedAt };
-  // An admin function may only start background work, so it counts unless the clients alone have reached the site.
+  // An admin function may return while its work continues in the background. The latest one therefore counts as the
+  // trigger, unless the clients reached this site before any admin function ran.
   const admin = faults.filter(({ kind, begunAt }) => kind === 'admin' && begunAt >= startedAt && begunAt <= hit.at);
   const [first, last] = [admin[0], admin.at(-1)];
   const isRoutine = calls.some(
@@ -119,7 +120,10 @@ function describeStart({ system, plan }: Test, node: NodeId): NodeStart {
 
 const maxFileBytes = 8192;
 
-/** Returns the short scripts of the test, and the functions that the run has called unless a script contains them. */
+/**
+ * Returns the source code to quote: the test's short script and Compose files, and the functions of the store's
+ * definition that the run called. A function is left out if one of those files contains it.
+ */
 function listSources({ system }: Test, { versions: { binaries = [] }, faults }: RunReport): BugFacts['sources'] {
   const service = system.kind === 'service' ? system : undefined;
   const named = [...(system.kind === 'program' ? [system.command.path] : []), ...binaries.map(({ path }) => path)];

@@ -17,7 +17,10 @@ import { type Baseline, pause, schedule, withFaults } from './baseline.ts';
 import { predictCrashStates } from './crash-states.ts';
 import type { ListedCall } from './listing.ts';
 
-/** `alone` is a cluster of one node. The others say how many nodes of the whole cluster get the fault. */
+/**
+ * The nodes that get a fault. `alone` is the only node of a one-node cluster. `one`, `majority` and `all` are that many
+ * nodes of the full-size cluster.
+ */
 export type Scope = 'alone' | 'all' | 'one' | 'majority';
 
 export interface SweepCase {
@@ -28,11 +31,20 @@ export interface SweepCase {
   readonly request: PlanRequest;
   /** Cases with a lower rank are more likely to find a bug. */
   readonly rank: number;
-  /** Whether another case has the same fault at the same functions, and differs only in the previous call. */
+  /**
+   * Whether this case is a variant of another one: the fault and the site are the same, but the node made a different
+   * disk call just before.
+   */
   readonly isOtherContext: boolean;
-  /** Equal for crashes that probably leave the same files and acknowledged writes. Null for errors. */
+  /**
+   * Identifies the files and the acknowledged writes that a crash probably leaves behind, so that equivalent crashes
+   * can be postponed. It is null if the fault is an error.
+   */
   readonly crashState: string | null;
-  /** Whether another case has the same fault, but starts from prepared data folders. */
+  /**
+   * Whether another case injects the same fault faster, by starting from data folders in which the store is already
+   * installed.
+   */
   readonly hasPreparedCopy?: boolean;
   /** The estimated wall-clock time. */
   readonly seconds: number;
@@ -42,8 +54,9 @@ type Effect = Pick<CallProblem, 'effect' | 'persists' | 'failsRetry'>;
 type Ranks = { readonly [Call in CallSite['call']]?: number };
 
 /**
- * The rank of each effect, by the kind of call; 3 if it is not listed. Most known bugs are in the order of renames and
- * removals (Pillai et al., OSDI 2014), and in unchecked or retried errors (Rebello et al., ATC 2020).
+ * The faults that a sweep injects, with their rank for each kind of call. Lower ranks run first, and a kind that is not
+ * listed has rank 3. Most known bugs are in the order of renames and removals (Pillai et al., OSDI 2014), and in
+ * unchecked or retried errors (Rebello et al., ATC 2020).
  */
 const effects: readonly (Effect & { readonly ranks: Ranks })[] = [
   { effect: 'kill', ranks: { rename: 0, remove: 0, truncate: 0, create: 1, write: 1 } },
@@ -58,7 +71,10 @@ const effects: readonly (Effect & { readonly ranks: Ranks })[] = [
   { effect: 'eio', persists: true, ranks: { sync: 2 } },
 ];
 
-/** What is added to the rank. Replicas hide the damage on one node. */
+/**
+ * The penalties that are added to a case's rank. A fault on only some nodes runs later, because the other replicas can
+ * hide the damage.
+ */
 const penalties = {
   scope: { alone: 0, all: 0.5, one: 1.5, majority: 2.5 },
   phase: { workload: 0, recovery: 0.75, start: 0 },
@@ -67,10 +83,13 @@ const penalties = {
 
 type Phase = keyof typeof penalties.phase;
 
-/** The number of different previous calls with which a site is tested. */
+/** A site's context is the disk call that the node made just before. A site is tested in at most this many contexts. */
 const maxContexts = 4;
 
-/** How long before its call a fault is injected, so that it still precedes the call in a shrunk run. */
+/**
+ * A fault is armed up to this long before its call, so that it still precedes the call when shrinking shifts the
+ * timing.
+ */
 const maxLead = milliseconds(300);
 
 export const nameSite = (site: CallSite): string =>
@@ -94,13 +113,15 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
       const affected = ofSite.filter((call) => canAffect(effect.effect, call) && isAllowed(effect, call));
       const byPhase = groupBy(affected, phaseOf);
       return [...byPhase].flatMap(([phase, calls]) => {
-        // A node cannot start with a lasting error.
+        // No store can be expected to complete its first start while an error persists.
         if (phase === 'start' && effect.persists === true) return [];
         const isRepeated = phase !== 'workload' && byPhase.has('workload');
-        // Without functions, as in an interpreter, another previous call probably means another place in the program.
+        // A stack without function names, as in an interpreter, cannot tell the callers apart. Each context then
+        // probably stands for another place in the program, so none is postponed.
         const isNamed = ofSite[0].site.functions.length > 0;
-        // The latest calls have the most data to lose. Sites with few calls get the least testing otherwise.
+        // Target the latest call of each context, because the node then has the most data to lose.
         const contexts = [...groupBy(calls.toReversed(), ({ site }) => site.previous).values()].slice(0, maxContexts);
+        // Among equal ranks, a rarely called site comes first, because other tests are the least likely to reach it.
         const rank = (ranks[ofSite[0].site.call] ?? 3) + penalties.phase[phase] + calls.length / 1e6;
         return contexts.flatMap((latestFirst, index) =>
           selectTargets(baseline.nodes, latestFirst).map(({ scope, targets }) => ({
@@ -123,12 +144,13 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
 
 type Targets = readonly [latest: ListedCall, ...earlier: ListedCall[]];
 
-/** Returns the last call of each node that gets the fault, for each scope that these calls allow. */
+/** Returns the scopes in which the site can get a fault, each with the last call of every node that it targets. */
 function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly { scope: Scope; targets: Targets }[] {
   const [latest] = latestFirst;
   if (nodes.length === 1) return [{ scope: 'alone', targets: [latest] }];
   const others = [...groupBy(latestFirst, ({ node }) => node).values()].slice(1).map(([call]) => call);
-  // If only one node has the site, such as the only one with its role, no replica makes up for the damage.
+  // If only one node makes this call, for example the leader, then that node is all of the nodes that can get the
+  // fault.
   if (others.length === 0) return [{ scope: 'all', targets: [latest] }];
   const spare = Math.floor(nodes.length / 2);
   return [
@@ -139,9 +161,9 @@ function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly
 }
 
 /**
- * Repeats the baseline until the fault is healed, which restarts its nodes. `all` are the calls of the site. If the fault
- * may leave a partial record, the clients write again and the nodes are killed once more, because a store that appends
- * after such a record loses the new data only in its next recovery.
+ * Plans a run that follows the baseline up to the fault, and then restarts the affected nodes. `all` has every call of
+ * the site. If the fault may leave a partial record, the clients write again and the nodes are killed a second time. A
+ * store that appends after a partial record loses the new data only in its next recovery.
  */
 function planCase(
   { request, pace }: Baseline,
@@ -160,9 +182,10 @@ function planCase(
   const occurrence = 1 + before.filter(({ at }) => at >= from).length;
   const problem = { type: 'call', site: first.site, occurrence, ...effect, ...(atStart && { atStart }) } as const;
   const nodes = targets.map(({ node }) => node).toSorted();
-  // After an error, the admin call that it may have hit must be able to finish.
+  // An error may hit an admin function, so leave that function the time to finish before the restart.
   const settling = pause + (isCrashEffect(effect.effect) ? 0 : pace.admin);
-  // A partial record may swallow only the next one, so restart before the clients overwrite that.
+  // A partial record may corrupt only the record after it. Restart early, before the clients overwrite that record's
+  // key and hide the loss.
   const until = Math.max(pause, latest.at) + (effect.failsRetry === true ? pause / 4 : settling);
   const fault = schedule({ kind: 'disk', nodes, trouble: problem }, atStart ? 0 : from, until);
   const faults = [
@@ -170,7 +193,8 @@ function planCase(
     { ...fault, targets: `${fault.targets}: ${describeCallProblem(problem)}` },
   ];
   const mayTear = first.site.call === 'write' && effect.effect !== 'enospc' && effect.effect !== 'eio';
-  // A run must also have calls outside its faults.
+  // If the fault starts early, keep the clients running after the restart, because a run is conclusive only if it has
+  // operations outside its faults.
   const end = mayTear || from < pause ? until + pace.recovery + pause : until;
   if (mayTear) faults.push(schedule({ kind: 'kill', nodes }, end - 1, end));
   return { siteId: nameSite(first.site), problem, request: withFaults(request, faults, end) };

@@ -1,7 +1,8 @@
 /**
- * Predicts from the listed calls which crashes leave the same files. It counts the changes that survive, by the rules of
- * `unsynced-changes.ts` in the simulation. It ignores mapped writes and open connections, so it only decides the stage
- * of a case, and never drops one.
+ * Predicts which crashes leave the same files behind, so that a sweep can postpone the duplicates. The model counts the
+ * changes that survive each crash, by the rules of the simulation's `unsynced-changes.ts`. It ignores writes to
+ * memory-mapped files and open connections, so a prediction may be wrong. It therefore only moves a case to a later
+ * stage, and never drops one.
  */
 import type { CallEffect } from '../../core/disk-calls.ts';
 import { groupBy } from '../../core/group-by.ts';
@@ -19,7 +20,7 @@ export function predictCrashStates({
   for (const [node, own] of groupBy(calls, (call) => call.node)) {
     const disk = new DiskModel();
     let acknowledged = 0;
-    // The files of the first start are flushed, so the model starts after it.
+    // Everything that the first start wrote is flushed before the main phase, so the model ignores those calls.
     for (const call of own.filter(({ at }) => at > 0)) {
       while ((acknowledgedAt[acknowledged] ?? Infinity) <= call.at) acknowledged++;
       disk.apply(call);
@@ -40,7 +41,7 @@ class DiskModel {
   writes = 0;
   durableNames = 0;
   durableWrites = 0;
-  /** The unsynced writes that become durable with the journal. */
+  /** The number of unsynced writes that become durable with the next commit of the file system's journal. */
   orderedWrites = 0;
   /** The number of other unsynced writes, by path. */
   readonly #dirty = new Map<string, number>();
@@ -59,7 +60,7 @@ class DiskModel {
       this.names++;
       if (call === 'create') return;
       this.#dirty.delete(path);
-      // A rename that replaces no data leaves the file's writes unsynced.
+      // Like ext4, flush a file's writes with the journal only if its rename replaces existing data.
       if (call === 'rename' && size === 0) this.#dirty.set(target, dirty);
       else this.orderedWrites += dirty;
     }

@@ -1,4 +1,7 @@
-/** Saves the first case of each finding of a sweep, and shrinks the first failure. */
+/**
+ * Saves the first case of each finding of a sweep, and shrinks the first failure. A finding is one kind of bad outcome
+ * at one site.
+ */
 import type { RunFolder } from '../../run/results/run-folders.ts';
 import { planTest } from '../run-test.ts';
 import { type SavedRun, saveRuns } from '../seeds/campaign.ts';
@@ -19,7 +22,10 @@ export class SavedFindings implements AsyncDisposable {
   readonly #setup: SweepSetup;
   readonly #signal: AbortSignal;
   readonly #saved = new Map<string, SavedCase>();
-  /** The cases are repeated one at a time, while the sweep goes on in the worker threads. */
+  /**
+   * Saving a case means running it again. This chain runs them one at a time, while the sweep continues in its worker
+   * threads.
+   */
   #saving = Promise.resolve();
 
   constructor(setup: SweepSetup, signal: AbortSignal) {
@@ -27,7 +33,10 @@ export class SavedFindings implements AsyncDisposable {
     this.#signal = signal;
   }
 
-  /** Returns the case, with its folder if it is saved. Its plan is saved at once, so that it survives an interruption. */
+  /**
+   * If the case is the first of its finding, starts saving it and returns it with its folder. Otherwise returns it
+   * unchanged. The plan is written at once, so that an interrupted sweep can still replay the case.
+   */
   add({ request }: PlannedCase, one: CaseResult, result: SeedResult): CaseResult {
     if (!isFinding(one) || this.#saved.has(identifyFinding(one))) return one;
     const folder = saveOnlyPlan(this.#setup, request);

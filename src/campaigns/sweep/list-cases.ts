@@ -1,4 +1,6 @@
-/** Runs the further baselines of a sweep, and lists the cases of all of them. */
+/**
+ * Lists the cases of a disk sweep. That may need more baselines: with a single node, and from prepared data folders.
+ */
 import { pluralize } from '../../core/format.ts';
 import { survivalOf } from '../../run/plan/plan.ts';
 import type { DiskSweepOptions } from '../options.ts';
@@ -33,7 +35,8 @@ async function listOwn(setup: Setup, empty: Baseline, signal: AbortSignal): Prom
   if (prepared === null) return cases;
   const fast = planCases(prepared, keepsUnsynced).filter(({ problem }) => problem.atStart !== true);
   const covered = new Set(fast.map(identifyFault));
-  // The first incarnation may behave differently at the same site, so its cases are only postponed.
+  // A freshly installed node may behave differently at the same site, so the cases from empty folders are kept for the
+  // last stage.
   return [...fast, ...cases.map((one) => ({ ...one, hasPreparedCopy: covered.has(identifyFault(one)) }))];
 }
 

@@ -27,7 +27,7 @@ export interface Listing {
   readonly calls: readonly ListedCall[];
   readonly messages: readonly SentMessage[];
   readonly run: FinishedRun;
-  /** The wall-clock time from the first call or message to the end of the run, which is an estimate for each case. */
+  /** The wall-clock time from the first call or message to the end of the run. It estimates the cost of one case. */
   readonly seconds: number;
 }
 
@@ -50,9 +50,12 @@ export const listening = (
 });
 
 interface ListingPlan {
-  /** Called again once the store has started, because its workload depends on the functions of its client. */
+  /**
+   * Builds the run's request. It is called a second time after the store has started, because the choice of workload
+   * depends on the functions that the connected client has.
+   */
   readonly request: () => PlanRequest;
-  /** Nothing is listed from this time on. */
+  /** Calls and messages from this time on are left out. It counts from the start of the main phase. */
   readonly end: number;
   readonly listsCalls?: boolean;
   readonly listsMessages?: boolean;
@@ -67,7 +70,7 @@ export async function runListing(
   const test = completed();
   using grace = new GracePeriod(signal, test.system);
   const [calls, messages] = [[] as ListedCall[], [] as SentMessage[]];
-  // Starting the clock later leaves out what happens only once, such as compiling the supervisor.
+  // The clock restarts at the first call or message, to leave out one-time work such as compiling the supervisor.
   let startedAt = performance.now();
   const add = <T>(list: T[], item: T): void => {
     if (calls.length + messages.length === 0) startedAt = performance.now();
@@ -86,7 +89,10 @@ export async function runListing(
   return { request: request(), nodes: test.plan.nodes, run: finished, ...listed };
 }
 
-/** Whether most disk calls belong to the first start. Unlike a time, their number is the same in every shard. */
+/**
+ * Whether the cases should start from data folders in which the store is already installed. That pays off if the first
+ * start makes most of the disk calls. The rule counts calls instead of measuring time, so that all shards decide alike.
+ */
 export const canPrepare = (setup: Setup, { calls }: Listing): boolean =>
   2 * calls.filter(({ at }) => at <= 0).length > calls.length &&
   canPlan({ ...setup, request: { ...setup.request, prepared: true } });
@@ -101,7 +107,7 @@ export function canPlan(setup: Setup): boolean {
   }
 }
 
-/** If the baseline does not pass, notes `consequence` with the reason, and returns null. */
+/** Awaits an optional baseline. If it does not pass, tells the user `consequence` and the reason, and returns null. */
 export async function tryBaseline<T extends Listing>(
   setup: Setup,
   consequence: string,

@@ -25,34 +25,47 @@ import { pause, withFaults, withLoad } from './baseline.ts';
 import { type Listing, canPrepare, runListing, tryBaseline } from './listing.ts';
 import type { MessageCase } from './stages.ts';
 
-/** In seconds. Many leases last 30 s. */
+/** How many seconds a message is delayed by default. This outlasts the common lease of 30 s. */
 const defaultHold = 35;
 
 const times = {
-  /** The first calls open connections, and find no data yet. */
+  /**
+   * Messages before this time are poor targets, because the first operations only open connections and find no data.
+   */
   warmUp: seconds(1),
   /** The default length of the workload before the reset. */
   steady: 10,
   recovery: seconds(3),
   /** How long the clients go on after a fault. */
   aftermath: seconds(2),
-  /** How long before its message a fault is injected, so that it still precedes the message in a shrunk run. */
+  /**
+   * A fault is armed up to this long before its message, so that it still precedes the message when shrinking shifts
+   * the timing.
+   */
   lead: milliseconds(300),
 };
 
-/** A late write does harm only if others have changed its key since, so the keys are never replaced. */
+/**
+ * The workload keeps using the same two keys, because a delayed write does harm only if other clients have changed its
+ * key in the meantime.
+ */
 const load = { rate: 10, concurrency: '2n', settings: { keys: 2, 'operations-per-key': 1_000 } };
 
-/** The number of messages of a site that get each fault. Whether a fault does harm may depend on the data. */
+/** Each fault is tried on up to this many messages of a site, because its harm may depend on the data. */
 const maxOccurrences = 3;
 
 export interface NetworkBaseline extends Listing {
   readonly hold: Duration;
-  /** The reset of all connections. The run itself lacks it if that made it fail. */
+  /**
+   * The fault that resets all connections. If a baseline with this fault did not pass, this baseline ran without it.
+   */
   readonly reset: ScriptedFault;
 }
 
-/** Returns a run without a fault if that does not pass, and otherwise the fastest one that lists the most. */
+/**
+ * Runs the baseline with a reset of all connections, or without the reset if that run does not pass. If the store's
+ * installation is expensive, the baseline is repeated from prepared data folders, which makes the cases faster.
+ */
 export async function runNetworkBaseline(
   setup: Setup,
   { hold = defaultHold }: Pick<NetworkSweepOptions, 'hold'>,
@@ -133,7 +146,11 @@ export function planMessageCases(setup: Setup, baseline: NetworkBaseline): reado
   });
 }
 
-/** The clients and the services that are not nodes cannot be killed, and a late reply to a client changes nothing. */
+/**
+ * Returns the faults that apply to a message. A kill applies only to a reply that a node receives, because the test's
+ * clients and the other services cannot be killed. A message to a client is only reset, since delaying it changes
+ * nothing.
+ */
 function listEffects({ site, to, link }: Occurrence, mayKill: boolean): readonly MessageEffect[] {
   if (site.to === testClients) return ['reset'];
   return site.reply !== undefined && to === link[1] && mayKill ? ['reset', 'kill', 'hold'] : ['reset', 'hold'];
@@ -146,14 +163,14 @@ function chooseOccurrences(all: readonly Occurrence[]): readonly Occurrence[] {
   return [...distinct.slice(cold.length), ...cold.toReversed()].slice(0, maxOccurrences);
 }
 
-/** Whether the request changes no data, as in a handshake. Only its lost reply is in the first stage. */
+/** Whether the request changes no data, as in a handshake. The first stage tests only the loss of its reply. */
 const isRoutine = ({ site }: Occurrence): boolean =>
   /^(?:begin[^;]*$|rollback|login|auth|hello|ping|info|client|select \?$|select$)/i.test(site.request);
 
 const isLostReply = ({ site }: Occurrence, effect: MessageEffect): boolean =>
   effect === 'reset' && site.reply !== undefined;
 
-/** Most known bugs follow the lost reply to a write. */
+/** Cases with a lower rank run first. Most known bugs appear when the reply to a write is lost. */
 function rank(one: Occurrence, effect: MessageEffect, { reset }: NetworkBaseline): number {
   const { site, at } = one;
   const byEffect = { reset: site.reply === undefined ? 2 : 0, kill: 1, hold: site.reply === undefined ? 4 : 3 };

@@ -14,8 +14,9 @@ import type { Scope } from './cases.ts';
 import { type PlannedCase, type Stage, isMessageCase } from './stages.ts';
 
 /**
- * Worst first. After `crashed`, `refused` and `exited`, which are reactions to an error, no data was lost. `missed` means
- * that the node did not repeat the call or the message.
+ * The outcomes of a case, worst first. `crashed`, `refused` and `exited` say how a node reacted to an error when no
+ * loss of data was seen. `missed` means that the fault was not injected, because the node did not repeat the call or
+ * the message.
  */
 export const caseOutcomes = ['failed', 'crashed', 'refused', 'undecided', 'missed', 'exited', 'passed'] as const;
 
@@ -40,9 +41,11 @@ interface CommonResult {
   /** Missing in the results of older shards. */
   readonly stage?: Stage;
   readonly outcome: CaseOutcome;
-  /** The verdict of the run, if the case failed. */
+  /** The kind of the run's verdict, such as `violated`. */
   readonly kind: RunOutcome['kind'];
-  /** What the fault did, such as ``n2's write to `1.cpd` failed with ENOSPC``. Null if it was missed. */
+  /**
+   * Describes the injected fault, as in ``n2's write to `1.cpd` failed with ENOSPC``. Null if the outcome is `missed`.
+   */
   readonly fault: string | null;
   /** The headline of a failure, or the reason for another outcome. */
   readonly text: string;
@@ -60,7 +63,7 @@ export interface StageResult {
 }
 
 export interface SweepResults {
-  /** In the order of the cases. */
+  /** The results of the cases that have run, in their planned order. */
   readonly cases: readonly CaseResult[];
   /** The number of cases that were to run, without the skipped stages. */
   readonly planned: number;
@@ -68,7 +71,7 @@ export interface SweepResults {
   readonly isOutOfTime: boolean;
   /** The stages that have cases. Missing in the results of older shards. */
   readonly stages?: readonly StageResult[] | undefined;
-  /** A hash of the cases of all shards. Missing in the results of older shards. */
+  /** A hash of the planned cases of all shards, by which `merge` detects shards that disagree. Older shards lack it. */
   readonly listId?: string | undefined;
   /** Whether `--site` or `--skip-site` was given. */
   readonly selectsSites?: boolean | undefined;
@@ -102,14 +105,20 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
   return { siteId, site: { call, file, functions }, ...options, scope: one.scope, ...common };
 }
 
-/** A case is short, so not every function need succeed in it. They all have in the first run. */
+/**
+ * Whether a network case was checked well enough to count. A case is short, so it need not have a successful call of
+ * every client function; the baseline has already shown that each one works.
+ */
 const hasCheckedClaims = ({ kind, undecidable, coverage, cause }: SeedResult): boolean =>
   kind === 'valid' ||
   (cause?.kind === 'coverage' &&
     undecidable.length === 0 &&
     coverage.every(({ name, met }) => met || name.endsWith(' ok')));
 
-/** A first start that is not completed has no data to check. It counts neither for nor against the store. */
+/**
+ * Whether the node refused to start after a fault in its very first start. It then has no data to check, so the case
+ * neither passes nor fails.
+ */
 export const isUnstarted = (one: CaseResult): boolean =>
   one.outcome === 'refused' && !isMessageResult(one) && one.atStart === true;
 
@@ -118,7 +127,10 @@ const findingOutcomes: readonly CaseOutcome[] = caseOutcomes.slice(0, caseOutcom
 /** Whether the case may show a bug. */
 export const isFinding = (one: CaseResult): boolean => findingOutcomes.includes(one.outcome) && !isUnstarted(one);
 
-/** Failures also differ by their headline, so that a stale read does not hide a lost write at the same site. */
+/**
+ * Returns a key that is equal for the cases of one finding. A failure's key includes its headline, so that a stale read
+ * does not hide a lost write at the same site.
+ */
 export const identifyFinding = ({ outcome, siteId, text }: CaseResult): string =>
   `${outcome} ${siteId} ${outcome === 'failed' ? text : ''}`;
 
@@ -210,7 +222,8 @@ function judgeCases(results: SweepResults, gap: string | undefined): RunOutcome 
       `Only ${formatPercentFloor(decided)} of the cases were conclusive; the minimum is ${formatPercentFloor(minConclusiveFraction)}.`,
       `Site ${open[0]?.siteId}: ${open[0]?.text}`,
     );
-  // For example, an invariant was broken at the deadline, but its value was still changing.
+  // A single network case without a verdict makes the sweep inconclusive, because it may hide a bug: an invariant may
+  // have been violated at the deadline while its value was still changing.
   const unknown = cases.find((one) => isMessageResult(one) && one.outcome === 'undecided' && one.kind === 'unknown');
   if (unknown !== undefined && decided >= minConclusiveFraction)
     reasons.push(`Site ${unknown.siteId}: ${unknown.text}`);
@@ -246,7 +259,7 @@ function explainNoCase({ stages = [], selectsSites, shard }: SweepResults): stri
 
 interface ShardOfSweep {
   readonly sweep?: SweepResults | undefined;
-  /** The outcome of a shard that did not get as far as its cases, which are then missing from `planned`. */
+  /** The verdict of a shard that stopped before it listed its cases. Its `sweep.planned` is then 0. */
   readonly neverWorked?: RunOutcome | undefined;
 }
 
@@ -261,7 +274,7 @@ export function mergeSweeps(
     sweeps.flatMap((sweep) => sweep.stages ?? []),
     ({ stage }) => stage,
   );
-  // A shard that never got to its cases has no list.
+  // Compare only the shards that listed their cases.
   const isMixed = new Set(shards.flatMap(({ sweep, neverWorked }) => (neverWorked ? [] : [sweep?.listId]))).size > 1;
   const results: SweepResults = {
     cases: sweeps.flatMap(({ cases }) => cases),
@@ -270,7 +283,7 @@ export function mergeSweeps(
     stages: Array.from(stages, ([stage, own]) => {
       const isComplete = !isMixed && own.filter(({ status }) => status === 'complete').length === shardCount;
       const status = own[0].status === 'skipped' ? 'skipped' : isComplete ? 'complete' : 'incomplete';
-      // The shards run at the same time.
+      // The shards run in parallel, so the slowest one determines the remaining time.
       const times = own.flatMap(({ secondsLeft }) => secondsLeft ?? []);
       return {
         stage,

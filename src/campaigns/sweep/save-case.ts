@@ -39,7 +39,7 @@ export async function saveCase(
   folder: RunFolder,
   signal: AbortSignal,
 ): Promise<FinishedRun> {
-  // The run writes this file, so that its repeat command works.
+  // The run saves its schedule under this path, so that the command that repeats the run can name the file.
   const schedule = request.schedule && { ...request.schedule, file: join(folder.path, 'schedule.json') };
   const test = planTest({ ...setup, request }, request.seed);
   using grace = new GracePeriod(signal, test.system);
@@ -51,14 +51,17 @@ export async function saveCase(
   );
   const chosen = { ...setup.chosen, environment };
   const own = { ...setup, request: { ...request, schedule }, chosen, folder };
-  // The run gets no signal, because a partial run would have a different verdict.
+  // Ctrl-C must not cut this run short, because a partial run would have a different verdict.
   const run = await runTest(own, planTest(own, request.seed), new AbortController().signal);
   await setup.observer.writeReports(run, 'seed');
   await writeBugReport(setup, run, async () => ({ test: planTest(own, request.seed), calls }));
   return run;
 }
 
-/** Gives a shrunk run a report too, which can list all of its few operations. The run is repeated to see its calls. */
+/**
+ * Writes a bug report for a shrunk run, which is short enough to list all its writes. Shrinking does not record disk
+ * calls, so the run is simulated once more.
+ */
 export async function reportShrunkCase(setup: SweepSetup, shrunk: FinishedRun, signal: AbortSignal): Promise<void> {
   const { folder } = shrunk;
   if (folder === null || signal.aborted) return;
@@ -72,7 +75,7 @@ export async function reportShrunkCase(setup: SweepSetup, shrunk: FinishedRun, s
   });
 }
 
-/** An error is only noted, because the run is saved, and remains a result. */
+/** An error here only produces a warning, because the saved run is a valid result without its bug report. */
 async function writeBugReport(
   { observer }: SweepSetup,
   run: FinishedRun,

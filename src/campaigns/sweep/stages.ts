@@ -6,8 +6,9 @@ import type { SweepOptions } from '../options.ts';
 import type { SweepCase } from './cases.ts';
 
 /**
- * 1: every call site after the first start. 2: the other cases after the first start. 3: the first start, and
- * the cases from empty folders that the earlier stages have run from prepared ones.
+ * The stages of a disk sweep. Stage 1 covers every call site that is reached after the nodes' first start, and stage 2
+ * has the remaining variants of those cases. Stage 3 injects faults into the first start. If the earlier stages started
+ * from prepared data folders, it also repeats their cases from empty ones.
  */
 export const stageNumbers = [1, 2, 3] as const;
 
@@ -28,7 +29,7 @@ type AnyCase = SweepCase | MessageCase;
 
 export const isMessageCase = (one: AnyCase): one is MessageCase => one.problem.type === 'message';
 
-/** What is added to the rank of a case for each earlier one with the same kind of call, and the same file or stack. */
+/** A case's rank grows by this much for each earlier case that has the same kind of call and the same file or stack. */
 const repetitionPenalty = 0.25;
 
 const isLast = ({ problem, hasPreparedCopy }: SweepCase): boolean =>
@@ -60,7 +61,10 @@ export function assignStages(cases: readonly SweepCase[]): readonly StagedCase[]
   return stageNumbers.flatMap((stage) => interleave(staged.filter((one) => one.stage === stage)));
 }
 
-/** Goes round the files and the kinds of call. Temporary files may differ in their names, but they share a stack. */
+/**
+ * Reorders the cases so that different files and kinds of call take turns. Cases with the same stack count as similar
+ * too, because temporary files differ in their names.
+ */
 function interleave(ranked: readonly StagedCase[]): readonly StagedCase[] {
   const counts = new Map<string, number>();
   const countEarlier = (key: string): number => {
@@ -70,14 +74,14 @@ function interleave(ranked: readonly StagedCase[]): readonly StagedCase[] {
   };
   const delayed = ranked.map((one) => {
     const { call, file, stack, functions } = one.problem.site;
-    // All calls of an interpreter have the same stack.
+    // Ignore a stack without function names, because all calls of an interpreter have the same one.
     const keys = [`${call} file ${file}`, ...(functions.length === 0 ? [] : [`${call} stack ${stack}`])];
     return { ...one, rank: one.rank + repetitionPenalty * Math.max(...keys.map(countEarlier)) };
   });
   return delayed.toSorted(byRank);
 }
 
-/** The texts by which `--site` selects a case. The first one also identifies its site in other shards. */
+/** Returns the texts in which `--site` searches. The first one also goes into the hash that shards compare. */
 const listNames = ({ problem }: AnyCase): readonly string[] =>
   problem.type === 'message'
     ? [describeSite(problem.site)]
@@ -108,7 +112,8 @@ export function planStages(
     throw new UsageError(
       `No site matches "${unknown}". Give a site from the table of a sweep, or a part of the text beside it.`,
     );
-  // Select the sites first, because a crash at another site may otherwise stand in for theirs.
+  // Select the sites before assigning stages. Otherwise a crash at a selected site could be postponed as the duplicate
+  // of a crash that is not run.
   const wanted = all.filter(
     (one) => (site?.some((text) => matches(one, text)) ?? true) && !skipSite.some((text) => matches(one, text)),
   );

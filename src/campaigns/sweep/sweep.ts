@@ -1,6 +1,6 @@
 /**
- * `harness sweep`: lists the disk calls or the messages of one simulated run, and repeats that run with one fault at
- * one site each time, as SQLite's I/O error tests do.
+ * `harness sweep`. A first simulated run, the baseline, lists the disk calls or the messages of a system, and they are
+ * grouped into sites. Each case then repeats that run with one fault at one site, as SQLite's I/O error tests do.
  */
 import { availableParallelism } from 'node:os';
 import { type Definitions, listReadySystems } from '../../catalogue/configuration.ts';
@@ -35,14 +35,17 @@ export type SweepEvent =
   | { readonly type: 'listed'; readonly stages: readonly StageCost[] }
   | { readonly type: 'stage-started'; readonly cost: StageCost }
   | { readonly type: 'case-finished'; readonly result: CaseResult; readonly secondsLeft: number }
-  /** The results of this stage alone. It is not emitted for the last stage that runs. */
+  /**
+   * Carries the results of this stage alone. The last stage that runs has no such event, because the verdict follows
+   * it.
+   */
   | { readonly type: 'stage-ended'; readonly stage: Stage; readonly results: SweepResults };
 
 export interface StageCost extends Pick<StagePlan, 'stage' | 'isSkipped'> {
   readonly cases: number;
   readonly sites: number;
   readonly seconds: number;
-  /** Whether some cases start from prepared data folders. */
+  /** Whether some cases skip the store's installation, by starting from copies of already initialized data folders. */
   readonly isPrepared: boolean;
 }
 
@@ -51,7 +54,7 @@ export interface SweepResult {
   readonly results: SweepResults;
   /** The run that lists the sites. If it has not passed, it is saved, and no case was run. */
   readonly baseline: FinishedRun;
-  /** The first case of each finding, with the worst outcome first. */
+  /** The first case of each finding (one kind of bad outcome at one site), with the worst outcome first. */
   readonly saved: readonly SavedCase[];
   /** The shrunk run of the first saved case, or of a baseline that has failed. */
   readonly shrunk: ShrunkFailure | null;
@@ -76,11 +79,13 @@ export async function sweep(
   if (whole.run.report.outcome.exitCode !== 0 || signal.aborted) {
     const { request } = whole;
     const again = signal.aborted ? whole.run : await saveCase(setup, request, saveOnlyPlan(setup, request), signal);
-    // A node program has a simulated disk only while its calls are listed, so its second run may differ.
+    // The saved repetition may pass although the baseline did not, because a node program has a simulated disk only
+    // while its calls are listed. Report the run that did not pass.
     const baseline = again.report.outcome.exitCode === 0 ? whole.run : again;
     const results = { cases: [], planned: 0, isOutOfTime: false, stages: [] };
     const seconds = secondsSince(start);
-    // Repeated calls can make this run fail without any fault.
+    // The baseline of a network sweep can expose a bug by itself, as when its clients repeat a request, so it is worth
+    // shrinking.
     const shrinks = options.kind === 'network' && options.shrink !== false;
     const shrunk = shrinks ? await shrinkBaseline(setup, whole, baseline, signal) : null;
     return { setup, results, baseline, saved: [], shrunk, seconds };
@@ -141,7 +146,7 @@ async function runStages(
   runner: StageRunner,
 ): Promise<Pick<SweepResults, 'cases' | 'stages'>> {
   const { jobs, observer, failOn, isOutOfTime, signal } = runner;
-  /** The measured time of the cases so far, and their estimated time. */
+  /** The ratio of measured to estimated time for the cases so far. It corrects the estimates of later stages. */
   const pace = { measured: 1 / jobs, estimated: 1 };
   const estimate = ({ cases, ...plan }: StagePlan): StageCost => ({
     ...plan,
@@ -192,7 +197,7 @@ interface StageRunner extends Pick<SweepResults, 'failOn'> {
   readonly signal: AbortSignal;
 }
 
-/** Returns the results in the order of the cases. There are fewer if the time was up, or a case could not be run. */
+/** Returns one result per case, in order. The list ends early if the time is up or a case cannot be run. */
 async function runStage(
   cases: readonly PlannedCase[],
   { pool, findings, observer, isOutOfTime, signal }: StageRunner,
