@@ -9,7 +9,7 @@ import type { Faults } from '../src/environments/faults.ts';
 import type { ClientContext, ClientEffects, ClientInput, ClientMachine } from '../src/protocol/client.ts';
 import type { AnyProtocolSystem, StoreSystem } from '../src/protocol/system.ts';
 import type { RequestBody, ResponseBody } from '../src/protocol/wire.ts';
-import { defineStore } from '../src/store-api/define-store.ts';
+import { toDefinedStore } from '../src/store-api/defined-store.ts';
 
 interface Request {
   readonly receiver: ClientReceiver;
@@ -130,7 +130,7 @@ const values = new Map<string, Json>();
 /**
  * An in-memory store with a plain async client that replies instantly. It is driven by the same code as a real cluster.
  */
-export const instantStore: StoreSystem = defineStore({
+export const instantStore: StoreSystem = toDefinedStore({
   name: 'instant',
   ports: { client: 1 },
   command: () => ['never-started'],
@@ -140,7 +140,7 @@ export const instantStore: StoreSystem = defineStore({
     cas: async (key, from, to) => (values.get(key) ?? null) === from && values.set(key, to) === values,
   }),
   claim: 'linearizable',
-});
+}).standalone;
 
 /**
  * Starts a cluster of `instantStore`. The node addresses are placeholders: nothing listens there, and the client never

@@ -67,7 +67,7 @@ export type {
 } from './protocol/protocol.ts';
 export type { Picture, Shape } from './core/picture.ts';
 export type { StateView } from './protocol/state-view.ts';
-export type { Claim, ProtocolSystem, System, Unsettled } from './protocol/system.ts';
+export type { Claim, ProtocolSystem, PublicSystem as System, Unsettled } from './protocol/system.ts';
 export { errorBody } from './protocol/wire.ts';
 
 // Building blocks for a protocol.

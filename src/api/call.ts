@@ -2,7 +2,7 @@
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UsageError } from '../core/errors.ts';
-import type { System } from '../protocol/system.ts';
+import type { PublicSystem } from '../protocol/system.ts';
 import { type Entry, findCallingFile, listDefiningFiles, listDefinitions } from '../store-api/defining-files.ts';
 import type { CallRequest } from './call-thread.ts';
 import type { CallOptions, Path } from './options.ts';
@@ -32,11 +32,11 @@ export async function call({ command, entry, ...target }: Call, given: CallOptio
   return await runInThread({ command, path, definition, options }, log, signal);
 }
 
-const isDefinition = (value: unknown): value is System =>
+const isDefinition = (value: unknown): value is PublicSystem =>
   typeof value === 'object' && value !== null && 'kind' in value && 'client' in value;
 
 /** Leaves out the calling file, because loading it again would run its tests or repeat this call. */
-function referTo(system: System, entry: Entry): CallRequest['definition'] {
+function referTo(system: PublicSystem, entry: Entry): CallRequest['definition'] {
   const caller = findCallingFile(entry);
   const isLoadable = (file: string): boolean => file !== caller && !/\.(?:test|spec)\.\w+$/.test(file);
   const { name } = system;

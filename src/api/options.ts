@@ -16,7 +16,7 @@ import type { Settings } from '../core/settings.ts';
 import type { HistoryOptions } from '../frontend/check/check-options.ts';
 import type { FormerSweepOptions } from '../frontend/options/former-sweep.ts';
 import type { OutputOptions } from '../frontend/options/output-options.ts';
-import type { System } from '../protocol/system.ts';
+import type { PublicSystem } from '../protocol/system.ts';
 import type { Shard } from '../report/run-summary.ts';
 
 /** A path relative to the working directory, or a `file:` URL. */
@@ -45,7 +45,7 @@ export type CallOptions = Optional<{
   /** Receives each line that the command or your definition prints. By default, the lines are discarded. */
   log: (line: string) => void;
   /** The system to test: a name, a file such as `./mykv.ts`, or a definition imported from such a file. */
-  system: System | Path;
+  system: PublicSystem | Path;
 }>;
 
 type RunCall = CallOptions & Inputs<Omit<Selection, 'system'> & OutputOptions>;
@@ -53,7 +53,7 @@ type RunCall = CallOptions & Inputs<Omit<Selection, 'system'> & OutputOptions>;
 type SavedRunCall = Omit<CallOptions, 'system'> &
   Optional<{
     /** The definition to use in place of the file that the run names. It must have the name of the run's system. */
-    system: System;
+    system: PublicSystem;
   }>;
 
 export type TestOptions = RunCall & Inputs<Test>;

@@ -25,7 +25,7 @@ export interface ChosenEnvironment {
 /** An environment that has not been opened yet. Opening it may be slow and may fail. */
 export interface EnvironmentChoice extends Pick<
   Environment,
-  'name' | 'faults' | 'limitations' | 'protocolLimitations' | 'serviceFaults' | 'serviceLimitations'
+  'name' | 'faults' | 'limitations' | 'protocolLimitations' | 'serviceFaults' | 'serviceLimitations' | 'listMembers'
 > {
   readonly reason: string;
   readonly open: (options: Omit<DockerOptions, 'limits'> & { readonly pull: PullPolicy }) => Promise<Environment>;
@@ -154,6 +154,7 @@ function toChoice(environment: Environment, reason: string, limits: Partial<Node
     serviceFaults,
     serviceLimitations,
     reason,
+    ...(environment.listMembers && { listMembers: environment.listMembers.bind(environment) }),
     open: async () => environment,
   };
 }

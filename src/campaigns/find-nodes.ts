@@ -1,15 +1,25 @@
-/** Finds the nodes of the Compose projects that a command is about to test, unless the user has decided them. */
+/**
+ * Resolves the stores that a command is about to test. If the definition and `--services` leave a store's nodes open,
+ * discovery finds them. That is one flow, `findEntries`, for all origins with members; each supplies a `Finder`.
+ */
 import { join } from 'node:path';
-import type { Definitions } from '../catalogue/configuration.ts';
+import { type Definitions, type LoadedDefinitions, withResolved } from '../catalogue/configuration.ts';
+import { type Draft, draftFromMembers, readComposeOrigin, resolveStore } from '../catalogue/resolve-store.ts';
 import type { Selection } from '../catalogue/selection.ts';
+import { UnsupportedError, UsageError, invariant, isUsageError } from '../core/errors.ts';
 import { withoutVariant } from '../core/nemesis-list.ts';
 import { findHandover } from '../environments/control-handover.ts';
-import type { Discovery } from '../environments/environment.ts';
 import { resolvePullPolicy } from '../environments/docker/images/pull-policy.ts';
-import { type StoreSystem, projectOf } from '../protocol/system.ts';
+import { formatEntry } from '../protocol/member-entries.ts';
+import { type ComposeOrigin, type Origin, hasMembers } from '../protocol/origin.ts';
+import type { StoreSystem } from '../protocol/system.ts';
 import { optionsWithByzantine } from '../run/plan/byzantine.ts';
 import { expand } from '../run/plan/expand.ts';
-import { chooseEnvironment } from './environments.ts';
+import type { Source } from '../run/plan/plan.ts';
+import type { DefinedStore } from '../store-api/defined-store.ts';
+import { chooseOrigin } from '../store-api/origin.ts';
+import { type EnvironmentChoice, chooseEnvironment } from './environments.ts';
+import { readTarget } from './kubernetes-target.ts';
 import { type KubernetesOptions, type TestOptions, defaultResultsFolder } from './options.ts';
 import { buildRequest } from './request.ts';
 
@@ -20,66 +30,160 @@ export type DiscoveryOptions = KubernetesOptions &
     'nodes' | 'env' | 'pull' | 'store' | 'set' | 'workload' | 'claim' | 'nemesis' | 'upgradeFrom' | 'timing'
   >;
 
-/** Whether `findNodes` has to start the system's project. */
-export function isUndecided({ catalogue }: Definitions, name: string): boolean {
-  const system = catalogue.systems[name];
-  return system !== undefined && projectOf(system)?.open !== undefined;
+export interface DiscoveryHost {
+  /** Receives the progress and the decision. */
+  readonly note: (text: string) => void;
+  /** Runs work that must clean up after Ctrl-C. `interrupted` tells the user what happens then. */
+  readonly interruptible: <T>(work: (signal: AbortSignal) => Promise<T>, interrupted: string) => Promise<T>;
+}
+
+/** What discovery needs from an origin whose nodes are among its members. */
+interface Finder {
+  /** The user's own entries of `--services`, applied to all members. */
+  readonly draft: Draft;
+  /** The entries that the source records if the draft leaves nothing open. */
+  readonly entries: readonly string[] | undefined;
+  /** Returns the environment that can reach the members. */
+  readonly reach: () => Promise<EnvironmentChoice>;
+  /** The messages for the start of discovery, and for Ctrl-C. */
+  readonly starting: string | null;
+  readonly interrupted: string;
+  /** Returns the store with these nodes. A saved run gets the same store from the same entries. */
+  readonly resolve: (entries: readonly string[]) => StoreSystem;
 }
 
 /**
- * Returns the definitions with the system's nodes, which the source records for worker threads and saved runs.
- * `note` receives the progress and the decision.
+ * Returns the definitions with the stores in `names` resolved. The source records their nodes, so that worker threads and
+ * saved runs need no discovery. A store whose Compose files are rejected becomes `unusable`, and the others still run.
  */
-export async function findNodes(
-  definitions: Definitions,
-  name: string,
+export async function resolveDefinitions(
+  loaded: LoadedDefinitions,
+  names: readonly string[],
   options: DiscoveryOptions,
-  note: (text: string) => void,
-  signal: AbortSignal,
+  host: DiscoveryHost,
 ): Promise<Definitions> {
-  const { catalogue, source } = definitions;
-  const system = catalogue.systems[name];
-  // Local processes cannot run the project, which planning explains.
-  if (system?.kind !== 'service' || system.project === undefined || options.env === 'local') return definitions;
-  const services =
-    findHandover()?.services[name] ?? (await discover({ ...definitions, system: name }, system, options, note, signal));
-  const decided = system.bind?.({ ...system.project, selection: services }) ?? system;
+  const flags = { kubernetes: readTarget(options) ?? undefined, hasAddresses: options.nodes !== undefined };
+  if (flags.kubernetes !== undefined) requirePodsClient(loaded, options);
+  const resolved: { [name: string]: StoreSystem } = {};
+  const unusable = new Map<string, Error>();
+  let source = loaded.source && { ...loaded.source, ...(flags.kubernetes && { kubernetes: flags.kubernetes }) };
+  for (const name of flags.kubernetes === undefined ? names : [loaded.system ?? '']) {
+    const defined = loaded.catalogue.systems[name];
+    if (defined?.kind !== 'defined-store') continue;
+    const origin = chooseOrigin(defined.origin, flags);
+    const finder = await openFinder(defined, origin, source, options);
+    if (finder === null) resolved[name] = await resolveStore(defined, origin, []);
+    else if (finder instanceof Error) unusable.set(name, finder);
+    else {
+      const entries = await findEntries(finder, { ...loaded, system: name }, options, host);
+      resolved[name] = finder.resolve(entries ?? []);
+      source &&= { ...source, services: { ...source.services, ...(entries && { [name]: entries }) } };
+    }
+  }
+  return withResolved({ ...loaded, ...(source && { source }), catalogue: { ...loaded.catalogue, unusable } }, resolved);
+}
+
+function requirePodsClient({ catalogue, system = '', source }: LoadedDefinitions, options: DiscoveryOptions): void {
+  if (options.compose !== undefined || options.nodes !== undefined)
+    throw new UsageError('--env kubernetes tests the pods of a namespace. Remove --compose and --nodes.');
+  if (catalogue.systems[system]?.kind !== 'defined-store' || source === undefined)
+    throw new UsageError(
+      '--env kubernetes needs a client for the store in its pods. Add --client NAME or --client FILE.',
+    );
+}
+
+/** Returns null for an origin without members, and an error if only this store cannot run. */
+async function openFinder(
+  defined: DefinedStore,
+  origin: Origin,
+  source: Source | undefined,
+  options: DiscoveryOptions,
+): Promise<Finder | Error | null> {
+  switch (origin.kind) {
+    case 'launched':
+    case 'addresses':
+      return null;
+    case 'compose':
+      return await composeFinder(defined, origin, source?.services?.[defined.name], options).catch((error: unknown) =>
+        isUsageError(error) ? (error as Error) : Promise.reject(error),
+      );
+    case 'pods':
+      return await podsFinder(defined, source, options);
+  }
+}
+
+async function composeFinder(
+  defined: DefinedStore,
+  origin: ComposeOrigin,
+  listed: readonly string[] | undefined,
+  { env }: DiscoveryOptions,
+): Promise<Finder> {
+  const { name } = defined;
+  if (env === 'local')
+    throw new UnsupportedError(
+      `The store ${name} is a Compose project, which needs Docker. Use --env docker or --env sim.`,
+    );
+  const apply = await readComposeOrigin(defined, origin);
+  // The control container has no engine, so its host has done the discovery.
+  const entries = findHandover()?.services[name] ?? listed;
   return {
-    ...definitions,
-    ...(source && { source: { ...source, services: { ...source.services, [name]: services } } }),
-    catalogue: { ...catalogue, systems: { ...catalogue.systems, [name]: decided } },
+    draft: apply(entries ?? []),
+    entries,
+    reach: () => chooseEnvironment('docker'),
+    starting: `Starting ${name} once to find its nodes.`,
+    interrupted: 'Interrupted: stopping the project.',
+    resolve: (found) => apply(found).store,
   };
 }
 
-/** Starts the project, and returns the entries of `--services`. */
-async function discover(
-  definitions: Definitions,
-  system: StoreSystem,
-  { env, pull, store = defaultResultsFolder, set, workload, claim, nemesis, upgradeFrom, timing }: DiscoveryOptions,
-  note: (text: string) => void,
-  signal: AbortSignal,
-): Promise<readonly string[]> {
-  // Reject mistakes before the project starts. A variant may name a role that is still unknown.
-  const options = { set, workload, claim, nemesis: nemesis?.map(withoutVariant), upgradeFrom };
-  const request = buildRequest(options, definitions);
-  const docker = await chooseEnvironment('docker');
-  const planned = expand(request, env === 'sim' ? await chooseEnvironment(env) : docker, definitions.catalogue);
-
-  note(`Starting ${system.name} once to find its nodes.`);
-  const environment = await docker.open({ pull: resolvePullPolicy(pull), progress: note, signal });
-  const asked = { system, options: optionsWithByzantine(planned), logFolder: join(store, 'discovery') };
-  return announce(await environment.discover?.({ ...asked, start: timing?.start }, signal), note);
+async function podsFinder(
+  defined: DefinedStore,
+  source: Source | undefined,
+  { services = [] }: DiscoveryOptions,
+): Promise<Finder> {
+  const choice = await chooseEnvironment('kubernetes', { source });
+  const pods = await choice.listMembers?.();
+  const draft = draftFromMembers(defined, 'pods', services, pods);
+  return {
+    draft,
+    // A saved run is checked without the cluster, so its entries must spell out every node.
+    entries: listEntries(draft.store),
+    reach: async () => choice,
+    starting: null,
+    interrupted: 'Interrupted: removing the agents.',
+    resolve: (found) => draftFromMembers(defined, 'pods', found).store,
+  };
 }
 
-/** Says why each service is a node or not, and returns the entries of `--services`. */
-export function announce(found: Discovery | undefined, note: (text: string) => void): readonly string[] {
-  const { services = [], reasons = [] } = found ?? {};
-  if (reasons.length === 0) return services;
-  note(
-    [
-      ...reasons.map((reason) => `  ${reason}`),
-      `To skip this step or change its result, add --services ${services.join()}`,
-    ].join('\n'),
+const listEntries = ({ origin }: StoreSystem): readonly string[] =>
+  (hasMembers(origin) ? origin.nodes : []).map(({ member: name, port, serves, role }) =>
+    formatEntry(serves ? { name, port, use: 'operations' } : { name, port, use: 'faults', role }),
   );
+
+/** Returns the entries of `--services` that decide the nodes. Undefined if the definition alone decides them. */
+async function findEntries(
+  finder: Finder,
+  loaded: LoadedDefinitions,
+  { env, pull, store = defaultResultsFolder, set, workload, claim, nemesis, upgradeFrom, timing }: DiscoveryOptions,
+  { note, interruptible }: DiscoveryHost,
+): Promise<readonly string[] | undefined> {
+  const { store: system, open } = finder.draft;
+  if (open === null) return finder.entries;
+  const choice = await finder.reach();
+  // Reject mistakes before anything is started or changed. A variant may name a role that is still unknown.
+  const trial = withResolved(loaded, { [system.name]: system });
+  const request = buildRequest({ set, workload, claim, nemesis: nemesis?.map(withoutVariant), upgradeFrom }, trial);
+  const planned = expand(request, env === 'sim' ? await chooseEnvironment(env) : choice, trial.catalogue);
+  const options = optionsWithByzantine(planned);
+
+  if (finder.starting !== null) note(finder.starting);
+  const { services, reasons } = await interruptible(async (signal) => {
+    const environment = await choice.open({ pull: resolvePullPolicy(pull), progress: note, signal });
+    invariant(environment.discover !== undefined, () => `${environment.name} cannot discover nodes`);
+    const logFolder = join(store, 'discovery');
+    return await environment.discover({ system, options, open, logFolder, start: timing?.start }, signal);
+  }, finder.interrupted);
+  const advice = `To skip this step or change its result, add --services ${services.join()}`;
+  if (reasons.length > 0) note([...reasons.map((reason) => `  ${reason}`), advice].join('\n'));
   return services;
 }

@@ -1,7 +1,7 @@
 /** Builds the request for a run from the options of a command, and rejects options that exclude each other. */
 import { resolve } from 'node:path';
 import { randomInt } from 'node:crypto';
-import type { Definitions } from '../catalogue/configuration.ts';
+import type { Definitions, LoadedDefinitions } from '../catalogue/configuration.ts';
 import { UsageError } from '../core/errors.ts';
 import { namesNemesis } from '../core/nemesis-list.ts';
 import type { PlanRequest } from '../run/plan/expand.ts';
@@ -25,17 +25,17 @@ export function buildRequest(
       `Choose a system to test: --system ${suggested.join(' | ')}. For a node program, use --bin FILE.`,
     );
   const store = catalogue.systems[system];
-  const port = store?.kind === 'service' ? store.usualPorts?.[0] : undefined;
+  const port = store?.kind === 'store' ? store.usualPorts?.[0] : undefined;
   const nodes = options.nodes?.map((node) => (port === undefined || /:\d*$/.test(node) ? node : `${node}:${port}`));
   return { system, ...buildSharedRequest({ ...options, nodes }, source) };
 }
 
 /** @throws UsageError if a built-in client is used without `--claim`. A protocol does not determine the guarantees. */
-export function requireClaim({ claim }: TestOptions, { system = '', source, catalogue }: Definitions): void {
+export function requireClaim({ claim }: TestOptions, { system = '', source, catalogue }: LoadedDefinitions): void {
   const store = catalogue.systems[system];
-  if (claim === undefined && source?.client !== undefined && store?.kind === 'service')
+  if (claim === undefined && source?.client !== undefined && store?.kind === 'defined-store')
     throw new UsageError(
-      `--client ${source.client} needs the model that your store claims. Add --claim MODEL. The usual ones are ${store.usualClaims?.join(', ')}.`,
+      `--client ${source.client} needs the model that your store claims. Add --claim MODEL. The usual ones are ${store.standalone.usualClaims?.join(', ')}.`,
     );
 }
 

@@ -6,7 +6,7 @@ const nodes = ['127.0.0.1'];
 
 test('a saved run finds its built-in client by name', async () => {
   const { source = null, system = '' } = await loadDefinitions({ client: 'redis', nodes }, catalogue);
-  const saved = await loadSavedDefinitions(source && { ...source, path: '/moved' }, catalogue);
+  const saved = await loadSavedDefinitions({ system, source: source && { ...source, path: '/moved' } }, catalogue);
   expect(saved.source).toEqual(source);
   expect(saved.catalogue.systems[system]).toMatchObject({ usualPorts: expect.arrayContaining([6379]) });
 });

@@ -2,35 +2,29 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { stores } from '../../systems/stores/index.ts';
+import { definedStores } from '../../systems/stores/index.ts';
 import { currentFlagName, renameKeys } from '../core/aliases.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { compiledModules } from '../core/compiled-modules.ts';
 import { upgradeNemesis } from '../nemesis/nemesis.ts';
 import { labName } from '../protocol/maelstrom/lab-system.ts';
-import type { ProgramSystem, System } from '../protocol/system.ts';
+import type { ProgramSystem, PublicSystem, System } from '../protocol/system.ts';
 import type { Catalogue } from '../run/plan/catalogue.ts';
-import { type Source, defaultConfigFiles } from '../run/plan/plan.ts';
+import { type RunPlan, type Source, defaultConfigFiles } from '../run/plan/plan.ts';
 import { whileLoading } from '../store-api/address-translation.ts';
 import { type Configuration, defineConfig } from '../store-api/define-config.ts';
+import { type DefinedStore, enterStore } from '../store-api/defined-store.ts';
 import { isolated } from '../store-api/isolation.ts';
+import { chooseOrigin } from '../store-api/origin.ts';
 import { labCatalogue, programCatalogue } from './built-in.ts';
-import {
-  type ClientSource,
-  defineBuiltInStore,
-  defineClientStore,
-  findClient,
-  isComposeStore,
-  selectClient,
-  withProject,
-} from './compose-store.ts';
-import { withPods } from './recorded-project.ts';
+import { type ClientSource, defineBuiltInStore, defineClientStore, findClient, selectClient } from './client-store.ts';
 import { locateProgram } from './node-program-file.ts';
+import { resolveStore } from './resolve-store.ts';
 import type { LoadOptions, Selection } from './selection.ts';
 
-/** Everything that a command has loaded. */
-export interface Definitions {
-  readonly catalogue: Catalogue;
+/** Everything that a command has loaded. The origins of its stores are not resolved yet, so no run can be planned. */
+export interface LoadedDefinitions {
+  readonly catalogue: Catalogue<System | DefinedStore>;
   /** The name of the selected system, if any. */
   readonly system: string | undefined;
   /** The workload that the selected part of a lab needs. */
@@ -43,11 +37,24 @@ export interface Definitions {
   readonly notes?: readonly string[];
 }
 
+/** The definitions after the stores that the command tests have been resolved. */
+export interface Definitions extends LoadedDefinitions {
+  readonly catalogue: Catalogue;
+}
+
+/** Returns the definitions with these resolved stores. Each other store, which the command does not test, has no members. */
+export function withResolved(loaded: LoadedDefinitions, resolved: Catalogue['systems'] = {}): Definitions {
+  const systems = Object.entries(loaded.catalogue.systems).map(
+    ([name, system]) => [name, system.kind === 'defined-store' ? system.standalone : system] as const,
+  );
+  return { ...loaded, catalogue: { ...loaded.catalogue, systems: { ...Object.fromEntries(systems), ...resolved } } };
+}
+
 /**
  * Loads the file `config`, or else the configuration in the current folder. A `system` that is a file adds a single
  * store, as does `compose`. `bin` and `lab` select a node program instead.
  */
-export async function loadDefinitions(given: LoadOptions, own: Catalogue): Promise<Definitions> {
+export async function loadDefinitions(given: LoadOptions, own: Catalogue): Promise<LoadedDefinitions> {
   if (given.lab !== undefined) {
     const { source, workload, notes } = await (await import('./lab/prepare.ts')).prepareLab(given);
     return { ...defineLab(source), workload, notes };
@@ -55,28 +62,17 @@ export async function loadDefinitions(given: LoadOptions, own: Catalogue): Promi
   if (given.solution !== undefined) throw new UsageError(`--solution needs a course. Add --lab ${labName}.`);
   const loaded = await loadFiles(given, own);
   const selected = loaded.catalogue.systems[loaded.system ?? ''];
-  if (selected?.kind === 'service') await selected.load?.();
-  // Discovery asks the cluster for the pods.
-  if ((given.env ?? loaded.config.defaults?.['env']) === 'kubernetes') return loaded;
-  const nodes = given.nodes ?? (given.compose === undefined ? loaded.config.defaults?.['nodes'] : undefined);
-  if (given.services !== undefined && (nodes !== undefined || !isComposeStore(selected)))
+  const store = selected?.kind === 'defined-store' ? selected : undefined;
+  await store?.standalone.load?.();
+  const { source, config } = loaded;
+  if (given.services === undefined || (given.env ?? config.defaults?.['env']) === 'kubernetes') return loaded;
+  const nodes = given.nodes ?? (given.compose === undefined ? config.defaults?.['nodes'] : undefined);
+  if (nodes !== undefined || store?.origin.kind !== 'compose' || source === undefined)
     throw new UsageError('--services selects services of a Compose project. Add --compose FILE, or remove it.');
-  return nodes === undefined
-    ? await withProjects(loaded, given.services === undefined ? {} : { [loaded.system ?? '']: given.services })
-    : loaded;
+  return { ...loaded, source: { ...source, services: { [store.name]: given.services } } };
 }
 
-async function withProjects(loaded: Definitions, services: Source['services']): Promise<Definitions> {
-  const { catalogue, source } = loaded;
-  const all = Object.values(catalogue.systems);
-  if (source === undefined || !all.some(isComposeStore)) return loaded;
-  const systems = await Promise.all(
-    all.map((system) => withProject(system, services === undefined ? null : (services[system.name] ?? []))),
-  );
-  return { ...loaded, source: { ...source, services }, catalogue: { ...catalogue, systems: byName(systems) } };
-}
-
-async function loadFiles(given: LoadOptions, own: Catalogue, client = selectClient(given)): Promise<Definitions> {
+async function loadFiles(given: LoadOptions, own: Catalogue, client = selectClient(given)): Promise<LoadedDefinitions> {
   const { bin, binArg: args = [] } = given;
   if (bin === undefined && args.length > 0) throw new UsageError('--bin-arg needs a program. Add --bin FILE.');
   const conflict = (['system', 'config', 'bug', 'compose', 'client'] as const).find(
@@ -95,8 +91,8 @@ async function loadFiles(given: LoadOptions, own: Catalogue, client = selectClie
     catalogue: {
       systems: {
         ...own.systems,
-        ...stores,
-        ...byName([...(config.systems ?? []), ...(store === undefined ? [] : [store])]),
+        ...definedStores,
+        ...byName([...(config.systems ?? []).map(enterSystem), ...(store === undefined ? [] : [store])]),
       },
       workloads: { ...own.workloads, ...byName(config.workloads) },
       nemeses: { ...own.nemeses, ...byName(config.nemeses?.map(upgradeNemesis)) },
@@ -106,12 +102,15 @@ async function loadFiles(given: LoadOptions, own: Catalogue, client = selectClie
   };
 }
 
+const enterSystem = (system: PublicSystem): System | DefinedStore =>
+  system.kind === 'service' ? enterStore(system) : system;
+
 type StoreFile = Omit<Source, 'config' | 'defaults'>;
 
 async function loadSelectedStore(
   system: string | undefined,
   selected: ClientSource | undefined,
-): Promise<{ readonly store: System; readonly file: StoreFile } | null> {
+): Promise<{ readonly store: System | DefinedStore; readonly file: StoreFile } | null> {
   if (selected !== undefined) {
     const { client, files, name } = selected;
     const file = { flag: 'client', compose: files, name } as const;
@@ -124,7 +123,7 @@ async function loadSelectedStore(
     };
   }
   if (system === undefined || !isFile(system)) return null;
-  return { store: await loadStore(system), file: { flag: 'system', path: resolve(system) } };
+  return { store: enterSystem(await loadStore(system)), file: { flag: 'system', path: resolve(system) } };
 }
 
 /** For an interpreted program, the system is named after the script rather than the interpreter. */
@@ -146,33 +145,40 @@ const defineLab = (source: Source): Definitions => ({
 
 /** Returns the names of the systems that need no installation, which leaves out the third-party stores. */
 export const listReadySystems = ({ systems }: Catalogue): readonly string[] =>
-  Object.keys(systems).filter((name) => systems[name] !== stores[name]);
+  Object.keys(systems).filter((name) => systems[name] !== definedStores[name]?.standalone);
 
 /** Whether the value of `--system` is a path rather than a name. */
 export const isFile = (system: string): boolean => /^\.{0,2}\/|\.[cm]?[jt]s$/.test(system);
 
+/** The fields of a plan that say which system it tests, and where its nodes come from. */
+export type SavedSelection = Pick<RunPlan, 'system' | 'source' | 'cluster'>;
+
 /**
- * Loads the user's definitions that a plan refers to. Used for saved runs and worker threads.
- * `config` is the value of `--config`, which overrides a saved path.
+ * Loads the user's definitions that a plan refers to, and gives its store the nodes that the plan has recorded. Used for
+ * saved runs and worker threads. `config` is the value of `--config`, which overrides a saved path.
  */
 export async function loadSavedDefinitions(
+  { system: name, source, cluster }: SavedSelection,
+  own: Catalogue,
+  config?: string,
+  resolveOrigin: typeof resolveStore = resolveStore,
+): Promise<Definitions> {
+  const loaded = await loadSavedFiles(source, own, config);
+  const defined = loaded.catalogue.systems[name];
+  if (defined?.kind !== 'defined-store') return withResolved(loaded);
+  const { kubernetes, services } = source ?? {};
+  const origin = chooseOrigin(defined.origin, { kubernetes, hasAddresses: cluster !== undefined });
+  const store = await resolveOrigin(defined, origin, services === undefined ? null : (services[name] ?? []));
+  const recorded = loaded.source && { source: { ...loaded.source, ...(kubernetes && { kubernetes }), services } };
+  return withResolved({ ...loaded, ...recorded }, { [name]: store });
+}
+
+/** Like `loadSavedDefinitions`, but resolves no store. */
+export async function loadSavedFiles(
   source: Source | null,
   own: Catalogue,
   config?: string,
-): Promise<Definitions> {
-  const loaded = await loadSavedFiles(source, own, config);
-  if (source?.kubernetes === undefined || loaded.source === undefined)
-    return await withProjects(loaded, source?.services);
-  const { kubernetes, services } = source;
-  return {
-    ...loaded,
-    source: { ...loaded.source, kubernetes, services },
-    catalogue: withPods(loaded.catalogue, source),
-  };
-}
-
-/** Like `loadSavedDefinitions`, but does not run Compose, which the clients of a simulated store cannot do. */
-export async function loadSavedFiles(source: Source | null, own: Catalogue, config?: string): Promise<Definitions> {
+): Promise<LoadedDefinitions> {
   if (source?.flag === 'client') {
     const { path, client = path, compose: files, name = '' } = source;
     if (config === undefined && findClient(client) === undefined) requireSavedFile(path);
@@ -242,14 +248,14 @@ async function loadConfiguration(path: string): Promise<Configuration> {
   );
 }
 
-async function loadStore(path: string): Promise<System> {
+async function loadStore(path: string): Promise<PublicSystem> {
   const found = await loadDefaultExport(path);
   const [only] = isSystem(found) ? [found] : ((found as Configuration | undefined)?.systems ?? []);
   if (only !== undefined && isSystem(only)) return only;
   throw new UsageError(`${path} does not export a store. Write "export default defineStore({ ... })".`);
 }
 
-const isSystem = (value: unknown): value is System =>
+const isSystem = (value: unknown): value is PublicSystem =>
   typeof value === 'object' && value !== null && 'kind' in value && 'client' in value;
 
 /**

@@ -2,20 +2,25 @@
 import { UsageError } from '../core/errors.ts';
 import { type HostSettings, serveClients } from '../environments/simulation/server/client-host.ts';
 import type { StoreSystem, System } from '../protocol/system.ts';
+import { createStore } from '../store-api/create-store.ts';
+import type { DefinedStore } from '../store-api/defined-store.ts';
 import { onUnownedError } from '../store-api/isolation.ts';
 
-async function loadSystems({ source }: HostSettings): Promise<{ readonly [name: string]: System }> {
+async function loadSystems({ source }: HostSettings): Promise<{ readonly [name: string]: System | DefinedStore }> {
   // Import lazily, so that this process starts fast, and a password is drawn only after `serveClients` has set the seed.
-  if (source === undefined) return (await import('../../systems/stores/index.ts')).stores;
+  if (source === undefined) return (await import('../../systems/stores/index.ts')).definedStores;
   const { loadSavedFiles } = await import('./configuration.ts');
   return (await loadSavedFiles({ ...source, defaults: [] }, { systems: {}, workloads: {}, nemeses: {} })).catalogue
     .systems;
 }
 
+/** This process cannot run Compose, so it receives the members that harness has resolved. */
 async function loadStore(settings: HostSettings): Promise<StoreSystem> {
   const system = (await loadSystems(settings))[settings.system];
-  if (system?.kind === 'service') return (settings.project && system.bind?.(settings.project)) ?? system;
-  throw new UsageError(`The simulation loads ${settings.system} from its file, but found no store with that name.`);
+  if (system?.kind !== 'defined-store')
+    throw new UsageError(`The simulation loads ${settings.system} from its file, but found no store with that name.`);
+  const { definition, standalone } = system;
+  return definition && settings.members ? createStore(definition, settings.members) : standalone;
 }
 
 onUnownedError((error) => {

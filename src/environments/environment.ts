@@ -12,23 +12,13 @@ import type { Cancel, Duration, Instant } from '../core/time.ts';
 import type { Attempt } from '../protocol/client.ts';
 import type { UpgradeSource } from '../protocol/store-node.ts';
 import type { SystemOptions } from '../protocol/protocol.ts';
-import type { Bug, System } from '../protocol/system.ts';
+import type { Member, OpenQuestions } from '../protocol/members.ts';
+import type { Bug, StoreSystem, System } from '../protocol/system.ts';
 import type { ClientId, MessageCounters, RequestBody, ResponseBody } from '../protocol/wire.ts';
 import type { Fault, FaultKind, Faults, FaultVariant, Link } from './faults.ts';
 import type { MessageSite } from '../core/messages.ts';
 import type { ProgramDebugger } from './program-process.ts';
 import type { StoreTiming } from '../protocol/store-timing.ts';
-
-/** The pods that `--env kubernetes` tests. `EnvironmentOptions` describes the fields. */
-export interface KubernetesTarget {
-  readonly context: string;
-  readonly namespace: string;
-  readonly selector?: string | undefined;
-  readonly secret?: string | undefined;
-  readonly agentImage?: string | undefined;
-  readonly relayImage?: string | undefined;
-  readonly allowDataLoss?: boolean | undefined;
-}
 
 /** Maps an unsupported fault kind or variant to an explanation and a fix, in whole sentences. */
 export type Limitations = ReadonlyMap<FaultKind | FaultVariant, string>;
@@ -54,17 +44,24 @@ export interface Environment {
    * reject; the cluster reports them through `findings` and `observations`.
    */
   deploy(deployment: Deployment, signal: AbortSignal): Promise<Cluster>;
-  /** Finds the nodes of an undecided Compose project, which it starts and removes again, or among the pods of a namespace. */
+  /** Lists the members that already run, such as the pods of a namespace. It changes nothing. */
+  listMembers?(): Promise<readonly Member[]>;
+  /**
+   * Tries the store's client on the candidates to find out which of them are nodes. A Compose project is started for
+   * that, and removed again.
+   */
   discover?(request: DiscoveryRequest, signal: AbortSignal): Promise<Discovery>;
 }
 
-export interface DiscoveryRequest extends Pick<Deployment, 'system' | 'options'> {
+export interface DiscoveryRequest {
+  /** The store, with every candidate as a node. */
+  readonly system: StoreSystem;
+  readonly options: SystemOptions;
+  readonly open: OpenQuestions;
   /** The folder that receives the logs of Compose services if discovery fails or is interrupted. */
-  readonly logFolder?: string;
+  readonly logFolder: string;
   /** The time that the user has given for the start of the store. */
-  readonly start?: Duration | undefined;
-  /** Kubernetes only: the entries of `--services`. */
-  readonly listed?: readonly string[] | undefined;
+  readonly start: Duration | undefined;
 }
 
 export interface Discovery {

@@ -16,6 +16,7 @@ import { toGoArchitecture } from '../environments/os/architecture.ts';
 import type { SupervisedKind } from '../environments/supervisor/limitations.ts';
 import { engineImages } from '../environments/unpacked-images/export-images.ts';
 import type { ImageDescription } from '../environments/unpacked-images/unpacked-image.ts';
+import { packagesOf, projectOf } from '../protocol/system.ts';
 import type { ContainerNeeded } from './container-needed.ts';
 import { shareFiles } from './shared-files.ts';
 import { type Terminal, interruptible } from './terminal.ts';
@@ -29,18 +30,20 @@ export async function continueInContainer(
 ): Promise<Exit> {
   const { needs, options, source, systems } = simulation;
   terminal.note(message);
-  const stores = systems.filter((system) => system.kind === 'service');
+  const stores = systems.filter((system) => system.kind === 'store');
   using files = shareFiles(simulation);
   using shared = copyGlobalPackages(planMounts(files, engine.location.endpoint.replace('unix://', '')));
   const { mounts } = shared;
   const work = async (signal: AbortSignal): Promise<Exit> => {
     const building = { pull: resolvePullPolicy(options.pull), progress: terminal.note, signal };
-    const projects = await Promise.all(stores.flatMap(({ project }) => (project ? readProject(project.files) : [])));
+    const projects = await Promise.all(
+      stores.flatMap((store) => projectOf(store) ?? []).map(({ files: paths }) => readProject(paths)),
+    );
     const folders = mounts
       .map(({ target }) => target)
       .filter((path) => !/\/node_modules(?:\/|$)|\/package\.json$/.test(path));
     const handover = { program: programName(), folders, projects, services: source?.services ?? {} };
-    const packages = stores.flatMap((store) => (store.project === undefined ? (store.packages ?? []) : []));
+    const packages = stores.flatMap((store) => packagesOf(store) ?? []);
     const { libraryFolders } = files;
     return await run(engine, { job, needs, handover, mounts, libraryFolders }, packages, building);
   };

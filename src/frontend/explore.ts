@@ -6,8 +6,8 @@ import { kindOf } from '../campaigns/kinds/kind-of.ts';
 import { formatRunCommand, planTest } from '../campaigns/run-test.ts';
 import type { SeedTotals } from '../campaigns/seeds/seed-totals.ts';
 import { catalogue as builtIn } from '../catalogue/built-in.ts';
-import { describeServices } from '../catalogue/compose-store.ts';
-import { type Definitions, loadDefinitions } from '../catalogue/configuration.ts';
+import { describeMembers } from '../catalogue/resolve-store.ts';
+import { type Definitions, type LoadedDefinitions, loadDefinitions, withResolved } from '../catalogue/configuration.ts';
 import { pluralize } from '../core/format.ts';
 import { formatSettings } from '../core/settings.ts';
 import { type Test, faultNemesisNames, primaryTargets, randomPrimaryRemarks } from '../run/plan/plan.ts';
@@ -86,8 +86,8 @@ interface View extends SearchView<ExploreArguments> {
 }
 
 /** The other configured defaults are meant for `test`. They would pin options that each seed should draw at random. */
-function isConfigurable(flag: string, { catalogue, system = '' }: Definitions): boolean {
-  const tested = catalogue.systems[system];
+function isConfigurable(flag: string, loaded: LoadedDefinitions): boolean {
+  const tested = withResolved(loaded).catalogue.systems[loaded.system ?? ''];
   if (flag === 'node-count') return tested !== undefined && kindOf(tested).keepsNodeCount;
   return ['workload', 'reporter', 'keep-data'].includes(flag);
 }
@@ -144,7 +144,7 @@ function describePlan(
   return [
     `Exploring ${plan.system} in simulation: ${amount}, starting at ${range.first}${part}.`,
     ...notes,
-    ...describeServices(system),
+    ...describeMembers(system),
     ...(omitted === null ? [] : [omitted]),
     ...randomPrimaryRemarks(plan.system, system.leadership === 'leaderless' ? primaryTargets(requested()) : []),
     ...campaignRemarks(drawn),

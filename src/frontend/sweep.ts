@@ -17,7 +17,7 @@ import {
   judgeSweep,
 } from '../campaigns/sweep/results.ts';
 import { type SweepEvent, type SweepResult, sweep } from '../campaigns/sweep/sweep.ts';
-import { describeServices } from '../catalogue/compose-store.ts';
+import { describeMembers } from '../catalogue/resolve-store.ts';
 import { formatCount, pluralize } from '../core/format.ts';
 import { groupBy } from '../core/group-by.ts';
 import { formatEstimate, formatRunTime } from '../core/time-format.ts';
@@ -142,7 +142,7 @@ async function observe({ options, definitions, terminal, rows }: View): Promise<
         for (const line of [
           first,
           ...(definitions.notes ?? []),
-          ...describeServices(system),
+          ...describeMembers(system),
           ...campaignRemarks(event.test),
         ])
           announce(line);

@@ -10,7 +10,7 @@ import { campaignRow, savedRunRow } from '../campaigns/seeds/campaign-row.ts';
 import { requireClaim } from '../campaigns/request.ts';
 import { type TestEvent, type TestResult, test } from '../campaigns/test.ts';
 import { catalogue as builtIn } from '../catalogue/built-in.ts';
-import { describeServices } from '../catalogue/compose-store.ts';
+import { describeMembers } from '../catalogue/resolve-store.ts';
 import { type Definitions, loadDefinitions } from '../catalogue/configuration.ts';
 import type { Reporter } from '../report/reporter.ts';
 import type { Catalogue } from '../run/plan/catalogue.ts';
@@ -93,7 +93,7 @@ function describePlan(
   return [
     `Environment: ${plan.environment}, because ${plan.environmentReason}. Seed: ${plan.seed}.`,
     ...notes,
-    ...describeServices(system),
+    ...describeMembers(system),
     ...(choosesWorkload ? [`Workload: ${plan.workload}, because no --workload was given.`] : []),
     // A single run prints these remarks in its summary instead.
     ...(seeds === 1 ? [] : [...campaignRemarks(planned), ...randomPrimaryRemarks(plan.system, targets)]),

@@ -2,7 +2,7 @@
 import type { Operation } from 'knossos-ts';
 import type { Json } from '../core/json.ts';
 import type { Call } from '../protocol/client.ts';
-import type { AnyConsistencyModel, Guarantee, OptionDefinition, ProgramApi, System } from '../protocol/system.ts';
+import type { AnyConsistencyModel, Guarantee, OptionDefinition, ProgramApi, PublicSystem } from '../protocol/system.ts';
 import type { Generator } from './generator.ts';
 import type { Duration } from '../core/time.ts';
 
@@ -69,7 +69,7 @@ export interface Workload {
   /** Returns how long the generator from `final` deliberately waits. The final phase gets that much more time. */
   finalWait?(values: OptionValues): Duration;
   /** Returns a copy of the workload that is adapted to the system. Needed if the system defines its own operations. */
-  forSystem?(system: System): Workload;
+  forSystem?(system: PublicSystem): Workload;
 }
 
 /** A workload for node programs (`--bin`). It uses the same name and messages as one of Maelstrom's workloads. */

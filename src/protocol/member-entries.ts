@@ -1,4 +1,4 @@
-/** The entries of `--services` and of the field `services`, which say how a test uses each Compose service. */
+/** The entries of `--services` and of the field `services`, which say how a test uses each container or pod. */
 import { UsageError } from '../core/errors.ts';
 
 export interface MemberEntry {

@@ -1,4 +1,4 @@
-/** The types shared by an external service and its environment: addresses, launch settings and connections. */
+/** The types shared by a store and its environment: addresses, launch settings and connections. */
 import type { NodeId } from '../core/ids.ts';
 import type { SystemOptions } from './protocol.ts';
 import type { RequestBody, ResponseBody } from './wire.ts';
@@ -125,7 +125,7 @@ export interface NodeLaunch {
   readonly files?: { readonly [path: string]: string };
 }
 
-/** A connection to a service node. Several requests may be in progress at the same time. */
+/** A connection to a node of a store. Several requests may be in progress at the same time. */
 export interface NodeConnection {
   /** Rejects if it is unknown whether the request took effect. */
   request(body: RequestBody): Promise<ResponseBody>;

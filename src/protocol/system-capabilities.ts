@@ -59,7 +59,7 @@ const capabilities: ByKind<SystemCapabilities> = {
     writesLogFiles: true,
     endsAtFinding: true,
   },
-  service: {
+  store: {
     ...protocol,
     noun: 'store',
     isSupervised: true,

@@ -20,6 +20,8 @@ import { type Duration, milliseconds } from '../core/time.ts';
 import type { Call, ClientContext, ClientMachine } from './client.ts';
 import type { OwnChecks } from './invariants.ts';
 import type { ComposeProject } from './compose-project.ts';
+import type { Member } from './members.ts';
+import { type ResolvedOrigin, listMembers } from './origin.ts';
 import type { ProtocolTypes, Protocol, SystemOptions } from './protocol.ts';
 import type {
   ConnectionContext,
@@ -395,16 +397,8 @@ export interface ProtocolSystem<D extends ProtocolTypes> extends SystemBase {
 // oxlint-disable-next-line typescript/no-explicit-any
 export type AnyProtocolSystem = ProtocolSystem<any>;
 
-/**
- * An existing service, run in containers, as local processes or under the supervisor. Its client state machine sends
- * the same requests as any other client. The connection that `connect` returns translates them to the service's
- * protocol.
- */
-export interface StoreSystem extends SystemBase {
-  readonly kind: 'service';
-  readonly ports: NodePorts;
-  /** The protocol's usual client ports, the most likely first. */
-  readonly usualPorts?: readonly number[];
+/** What a store guarantees, besides the `claims` that every system has. */
+interface StoreChecks {
   /** The models to suggest if the store has no claim of its own. */
   readonly usualClaims?: readonly string[];
   /** Returns the settings that the guarantee depends on. `claim` is the model of `--claim`, and `functions` are the workload's. */
@@ -413,40 +407,42 @@ export interface StoreSystem extends SystemBase {
     claim: string | undefined,
     functions: readonly string[],
   ): SystemOptions['values'];
-  /** Returns the ports of one node, if they differ between nodes. Default: `ports`. */
-  portsOf?(node: NodeId): NodePorts;
-  /** The Debian packages that contain the service. An image is built from them if no other is available. */
-  readonly packages?: readonly string[];
-  /** Set if Compose files describe the nodes. Such a system can start only after `bind`. */
-  readonly compose?: {
-    /** The absolute paths of the files. */
-    readonly files: readonly string[];
-    /** Why the files could not be read or were rejected. Planning a run throws it. */
-    readonly error?: Error;
-  };
-  /** Returns the system with its `project`: the contents of its Compose files, or the pods of a namespace. */
-  bind?(project: ComposeProject): StoreSystem;
+  /** The operations and invariants that the user's application defines for itself (`defineService`). */
+  readonly own?: OwnChecks;
+  /** Returns the worst crash that acknowledged data must survive. Default: `power`. */
+  survives?(options: SystemOptions): Survival;
+  /** Whether a node may need a manual repair before it starts again after a crash. Default: false. */
+  readonly mayNeedRepair?: boolean;
   /** Whether the nodes that serve clients are stateless replicas, which elect no leader and need no majority. */
   readonly isStateless?: boolean;
-  /** The operations and invariants that the service defines for itself. */
-  readonly own?: OwnChecks;
-  /** Whether the store defines `ready`. Without it and `read`, `isReady` accepts any open port. */
-  readonly hasReady?: boolean;
-  /** Answers a control request in place of a node that gets only faults. Returns undefined for any other request. */
-  answerWithoutClient?(node: NodeId, type: string, endpoint: Endpoint): Promise<ResponseBody> | undefined;
-  /** The Compose project that describes the nodes. If it is set, `launch` throws. */
-  readonly project?: ComposeProject;
+}
+
+/** How the nodes of a store listen and start, whichever origin they have. */
+interface StoreLayout {
+  readonly ports: NodePorts;
+  /** Returns the ports of one node, if they differ between nodes. Default: `ports`. */
+  portsOf?(node: NodeId): NodePorts;
   /** How long a node may take to start. Default 30 s. */
   readonly startWithin?: Duration;
   /** `startWithin`, if the definition sets it. Unlike the default, it extends the time limit of a crash loop. */
   readonly declaredStartWithin?: Duration;
-  /** Default: `power`. */
-  survives?(options: SystemOptions): Survival;
-  /** Whether a node may need a manual repair before it starts again after a crash. Default: false. */
-  readonly mayNeedRepair?: boolean;
+  /** Nodes that start first, one after the other, before all others start together. Default: none. */
+  readonly startFirst?: readonly string[];
   /** Set if the definition has an old version to upgrade from. */
   readonly upgradeFrom?: { readonly image?: string };
-  launch(context: LaunchContext): NodeLaunch;
+}
+
+/**
+ * How harness talks to the nodes of a store. The store's client state machine sends the same requests as any other
+ * client, and the connection that `connect` returns translates them to the store's protocol.
+ */
+interface StoreAccess {
+  /** The protocol's usual client ports, the most likely first. */
+  readonly usualPorts?: readonly number[];
+  /** Whether the store defines `ready`. Without it and `read`, `isReady` accepts any open port. */
+  readonly hasReady?: boolean;
+  /** Answers a control request in place of a node that gets only faults. Returns undefined for any other request. */
+  answerWithoutClient?(node: NodeId, type: string, endpoint: Endpoint): Promise<ResponseBody> | undefined;
   /** Loads the client's library. Rejects with a UsageError if it is not installed. */
   load?(): Promise<unknown>;
   /** Replaces `operations` with the operations that `connect` discovered in another process. */
@@ -458,8 +454,6 @@ export interface StoreSystem extends SystemBase {
   connect(host: string, port: number, context: ConnectionContext): Promise<NodeConnection>;
   /** Returns the node's view of its own role. Rejects if the node is not serving. */
   inspect(connection: NodeConnection): Promise<Inspection>;
-  /** Nodes that start first, one after the other, before all others start together. Default: none. */
-  readonly startFirst?: readonly string[];
   /** Called once all nodes are serving, with a connection to the first node. */
   setUp?(connection: NodeConnection): Promise<void>;
   /** Removes the run's data from a cluster that outlives the run. */
@@ -484,13 +478,13 @@ export interface StoreSystem extends SystemBase {
   peek?(connection: NodeConnection, key: string): Promise<Json>;
   /** Whether an error thrown by `peek` only means that other nodes own the key. Default: false. */
   isAbstention?(error: unknown): boolean;
-  /** Returns the node's wall clock in milliseconds since 1970. Only needed for services whose clock can be changed. */
+  /** Returns the node's wall clock in milliseconds since 1970. Only needed for stores whose clock can be changed. */
   clock?(connection: NodeConnection): Promise<number>;
   /** The maintenance tasks that `--nemesis admin` runs, by name. */
   readonly admin?: ReadonlyMap<string, (connection: NodeConnection) => Promise<void>>;
   /** Returns the source text of the definition's `client`, `setup` and `afterRestart`, and of `admin.NAME`. */
   sources?(): { readonly [name: string]: string };
-  /** Present if the service supports membership changes. `all` lists every node, including non-members. */
+  /** Present if the store supports membership changes. `all` lists every node, including non-members. */
   readonly membership?: {
     /** Returns this node's view of the membership. */
     members(connection: NodeConnection, all: readonly NodeAddresses[]): Promise<readonly NodeId[]>;
@@ -504,6 +498,30 @@ export interface StoreSystem extends SystemBase {
     ): Promise<void>;
     readonly transfer?: undefined;
   };
+}
+
+/** Everything about a store except its origin. */
+export interface StoreBehavior extends SystemBase, StoreAccess, StoreChecks, StoreLayout {}
+
+/** A real server with a client, whose origin is resolved. The engine and the environments know only this form. */
+export interface StoreSystem extends StoreBehavior {
+  readonly kind: 'store';
+  readonly origin: ResolvedOrigin;
+}
+
+/**
+ * A store as users see it: `defineStore` returns one, and a configuration lists it. Its kind and its members are
+ * released. src/store-api/defined-store.ts converts it where it enters harness.
+ */
+export interface ServiceSystem extends StoreBehavior {
+  readonly kind: 'service';
+  launch(context: LaunchContext): NodeLaunch;
+  /** The Debian packages that contain the store. */
+  readonly packages?: readonly string[] | undefined;
+  /** Set if Compose files describe the nodes. `files` are their absolute paths. */
+  readonly compose?: { readonly files: readonly string[] } | undefined;
+  /** The contents of those files. It is set only for the system that a workload's `forSystem` receives. */
+  readonly project?: ComposeProject | undefined;
 }
 
 export const portsOf = (system: StoreSystem, node: NodeId): NodePorts => system.portsOf?.(node) ?? system.ports;
@@ -552,6 +570,9 @@ export interface ProgramSystem extends SystemBase {
 
 export type System = AnyProtocolSystem | StoreSystem | ProgramSystem;
 
+/** The type that the package exports as `System`. */
+export type PublicSystem = AnyProtocolSystem | ServiceSystem | ProgramSystem;
+
 /** Narrows a system to a protocol system. Throws for any other kind. */
 export function asProtocol(system: System): AnyProtocolSystem {
   invariant(system.kind === 'protocol', () => `${system.name} has no protocol to run`);
@@ -595,11 +616,52 @@ export const plainClaim = (model: Guarantee, operations: readonly string[]): Cla
   live: () => [],
 });
 
-export const isStateless = (system: System): boolean => system.kind === 'service' && system.isStateless === true;
+export const isStateless = (system: System): boolean => system.kind === 'store' && system.isStateless === true;
 
-/** The Compose project of a store, if one describes its nodes. */
+/** Returns the Compose project of a store, if one describes its nodes. */
 export const projectOf = (system: System): ComposeProject | undefined =>
-  system.kind === 'service' ? system.project : undefined;
+  system.kind === 'store' && system.origin.kind === 'compose' ? system.origin.project : undefined;
+
+/** Returns the containers of a store's Compose project, or its pods. Any other system has no members. */
+export const membersOf = (system: System): readonly Member[] =>
+  system.kind === 'store' ? listMembers(system.origin) : [];
+
+/** Returns the name of the container or pod that is this node, if the system has members. */
+export const memberNameOf = (system: System, node: string): string | undefined =>
+  membersOf(system).find((member) => member.node === node)?.name;
+
+/** Returns the Debian packages from which harness can launch the nodes of a store. */
+export const packagesOf = ({ origin }: StoreSystem): readonly string[] | undefined =>
+  origin.kind === 'launched' ? origin.packages : undefined;
+
+/** Returns how to start a node. @throws UsageError if the store has neither a command nor an image. */
+export function launchNode({ name, origin }: StoreSystem, context: LaunchContext): NodeLaunch {
+  if (origin.kind === 'launched') return origin.launch(context);
+  throw new UsageError(
+    `The store ${name} has no command, so harness cannot start it. Add command, image, build or compose, or pass the addresses of a running cluster with --nodes.`,
+  );
+}
+
+/** Returns the store in the form that users see. */
+export function toServiceSystem(store: StoreSystem): ServiceSystem {
+  const project = projectOf(store);
+  return withFields(store, {
+    kind: 'service',
+    launch: (context: LaunchContext) => launchNode(store, context),
+    packages: packagesOf(store),
+    ...(project && { compose: { files: project.files }, project }),
+  } as const);
+}
+
+export const toPublicSystem = (system: System): PublicSystem =>
+  system.kind === 'store' ? toServiceSystem(system) : system;
+
+/** Returns a copy of a store with other fields. Unlike a spread, it keeps `operations` a getter, whose value changes. */
+export const withFields = <Fields extends object>(store: StoreBehavior, fields: Fields): StoreBehavior & Fields =>
+  Object.create(Object.getPrototypeOf(store) as object | null, {
+    ...Object.getOwnPropertyDescriptors(store),
+    ...Object.getOwnPropertyDescriptors(fields),
+  }) as StoreBehavior & Fields;
 
 export const adminFunctions = (system: System): readonly string[] =>
-  system.kind === 'service' ? [...(system.admin?.keys() ?? [])] : [];
+  system.kind === 'store' ? [...(system.admin?.keys() ?? [])] : [];

@@ -39,7 +39,7 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
     bug,
     nodes: plan.nodes,
     seed: simulationSeed(plan),
-    timing: system.kind === 'service' ? new StoreTiming(givenTiming(planned)) : undefined,
+    timing: system.kind === 'store' ? new StoreTiming(givenTiming(planned)) : undefined,
     clients: plan.concurrency,
     hasPartitions: planned.selections.some(({ nemesis }) =>
       nemesis.needs.some((kind) => kind === 'partition' || kind === 'packets'),

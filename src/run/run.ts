@@ -4,6 +4,7 @@ import { traitsOf } from '../core/environment-traits.ts';
 import { StartupError, UnsupportedError, UsageError } from '../core/errors.ts';
 import type { Environment, ObservedMessage } from '../environments/environment.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
+import { membersOf } from '../protocol/system.ts';
 import type { RunReport } from '../report/run-report.ts';
 import { captureMessages, observeOpening } from './explain/trace/capture.ts';
 import type { MessageSource } from './explain/trace/message-trace.ts';
@@ -50,8 +51,9 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
 /** Adds to the failed start of a simulated store or a project where its logs are, and how to try it on real time. */
 function withNextSteps(error: unknown, settings: RunSettings, folder: RunFolder | null): unknown {
   const { test, program, environment } = settings;
-  if (test.system.kind !== 'service' || !(error instanceof UsageError)) return error;
-  const services = test.system.project?.services.map(({ name }) => `service-${name}`);
+  if (test.system.kind !== 'store' || !(error instanceof UsageError)) return error;
+  const members = membersOf(test.system);
+  const services = members.length === 0 ? undefined : members.map(({ name }) => `service-${name}`);
   const isSimulated = traitsOf(environment.name).simulatesHardware;
   const isFailedStart = error instanceof StartupError || error instanceof UnsupportedError;
   if (isSimulated ? !isFailedStart : services === undefined || folder === null) return error;

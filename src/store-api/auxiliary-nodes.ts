@@ -1,10 +1,10 @@
-/** Keeps the client and the hooks away from the Compose nodes that get only faults, such as a database's etcd. */
+/** Keeps the client and the hooks away from the nodes that get only faults, such as a database's etcd. */
 import type { NodeId } from '../core/ids.ts';
-import { noPort } from '../protocol/compose-project.ts';
+import { type MemberNode, noPort } from '../protocol/members.ts';
 import { codes } from '../protocol/outcomes.ts';
 import type { Endpoint } from '../protocol/store-node.ts';
 import { type ResponseBody, errorBody } from '../protocol/wire.ts';
-import type { ComposeNode } from './compose-nodes.ts';
+import type { StoreDefinition } from './definition.ts';
 import { reach } from './reach.ts';
 
 const maxStatusAttempts = 10;
@@ -14,14 +14,16 @@ const maxStatusAttempts = 10;
  * that its hooks know, such as the shards behind a router. It keeps its other hooks, unless `status` never works there.
  */
 export class AuxiliaryNodes {
-  readonly #nodes: readonly ComposeNode[];
+  readonly #nodes: readonly MemberNode[];
+  readonly #roles: StoreDefinition['roles'];
   readonly #hasStatus: boolean;
   /** How often `status` was called for each node, or -Infinity once it has worked. */
   readonly #attempts = new Map<string, number>();
 
-  constructor(nodes: readonly ComposeNode[] = [], hasStatus: boolean = false) {
+  constructor(nodes: readonly MemberNode[], store: Pick<StoreDefinition, 'roles'> & { readonly status?: unknown }) {
     this.#nodes = nodes;
-    this.#hasStatus = hasStatus;
+    this.#roles = store.roles;
+    this.#hasStatus = store.status !== undefined;
   }
 
   onStatus(node: string): void {
@@ -37,11 +39,12 @@ export class AuxiliaryNodes {
     if (type === 'harness/ready') return (own.port === noPort ? Promise.resolve() : reach(endpoint)).then(() => reply);
     const isInspection = type === 'harness/inspect';
     const attempts = this.#attempts.get(node) ?? 0;
-    if (own.mayTakeHooks && attempts < maxStatusAttempts && (this.#hasStatus || !isInspection)) {
+    const mayTakeHooks = this.#roles?.[own.role ?? '']?.serves === false;
+    if (mayTakeHooks && attempts < maxStatusAttempts && (this.#hasStatus || !isInspection)) {
       if (isInspection) this.#attempts.set(node, attempts + 1);
       return undefined;
     }
     const isOptional = isInspection || type === 'harness/peek' || type === 'harness/after-restart';
-    return Promise.resolve(isOptional ? reply : errorBody(codes.notSupported, `${own.service} gets only faults`));
+    return Promise.resolve(isOptional ? reply : errorBody(codes.notSupported, `${own.member} gets only faults`));
   }
 }

@@ -3,7 +3,7 @@ import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import type { Workload } from '../generators/workload.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
-import type { System } from '../protocol/system.ts';
+import type { PublicSystem } from '../protocol/system.ts';
 import type { Reporter } from '../report/reporter.ts';
 import { recordDefinition } from './defining-files.ts';
 
@@ -22,7 +22,7 @@ export interface MatrixDefaults {
 }
 
 export interface Configuration {
-  readonly systems?: readonly System[];
+  readonly systems?: readonly PublicSystem[];
   readonly workloads?: readonly Workload[];
   readonly nemeses?: readonly Nemesis[];
   readonly reports?: readonly Reporter[];

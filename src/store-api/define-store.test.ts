@@ -1,7 +1,8 @@
 import { describe, expect, it, test } from 'vitest';
 import { nodeId, nodeNames } from '../core/ids.ts';
+import { findLikelyCause } from './create-store.ts';
 import { defineConfig } from './define-config.ts';
-import { defineStore, findLikelyCause } from './define-store.ts';
+import { defineStore } from './define-store.ts';
 import type { StoreClient, StoreDefinition } from './definition.ts';
 import { Redirect } from './failures.ts';
 

@@ -4,24 +4,24 @@
  */
 import { isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { System } from '../protocol/system.ts';
+import type { PublicSystem } from '../protocol/system.ts';
 
 /** A public function that is on the call stack. */
 export type Entry = (...args: never[]) => unknown;
 
-const systemsByFile = new Map<string, Set<System>>();
+const systemsByFile = new Map<string, Set<PublicSystem>>();
 
 /** Records that the module that called `entry` defines `system`, and returns the system. */
-export function recordDefinition<S extends System>(system: S, entry: Entry): S {
+export function recordDefinition<S extends PublicSystem>(system: S, entry: Entry): S {
   const file = findCallingFile(entry);
-  if (file !== undefined) systemsByFile.set(file, (systemsByFile.get(file) ?? new Set<System>()).add(system));
+  if (file !== undefined) systemsByFile.set(file, (systemsByFile.get(file) ?? new Set<PublicSystem>()).add(system));
   return system;
 }
 
-export const listDefiningFiles = (system: System): readonly string[] =>
+export const listDefiningFiles = (system: PublicSystem): readonly string[] =>
   [...systemsByFile].flatMap(([file, systems]) => (systems.has(system) ? file : []));
 
-export const listDefinitions = (file: string, name: string): readonly System[] =>
+export const listDefinitions = (file: string, name: string): readonly PublicSystem[] =>
   [...(systemsByFile.get(file) ?? [])].filter((system) => system.name === name);
 
 /** The bundle of harness, which is outside node_modules if the package is linked. */

@@ -69,7 +69,7 @@ export interface ReachableNode extends StoreNode, NodeSettings {
 
 /** A kind of node, such as a router or an arbiter. Fields that it omits are taken from the store. */
 export interface StoreRole extends Pick<
-  StoreDefinition,
+  OriginFields,
   'ports' | 'command' | 'environment' | 'files' | 'image' | 'build' | 'data' | 'user' | 'services'
 > {
   /** The number of nodes. The last role may omit it, and then gets the remaining nodes of `--node-count`. */
@@ -242,13 +242,11 @@ export interface OwnInvariant<C> {
   check(value: never, operations: PastOperations<never>): unknown;
 }
 
-export interface StoreDefinition<C extends StoreClient = StoreClient> {
-  /** The name to pass to `--system`. */
-  readonly name: string;
-  /** The name shown in reports. Default: `name`, capitalized. */
-  readonly title?: string;
-  readonly vocabulary?: Vocabulary;
-  readonly summary?: string;
+/**
+ * The fields that say where the nodes come from: a command, an image or a Compose project. A definition without any of
+ * these tests nodes that already run, at the addresses of `--nodes` or in the pods of `--env kubernetes`.
+ */
+export interface OriginFields {
   /** The Compose file that describes the nodes, or several files to merge. Relative to the working directory. */
   readonly compose?: string | readonly string[];
   /**
@@ -263,8 +261,6 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
    * `compose`, the default is the port on which the client works.
    */
   readonly ports?: { readonly client: number; readonly peer?: number };
-  /** The protocol's usual client ports, the most likely first. The first one is the default port of `--nodes`. */
-  readonly usualPorts?: readonly number[];
   /**
    * Returns the program and arguments that start a node. Requires `ports`. Default: the entry point of `image` or
    * `build`.
@@ -300,9 +296,17 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
    */
   files?(me: StartedNode, all: readonly StoreNode[]): { readonly [path: string]: string };
   /** The fields that differ in the old version, on which `--nemesis upgrade` starts the nodes. Requires `version`. */
-  readonly upgradeFrom?: Pick<StoreDefinition, 'command' | 'environment' | 'image'>;
+  readonly upgradeFrom?: Pick<OriginFields, 'command' | 'environment' | 'image'>;
   /** The startup timeout of a node, in seconds. Default: 30, or 300 with `compose`. */
   readonly startWithin?: number;
+  /** The nodes to start first, one at a time, such as `['n1']`. The remaining nodes then start together. */
+  readonly order?: readonly string[];
+}
+
+/** The fields that say how harness talks to a node: the client, and the hooks that receive one. */
+export interface ClientFields<C extends StoreClient> {
+  /** The protocol's usual client ports, the most likely first. The first one is the default port of `--nodes`. */
+  readonly usualPorts?: readonly number[];
   /**
    * The failover time in seconds, including the time for a client library to find the new leader. It raises three
    * defaults: calls may take the failover time, faults last twice that time, and the time limit is at least eight times
@@ -323,22 +327,6 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
    * remembered. They get a UUID as their last argument, and some calls are repeated with it.
    */
   readonly idempotent?: { readonly [name: string]: number | undefined };
-  /** The service's own operations, by name. They need `invariants`. */
-  readonly operations?: { readonly [name: string]: OwnOperation<C> };
-  /** What must be true of the service's data, by name. With invariants, `claim` is optional. */
-  readonly invariants?: { readonly [name: string]: OwnInvariant<C> };
-  /**
-   * Whether the nodes that serve clients keep their data elsewhere, so that they have no failover and no quorum. Default:
-   * true for the replicas of one Compose service without `status`, if its databases have one node each.
-   */
-  readonly stateless?: boolean;
-  /**
-   * Whether a lock expires when its owner is unresponsive for some time. If so, the claims about locks apply only to
-   * runs without faults. Default: false.
-   */
-  readonly locksExpire?: boolean;
-  /** The nodes to start first, one at a time, such as `['n1']`. The remaining nodes then start together. */
-  readonly order?: readonly string[];
   /** Prepares the store, for example by creating a table. Called once, on the first node, when all nodes are ready. */
   setup?(client: C, address: StoreAddress): Promise<unknown>;
   /**
@@ -399,15 +387,38 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
    * for local processes if the program works with libfaketime, which Go programs do not.
    */
   clock?(client: C): Promise<number>;
-  /** The options that `--set` can change, with their defaults. Functions receive the values as `options`. */
-  readonly options?: { readonly [name: string]: string | number | boolean | DescribedOption };
   /**
    * The kinds of transaction that `txn` supports: on lists, or on single values (`key-value`). Default:
    * `['list-append']`.
    */
   readonly transactions?: readonly ('list-append' | 'key-value')[];
+}
+
+/** The fields that say what the store guarantees. */
+export interface CheckFields<C extends StoreClient> {
   /** The consistency model that the store claims. Required without `invariants`. Use a function if it depends on the options. */
   readonly claim?: ClaimedModels | ((options: Options) => ClaimedModels);
+  /** @deprecated Use `claim`. */
+  readonly promise?: ClaimedModels | ((options: Options) => ClaimedModels);
+  /** The isolation level claimed for transactions, if `claim` covers only single operations. Default: none. */
+  readonly isolation?:
+    | AnyTransactionModel
+    | ModelAlias
+    | ((options: Options) => AnyTransactionModel | ModelAlias | undefined);
+  /** The service's own operations, by name. They need `invariants`. */
+  readonly operations?: { readonly [name: string]: OwnOperation<C> };
+  /** What must be true of the service's data, by name. With invariants, `claim` is optional. */
+  readonly invariants?: { readonly [name: string]: OwnInvariant<C> };
+  /**
+   * Whether the nodes that serve clients keep their data elsewhere, so that they have no failover and no quorum. Default:
+   * true for the replicas of one Compose service without `status`, if its databases have one node each.
+   */
+  readonly stateless?: boolean;
+  /**
+   * Whether a lock expires when its owner is unresponsive for some time. If so, the claims about locks apply only to
+   * runs without faults. Default: false.
+   */
+  readonly locksExpire?: boolean;
   /**
    * The worst crash that acknowledged data survives. With `kill`, the claims do not cover power losses and failed syncs.
    * With `nothing`, they do not cover kills and disk errors either. Default: `power`.
@@ -420,13 +431,6 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   readonly mayNeedRepair?: boolean;
   /** The models to suggest if a built-in client is used without a claim. */
   readonly usualClaims?: readonly string[];
-  /** @deprecated Use `claim`. */
-  readonly promise?: ClaimedModels | ((options: Options) => ClaimedModels);
-  /** The isolation level claimed for transactions, if `claim` covers only single operations. Default: none. */
-  readonly isolation?:
-    | AnyTransactionModel
-    | ModelAlias
-    | ((options: Options) => AnyTransactionModel | ModelAlias | undefined);
   /**
    * Returns the settings that the guarantee depends on, such as a read concern, for the report of a pass. `functions` are
    * those that the workload calls. Default: the options that have `choices`.
@@ -441,6 +445,19 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
    * cause. It does not affect the verdict.
    */
   likelyCause?(violation: Violation, options: Options): string | undefined;
+}
+
+/** A store is defined by a client, its checks and an origin. */
+export interface StoreDefinition<C extends StoreClient = StoreClient>
+  extends ClientFields<C>, CheckFields<C>, OriginFields {
+  /** The name to pass to `--system`. */
+  readonly name: string;
+  /** The name shown in reports. Default: `name`, capitalized. */
+  readonly title?: string;
+  readonly vocabulary?: Vocabulary;
+  readonly summary?: string;
+  /** The options that `--set` can change, with their defaults. Functions receive the values as `options`. */
+  readonly options?: { readonly [name: string]: string | number | boolean | DescribedOption };
 }
 
 /** The client side of a store definition. Add a `claim` to use it as the file of `--client`. */

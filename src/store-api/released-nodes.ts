@@ -2,20 +2,20 @@
  * Earlier releases chose the nodes of a Compose project by their names, and did not record the choice. These rules
  * restore it for the runs that those releases saved. New runs never use them.
  */
-import { type ComposeService, isJob } from '../protocol/compose-project.ts';
+import { type Member, isJob } from '../protocol/members.ts';
 
 const jobName =
   /(?:^|[_.-])(?:init\w*|set-?up|bootstrap|creat(?:e|or)|configure|migrat\w+)(?:[_.-]\D+)?$|(?:init|setup)$/i;
 const toolName = /(?:^|[_.-])(?:cli|client|shell|tests?|bench\w*)$/i;
 const replicaName = /master|primary|leader|replica|slave|secondary|follower|standby|arbiter/i;
 
-const firstWord = ({ name }: ComposeService): string => name.replace(/[\d_.-].*/, '');
+const firstWord = ({ name }: Member): string => name.replace(/[\d_.-].*/, '');
 
-export const wasJob = ({ name, ports }: ComposeService): boolean => ports.length === 0 && jobName.test(name);
+export const wasJob = ({ name, ports }: Member): boolean => ports.length === 0 && jobName.test(name);
 
-export function formerNodes(all: readonly ComposeService[]): readonly ComposeService[] {
+export function formerNodes(all: readonly Member[]): readonly Member[] {
   const servers = all.filter((one) => !isJob(one, all) && (one.ports.length > 0 || !toolName.test(one.service)));
-  const replicated = servers.filter((one) => servers.some((other) => other !== one && other.origin === one.origin));
+  const replicated = servers.filter((one) => servers.some((other) => other !== one && other.software === one.software));
   if (replicated.length === 0) return servers;
   return servers.filter(
     (one) =>
@@ -24,8 +24,8 @@ export function formerNodes(all: readonly ComposeService[]): readonly ComposeSer
   );
 }
 
-export function formerPorts(node: ComposeService, nodes: readonly ComposeService[]): readonly number[] {
-  const peers = nodes.filter(({ origin, ports }) => origin === node.origin && ports.length > 0);
+export function formerPorts(node: Member, nodes: readonly Member[]): readonly number[] {
+  const peers = nodes.filter(({ software, ports }) => software === node.software && ports.length > 0);
   if (peers.includes(node)) return node.ports;
   const stem = node.name.replace(/\d+$/, '');
   const similar =

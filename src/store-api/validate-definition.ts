@@ -3,7 +3,7 @@ import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import type { StoreDefinition, StoreRole } from './definition.ts';
 import { readInvariant } from '../core/service-functions.ts';
-import { reservedRoles } from './compose-nodes.ts';
+import { reservedRoles } from './assign-nodes.ts';
 import { claimedIsolation, claimedModels, claimedSurvival, defaultOptions, normalizeOptions } from './options.ts';
 import { checkNodeCount } from './roles.ts';
 import { functionNames } from './store-connection.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { StoreSystem, Violation } from '../../src/protocol/system.ts';
+import type { ServiceSystem, Violation } from '../../src/protocol/system.ts';
 import type { Options, StoreDefinition } from '../../src/store-api/definition.ts';
 import { mongodb } from '../clients/mongodb/mongodb.ts';
 import { postgres as postgresClient } from '../clients/postgres/postgres.ts';
@@ -14,7 +14,7 @@ import { redis } from './redis/redis.ts';
 type Hint = (violation: Violation) => string | undefined;
 
 const ofStore =
-  (store: StoreSystem, values: Options = {}): Hint =>
+  (store: ServiceSystem, values: Options = {}): Hint =>
   (violation) =>
     store.likelyCause?.(violation, { bug: null, values }, []);
 const ofClient =

@@ -8,7 +8,7 @@ import type { Environment } from '../../src/environments/environment.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
 import { translateAddress } from '../../src/protocol/store-node.ts';
 import type { System } from '../../src/protocol/system.ts';
-import { defineStore } from '../../src/store-api/define-store.ts';
+import { toDefinedStore } from '../../src/store-api/defined-store.ts';
 import { TestCluster } from '../contract/test-cluster.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { listeningSockets } from '../fixtures/listening-sockets.ts';
@@ -34,7 +34,7 @@ require('node:http').createServer((request, response) => {
 }).listen(Number(port), host);`;
 const agent = `setInterval(() => require('node:fs').existsSync('/data/exit') && process.exit(3), 20);`;
 
-const redirecting = defineStore({
+const redirecting = toDefinedStore({
   name: 'redirecting',
   ports: { client: 8080 },
   command: (me, all) => ({
@@ -54,7 +54,7 @@ const redirecting = defineStore({
   },
   answeredBy: ({ announced }) => announced,
   claim: 'linearizable',
-});
+}).standalone;
 
 describe('a node in a container', needs(whyNoEngine), () => {
   test('listens on its own address', async () => {

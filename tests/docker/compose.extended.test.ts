@@ -4,7 +4,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { execa } from 'execa';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { defineClientStore, withProject } from '../../src/catalogue/compose-store.ts';
+import { defineClientStore } from '../../src/catalogue/client-store.ts';
+import { readComposeOrigin } from '../../src/catalogue/resolve-store.ts';
+import type { ComposeOrigin } from '../../src/protocol/origin.ts';
 import { nodeNames } from '../../src/core/ids.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
 import { ledgerNode } from '../local/programs.ts';
@@ -168,12 +170,16 @@ test('copies unreadable files, keeps the owners and modes of secrets, and mounts
   ]);
 });
 
+async function draftProject(file: string, client: unknown, entries: readonly string[]) {
+  const defined = defineClientStore({ files: [file], client: '', name: 'kv' }, { claim: 'linearizable', client });
+  return (await readComposeOrigin(defined, defined.origin as ComposeOrigin))(entries);
+}
+
 test.each(['published', 'tunnels'] as const)('a client reaches a service by name with reach %s', async (reach) => {
   using project = await withServices({ kv: kv('true') });
   const answers = new Set<string>();
   const client = () => ({ read: async () => void answers.add(await (await fetch('http://kv:8080/key')).text()) });
-  const source = { files: [project.path('compose.yaml')], client: '', name: 'kv' };
-  const system = await withProject(defineClientStore(source, { claim: 'linearizable', client }), ['kv:8080']);
+  const { store: system } = await draftProject(project.path('compose.yaml'), client, ['kv:8080']);
   const environment = await openDocker(engine, ledgerNode, { reach });
   const deployment = {
     system,
@@ -229,10 +235,15 @@ describe('discovery', () => {
   test('works without direct access to the containers', async () => {
     using project = await discover({ a: kv('true', { expose: [] }) });
     const client = ({ url }: { url: string }) => ({ read: async () => (await fetch(`${url}/key`)).json() });
-    const source = { files: [project.path('compose.yaml')], client: '', name: 'kv' };
-    const system = await withProject(defineClientStore(source, { claim: 'linearizable', client }));
+    const { store: system, open } = await draftProject(project.path('compose.yaml'), client, []);
     const environment = await openDocker(engine, ledgerNode, { reach: 'published' });
-    const request = { system, options: { bug: null, values: {} }, logFolder: project.path('logs') };
+    const request = {
+      system,
+      open: open!,
+      options: { bug: null, values: {} },
+      logFolder: project.path('logs'),
+      start: undefined,
+    };
     expect(await environment.discover?.(request, new AbortController().signal)).toMatchObject({ services: ['a:8080'] });
   });
 });

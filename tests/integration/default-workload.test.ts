@@ -3,19 +3,19 @@ import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { repeatCommand } from '../../src/run/plan/command.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
-import { defineStore } from '../../src/store-api/define-store.ts';
+import { toDefinedStore } from '../../src/store-api/defined-store.ts';
 
 const claims = { queue: 'total-queue', log: 'log-integrity', map: 'linearizable' } as const;
 
 function plan(fallback: keyof typeof claims, request: Partial<PlanRequest>) {
-  const mykv = defineStore({
+  const mykv = toDefinedStore({
     name: 'mykv',
     ports: { client: 8080 },
     command: () => ['./mykv'],
     client: () => ({}),
     options: { mode: fallback },
     claim: ({ mode }) => claims[mode as keyof typeof claims],
-  });
+  }).standalone;
   const environment = { ...simulation(), reason: '' };
   return expand({ system: 'mykv', seed: 1, ...request }, environment, { ...catalogue, systems: { mykv } });
 }

@@ -78,7 +78,7 @@ const completed = Array.from(
 
 const run = (pattern: RoundOptions['pattern'], options: Partial<Parameters<typeof runRounds>[1]> = {}) =>
   runRounds(
-    { pattern, pace: seconds(1), timeLimit, style: shortFaultStyles.service },
+    { pattern, pace: seconds(1), timeLimit, style: shortFaultStyles.store },
     { nemeses: [partition, kill, pause], stopAt: timeLimit, completed, start: milliseconds(200), ...options },
   );
 

@@ -4,10 +4,10 @@ import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { expand } from '../../src/run/plan/expand.ts';
 import { run } from '../../src/run/run.ts';
-import { defineStore } from '../../src/store-api/define-store.ts';
+import { toDefinedStore } from '../../src/store-api/defined-store.ts';
 
 describe('a store without status', () => {
-  const kv = defineStore({ name: 'kv', client: () => ({}), claim: 'linearizable' });
+  const kv = toDefinedStore({ name: 'kv', client: () => ({}), claim: 'linearizable' }).standalone;
   const local = { name: 'local', reason: '', faults: new Set(['kill', 'pause', 'partition'] as const) } as const;
   const listVariants = (nemesis: string) =>
     expand({ system: 'kv', nemesis: nemesis.split(','), seed: 1 }, local, {

@@ -5,6 +5,7 @@
 import { type Operation, operationsIn } from 'knossos-ts';
 import { expect, it } from 'vitest';
 import { unsavedRun } from '../../src/campaigns/explore/calibration.ts';
+import { stores as systems } from '../../systems/stores/index.ts';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { seconds } from '../../src/core/time.ts';
 import type { Environment } from '../../src/environments/environment.ts';
@@ -20,7 +21,6 @@ import { type Test, derivableTimes, nodesByRole } from '../../src/run/plan/plan.
 import { withTiming } from '../../src/run/plan/timing.ts';
 import { marksOf } from '../../src/run/results/marks.ts';
 import { run } from '../../src/run/run.ts';
-import { etcd } from '../../systems/stores/etcd/etcd.ts';
 
 const slow = { electionMin: 20_000, electionMax: 30_000, heartbeat: 2_000 };
 
@@ -134,7 +134,7 @@ it('the timeout of a call follows the latency', async () => {
 it('a derived timeout of a call stays within a given --operation-timeout, so that the repeat command is valid', () => {
   const [timing, local] = [{ latency: seconds(1) }, { ...simulation(), name: 'local', reason: '' } as const];
   const request = { system: 'etcd', seed: 1, operationTimeout: 2 };
-  const stores = { ...catalogue, systems: { etcd } };
+  const stores = { ...catalogue, systems };
   const measured = withTiming(expand(request, local, stores), timing);
   const repeated = expand({ ...request, timing }, local, stores).plan;
   expect([measured.attemptTimeout, repeated.attemptTimeout]).toEqual([seconds(2), seconds(2)]);

@@ -9,9 +9,9 @@ import { explainExcess } from '../../src/nemesis/bounds.ts';
 import { strictestAssumptions } from '../../src/run/judge/assumptions.ts';
 import { expand } from '../../src/run/plan/expand.ts';
 import { claimsOf, survivalOf } from '../../src/run/plan/plan.ts';
-import { defineStore } from '../../src/store-api/define-store.ts';
+import { toDefinedStore } from '../../src/store-api/defined-store.ts';
 
-const kv = defineStore({
+const kv = toDefinedStore({
   name: 'kv',
   ports: { client: 8080 },
   command: () => ['./kv'],
@@ -19,7 +19,7 @@ const kv = defineStore({
   claim: 'linearizable',
   options: { sync: 'always' },
   survives: ({ sync }) => (sync === 'always' ? 'power' : sync === 'never' ? 'kill' : 'nothing'),
-});
+}).standalone;
 const catalogue = { ...builtIn, systems: { kv } };
 const sim = simulation();
 const chosen = { environment: sim, reason: '' };

@@ -1,12 +1,12 @@
 /** Single servers for the built-in clients that have no built-in store. */
 import type { StoreSystem } from '../../src/protocol/system.ts';
-import { defineStore } from '../../src/store-api/define-store.ts';
+import { toDefinedStore } from '../../src/store-api/defined-store.ts';
 import { clients } from '../../systems/clients/index.ts';
 import { password } from '../../systems/stores/password.ts';
 
 const login = { user: 'harness', password };
 
-export const minio: StoreSystem = defineStore({
+export const minio: StoreSystem = toDefinedStore({
   ...clients.s3,
   name: 'minio',
   claim: 'linearizable',
@@ -20,9 +20,9 @@ export const minio: StoreSystem = defineStore({
     `${folder}/certs`,
     `${folder}/objects`,
   ],
-});
+}).standalone;
 
-export const rabbitmq: StoreSystem = defineStore({
+export const rabbitmq: StoreSystem = toDefinedStore({
   ...clients.amqp,
   name: 'rabbitmq',
   claim: 'total-queue',
@@ -50,4 +50,4 @@ default_pass = ${password}
   }),
   // Erlang would start epmd as a daemon, which outlives the test.
   command: () => ({ epmd: ['epmd'], server: ['rabbitmq-server'] }),
-});
+}).standalone;

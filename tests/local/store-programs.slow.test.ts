@@ -10,7 +10,8 @@ import { local } from '../../src/environments/local/local.ts';
 import { ProcessLauncher } from '../../src/environments/local/process-launcher.ts';
 import { identify, stoppedThreads } from '../../src/environments/real/process-table.ts';
 import type { ConnectionContext } from '../../src/protocol/store-node.ts';
-import type { StoreSystem } from '../../src/protocol/system.ts';
+import type { ServiceSystem } from '../../src/protocol/system.ts';
+import { enterStore } from '../../src/store-api/defined-store.ts';
 import type { NodeCommand } from '../../src/store-api/definition.ts';
 import { nodeCommand } from '../../src/store-api/node-command.ts';
 import { galera } from '../../systems/stores/galera/galera.ts';
@@ -28,14 +29,21 @@ function write(path: string, text: string): void {
   writeFileSync(path, text, { mode: 0o755 });
 }
 
-const defaultOptions = ({ options }: StoreSystem) => ({
+const defaultOptions = ({ options }: ServiceSystem) => ({
   bug: null,
   values: Object.fromEntries(options.map(({ name, fallback }) => [name, fallback])),
 });
 
-const deploy = (system: StoreSystem, project: TempProject) =>
+const deploy = (system: ServiceSystem, project: TempProject) =>
   local(ledgerNode).deploy(
-    { system, options: defaultOptions(system), bug: null, nodes: [n1], seed: 1, directory: project.folder },
+    {
+      system: enterStore(system).standalone,
+      options: defaultOptions(system),
+      bug: null,
+      nodes: [n1],
+      seed: 1,
+      directory: project.folder,
+    },
     new AbortController().signal,
   );
 
@@ -133,7 +141,7 @@ test('other users cannot read the password of Redis in its files', async () => {
 });
 
 /** Runs a node's command against stub programs that echo their arguments, and returns the output. */
-async function runWithStubs(system: StoreSystem, project: TempProject, env: Record<string, string>): Promise<string> {
+async function runWithStubs(system: ServiceSystem, project: TempProject, env: Record<string, string>): Promise<string> {
   chmodSync(project.folder, 0o755);
   const directory = project.path('node');
   const address = (): string => '127.0.0.1:1';

@@ -163,7 +163,7 @@ export function drawProgramRun(
 }
 
 function styleOf(test: Test): Style {
-  if (test.system.kind === 'service') return store;
+  if (test.system.kind === 'store') return store;
   return claimsOf(test).every(({ model }) => quorumlessGuarantees.has(model)) ? quorumless : consistent;
 }
 

@@ -11,7 +11,7 @@ import { milliseconds, seconds } from '../../core/time.ts';
 import { healLimit } from '../../run/drive/phases.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { type Test, paceIn } from '../../run/plan/plan.ts';
-import { defineStore } from '../../store-api/define-store.ts';
+import { toDefinedStore } from '../../store-api/defined-store.ts';
 
 const [catalogue, chosen] = [programCatalogue('node', { path: '/node', args: [] }), simulated()];
 
@@ -140,7 +140,7 @@ describe('the swarm of a store', () => {
         command: () => ['q'],
         client: () => ({}),
       } as const;
-      return { ...own, systems: { q: defineStore({ ...definition, ...(functions && { functions }) }) } };
+      return { ...own, systems: { q: toDefinedStore({ ...definition, ...(functions && { functions }) }).standalone } };
     };
     const draw = createSwarm(
       { system: 'q', nemesis: ['pause'], seed: 0 },

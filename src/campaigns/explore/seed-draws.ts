@@ -2,6 +2,7 @@
 import { UsageError } from '../../core/errors.ts';
 import { seeded } from '../../core/random.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import { membersOf } from '../../protocol/system.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../../run/plan/expand.ts';
 import { claimsOf } from '../../run/plan/plan.ts';
@@ -31,7 +32,7 @@ export function createSwarm(
     throw new UsageError(`--search ${search} does not use fault bursts. Remove either --search or --fault-pattern.`);
   const choice = { ...chosen.environment, reason: chosen.reason };
   const widest = expandWidest(request, (one) => expand(one, choice, catalogue));
-  const isFixed = widest.system.kind === 'service' && widest.system.project !== undefined;
+  const isFixed = membersOf(widest.system).length > 0;
   const nodeCount = isFixed ? widest.plan.nodes.length : (request.nodeCount ?? widest.bug?.nodeCount);
   const nemesisInterval = request.nemesisInterval ?? widest.bug?.nemesisInterval;
   // The default workload of a store depends on its client's functions, which a worker thread does not know until it has

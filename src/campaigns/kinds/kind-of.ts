@@ -5,6 +5,6 @@ import { program } from './program.ts';
 import { protocol } from './protocol.ts';
 import { store } from './store.ts';
 
-const kinds: ByKind<Kind> = { protocol, program, service: store };
+const kinds: ByKind<Kind> = { protocol, program, store: store };
 
 export const kindOf = ({ kind }: Pick<System, 'kind'>): Kind => kinds[kind];

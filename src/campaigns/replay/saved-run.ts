@@ -2,8 +2,13 @@
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { catalogue as own } from '../../catalogue/built-in.ts';
-import { type Definitions, loadDefinitions, loadSavedDefinitions } from '../../catalogue/configuration.ts';
-import type { FileOptions } from '../../catalogue/selection.ts';
+import {
+  type Definitions,
+  loadDefinitions,
+  loadSavedDefinitions,
+  withResolved,
+} from '../../catalogue/configuration.ts';
+import type { FileOptions, LoadOptions } from '../../catalogue/selection.ts';
 import { UsageError } from '../../core/errors.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import { labName } from '../../protocol/maelstrom/lab-system.ts';
@@ -72,30 +77,30 @@ export async function openSavedRun(given: string | undefined, options: FileOptio
  * and `--solution` override the saved path.
  */
 async function loadAgain(
-  { source, workload }: RunPlan,
+  plan: RunPlan,
   { bin, binArg, config, solution }: FileOptions,
   path: string,
 ): Promise<Definitions> {
+  const { source, workload } = plan;
+  const loadProgram = async (given: LoadOptions): Promise<Definitions> =>
+    withResolved(await loadDefinitions({ ...given, config }, own));
   if (source?.flag === 'lab') {
     if (solution === undefined && !existsSync(source.path))
       throw new UsageError(`${path} tests ${source.path}, which does not exist. Give the folder with --solution.`);
-    return await loadDefinitions(
-      { lab: labName, solution: solution ?? source.path, workload, bin, binArg, config },
-      own,
-    );
+    return await loadProgram({ lab: labName, solution: solution ?? source.path, workload, bin, binArg });
   }
   if (solution !== undefined) throw new UsageError(`${path} did not test a lab. Remove --solution.`);
   if (source?.flag !== 'bin') {
     if (bin !== undefined || binArg !== undefined)
       throw new UsageError(`${path} did not test a node program. Remove --bin.`);
-    return await loadSavedDefinitions(source, own, config);
+    return await loadSavedDefinitions(plan, own, config);
   }
-  if (bin !== undefined) return await loadDefinitions({ bin, binArg, config }, own);
+  if (bin !== undefined) return await loadProgram({ bin, binArg });
   if (!existsSync(source.path))
     throw new UsageError(
       `${path} tests the program ${source.path}, which does not exist. Build it, or give its path with --bin.`,
     );
-  return await loadDefinitions({ bin: source.path, binArg: binArg ?? source.args, config }, own);
+  return await loadProgram({ bin: source.path, binArg: binArg ?? source.args });
 }
 
 /**

@@ -16,7 +16,7 @@ import { type SeedResult, seedResult } from './seed-result.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../../run/plan/expand.ts';
 import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
-import { type Source, type Test, faultNemesisNames } from '../../run/plan/plan.ts';
+import { type Test, faultNemesisNames } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
 import { type TrialRequest, type TrialResult, runTrial } from '../shrink/trial.ts';
 import { catalogue as own } from '../../catalogue/built-in.ts';
@@ -60,11 +60,12 @@ const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
 const builtIn: Catalogue = { ...own, systems: { ...own.systems, ...stores } };
 const catalogues = new Map<string, Promise<Catalogue>>();
 
-/** Returns the catalogue, extended by the user's configuration file if there is one. Each file is loaded only once. */
-function loadCatalogue(source: Source | undefined): Catalogue | Promise<Catalogue> {
+/** Returns the catalogue, extended by the user's configuration file if there is one. Each system is loaded only once. */
+function loadCatalogue({ source, system }: Pick<PlanRequest, 'source' | 'system'>): Catalogue | Promise<Catalogue> {
   if (source === undefined) return builtIn;
-  const known = catalogues.get(source.path) ?? loadSavedDefinitions(source, own).then(({ catalogue }) => catalogue);
-  catalogues.set(source.path, known);
+  const key = JSON.stringify([source.path, system]);
+  const known = catalogues.get(key) ?? loadSavedDefinitions({ source, system }, own).then(({ catalogue }) => catalogue);
+  catalogues.set(key, known);
   return known;
 }
 
@@ -73,7 +74,7 @@ async function runSeed({ request, record, needsHash = true }: SeedJob): Promise<
   const environment = record
     ? simulation({ observe: (at, who, kind, input, detail) => void steps.push({ at, who, kind, input, detail }) })
     : simulation();
-  const catalogue = await loadCatalogue(request.source);
+  const catalogue = await loadCatalogue(request);
   const plan = (): Test => expand(request, { ...environment, reason }, catalogue);
   const test = plan();
   const completed = (): Test => (capabilitiesOf(test.system).discoversOperations ? plan() : test);
@@ -99,7 +100,11 @@ async function runTrialJob({ trial }: TrialJob): Promise<TrialResult> {
     ...(stormLimit === undefined ? {} : { stormLimit }),
     ...(loops ? { stepLimitMs: trialStepLimitMs } : {}),
   });
-  return await runTrial(trial, environment, await loadCatalogue(plan.source ?? undefined));
+  return await runTrial(
+    trial,
+    environment,
+    await loadCatalogue({ system: plan.system, source: plan.source ?? undefined }),
+  );
 }
 
 async function runJob(job: SeedJob | TrialJob): Promise<WorkerReply<SeedRun | TrialResult>> {

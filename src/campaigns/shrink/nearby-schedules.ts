@@ -36,7 +36,7 @@ export interface NearbyResult {
 const budgets: { readonly [Kind in Test['system']['kind']]: { readonly runs: number; readonly steps: number } } = {
   protocol: { runs: 400, steps: 500_000 },
   program: { runs: 40, steps: 100_000 },
-  service: { runs: 8, steps: 100_000 },
+  store: { runs: 8, steps: 100_000 },
 };
 
 /**

@@ -15,7 +15,7 @@ const recorded = scriptOf({
 
 /** Shrinks a run that fails whenever it has a call, with an anomaly that depends on the number of calls. */
 async function shrink(
-  kind: 'protocol' | 'service',
+  kind: 'protocol' | 'store',
   anomalies: readonly string[] = [],
   rules: readonly FailedTrial['rule'][] = [],
 ) {
@@ -50,7 +50,7 @@ async function shrink(
 
 it.each([
   ['protocol', true],
-  ['service', false],
+  ['store', false],
 ] as const)('whether a %s is tried with fewer nodes or less time to start is %s', async (kind, isTried) => {
   const { plans } = await shrink(kind);
   expect({

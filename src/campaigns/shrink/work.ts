@@ -9,7 +9,7 @@ import type { RunReport } from '../../report/run-report.ts';
 const costs: { readonly [Kind in System['kind']]: { readonly [Part in 'start' | 'step' | 'runaway']: number } } = {
   protocol: { start: 0.001, step: 0.000_03, runaway: 0.1 },
   program: { start: 0.05, step: 0.000_2, runaway: 5 },
-  service: { start: 0.3, step: 0.000_3, runaway: 10 },
+  store: { start: 0.3, step: 0.000_3, runaway: 10 },
 };
 
 export function measureWork(kind: System['kind'], { plan, faults, findings, trace }: RunReport): number {

@@ -10,6 +10,7 @@ import { findCrash } from '../../environments/crash-excerpt.ts';
 import { imageFolder } from '../../environments/simulation/server/container/store-images.ts';
 import { describeServer } from '../../environments/simulation/server/server-addresses.ts';
 import { hasRelativePath, scriptName } from '../../environments/simulation/server/server-command.ts';
+import { launchNode, membersOf, projectOf } from '../../protocol/system.ts';
 import type { BugFacts, NodeStart, TimedCall, Trigger } from '../../report/bug-facts.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { FinishedRun } from '../../run/finish.ts';
@@ -104,17 +105,17 @@ function describeStart({ system, plan }: Test, node: NodeId): NodeStart {
       folder,
       command: [system.command.path, ...system.command.args, ...(system.optionArgs?.(options) ?? [])],
     };
-  if (system.kind !== 'service') return { node, folder, command: [] };
-  const service = system.project?.services.find((one) => one.node === node)?.service;
+  if (system.kind !== 'store') return { node, folder, command: [] };
+  const service = membersOf(system).find((one) => one.node === node)?.service;
   if (service !== undefined) return { node, folder: '', command: [], service };
   const addressOf = (one: NodeId): string => `127.0.0.${nodes.indexOf(one) + 1}`;
   const clientOf = (one: NodeId): string => describeServer(system, one, addressOf(one)).client;
   const peerOf = (one: NodeId): string => describeServer(system, one, addressOf(one)).peer;
   const context = { self: node, nodes, joins: false, options, life: 1, addressOf, clientOf, peerOf };
-  const launch = system.launch({ ...context, directory: folder });
+  const launch = launchNode(system, { ...context, directory: folder });
   if ((launch.image ?? launch.build) === undefined)
     return { ...launch, node, folder, isRelative: hasRelativePath(launch) };
-  const inImage = system.launch({ ...context, directory: imageFolder });
+  const inImage = launchNode(system, { ...context, directory: imageFolder });
   return { ...inImage, node, folder: '', image: launch.image ?? launch.build ?? '' };
 }
 
@@ -125,9 +126,9 @@ const maxFileBytes = 8192;
  * definition that the run called. A function is left out if one of those files contains it.
  */
 function listSources({ system }: Test, { versions: { binaries = [] }, faults }: RunReport): BugFacts['sources'] {
-  const service = system.kind === 'service' ? system : undefined;
+  const store = system.kind === 'store' ? system : undefined;
   const named = [...(system.kind === 'program' ? [system.command.path] : []), ...binaries.map(({ path }) => path)];
-  const paths = [...(service?.project?.files ?? []), ...named.filter((path) => scriptName.test(path))];
+  const paths = [...(projectOf(system)?.files ?? []), ...named.filter((path) => scriptName.test(path))];
   const files = paths.flatMap((path) => {
     const text = ignoreErrors(() => readFileSync(path, 'utf8'));
     return text === null || text.length > maxFileBytes ? [] : [[basename(path), text] as const];
@@ -135,7 +136,7 @@ function listSources({ system }: Test, { versions: { binaries = [] }, faults }: 
   const wasCalled = (name: string): boolean =>
     !name.startsWith('admin.') || faults.some(({ variant }) => name === `admin.${variant}`);
   // Only the first line is compared, because the loader rewrites the uses of imports.
-  const functions = Object.entries(service?.sources?.() ?? {}).filter(
+  const functions = Object.entries(store?.sources?.() ?? {}).filter(
     ([name, code]) => wasCalled(name) && !files.some(([, text]) => text.includes(code.split('\n', 1).join(''))),
   );
   return Object.fromEntries([...functions, ...files]);

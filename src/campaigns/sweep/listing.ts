@@ -81,7 +81,7 @@ export async function runListing(
     onMessage: listsMessages ? (message) => add(messages, message) : undefined,
   }));
   const runWith = (logFolder?: string) => run({ ...unsavedRun, test, completed, environment, logFolder, signal });
-  const finished = await (test.system.kind === 'service' ? withStartLogs(setup, 'sweep', runWith) : runWith());
+  const finished = await (test.system.kind === 'store' ? withStartLogs(setup, 'sweep', runWith) : runWith());
   const mainAt = mainPhaseStart(marksOf(finished.history)) ?? Infinity;
   const rebase = <T extends { readonly at: number }>(list: readonly T[]): readonly T[] =>
     list.map((one) => ({ ...one, at: one.at - mainAt })).filter(({ at }) => at < end);

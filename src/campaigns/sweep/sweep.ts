@@ -227,12 +227,11 @@ function planSweep(options: SweepOptions, definitions: Definitions, observer: Ob
   const { store = defaultResultsFolder, keepData } = options;
   const given = buildRequest(options, definitions, listReadySystems(catalogue));
   const system = catalogue.systems[given.system];
-  const hasProject = system?.kind === 'service' && system.project !== undefined;
-  const request = { ...given, nodeCount: given.nodeCount ?? system?.nodeCount ?? (hasProject ? undefined : 3) };
+  const request = { ...given, nodeCount: given.nodeCount ?? system?.nodeCount ?? 3 };
   const setup: SweepSetup = { request, chosen: simulated(), catalogue, store, keepData, observer };
   requireFolder(store, '--store');
   const test = planTest(setup, request.seed);
-  if (options.kind === 'network' && test.system.kind !== 'service')
+  if (options.kind === 'network' && test.system.kind !== 'store')
     throw new UsageError(
       `A network sweep needs a store or a service, and ${given.system} is neither. Use harness explore with --nemesis packets instead.`,
     );

@@ -1,12 +1,12 @@
 /** `harness clean --env kubernetes`: undoes what a killed run has left in a namespace. */
 import { catalogue } from '../../catalogue/built-in.ts';
-import { loadDefinitions } from '../../catalogue/configuration.ts';
-import type { KubernetesTarget } from '../../environments/environment.ts';
+import { loadDefinitions, withResolved } from '../../catalogue/configuration.ts';
 import { requireAccess } from '../../environments/kubernetes/access.ts';
 import { type FindStore, cleanNamespace } from '../../environments/kubernetes/clean.ts';
 import { Kubectl } from '../../environments/kubernetes/kubectl.ts';
 import { type FlagValues, readOptions } from '../../frontend/options/flag.ts';
 import { type Terminal, interruptible } from '../../frontend/terminal.ts';
+import type { KubernetesTarget } from '../../protocol/origin.ts';
 import { withFallbacks } from '../../run/plan/options.ts';
 import { cleanedStoreFlags } from '../flag-definitions.ts';
 
@@ -20,8 +20,8 @@ export async function cleanNamespaceCommand(
   const findStore: FindStore = async (record) => {
     const client = selection.system === undefined ? (selection.client ?? record.client) : undefined;
     const loaded = await loadDefinitions({ ...selection, client, env: 'kubernetes' }, catalogue);
-    const system = loaded.catalogue.systems[loaded.system ?? record.system];
-    if (system?.kind !== 'service') return null;
+    const system = withResolved(loaded).catalogue.systems[loaded.system ?? record.system];
+    if (system?.kind !== 'store') return null;
     return { system, options: { bug: null, values: withFallbacks(system.options, set) } };
   };
   const kubectl = await Kubectl.connect(target.context);

@@ -2,7 +2,7 @@
  * `harness clean`: removes the Docker resources that crashed runs left behind and, with `--images`, the images. With
  * `--runs`, it deletes old runs from the results folder instead, and does not need Docker.
  */
-import { readTarget } from '../../campaigns/find-pods.ts';
+import { readTarget } from '../../campaigns/kubernetes-target.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { removeControlCache } from '../../environments/control/container.ts';
 import { requireEngine } from '../../environments/docker/engine.ts';

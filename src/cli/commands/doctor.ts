@@ -1,5 +1,5 @@
 /** `harness doctor`: probes every environment and fault, and explains how to fix the ones that do not work here. */
-import { readTarget } from '../../campaigns/find-pods.ts';
+import { readTarget } from '../../campaigns/kubernetes-target.ts';
 import { isWindows, noNodesOnWindows } from '../../campaigns/installation.ts';
 import { UsageError } from '../../core/errors.ts';
 import { wrap } from '../../core/format.ts';

@@ -2,10 +2,10 @@
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { inspect } from 'node:util';
+import { nameAfterFolder } from '../../catalogue/client-store.ts';
 import { isUsageError } from '../../core/errors.ts';
 import { readProject } from '../../environments/docker/compose/read-project.ts';
 import { requireIsolation } from '../../environments/docker/compose/refusals.ts';
-import { nameAfterFolder } from '../../catalogue/compose-store.ts';
 import { readLastStage } from './init-dockerfile.ts';
 
 export interface Draft {

@@ -3,13 +3,13 @@ import { catalogue } from '../../catalogue/built-in.ts';
 import { wrap } from '../../core/format.ts';
 import type { Workload } from '../../generators/workload.ts';
 import type { Nemesis, NemesisVariant } from '../../nemesis/nemesis.ts';
-import type { Bug, OptionDefinition, System } from '../../protocol/system.ts';
+import type { Bug, OptionDefinition, PublicSystem } from '../../protocol/system.ts';
 import type { Reporter } from '../../report/reporter.ts';
 import { type Section, formatSections } from '../columns.ts';
 
 /** The output of `harness list --json`. */
 export interface Listing {
-  readonly systems: readonly (Pick<System, 'name' | 'kind' | 'summary' | 'operations' | 'options'> & {
+  readonly systems: readonly (Pick<PublicSystem, 'name' | 'kind' | 'summary' | 'operations' | 'options'> & {
     /** The consistency models that the system claims with its default options. */
     readonly claims: readonly string[];
     readonly roles: readonly string[];

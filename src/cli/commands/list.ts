@@ -2,7 +2,7 @@
  * `harness list`: lists the built-in and configured systems, workloads, nemeses and reports, or describes one of them.
  */
 import { catalogue as own, maelstromWorkloads } from '../../catalogue/built-in.ts';
-import { type Definitions, loadDefinitions } from '../../catalogue/configuration.ts';
+import { type Definitions, loadDefinitions, withResolved } from '../../catalogue/configuration.ts';
 import { defaultMask } from '../../run/plan/secret-options.ts';
 import { UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
@@ -11,7 +11,7 @@ import type { FlagValues } from '../../frontend/options/flag.ts';
 import { reporters } from '../../frontend/run-reports.ts';
 import type { Terminal } from '../../frontend/terminal.ts';
 import type { Workload } from '../../generators/workload.ts';
-import type { OptionDefinition } from '../../protocol/system.ts';
+import { type OptionDefinition, toPublicSystem } from '../../protocol/system.ts';
 import { defaultNodeCount } from '../../run/plan/plan.ts';
 import { terminalWidth } from '../columns.ts';
 import { readString } from '../flag-values.ts';
@@ -38,7 +38,7 @@ type Available = Pick<Definitions, 'catalogue' | 'config'>;
 /** If the configuration is invalid, prints the error and returns only the built-in parts. */
 async function loadAvailable(note: Terminal['note']): Promise<Available> {
   try {
-    return await loadDefinitions({}, own);
+    return withResolved(await loadDefinitions({}, own));
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     note(error.message);
@@ -71,7 +71,7 @@ function buildListing({ catalogue: { systems, workloads, nemeses }, config: { re
   return {
     systems: Object.values(systems).map((system) => ({
       name: system.name,
-      kind: system.kind,
+      kind: toPublicSystem(system).kind,
       summary: system.summary,
       operations: system.operations,
       claims: [

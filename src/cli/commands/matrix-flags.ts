@@ -6,7 +6,7 @@ import { relative } from 'node:path';
 import type { MatrixRecord } from '../../campaigns/matrix/progress.ts';
 import { type MatrixOptions, defaultResultsFolder } from '../../campaigns/options.ts';
 import { catalogue as builtIn } from '../../catalogue/built-in.ts';
-import { type Definitions, isFile, loadDefinitions } from '../../catalogue/configuration.ts';
+import { type LoadedDefinitions, isFile, loadDefinitions, withResolved } from '../../catalogue/configuration.ts';
 import { currentFlagName } from '../../core/aliases.ts';
 import { UsageError } from '../../core/errors.ts';
 import { checkDefaults, listDefaults } from '../../frontend/options/defaults.ts';
@@ -24,7 +24,7 @@ import type { Resumption } from '../../campaigns/matrix/matrix.ts';
 
 export interface MatrixSettings {
   readonly options: MatrixArguments & MatrixOptions & Resumption;
-  readonly definitions: Definitions;
+  readonly definitions: LoadedDefinitions;
 }
 
 export async function loadMatrix(given: FlagValues): Promise<MatrixSettings> {
@@ -46,7 +46,10 @@ export async function loadMatrix(given: FlagValues): Promise<MatrixSettings> {
   const options = withFormerFlags({ ...readOptions(table, { ...flags, nemesis: undefined }), ...axes });
   requireSharedSeed(options);
   const describe: Resumption['describe'] = ({ env, seed }) =>
-    selectWorkFlags({ ...flags, ...fileFlags(definitions.source), env, seed: String(seed) }, definitions.catalogue);
+    selectWorkFlags(
+      { ...flags, ...fileFlags(definitions.source), env, seed: String(seed) },
+      withResolved(definitions).catalogue,
+    );
   return { options: { ...options, assertions: flags['assertions'] !== false, earlier, describe }, definitions };
 }
 
@@ -72,7 +75,7 @@ function fileFlags(source: Source | undefined): FlagValues {
 
 interface Configured {
   readonly flags: FlagValues;
-  readonly definitions: Definitions;
+  readonly definitions: LoadedDefinitions;
 }
 
 /** Loads the configuration. With `--resume`, it also restores the flags of the interrupted matrix. */
@@ -80,7 +83,11 @@ async function restoreFlags(given: FlagValues): Promise<Configured & Pick<Resump
   const start = await withMatrixDefaults(given);
   if (given['resume'] !== true) return { ...start, earlier: null };
   const store = readString(start.flags, 'store') ?? defaultResultsFolder;
-  const earlier = findInterrupted(readRecords(store), selectWorkFlags(given, start.definitions.catalogue), store);
+  const earlier = findInterrupted(
+    readRecords(store),
+    selectWorkFlags(given, withResolved(start.definitions).catalogue),
+    store,
+  );
   const { shard } = earlier;
   const before = { ...earlier.matrix.asked, shard: shard && formatShard(shard) };
   if (given['shard'] !== undefined && given['shard'] !== before.shard)

@@ -28,7 +28,7 @@ export async function attached({ nodes, faults }: RunningCluster): Promise<Envir
     ),
     async deploy(deployment, signal) {
       const { system } = deployment;
-      invariant(system.kind === 'service', () => `${system.name} is not a store, so harness cannot attach to it`);
+      invariant(system.kind === 'store', () => `${system.name} is not a store, so harness cannot attach to it`);
       return await attach(deployment, attachTo(deployment.nodes, system, addresses, script, kinds), signal);
     },
   };

@@ -11,7 +11,7 @@ const service = (
   more: Partial<ObservedMember> = {},
 ): ObservedMember => ({
   name,
-  origin: 'image',
+  software: 'image',
   command: program,
   dependsOn: [],
   candidate: { name, use: 'operations', isOpen: true },
@@ -55,7 +55,7 @@ test('gives dependencies only faults, leaves a proxy alone, and awaits a job', (
 });
 
 test('takes a replica that only connects to its primary for a node, not for a proxy', () => {
-  const replica = service('replica', 'db --follow db1', [5432], { port: 5432, connectsTo: ['db1'], origin: 'other' });
+  const replica = service('replica', 'db --follow db1', [5432], { port: 5432, connectsTo: ['db1'], software: 'other' });
   expect(outcome([db('db1'), replica])).toBe('db1:5432,replica:5432');
 });
 
@@ -68,7 +68,7 @@ test('waits for managers to find each other, and gives them faults', () => {
 });
 
 test('does not wait for a dashboard or an idle tool', () => {
-  const dashboard = service('ui', 'grafana', [3000], { origin: 'ui', connectsTo: ['db1'] });
+  const dashboard = service('ui', 'grafana', [3000], { software: 'ui', connectsTo: ['db1'] });
   expect(outcome([...pair, dashboard, service('tool', 'sleep infinity', [])])).toBe('db1:5432,db2:5432');
 });
 
@@ -107,12 +107,12 @@ test('asks which group to test, also if a lone service looks like a replica', ()
       --services db3:5432
     If they are one store, which is sharded or fails to replicate, add --services db1:5432,db2:5432,db3:5432."
   `);
-  const other = db('db2', { origin: 'other' });
+  const other = db('db2', { software: 'other' });
   expect(outcome([db('db1'), other], { groups: [['db1'], ['db2']], quietFor: 30 })).toMatch(/^error: .* 2 groups/);
 });
 
 test('needs no markers for listed services, and gives only faults to one that speaks another protocol', () => {
-  const services = [...pair, service('arbiter', 'arbiter', [7000], { origin: 'other' })];
+  const services = [...pair, service('arbiter', 'arbiter', [7000], { software: 'other' })];
   expect(outcome(services, { isListed: true, groups: null })).toBe('db1:5432,db2:5432,arbiter:7000:faults');
 });
 
@@ -167,7 +167,7 @@ test('gives faults to the workers of an application, without waiting for them to
   const services = [
     service('api-1', 'node api.js', [8080], api),
     service('api-2', 'node api.js', [8080], api),
-    service('db', 'redis-server', [6379], { origin: 'redis' }),
+    service('db', 'redis-server', [6379], { software: 'redis' }),
     service('worker', 'node worker.js', [], { connectsTo: ['db'], restartsAlways: true }),
   ];
   const entries = 'api-1:8080,api-2:8080,db:6379:faults,worker:faults';
@@ -177,7 +177,7 @@ test('gives faults to the workers of an application, without waiting for them to
   expect(outcome(withJob, { quietFor: 999 })).toBe(entries);
 });
 
-const exporter = service('exporter', 'exporter', [], { origin: 'exporter', state: 'failed', isLooping: true });
+const exporter = service('exporter', 'exporter', [], { software: 'exporter', state: 'failed', isLooping: true });
 
 test.each<[string, ObservedMember, string]>([
   ['does not listen yet', service('kv', 'kv', []), 'wait'],

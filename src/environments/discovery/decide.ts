@@ -1,7 +1,7 @@
 /** Decides from observations of a running project which services are nodes, or whether to keep waiting. */
 import { groupBy } from '../../core/group-by.ts';
 import { nodeNames } from '../../core/ids.ts';
-import type { Candidate } from '../../protocol/compose-project.ts';
+import type { Candidate } from '../../protocol/members.ts';
 import { type MemberEntry, defaultRole, formatEntry } from '../../protocol/member-entries.ts';
 import { type PermanentError, describePermanentError } from '../stores/permanent-errors.ts';
 import { isIdle, programsOf } from '../stores/processes.ts';
@@ -11,8 +11,8 @@ export interface ObservedMember {
   readonly name: string;
   /** The name in the file, which replicas share. */
   readonly service: string;
-  /** Services with the same origin have the same image. */
-  readonly origin: string;
+  /** Identifies the image, so that services with the same image can be recognized. */
+  readonly software: string;
   /** The entry point and command in the file. */
   readonly command: string;
   readonly dependsOn: readonly string[];
@@ -175,7 +175,7 @@ const roleTraits: readonly Trait[] = ['image', 'program', 'port'];
 /** Whether two services have all the given traits in common. One common program or listening port is enough. */
 function areAlike(one: ObservedMember, other: ObservedMember, ...traits: readonly Trait[]): boolean {
   const [own, theirs] = [programsOf(one), programsOf(other)];
-  const image = one.origin === other.origin;
+  const image = one.software === other.software;
   const common = {
     image,
     command: one.command === other.command,

@@ -1,17 +1,11 @@
-/** Observes the services of a running project, and tries the store's client on their ports. */
+/** Observes the running containers or pods of a store, and tries the store's client on their ports. */
 import { UsageError, clauseOf, isUsageError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import type { Duration } from '../../core/time.ts';
-import {
-  type Candidate,
-  type ComposeProject,
-  type ComposeService,
-  noPort,
-  projectAddresses,
-} from '../../protocol/compose-project.ts';
+import { type Candidate, type Member, memberAddresses, noPort } from '../../protocol/members.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
 import type { AddressMap, Endpoint, NodeConnection } from '../../protocol/store-node.ts';
-import type { StoreSystem } from '../../protocol/system.ts';
+import { type StoreSystem, membersOf, projectOf } from '../../protocol/system.ts';
+import type { DiscoveryRequest } from '../environment.ts';
 import { withTimeout } from '../os/timeouts.ts';
 import { ClientConnections } from '../real/client-connections.ts';
 import { type PermanentError, PermanentErrors } from '../stores/permanent-errors.ts';
@@ -29,14 +23,16 @@ const processesIntervalMs = 2_000;
  */
 const unlikelyPortDelaysMs = { replica: 20_000, other: 2_000 };
 
-/** The running services: the containers of a Compose project, or the pods of a namespace. */
-export interface RunningProject {
+/** What an environment supplies to discovery: a way to reach the containers of a Compose project, or the pods of a namespace. */
+export interface RunningMembers {
   /** The id that the client uses in the names of its data. */
   readonly run: string;
   /** The file that receives the standard error of clients. */
   readonly log?: string;
-  stateOf(service: ComposeService): ObservedMember['state'];
-  listProcesses(service: ComposeService): Promise<readonly string[]>;
+  stateOf(service: Member): ObservedMember['state'];
+  /** Whether the member is restarted even after it has exited with code 0. */
+  restartsAlways(service: Member): boolean;
+  listProcesses(service: Member): Promise<readonly string[]>;
   /** Returns the node's /proc/net/tcp and /proc/net/tcp6, or null if they cannot be read now. */
   readSockets(node: NodeId): Promise<string | null>;
   /** Returns the IP address at which the other services reach the node. */
@@ -61,7 +57,7 @@ interface Port extends Target {
 }
 
 interface Watched {
-  readonly service: ComposeService;
+  readonly service: Member;
   readonly candidate: Candidate | undefined;
   readonly ports: Map<number, Port>;
   readonly connectsTo: Set<string>;
@@ -72,7 +68,7 @@ interface Watched {
 export class Prober {
   /** Whether the store's setup and the markers may have left data. */
   hasWritten = false;
-  readonly #project: RunningProject;
+  readonly #running: RunningMembers;
   readonly #system: StoreSystem;
   readonly #options: SystemOptions;
   readonly #watched: readonly Watched[];
@@ -84,19 +80,17 @@ export class Prober {
   /** A mistake in the definition, which no retry can fix. */
   #usageError: unknown = null;
 
-  /** `start` is the time that the user has given for the start. */
-  constructor(project: RunningProject, system: StoreSystem, options: SystemOptions, start?: Duration) {
-    this.#project = project;
+  constructor(running: RunningMembers, { system, options, open, start }: DiscoveryRequest) {
+    this.#running = running;
     const isPending = async (): Promise<boolean> =>
-      this.#watched.some((one) => mayBeJob(this.#describe(one))) || (await project.isStarting());
+      this.#watched.some((one) => mayBeJob(this.#describe(one))) || (await running.isStarting());
     this.#permanent = new PermanentErrors(system, { start, isPending });
     this.#system = this.#permanent.system;
     this.#options = options;
     this.#markers = new Markers(system);
-    const { services, open } = system.project as ComposeProject;
-    this.#watched = services.map((service) => ({
+    this.#watched = membersOf(system).map((service) => ({
       service,
-      candidate: open?.candidates.find(({ name }) => name === service.name),
+      candidate: open.candidates.find(({ name }) => name === service.name),
       ports: new Map(),
       connectsTo: new Set(),
       listening: [],
@@ -136,22 +130,22 @@ export class Prober {
   }
 
   async #refresh(one: Watched, listsProcesses: boolean): Promise<void> {
-    const state = this.#project.stateOf(one.service);
+    const state = this.#running.stateOf(one.service);
     if (state === 'waiting') return;
     if (listsProcesses || one.processes.length === 0)
-      one.processes = state === 'running' ? await this.#project.listProcesses(one.service) : [];
+      one.processes = state === 'running' ? await this.#running.listProcesses(one.service) : [];
     await this.#readSockets(one);
   }
 
   async #readSockets(one: Watched): Promise<void> {
     const { name, node } = one.service;
     if (node === null) return;
-    const text = await this.#project.readSockets(node);
+    const text = await this.#running.readSockets(node);
     if (text === null) return;
     const { listening, connections } = parseSockets(text);
     for (const other of this.#watched) {
       if (other === one || other.service.node === null) continue;
-      const address = this.#project.addressOf(other.service.node);
+      const address = this.#running.addressOf(other.service.node);
       for (const { port, peerPort } of connections.filter(({ peer }) => peer === address))
         if (other.ports.has(peerPort)) one.connectsTo.add(other.service.name);
         else if (listening.includes(port)) other.connectsTo.add(name);
@@ -163,7 +157,7 @@ export class Prober {
   }
 
   async #open(service: string, node: NodeId, port: number): Promise<Port> {
-    const endpoint = await this.#project.openPort(node, port);
+    const endpoint = await this.#running.openPort(node, port);
     const call: Target['call'] = (use, nodes, timeoutMs = callTimeoutMs) =>
       this.#call({ node, endpoint }, use, this.#locate(nodes), timeoutMs);
     return { service, node, port, endpoint, call, openedAt: performance.now(), retryAt: 0, result: null };
@@ -195,7 +189,7 @@ export class Prober {
     const isReplica = this.#watched.some(
       (other) =>
         other !== one &&
-        other.service.origin === one.service.origin &&
+        other.service.software === one.service.software &&
         other.listening.some((port) => likely.includes(port)) &&
         other.listening.some((port) => one.listening.includes(port)),
     );
@@ -234,20 +228,19 @@ export class Prober {
   /** Returns the addresses for a client. Its `nodes` are these targets, or else all candidates that have started. */
   #locate(targets?: readonly Target[]): NodeLocations {
     const find = (name: string): Watched | undefined => this.#watched.find((one) => nameOf(one) === name);
-    const addressOf = ({ node, port }: Target): string => `${this.#project.addressOf(node as NodeId)}:${port}`;
+    const addressOf = ({ node, port }: Target): string => `${this.#running.addressOf(node as NodeId)}:${port}`;
     const nodes = this.#watched.flatMap((one) => {
       const port = this.#clientPort(one) ?? one.ports.get(this.#rank(one)[0] ?? this.#fallbackPort(one));
       if (port === undefined || targets?.includes(port) === false) return [];
       return { name: port.node as NodeId, client: addressOf(port), peer: addressOf(port), ...port.endpoint };
     });
-    const project = this.#system.project as ComposeProject;
-    const services = this.#watched.map(({ service, ports }) => ({
+    const services = this.#watched.map(({ service, ports }): Member => ({
       ...service,
       ports: [...service.ports, ...ports.keys()],
     }));
-    const fixed = this.#project.aliases();
-    const aliases = projectAddresses(
-      { ...project, services },
+    const fixed = this.#running.aliases();
+    const aliases = memberAddresses(
+      { services, skipped: projectOf(this.#system)?.skipped ?? [] },
       () => noPort,
       ({ name }, port) => find(name)?.ports.get(port)?.endpoint ?? fixed[`${name.toLowerCase()}:${port}`] ?? null,
     );
@@ -263,7 +256,7 @@ export class Prober {
     { nodes, addresses }: NodeLocations,
     timeoutMs: number,
   ): Promise<T> {
-    const { run, log } = this.#project;
+    const { run, log } = this.#running;
     const opened = this.#system.connect(endpoint.host, endpoint.port, {
       node,
       options: this.#options,
@@ -287,22 +280,22 @@ export class Prober {
 
   #describe(one: Watched): ObservedMember {
     const { service, candidate, processes, connectsTo } = one;
-    const { name, origin, entrypoint, command, dependencies } = service;
+    const { name, software, entrypoint, command, dependencies } = service;
     const ports = this.#portsToTry(one);
     const working = this.#clientPort(one);
     // A port must not win only because a likelier one is slower to answer.
     const isPending = ports.slice(0, ports.indexOf(working as Port)).some(({ result }) => result === null);
     const failed = ports.find(({ result }) => typeof result === 'string');
-    const state = this.#project.stateOf(service);
+    const state = this.#running.stateOf(service);
     return {
       name,
       service: service.service,
-      origin,
+      software,
       command: JSON.stringify([entrypoint, command]),
       dependsOn: dependencies.map((dependency) => dependency.service),
       candidate,
       declaresPorts: service.ports.length > 0,
-      restartsAlways: service.restart.maxRestarts > 0 && service.restart.afterSuccess,
+      restartsAlways: this.#running.restartsAlways(service),
       state: state === 'finished' && one.listening.length > 0 ? 'running' : state,
       processes,
       listening: this.#rank(one),

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { messageOf } from '../../core/errors.ts';
-import { outlineProject, outlineService } from '../../protocol/compose-project.ts';
+import { namedMember } from '../../protocol/members.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
 import { CrashLoops } from '../stores/crash-loops.ts';
 import type { ObservedMember } from './decide.ts';
@@ -10,7 +10,7 @@ import { watchProject } from './watch-project.ts';
 const service = (name: string, more: Partial<ObservedMember>): ObservedMember => ({
   name,
   service: name,
-  origin: name,
+  software: name,
   command: name,
   dependsOn: [],
   candidate: { name, use: 'operations', isOpen: true },
@@ -28,8 +28,8 @@ const service = (name: string, more: Partial<ObservedMember>): ObservedMember =>
 
 /** Returns the error of a discovery whose time is up, and in which api has exited twice. */
 async function failWith(code: number, log: string, services: readonly ObservedMember[]): Promise<string> {
-  const project = { ...outlineProject([], []), services: services.map(({ name }) => outlineService(name)) };
-  using loops = new CrashLoops({ project } as unknown as StoreSystem, { start: undefined, now: () => 0 });
+  const origin = { kind: 'pods', nodes: [], members: services.map(({ name }) => namedMember(name)) };
+  using loops = new CrashLoops({ kind: 'store', origin } as unknown as StoreSystem, { start: undefined, now: () => 0 });
   for (let count = 0; count < 2; count++) loops.record('api', { code, how: `exited with code ${code}`, log });
   const prober = { observe: async () => services, groups: null } as unknown as Prober;
   const options = { loops, isListed: false, startWithin: 0, onStatus: () => {} };

@@ -68,7 +68,7 @@ export class ContainerFactory implements NodeContainers {
   async dataFolders(node: NodeId, { id }: Sidecar): Promise<readonly DataFolder[]> {
     const { parts, deployment } = this.#context;
     const shared = { node, container: parts.engine.docker.getContainer(id), savedAs: '.' };
-    if (deployment.system.kind !== 'service') return [{ ...shared, path: recordsFolder }];
+    if (deployment.system.kind !== 'store') return [{ ...shared, path: recordsFolder }];
     const created = this.#created.get(node);
     const volumes = created === undefined ? [] : await listVolumes(node, created.container);
     return [{ ...shared, path: volume }, ...volumes.filter(({ path }) => path !== volume)];

@@ -10,8 +10,9 @@ import pLimit, { type LimitFunction } from 'p-limit';
 import { HarnessError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Observation, environmentError } from '../../core/observations.ts';
-import { projectAddresses } from '../../protocol/compose-project.ts';
+import { memberAddresses } from '../../protocol/members.ts';
 import type { AddressMap } from '../../protocol/store-node.ts';
+import { projectOf } from '../../protocol/system.ts';
 import type { NodeLauncher } from '../real/real-node.ts';
 import { requireTcp } from '../stores/store-channel.ts';
 import type { Address } from '../os/address.ts';
@@ -78,7 +79,8 @@ export class ContainerPlatform implements NodePlatform {
   #closing = false;
   readonly #closed = new AbortController();
 
-  constructor(deployment: Deployment, parts: DockerParts) {
+  /** `isDiscovery` is whether the containers are started only to find out which of them are nodes. */
+  constructor(deployment: Deployment, parts: DockerParts, isDiscovery = false) {
     this.#parts = parts;
     this.#starts = pLimit(parts.engine.facts.cpus + 1);
     this.#deployment = deployment;
@@ -90,8 +92,8 @@ export class ContainerPlatform implements NodePlatform {
     this.#context = { deployment, parts, run, labels, epoch, folder, janitor, closed, network: () => this.#network };
     const { system } = deployment;
     const project =
-      system.kind === 'service' && system.project !== undefined
-        ? new ComposeContainers(this.#context, system, system.project)
+      system.kind === 'store' && system.origin.kind === 'compose'
+        ? new ComposeContainers(this.#context, system, system.origin.project, isDiscovery)
         : undefined;
     this.project = project;
     this.#containers = project ?? new ContainerFactory(this.#context);
@@ -132,11 +134,10 @@ export class ContainerPlatform implements NodePlatform {
   }
 
   aliases(): AddressMap {
-    const { system } = this.#deployment;
-    const project = system.kind === 'service' ? system.project : undefined;
+    const project = projectOf(this.#deployment.system);
     if (project === undefined) return {};
     const clientPort = (node: NodeId): number => this.#containers.portsOf(node).clients;
-    return projectAddresses(project, clientPort, (service, inner) => {
+    return memberAddresses(project, clientPort, (service, inner) => {
       if (this.#reach === 'addresses') return { host: serviceAddress(this.#context, project, service), port: inner };
       if (service.node === null || inner !== clientPort(service.node)) return null;
       const { host, port } = requireTcp(this.addressOf(service.node));

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { posix, relative, sep } from 'node:path';
 import { UnsupportedError, UsageError, clauseOf } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
+import { projectOf } from '../../protocol/system.ts';
 import type { Environment, Limitations } from '../environment.ts';
 import type { FaultKind } from '../faults.ts';
 import { compiledPath } from '../os/compiled-path.ts';
@@ -88,7 +89,7 @@ export async function openDocker(engine: Engine, nodeProgram: URL, options: Dock
       await reapDeadRuns(engine);
       return await startCluster(() => new DockerCluster(deployment, parts), signal).catch((error: unknown) => {
         const { system } = deployment;
-        throw system.kind === 'service' && system.project !== undefined ? error : withPermissionAdvice(error);
+        throw projectOf(system) === undefined ? withPermissionAdvice(error) : error;
       });
     },
     discover: async (request, signal) => {

@@ -4,7 +4,7 @@ import type Docker from 'dockerode';
 import { UsageError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type NodeLaunch, type NodePorts, peerPort } from '../../protocol/store-node.ts';
-import { type StoreSystem, portsOf } from '../../protocol/system.ts';
+import { type StoreSystem, launchNode, packagesOf, portsOf } from '../../protocol/system.ts';
 import type { Deployment } from '../environment.ts';
 import { clockVariables } from '../real/faketime.ts';
 import { buildNodeConfig } from '../real/build-node-config.ts';
@@ -65,7 +65,7 @@ export interface LaunchContext {
 
 export const createLaunch = (context: LaunchContext): Launch => {
   const { system } = context.deployment;
-  return system.kind === 'service' ? storeLaunch(context, system) : protocolLaunch(context);
+  return system.kind === 'store' ? storeLaunch(context, system) : protocolLaunch(context);
 };
 
 function protocolLaunch({ deployment, parts, epoch, addressOf }: LaunchContext): Launch {
@@ -104,8 +104,8 @@ function storeLaunch({ deployment, parts, addressOf }: LaunchContext, system: St
   const peerOf = (node: NodeId): string => `${addressOf(node)}:${peerPort(portsOf(system, node))}`;
   const roster = new Roster(nodes, deployment.upgradeFrom);
   const contextOf = (self: NodeId) => ({ ...roster.placement(self, volume), options, addressOf, clientOf, peerOf });
-  const launchNode = (self: NodeId, life: number = 1) =>
-    system.launch({ ...contextOf(self), life, upgradeFrom: roster.oldVersion(self) });
+  const currentLaunch = (self: NodeId, life: number = 1) =>
+    launchNode(system, { ...contextOf(self), life, upgradeFrom: roster.oldVersion(self) });
   /** The image for each `build` or `image`. Null stands for the harness's node image. */
   const images = new Map<string | undefined, string | null>();
   return {
@@ -120,20 +120,23 @@ function storeLaunch({ deployment, parts, addressOf }: LaunchContext, system: St
       const { engine, pull, progress } = parts;
       // Resolve each distinct image only once. A slow registry then delays the run only once, and all nodes get the
       // same fallback image.
-      const launches = nodes.flatMap((node) => [launchNode(node), system.launch({ ...contextOf(node), life: 1 })]);
+      const launches = nodes.flatMap((node) => [
+        currentLaunch(node),
+        launchNode(system, { ...contextOf(node), life: 1 }),
+      ]);
       for (const { image, build, command, data } of launches) {
         if (deployment.upgradeFrom !== undefined && data === undefined && (command.length === 0 || build !== undefined))
           throw new UsageError(
             `An upgrade replaces the containers of ${system.name}, and keeps only ${volume} and the folders in data. List the store's data folders in its field data.`,
           );
         // Debian's version must not stand in for a missing image of an upgrade, which might then be a downgrade.
-        const packages = deployment.upgradeFrom !== undefined && image !== undefined ? [] : (system.packages ?? []);
+        const packages = deployment.upgradeFrom !== undefined && image !== undefined ? [] : (packagesOf(system) ?? []);
         if (!images.has(build ?? image))
           images.set(build ?? image, await storeImage(engine, { image, build, packages }, { pull, progress, signal }));
       }
     },
     containerSettings: (node, incarnation) => {
-      const launch = launchNode(node, incarnation);
+      const launch = currentLaunch(node, incarnation);
       const { image, build, user, command, data = [], environment = {} } = launch;
       // The name changes when a removed node rejoins, so that it gets empty volumes.
       const prefix = posix.basename(roster.placement(node, volume).directory);
@@ -145,15 +148,15 @@ function storeLaunch({ deployment, parts, addressOf }: LaunchContext, system: St
         ...(user === undefined ? {} : { User: user }),
         volumes: Object.fromEntries(paths.map((path, index) => [`${prefix}-${index}`, path])),
         ...(command.length === 0 || build !== undefined
-          ? { permissions: defaultPermissions(launchNode(node, 1), launchNode(node, 2)) }
+          ? { permissions: defaultPermissions(currentLaunch(node, 1), currentLaunch(node, 2)) }
           : {}),
       };
     },
-    isData: (node, path) => isDataFile(path, roster.placement(node, volume).directory, launchNode(node)),
+    isData: (node, path) => isDataFile(path, roster.placement(node, volume).directory, currentLaunch(node)),
     async provide(node, incarnation, sidecar) {
       if (!roster.takeFresh(node)) return '';
       const { directory } = roster.placement(node, volume);
-      const { files = {} } = launchNode(node, incarnation);
+      const { files = {} } = currentLaunch(node, incarnation);
       for (const folder of ancestorFolders(Object.keys(files))) await sidecar.share(posix.join(directory, folder));
       for (const [path, text] of Object.entries(files)) await sidecar.write(`${directory}/${path}`, text);
       return '';

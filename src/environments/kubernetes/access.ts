@@ -1,7 +1,7 @@
 /** Checks that harness may test a namespace, before anything in the cluster is changed. */
 import { UsageError } from '../../core/errors.ts';
 import { groupBy } from '../../core/group-by.ts';
-import type { KubernetesTarget } from '../environment.ts';
+import type { KubernetesTarget } from '../../protocol/origin.ts';
 import type { Kubectl } from './kubectl.ts';
 import type { Resource } from './objects.ts';
 

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError, clauseOf } from '../../core/errors.ts';
 import { waitingFor } from '../../core/waits.ts';
-import type { KubernetesTarget } from '../environment.ts';
+import type { KubernetesTarget } from '../../protocol/origin.ts';
 import { poll } from '../os/timeouts.ts';
 import { agentNamespaceOf } from './access.ts';
 import { Agent, type FirewallProblem, agentCommand, readAgentScript } from './agent.ts';

@@ -6,7 +6,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { type Observation, environmentError } from '../../core/observations.ts';
 
 import type { Endpoint } from '../../protocol/store-node.ts';
-import { type StoreSystem, portsOf } from '../../protocol/system.ts';
+import { type StoreSystem, memberNameOf, portsOf } from '../../protocol/system.ts';
 import type { Deployment } from '../environment.ts';
 import { logEvents } from '../real/node-log.ts';
 import type { Attachment } from '../running/running-cluster.ts';
@@ -31,7 +31,7 @@ export async function attachToPods(
   const firewall = hasPartitions === true ? await session.agents.checkFirewalls() : null;
   if (firewall !== null)
     throw new UnsupportedError(`Partitions do not work, because ${firewall.cause}. ${firewall.advice}`);
-  const memberOf = (node: NodeId): string => system.project?.services.find((one) => one.node === node)?.name ?? '';
+  const memberOf = (node: NodeId): string => memberNameOf(system, node) ?? '';
   const pods = nodes.map(
     (node) => new NodePod({ node, member: memberOf(node), port: portsOf(system, node).clients, session, kubectl }),
   );

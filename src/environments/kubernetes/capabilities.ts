@@ -1,8 +1,8 @@
 /** Checks a namespace for `harness doctor`. It starts the agents, but injects no fault into the store. */
 import { isUsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
+import type { KubernetesTarget } from '../../protocol/origin.ts';
 import { type Capabilities, supported, unsupported, unusable } from '../capabilities.ts';
-import type { KubernetesTarget } from '../environment.ts';
 import { requireAccess } from './access.ts';
 import { AgentNamespace } from './agent-namespace.ts';
 import { explainLoss, lossAdvice } from './data-loss.ts';

@@ -1,8 +1,8 @@
 /** Cleans up after a run that was killed or lost its connection. */
+import type { KubernetesTarget } from '../../protocol/origin.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
 import { type MemberEntry, parseEntry } from '../../protocol/member-entries.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
-import type { KubernetesTarget } from '../environment.ts';
 import { AgentNamespace, type RunRecord } from './agent-namespace.ts';
 import type { Kubectl } from './kubectl.ts';
 import { declaredPorts, runningContainers } from './objects.ts';

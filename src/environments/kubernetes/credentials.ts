@@ -2,8 +2,8 @@
 import { posix } from 'node:path';
 import { UsageError } from '../../core/errors.ts';
 import { addSecrets, isSecretName } from '../../core/secrets.ts';
+import type { KubernetesTarget } from '../../protocol/origin.ts';
 import type { Login } from '../../protocol/store-node.ts';
-import type { KubernetesTarget } from '../environment.ts';
 import { type Kubectl, pathOf } from './kubectl.ts';
 import type { Container, DataResource, Pod, Volume } from './objects.ts';
 

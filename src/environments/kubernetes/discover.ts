@@ -1,11 +1,10 @@
 /** Finds the nodes among the pods of a namespace, as for a Compose project. */
 import type { NodeId } from '../../core/ids.ts';
-import { inSeconds } from '../../core/time.ts';
+import { inSeconds, seconds } from '../../core/time.ts';
 import { waitingFor } from '../../core/waits.ts';
-import { type ComposeProject, outlineProject, outlineService } from '../../protocol/compose-project.ts';
-import { formatEntry } from '../../protocol/member-entries.ts';
-import type { StoreSystem } from '../../protocol/system.ts';
-import { Prober, type RunningProject } from '../discovery/prober.ts';
+import { type Member, namedMember } from '../../protocol/members.ts';
+import { type StoreSystem, memberNameOf, membersOf } from '../../protocol/system.ts';
+import { Prober, type RunningMembers } from '../discovery/prober.ts';
 import { watchProject } from '../discovery/watch-project.ts';
 import type { Discovery, DiscoveryRequest } from '../environment.ts';
 import { listClientPorts } from './clean.ts';
@@ -14,51 +13,34 @@ import { type Pod, declaredPorts } from './objects.ts';
 import { listProcesses, readSockets, watchCrashLoops } from './pod-crash-loops.ts';
 import type { Session } from './session.ts';
 
-/** The pods already run, so they get less time than a project that has to start. In seconds. */
-const defaultWait = 60;
+/** The pods already run, so they get less time than a project that has to start. */
+const defaultWait = seconds(60);
 
-/** Returns the store with all candidates as its nodes. Its project is `open` unless `listed` decides everything. */
-export function bindPods(system: StoreSystem, pods: ReadonlyMap<string, Pod>, listed: readonly string[]): StoreSystem {
-  const services = [...pods].map(([name, pod]) => ({
-    ...outlineService(name),
-    origin: pod.spec.containers.map(({ image }) => image.replace(/@.*|:[^/]*$/g, '')).join(),
-    command: pod.spec.containers.flatMap(({ command = [], args = [] }) => [...command, ...args]),
-    ports: declaredPorts(pod),
-  }));
-  return system.bind?.(outlineProject(services, listed)) ?? system;
-}
+export const describePod = (name: string, pod: Pod): Member => ({
+  ...namedMember(name),
+  software: pod.spec.containers.map(({ image }) => image.replace(/@.*|:[^/]*$/g, '')).join(),
+  command: pod.spec.containers.flatMap(({ command = [], args = [] }) => [...command, ...args]),
+  ports: declaredPorts(pod),
+});
 
-/** Returns the entries of a store whose nodes are decided. */
-export const listEntries = (system: StoreSystem): readonly string[] =>
-  (system.project as ComposeProject).services.flatMap(({ name, node }) => {
-    if (node === null) return [];
-    const port = system.portsOf?.(node).clients;
-    return formatEntry(
-      system.servesClients?.(node) === false
-        ? { name, port, use: 'faults', role: system.roleOf?.(node) }
-        : { name, port, use: 'operations' },
-    );
-  });
-
-/** `request.system` comes from `bindPods`. Closes the session. */
+/** Tries the store's client on the pods of the session. Closes the session, whether or not it succeeds. */
 export async function discover(
   kubectl: Kubectl,
   session: Session,
   request: DiscoveryRequest,
   signal: AbortSignal,
 ): Promise<Discovery> {
-  const { options, start } = request;
-  const system = request.system as StoreSystem;
+  const { system, options, open, start } = request;
   let status = '';
   let found: Discovery | undefined;
   try {
     using _ = waitingFor(() => (status === '' ? null : `the nodes to be found: ${status}`));
-    await Promise.all(system.project?.services.map(({ name }) => session.requireVisible(name)) ?? []);
-    using loops = watchCrashLoops(kubectl, session, system, start);
-    const prober = new Prober(describeProject(session, system), session.gateway.adapt(system), options, start);
+    await Promise.all(membersOf(system).map(({ name }) => session.requireVisible(name)));
+    using loops = watchCrashLoops(kubectl, session, system, start, true);
+    const prober = new Prober(reachPods(session, system), { ...request, system: session.gateway.adapt(system) });
     const settings = {
-      isListed: system.project?.open?.isListed === true,
-      startWithin: start === undefined ? defaultWait : inSeconds(start),
+      isListed: open.isListed,
+      startWithin: inSeconds(start ?? system.declaredStartWithin ?? defaultWait),
       mayLackJob: false,
       loops,
       onStatus: (text: string) => void (status = text),
@@ -76,13 +58,14 @@ export async function discover(
   }
 }
 
-function describeProject(session: Session, { project }: StoreSystem): RunningProject {
+function reachPods(session: Session, system: StoreSystem): RunningMembers {
   const { namespace, gateway, record } = session;
-  const memberOf = (node: NodeId): string => project?.services.find((one) => one.node === node)?.name ?? '';
+  const memberOf = (node: NodeId): string => memberNameOf(system, node) ?? '';
   return {
     run: record.run,
     // A pod that does not run counts as silent, so that it cannot hold up the discovery forever.
     stateOf: () => 'running',
+    restartsAlways: () => false,
     listProcesses: ({ name }) => listProcesses(session, name),
     readSockets: (node) => readSockets(session, memberOf(node)),
     addressOf: (node) => namespace.members.lastPodOf(memberOf(node)).status.podIP ?? '',

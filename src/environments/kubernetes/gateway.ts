@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, type Server, type Socket, createServer } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { noPort } from '../../protocol/compose-project.ts';
+import { noPort } from '../../protocol/members.ts';
 import type { AddressMap, ConnectionContext, Endpoint } from '../../protocol/store-node.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
 import { type PortTls, detectTls } from './certificates.ts';

@@ -1,16 +1,17 @@
 /** The environment for a store that runs on Kubernetes (see docs/kubernetes.md). */
 import { invariant } from '../../core/errors.ts';
+import type { KubernetesTarget } from '../../protocol/origin.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
 import { parseEntry } from '../../protocol/member-entries.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
-import type { Environment, KubernetesTarget, Limitations } from '../environment.ts';
+import type { Environment, Limitations } from '../environment.ts';
 import type { FaultKind, FaultVariant } from '../faults.ts';
 import { attach } from '../running/running-cluster.ts';
 import { requireAccess } from './access.ts';
 import { attachToPods } from './attachment.ts';
 import { cleanNamespace } from './clean.ts';
 import { type Disruption, explainLoss, lossAdvice } from './data-loss.ts';
-import { bindPods, discover, listEntries } from './discover.ts';
+import { describePod, discover } from './discover.ts';
 import { Kubectl } from './kubectl.ts';
 import type { Pod } from './objects.ts';
 import { podFaultKinds } from './pod-faults.ts';
@@ -30,6 +31,9 @@ export async function kubernetes(
   await requireAccess(kubectl, target);
   const names = services.map((entry) => parseEntry(entry).name);
   const findNodes = () => selectPods(kubectl, target, names);
+  // Discovery must probe the same pods that `listMembers` has returned, so they are listed only once.
+  let candidates: ReturnType<typeof findNodes> | undefined;
+  const findCandidates = () => (candidates ??= selectPods(kubectl, target));
   const open = async (
     system: StoreSystem,
     options: SystemOptions,
@@ -54,20 +58,12 @@ export async function kubernetes(
     name: 'kubernetes',
     faults: podFaultKinds,
     limitations: listLimitations(target, names.length === 0 ? new Map() : await findNodes()),
-    async discover(request, signal) {
-      const pods = await selectPods(kubectl, target);
-      const system = bindPods(request.system as StoreSystem, pods, request.listed ?? []);
-      if (system.project?.open === undefined) return { services: listEntries(system), reasons: [] };
-      return await discover(
-        kubectl,
-        await open(system, request.options, async () => pods, signal),
-        { ...request, system },
-        signal,
-      );
-    },
+    listMembers: async () => Array.from(await findCandidates(), ([name, pod]) => describePod(name, pod)),
+    discover: async (request, signal) =>
+      await discover(kubectl, await open(request.system, request.options, findCandidates, signal), request, signal),
     async deploy(deployment, signal) {
       const { system, options } = deployment;
-      invariant(system.kind === 'service', () => `${system.name} is not a store, so it has no pods`);
+      invariant(system.kind === 'store', () => `${system.name} is not a store, so it has no pods`);
       const session = await open(system, options, findNodes, signal);
       const attachment = await attachToPods(kubectl, session, system, deployment).catch(async (error: unknown) => {
         await session.close(true);

@@ -1,6 +1,6 @@
 /** Reports the exits of the pods' containers to `CrashLoops`. */
 import { type Duration, milliseconds } from '../../core/time.ts';
-import type { StoreSystem } from '../../protocol/system.ts';
+import { type StoreSystem, membersOf } from '../../protocol/system.ts';
 import { parseSockets } from '../discovery/sockets.ts';
 import { type Activity, CrashLoops } from '../stores/crash-loops.ts';
 import type { Kubectl } from './kubectl.ts';
@@ -15,12 +15,14 @@ export function watchCrashLoops(
   session: Session,
   system: StoreSystem,
   start: Duration | undefined,
+  isDiscovery = false,
 ): CrashLoops {
   const { namespace } = session;
-  const members = system.project?.services.map(({ name }) => name) ?? [];
+  const members = membersOf(system).map(({ name }) => name);
   const findExited = (member: string) => statusesOf(namespace.members.podOf(member)).find(hasExited);
   const loops = new CrashLoops(system, {
     start,
+    isDiscovery,
     now: () => milliseconds(performance.now()),
     isBackingOff: (member) => findExited(member) !== undefined,
   });

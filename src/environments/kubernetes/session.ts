@@ -2,7 +2,7 @@
 import { UsageError, clauseOf } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import { addSecrets } from '../../core/secrets.ts';
-import { listSecrets, outlineProject, outlineService } from '../../protocol/compose-project.ts';
+import { listSecrets } from '../../protocol/members.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
 import type { MemberEntry } from '../../protocol/member-entries.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
@@ -155,13 +155,6 @@ async function readAllSettings(
   const all = await Promise.all(
     [...pods].map(async ([name, pod]) => [name, await readSettings(pod, target, read)] as const),
   );
-  addSecrets(
-    listSecrets(
-      outlineProject(
-        all.map(([name, settings]) => ({ ...outlineService(name), ...settings })),
-        [],
-      ),
-    ),
-  );
+  addSecrets(listSecrets(all.map(([, settings]) => settings)));
   return new Map(all);
 }

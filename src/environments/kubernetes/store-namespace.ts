@@ -1,7 +1,7 @@
 /** The current pods and Services of the store's namespace, and the addresses under which they are known. */
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
-import type { KubernetesTarget } from '../environment.ts';
+import type { KubernetesTarget } from '../../protocol/origin.ts';
 import { type Kubectl, KubectlError, pathOf, slicesPath } from './kubectl.ts';
 import { Members, isActive, nameMembers } from './members.ts';
 import { type EndpointSlice, type List, type Pod, type Service, addressesOf } from './objects.ts';

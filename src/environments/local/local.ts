@@ -23,7 +23,7 @@ export class LocalCluster extends RealCluster {
     const { system } = deployment;
     const snapshot = typeof program === 'string' ? new ProgramSnapshot(program) : program;
     const platform =
-      system.kind === 'service' ? new StorePlatform(deployment, system) : new ProtocolPlatform(deployment, snapshot);
+      system.kind === 'store' ? new StorePlatform(deployment, system) : new ProtocolPlatform(deployment, snapshot);
     super(deployment, platform);
     this.#platform = platform;
   }

@@ -11,7 +11,7 @@ import { HarnessError, UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Observation, environmentError } from '../../core/observations.ts';
 import { peerPort } from '../../protocol/store-node.ts';
-import { type StoreSystem, portsOf } from '../../protocol/system.ts';
+import { type StoreSystem, launchNode, portsOf } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
 import { corruptFolder } from '../corruption.ts';
 import type { Deployment } from '../environment.ts';
@@ -90,7 +90,7 @@ export class StorePlatform extends LocalPlatform {
     return this.launcher(self, folder, (incarnation) => {
       const clock = this.#clockOf(self, folder);
       const placement = this.#roster.placement(self, root);
-      const { command, environment, files, data } = this.#system.launch({
+      const { command, environment, files, data } = launchNode(this.#system, {
         ...placement,
         options,
         addressOf: (node) => this.#hostOf(node),

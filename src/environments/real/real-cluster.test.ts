@@ -83,7 +83,8 @@ function runningIncarnation(): Incarnation {
 it('does not require a restarted service node to serve, because its peers may be down', async () => {
   let hasQuorum = true;
   const store = {
-    kind: 'service',
+    kind: 'store',
+    origin: { kind: 'launched' },
     connect: async () => ({ request: async () => ({ type: 'read_ok' }), close: () => {} }),
     inspect: async () => {
       if (!hasQuorum) throw new Error('no quorum');

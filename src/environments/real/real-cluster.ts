@@ -134,7 +134,7 @@ export class RealCluster implements Cluster {
   /** Does not start any node; see `start`. */
   constructor(deployment: Deployment, platform: NodePlatform) {
     this.#platform = platform;
-    this.#store = deployment.system.kind === 'service' ? deployment.system : null;
+    this.#store = deployment.system.kind === 'store' ? deployment.system : null;
     this.nodes = deployment.nodes;
     const { system } = deployment;
     const addressOf = (node: NodeId): Address => platform.addressOf(node);
@@ -162,7 +162,7 @@ export class RealCluster implements Cluster {
     this.#admin = new AdminCalls(this.world);
     this.#restartHook = new RestartHook(this.world, (node) => this.#nodes.get(node)?.isAlive === true);
     this.store =
-      system.kind === 'service' ? createStore(system, this.nodes, this.#control, this.#restartHook) : undefined;
+      system.kind === 'store' ? createStore(system, this.nodes, this.#control, this.#restartHook) : undefined;
     const folders = new Map(this.nodes.map((name) => [name, join(deployment.directory ?? platform.folder, name)]));
     this.#suspicions = deployment.watchesSuspicions === true ? this.#watchSuspicions(folders) : null;
     this.#nodes = new Map([...folders].map(([name, folder]) => [name, this.#node(name, folder, system)]));
@@ -387,7 +387,7 @@ export class RealCluster implements Cluster {
 }
 
 function startTimeout(system: System): Pick<RealNodeOptions, 'timeoutsMs'> {
-  if (system.kind !== 'service' || system.startWithin === undefined) return {};
+  if (system.kind !== 'store' || system.startWithin === undefined) return {};
   return { timeoutsMs: { ...defaultTimeoutsMs, start: inMilliseconds(system.startWithin) } };
 }
 

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { HarnessError, UsageError, clauseOf, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds } from '../../core/time.ts';
+import { hasMembers } from '../../protocol/origin.ts';
 import type { Endpoint } from '../../protocol/store-node.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
 import type { ClientId } from '../../protocol/wire.ts';
@@ -209,7 +210,7 @@ class RunningCluster implements Cluster {
     if (this.nodes.some((node) => !this.#ready.has(node) && system.needsSetUp?.(node) !== true)) return;
     let why: string | null = null;
     for (const node of this.nodes.filter(
-      (one) => system.project === undefined || system.servesClients?.(one) !== false,
+      (one) => !hasMembers(system.origin) || system.servesClients?.(one) !== false,
     )) {
       why = await this.#control.tearDown(node, inMilliseconds(startTimeoutOf(system))).then(() => null, clauseOf);
       if (why === null) return;

@@ -124,7 +124,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
   /** Starts the nodes. Rejects with a UsageError if a node program or a store does not complete its setup. */
   static async deploy(deployment: Deployment, options: LoopOptions, signal: AbortSignal): Promise<SimulatedCluster> {
     const { system } = deployment;
-    const images = system.kind === 'service' ? await provideImages(system, deployment, signal) : new Map();
+    const images = system.kind === 'store' ? await provideImages(system, deployment, signal) : new Map();
     const prepared =
       deployment.prepared && (await provideFolders(deployment, (first) => this.#prepare(first, options, signal)));
     const cluster = new SimulatedCluster(deployment, options, { images, prepared });
@@ -418,7 +418,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
     parts: StoreFiles & Pick<ServersOptions, 'random' | 'watchers' | 'clock'>,
   ): Servers | undefined {
     const [{ system }, logs] = [deployment, this.#logs];
-    if (system.kind !== 'service') return undefined;
+    if (system.kind !== 'store') return undefined;
     return new Servers({
       ...parts,
       system,

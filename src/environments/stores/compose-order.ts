@@ -2,15 +2,16 @@
 import type { Observation } from '../../core/observations.ts';
 import { waitingFor } from '../../core/waits.ts';
 import { redact } from '../../core/secrets.ts';
-import { type ComposeDependency, type ComposeService, isJob } from '../../protocol/compose-project.ts';
+import type { ComposeService } from '../../protocol/compose-project.ts';
+import { type Dependency, isJob } from '../../protocol/members.ts';
 
 export interface ServiceRunner {
   /** Starts a service that is not a node. */
   start(service: ComposeService): void | Promise<void>;
   /** Resolves to null once the condition holds, or to a message after the start timeout. */
-  reach(dependency: ComposeDependency): Promise<string | null>;
+  reach(dependency: Dependency): Promise<string | null>;
   /** Turns a message of `reach` into the error of the service that waited. */
-  toError(late: string, dependency: ComposeDependency): Error;
+  toError(late: string, dependency: Dependency): Error;
 }
 
 const goals = {
@@ -46,7 +47,7 @@ export class StartOrder {
     if (late !== null) this.unfinished.push({ kind: 'unfinished-job', state: redact(late.replace(/\n.*/s, '')) });
   }
 
-  async #reach(dependency: ComposeDependency): Promise<string | null> {
+  async #reach(dependency: Dependency): Promise<string | null> {
     using _ = waitingFor(`${dependency.service} ${goals[dependency.condition]}`);
     return await this.#runner.reach(dependency);
   }

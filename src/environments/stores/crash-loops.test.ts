@@ -2,24 +2,24 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { NodeId } from '../../core/ids.ts';
 import { type Duration, seconds } from '../../core/time.ts';
 import { listWaits } from '../../core/waits.ts';
-import { type ComposeService, outlineProject, outlineService } from '../../protocol/compose-project.ts';
+import { type Member, namedMember } from '../../protocol/members.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
 import { type Activity, CrashLoops } from './crash-loops.ts';
 
 /** `at` returns the service's state in a second, or the code with which it exits then. */
-type Scripted = Partial<ComposeService> & { readonly at: (second: number) => Activity | number };
+type Scripted = Partial<Member> & { readonly at: (second: number) => Activity | number };
 
 const listening: Activity = { kind: 'listening' };
 const silent = (process = 'db'): Activity => ({ kind: 'silent', processes: [process] });
 const needs = (service: string) => ({ dependencies: [{ service, condition: 'service_started' as const }] });
-const api: Scripted = { node: 'n1' as NodeId, origin: 'app', command: ['api'], at: () => 1 };
+const api: Scripted = { node: 'n1' as NodeId, software: 'app', command: ['api'], at: () => 1 };
 
 /** Plays up to 200 s of a start. Returns the second in which it fails, or null. */
 function play(scripted: { readonly [name: string]: Scripted }, start?: Duration, system: Partial<StoreSystem> = {}) {
-  const services = Object.entries(scripted).map(([name, one]) => ({ ...outlineService(name), ...one }));
-  const project = { ...outlineProject([], []), services };
+  const services = Object.entries(scripted).map(([name, one]) => ({ ...namedMember(name), ...one }));
+  const origin = { kind: 'pods', nodes: [], members: services };
   let second = 0;
-  const loops = new CrashLoops({ ...system, project } as unknown as StoreSystem, {
+  const loops = new CrashLoops({ ...system, kind: 'store', origin } as unknown as StoreSystem, {
     start,
     now: () => seconds(second),
   });
@@ -54,7 +54,7 @@ test.each<[string, Parameters<typeof play>[0], number | null]>([
       db: { at: () => listening },
       migrate: {
         ...needs('db'),
-        origin: 'app',
+        software: 'app',
         command: ['migrate'],
         at: (second) => (second < 50 ? silent('migrate') : { kind: 'down' }),
       },

@@ -7,8 +7,8 @@
 import { StartupError } from '../../core/errors.ts';
 import { type Duration, inSeconds, seconds } from '../../core/time.ts';
 import { waitingFor } from '../../core/waits.ts';
-import { type ComposeService, isJob } from '../../protocol/compose-project.ts';
-import type { StoreSystem } from '../../protocol/system.ts';
+import { type Member, isJob } from '../../protocol/members.ts';
+import { type StoreSystem, membersOf } from '../../protocol/system.ts';
 import { findCrash } from '../crash-excerpt.ts';
 import { quoteCause, quotedLogLines, withOutput } from '../program-error.ts';
 import { isIdle } from './processes.ts';
@@ -41,6 +41,8 @@ interface Options {
   readonly start: Duration | undefined;
   /** Returns the time in nanoseconds. */
   readonly now: () => number;
+  /** Whether the services run only for discovery, so that it is still unknown which of them serve clients. */
+  readonly isDiscovery?: boolean;
   /** Whether the service waits for a delayed restart. Needed only if such a delay can be long. */
   readonly isBackingOff?: (name: string) => boolean;
 }
@@ -63,7 +65,7 @@ const minExits = 2;
 export class CrashLoops implements Disposable {
   isClosed = false;
   readonly #system: StoreSystem;
-  readonly #services: readonly ComposeService[];
+  readonly #services: readonly Member[];
   readonly #options: Options;
   readonly #limit: Duration;
   readonly #loops = new Map<string, Loop>();
@@ -80,7 +82,7 @@ export class CrashLoops implements Disposable {
 
   constructor(system: StoreSystem, options: Options) {
     this.#system = system;
-    this.#services = system.project?.services ?? [];
+    this.#services = membersOf(system);
     this.#options = options;
     this.#limit = Math.max(minLimit, options.start ?? 0, system.declaredStartWithin ?? 0) as Duration;
   }
@@ -114,7 +116,7 @@ export class CrashLoops implements Disposable {
 
   /** Decides whether the crash loop of `name` has lasted too long. `activities` are in the order of the services. */
   judge(name: string, activities: readonly Activity[]): void {
-    const names = (test: (one: ComposeService, activity: Activity) => boolean): readonly string[] =>
+    const names = (test: (one: Member, activity: Activity) => boolean): readonly string[] =>
       this.#services.flatMap((one, index) =>
         !this.isLooping(one.name) && test(one, activities[index] as Activity) ? one.name : [],
       );
@@ -190,14 +192,14 @@ export class CrashLoops implements Disposable {
   }
 
   /** A service that does not listen is awaited, because it may be a slow database or a migration. */
-  #isAwaited(service: ComposeService, activity: Activity): boolean {
+  #isAwaited(service: Member, activity: Activity): boolean {
     if ((this.#successes.get(service.name) ?? 0) >= minExits) return false;
     if (activity.kind !== 'silent') return activity.kind === 'starting';
     return !isIdle(activity);
   }
 
   /** Whether a node or a job needs the service. The recursion ends because Compose rejects cycles. */
-  #isNeeded(service: ComposeService): boolean {
+  #isNeeded(service: Member): boolean {
     if (service.node !== null || isJob(service, this.#services)) return true;
     return this.#services.some(
       (one) => one.dependencies.some((dependency) => dependency.service === service.name) && this.#isNeeded(one),
@@ -205,12 +207,12 @@ export class CrashLoops implements Disposable {
   }
 
   /** Whether clients send operations to the service. Always false during a discovery. */
-  #servesClients({ node }: ComposeService): boolean {
-    return node !== null && this.#system.project?.open === undefined && this.#system.servesClients?.(node) !== false;
+  #servesClients({ node }: Member): boolean {
+    return node !== null && this.#options.isDiscovery !== true && this.#system.servesClients?.(node) !== false;
   }
 
-  #named(name: string): ComposeService {
-    return this.#services.find((one) => one.name === name) as ComposeService;
+  #named(name: string): Member {
+    return this.#services.find((one) => one.name === name) as Member;
   }
 }
 

@@ -23,7 +23,10 @@ const failureOf = (end: number | string, log: string): StartFailure => ({
 });
 
 const explain = (end: number | string, log: string, system: Partial<StoreSystem> = {}): string =>
-  explainStartFailure(failureOf(end, log), { kind: 'tcp', host: 'n1', port: 80 }, system as StoreSystem);
+  explainStartFailure(failureOf(end, log), { kind: 'tcp', host: 'n1', port: 80 }, {
+    origin: { kind: 'launched' },
+    ...system,
+  } as StoreSystem);
 
 test('leads with the cause, and keeps the exit code and the log', () => {
   expect(explain(1, "Error: EROFS: read-only file system, open '/srv/db/log'")).toMatchInlineSnapshot(`
@@ -69,7 +72,10 @@ test('does not guess from an unknown error, or from the log of a node that answe
 });
 
 test('advises to install a store only if its program is missing', () => {
-  const system = { name: 'kv', packages: ['kv-server'] };
+  const system = {
+    name: 'kv',
+    origin: { kind: 'launched', packages: ['kv-server'], launch: () => ({ command: [] }) },
+  } as const;
   expect(explain(127, `${formatMissingProgram('kvd')}\n`, system)).toMatchInlineSnapshot(
     `"kv is not installed here: the program kvd was not found. On Debian, run: apt-get install kv-server. Or use --env docker to run it in containers."`,
   );

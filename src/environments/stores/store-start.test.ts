@@ -4,7 +4,7 @@ import { instant, plus } from '../../core/time.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
 import { queryStore, startStore } from './store-start.ts';
 
-const system = { version: async () => '' } as unknown as StoreSystem;
+const system = { origin: { kind: 'launched' }, version: async () => '' } as unknown as StoreSystem;
 const { signal } = new AbortController();
 const remarks = async () => ['A remark.'];
 const warnings = ["The store's version function failed on n2: no answer."];
@@ -36,7 +36,14 @@ it('does not retry after an interruption', async () => {
 
 it('reports each remark once, and no version for a store without a version function', async () => {
   const control = { version: async () => '1.0', remarks };
-  expect(await queryStore({ nodeRemarks: remarks } as unknown as StoreSystem, control, nodeNames(2), signal)).toEqual({
+  expect(
+    await queryStore(
+      { origin: system.origin, nodeRemarks: remarks } as unknown as StoreSystem,
+      control,
+      nodeNames(2),
+      signal,
+    ),
+  ).toEqual({
     version: null,
     remarks: ['A remark.'],
     warnings: [],

@@ -1,5 +1,5 @@
 /**
- * The startup steps that are specific to services: mapping addresses, running the setup, querying the version and
+ * The startup steps that are specific to stores: mapping addresses, running the setup, querying the version and
  * explaining a failed start.
  */
 import { HarnessError, UsageError, clauseOf, messageOf } from '../../core/errors.ts';
@@ -9,14 +9,15 @@ import { findMissingProgram } from '../../core/log-lines.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Duration, inMilliseconds, inSeconds, milliseconds, seconds } from '../../core/time.ts';
 import { waitingFor } from '../../core/waits.ts';
-import { isJob } from '../../protocol/compose-project.ts';
+import { isJob } from '../../protocol/members.ts';
+import { hasMembers } from '../../protocol/origin.ts';
 import {
   type AddressMap,
   type ConnectionContext,
   type NodeAddresses,
   unknownVersion,
 } from '../../protocol/store-node.ts';
-import type { StoreSystem } from '../../protocol/system.ts';
+import { type StoreSystem, memberNameOf, packagesOf, projectOf } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
 import type { StoreFacts, World } from '../environment.ts';
 import type { Control } from './control.ts';
@@ -107,9 +108,9 @@ export async function startStore(start: StoreStart, signal: AbortSignal): Promis
 
 const maxReasonLength = 160;
 
-export function titleOf({ project }: StoreSystem, node: string): string {
-  const service = project?.services.find((one) => one.node === node);
-  return service === undefined ? node : `${node} (${serviceLabel(service.name)})`;
+export function titleOf(system: StoreSystem, node: string): string {
+  const member = memberNameOf(system, node);
+  return member === undefined ? node : `${node} (${serviceLabel(member)})`;
 }
 
 /** Returns null until the node has failed a check. Before that, it may be waiting for a dependency. */
@@ -154,7 +155,7 @@ export async function queryStore(
   signal: AbortSignal,
 ): Promise<StoreFacts> {
   const warnings: string[] = [];
-  const asked = nodes.filter((node) => system.project === undefined || system.servesClients?.(node) !== false);
+  const asked = nodes.filter((node) => !hasMembers(system.origin) || system.servesClients?.(node) !== false);
   async function askAll<T>(name: string, query: (node: NodeId) => Promise<T>, fallback: T): Promise<readonly T[]> {
     const ask = async (node: NodeId, attempt = 1): Promise<T> =>
       await query(node).catch(async (error: unknown) => {
@@ -206,7 +207,8 @@ export function explainStartFailure(
   system: StoreSystem,
   isSimulated = false,
 ): string {
-  const [{ name, packages, project }, { node, problem, log }] = [system, failure];
+  const [{ name }, packages, project] = [system, packagesOf(system), projectOf(system)];
+  const { node, problem, log } = failure;
   if (packages !== undefined && problem.kind === 'program-missing') {
     const program = findMissingProgram(log ?? '');
     const missing = program === null ? '' : `: the program ${program} was not found`;

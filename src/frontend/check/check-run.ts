@@ -7,14 +7,14 @@ import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { customResultsFolder } from '../../campaigns/run-test.ts';
 import { catalogue as own } from '../../catalogue/built-in.ts';
 import { loadSavedDefinitions } from '../../catalogue/configuration.ts';
-import { withRecordedProjects } from '../../catalogue/recorded-project.ts';
+import { resolveToCheck } from '../../catalogue/resolve-store.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
 import { toUsageError } from '../../run/results/history-errors.ts';
 import { readRecording } from '../../run/results/read-run.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';
-import { readRunSource } from '../../run/results/stored-plan.ts';
+import { peekPlan } from '../../run/results/stored-plan.ts';
 import { finish } from '../../run/finish.ts';
 import { type CheckArguments, historyFileFlags, maelstromFlags, listGiven } from '../options/check-flags.ts';
 import { updateVerdict } from '../records/update-verdict.ts';
@@ -32,8 +32,9 @@ export async function checkRun(path: string, options: CheckArguments, terminal: 
     throw new UsageError(
       `--${unused} applies only to a history file. Remove it: ${path} is a run, and its plan determines how it is checked.`,
     );
-  const { catalogue, config, source } = await loadSavedDefinitions(readRunSource(path), own, options.config);
-  const { recording, folder } = readRecording(path, withRecordedProjects(catalogue, source), programName(), source);
+  const plan = peekPlan(path) ?? { system: '', source: null };
+  const { catalogue, config, source } = await loadSavedDefinitions(plan, own, options.config, resolveToCheck);
+  const { recording, folder } = readRecording(path, catalogue, programName(), source);
   if (recording.torn) terminal.note('Warning: the last line of the history is incomplete and was ignored.');
   try {
     const store = options.store ?? defaultResultsFolder;

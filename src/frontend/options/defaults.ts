@@ -1,5 +1,5 @@
 /** Applies the `defaults` of the user's configuration to the options of a command. */
-import type { Definitions } from '../../catalogue/configuration.ts';
+import type { LoadedDefinitions } from '../../catalogue/configuration.ts';
 import { currentFlagName, faultPatternSettings, renameKeys } from '../../core/aliases.ts';
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
@@ -9,7 +9,10 @@ import { type TestArguments, testFlags } from './run-flags.ts';
 import { asBoolean, optionName } from './values.ts';
 
 /** Returns the configured defaults by their current flag names, without those that another given option overrides. */
-export function listDefaults({ config }: Definitions, { faultPattern, compose, nodes }: TestArguments): FlagValues {
+export function listDefaults(
+  { config }: LoadedDefinitions,
+  { faultPattern, compose, nodes }: TestArguments,
+): FlagValues {
   const isReplaced = (flag: string): boolean => {
     if (faultPatternSettings.has(flag)) return Object.keys(faultPattern ?? {}).some((key) => key !== 'name');
     if (compose !== undefined) return ['node-count', 'nodes'].includes(flag);
@@ -30,7 +33,7 @@ export function listDefaults({ config }: Definitions, { faultPattern, compose, n
 /** Fills in the options that are missing from `given`. `applies` selects the defaults by flag name. */
 export function withDefaults<Options extends TestArguments>(
   given: Options,
-  definitions: Definitions,
+  definitions: LoadedDefinitions,
   applies: (flag: string) => boolean = () => true,
 ): Options {
   const defaults = Object.entries(listDefaults(definitions, given)).filter(
@@ -42,7 +45,7 @@ export function withDefaults<Options extends TestArguments>(
 }
 
 /** @throws UsageError if a default in the configuration is not a flag, and so would have no effect. */
-export function checkDefaults({ source }: Definitions): void {
+export function checkDefaults({ source }: LoadedDefinitions): void {
   const defaults = source?.defaults ?? [];
   const known = Object.keys(testFlags(noChoices)).filter((flag) => flag !== 'json-file');
   if (defaults.includes('compose') || defaults.includes('client'))

@@ -177,7 +177,7 @@ class Driver {
     this.#terms = new TermWatch(test.system.kind, honestNodes(test), test.system.vocabulary?.term);
     const versioned = test.plan.upgradeFrom === undefined ? [] : cluster.nodes;
     this.#versions = new VersionWatch(versioned, faults, (mark) => this.#phase === 'end' || this.#mark(mark));
-    if (test.system.kind === 'service')
+    if (test.system.kind === 'store')
       this.#writers = new WriterWatch(test.system, world, (writers, group) => this.#declareLeaderless(writers, group));
     this.#watch = this.#makeWatch();
     this.#player = this.#makePlayer(safe);
@@ -565,7 +565,7 @@ class Driver {
     this.#enter('quiesce', Math.max(within ?? this.#recoveryLimit - spent, this.#settlesWithin ?? 0) as Duration);
     this.#enteredAt = instant(this.#enteredAt - spent);
     this.#watch.reset();
-    if (this.#test.system.kind === 'service')
+    if (this.#test.system.kind === 'store')
       this.#durability = new DurabilityCheck({
         test: this.#test,
         cluster: this.#cluster,

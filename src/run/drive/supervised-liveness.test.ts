@@ -44,20 +44,20 @@ test('a program gets bursts of calls, and a store a steady rate', () => {
       (at) => nextCallsAt({ plan, system: { kind } } as never, seconds(at), seconds(100), seconds(12)) / 1e9,
     );
   expect(next('program')).toEqual([0, 3, 3, 9, 81, 100, 104, 112, 112]);
-  expect(next('service')).toEqual([0, 2, 3, 4, 28, 100, 104, 105, 112]);
+  expect(next('store')).toEqual([0, 2, 3, 4, 28, 100, 104, 105, 112]);
 });
 
 test('a slow recovery is no stall', async () => {
   expect(await run((_, now) => now < seconds(24))).toEqual({ stalls: [], length: 20 });
 });
 
-test.each(['program', 'service'] as const)('a %s that stops serving has stalled', async (kind) => {
+test.each(['program', 'store'] as const)('a %s that stops serving has stalled', async (kind) => {
   expect(await run(afterOneSecond, {}, kind)).toEqual({ stalls: ['With all nodes healthy for 32 s'], length: 32 });
 });
 
 test('a program that never serves has stalled, whereas a store may have a broken client', async () => {
   expect((await run(() => true)).stalls).toHaveLength(1);
-  expect((await run(() => true, {}, 'service')).stalls).toEqual([]);
+  expect((await run(() => true, {}, 'store')).stalls).toEqual([]);
 });
 
 test.each([

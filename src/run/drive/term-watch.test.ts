@@ -7,7 +7,7 @@ import type { System } from '../../protocol/system.ts';
 import { TermWatch } from './term-watch.ts';
 
 /** Plays one step per second: `L2` leads term 2, `F2` follows, and `L2a` leads group a. n3 is Byzantine. */
-function warnings(script: string, kind: System['kind'] = 'service'): readonly string[] {
+function warnings(script: string, kind: System['kind'] = 'store'): readonly string[] {
   const watch = new TermWatch(kind, nodeNames(2));
   let node = nodeId('n1');
   for (const [id, step] of script.split(' ').entries()) {
@@ -54,7 +54,7 @@ test.each<[string, string, System['kind']?]>([
 });
 
 test('a cached response counts once', () => {
-  const watch = new TermWatch('service', nodeNames(2));
+  const watch = new TermWatch('store', nodeNames(2));
   const cached = leader(1);
   for (const node of [...nodeNames(2), ...nodeNames(2)]) watch.inspected(instant(0), node, cached);
 

@@ -37,7 +37,7 @@ const lossWindow = 1e9;
 export function describePass(test: Test, run: Run): Pick<RunReport, 'settings' | 'caveats'> {
   const { system, plan, workload } = test;
   const functions = workload.functions(plan.workloadOptions);
-  const settings = system.kind === 'service' ? system.settings?.(plan.systemOptions, plan.claim, functions) : undefined;
+  const settings = system.kind === 'store' ? system.settings?.(plan.systemOptions, plan.claim, functions) : undefined;
   const context = {
     nodes: plan.nodes,
     servers: servingNodes(test),

@@ -363,7 +363,7 @@ describe('coverage', () => {
 });
 
 describe('advice for stores', () => {
-  const { advice } = capabilitiesOf({ kind: 'service' });
+  const { advice } = capabilitiesOf({ kind: 'store' });
   const refused: Step[] = [
     [0, 'invoke', 'write', 3],
     [0, 'fail', 'write', 3],

@@ -25,7 +25,7 @@ test.for<[string, Case, boolean]>([
   ['the killed node, after it has served', { finding: ['exit', 'n1'], server: 'n1' }, false],
   ['the killed node, after another kill', { finding: ['no-restart', 'n1'], server: 'n2', later: kill }, false],
   ['a stall of nodes that have all started', { finding: ['liveness', ''], server: 'n1' }, false],
-])('whether a kill at the first start excuses %s', ([, { finding, server, later, kind = 'service' }, isExcused]) => {
+])('whether a kill at the first start excuses %s', ([, { finding, server, later, kind = 'store' }, isExcused]) => {
   const plan = { nodes: ['n1', 'n2'], pattern: { kind: 'schedule', schedule: { faults: [{ fault: atStart }] } } };
   const faults = later === undefined ? [] : [{ begin: { fault: later }, active: { from: 3, to: 4 } }];
   const operations = server === undefined ? [] : [{ type: 'ok', node: server, invokedAt: 1, completedAt: 2 }];

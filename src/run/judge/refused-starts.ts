@@ -36,7 +36,7 @@ export function whyMayStayDown(test: Test, faults: readonly Fault[], node: strin
   const crashes = own.filter((fault) => crashOf(fault) !== null);
   if (crashes.length === 0) return null;
   if (crashes.every(isStartFault)) return 'first-start';
-  if (test.system.kind !== 'service') return null;
+  if (test.system.kind !== 'store') return null;
   const event = crashes.every(isGraceful) ? 'stop' : 'crash';
   if (test.system.mayNeedRepair === true) return `repair-after-${event}`;
   return exceedsSurvival(test, own) ? `loss-after-${event}` : null;

@@ -1,7 +1,7 @@
 /** Analyzes the plan and history of a run and builds its report. Used by the `test` and `analyze` commands. */
 import { type Operation, operationsIn } from 'knossos-ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import { anyConsistencyModels, projectOf } from '../../protocol/system.ts';
+import { anyConsistencyModels, membersOf } from '../../protocol/system.ts';
 import type { Incident } from '../../report/incident.ts';
 import type { FaultImpact, RunReport } from '../../report/run-report.ts';
 import { type Failures, findIncidents } from '../explain/incidents/incidents.ts';
@@ -103,7 +103,7 @@ export async function analyze(
   const subject = describeTest(test, operations, replicas !== null, isComplete || findings.length > 0);
   const facts = { ...subject, models, ...describeWorst(incidents), findings, coverage, notes, refusedCalls };
   const unserving = await findUnservingNodes(recording, injected, { coverage, finalFrom }, readLogs);
-  const failedRestarts = test.system.kind === 'service' ? findFailedRestarts(injected, findings) : [];
+  const failedRestarts = test.system.kind === 'store' ? findFailedRestarts(injected, findings) : [];
   const judged = judge({ ...excuses, ...facts, unserving, failedRestarts });
   const verdict = adviseMoreTime(judged, { ...recording, coverage, operations, marks });
   return {
@@ -337,7 +337,7 @@ function describeTest(
   const neverWorked = test.system.kind === 'program' && script === undefined && isOver && !hasResults;
   return {
     subject: bug === null ? title : `${title} with the bug ${bug}`,
-    needsDocker: projectOf(test.system) !== undefined,
+    needsDocker: membersOf(test.system).length > 0,
     bug,
     decidable: anyConsistencyModels.filter(
       (model) => findDecider(test.workload, model) !== undefined || (model === 'eventual' && hasReplicas),

@@ -50,7 +50,7 @@ export function findCoverage(
   }
   const common = checkCoverage({
     ...injected,
-    primaryTargets: system.kind === 'service' && system.leadership === undefined ? primaryTargets(test) : [],
+    primaryTargets: system.kind === 'store' && system.leadership === undefined ? primaryTargets(test) : [],
     namedTargets: namedTargets(test),
     events,
     clients: plan,

@@ -2,7 +2,7 @@
 import type { Operation } from 'knossos-ts';
 import { storedOptions } from '../../core/aliases.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
-import { projectOf } from '../../protocol/system.ts';
+import { membersOf } from '../../protocol/system.ts';
 import type { Counts, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
 import { byzantineNodes } from '../plan/byzantine.ts';
 import { bugDefaults, identifyPlan, repeatCommand, replayCommand } from '../plan/command.ts';
@@ -98,9 +98,7 @@ export function describeCluster(
     name,
     nodes: plan.nodes.filter((node) => system.roleOf?.(node) === name),
   }));
-  const services = projectOf(system)?.services.flatMap(({ node, name }) =>
-    node === null ? [] : [[node, name] as const],
-  );
+  const services = membersOf(system).flatMap(({ node, name }) => (node === null ? [] : [[node, name] as const]));
   const warnings = warningsIn(marks);
   const [first] = falseSuspicions;
   const byzantine = byzantineNodes(test);
@@ -114,7 +112,7 @@ export function describeCluster(
     ...(brokenRing === undefined ? {} : { brokenRing }),
     ...(groups.length === 0 ? {} : { groups }),
     ...(system.roleOf === undefined ? {} : { fixedRoles }),
-    ...(services === undefined ? {} : { services: Object.fromEntries(services) }),
+    ...(services.length === 0 ? {} : { services: Object.fromEntries(services) }),
     ...(warnings.length === 0 ? {} : { warnings }),
   };
 }

@@ -6,7 +6,7 @@ import { isErrorLine, logMessage } from '../../core/log-message.ts';
 import { ofKind } from '../../core/observations.ts';
 import { homeOf } from '../../generators/interpreter.ts';
 import { codes } from '../../protocol/outcomes.ts';
-import { projectOf } from '../../protocol/system.ts';
+import { memberNameOf } from '../../protocol/system.ts';
 import type { UnservingNodes } from '../../report/reasons.ts';
 import type { FindingReport } from '../../report/run-report.ts';
 import { templateOf } from '../explain/incidents/line-topics.ts';
@@ -53,10 +53,9 @@ export async function findUnservingNodes(
   const own = faults.filter(({ begin, proof }) => proof.held && begin.nodes.includes(node));
   const later = own.filter(({ healRequested }) => healRequested > (served?.called ?? Infinity));
   const fault = later.find(isKill) ?? later[0] ?? (served === undefined && isSilent ? own.findLast(isKill) : undefined);
-  const services = projectOf(system)?.services ?? [];
   return {
     kind: 'unserving-nodes',
-    nodes: nodes.map((name) => ({ name, service: services.find((one) => one.node === name)?.name })),
+    nodes: nodes.map((name) => ({ name, service: memberNameOf(system, name) })),
     isSilent,
     servedAt: served?.completedAt ?? null,
     fault: fault === undefined ? null : { kind: fault.begin.fault.kind, at: fault.begunAt },

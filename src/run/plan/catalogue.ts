@@ -9,8 +9,10 @@ import type { System } from '../../protocol/system.ts';
 
 export type Named<T> = { readonly [name: string]: T };
 
-export interface Catalogue {
-  readonly systems: Named<System>;
+export interface Catalogue<S = System> {
+  readonly systems: Named<S>;
+  /** Why some of the stores cannot run, such as a Compose file that was rejected. The other systems still can. */
+  readonly unusable?: ReadonlyMap<string, Error>;
   readonly workloads: Named<Workload>;
   readonly nemeses: Named<Nemesis>;
 }
@@ -22,11 +24,11 @@ export function find<T>(kind: string, name: string, entries: Named<T>): T {
   return found;
 }
 
-/** Looks up a system to plan a run. Also throws if its Compose files are unusable. */
-export function findSystem(name: string, { systems }: Catalogue): System {
-  const system = find('system', name, systems);
-  if (system.kind === 'service' && system.compose?.error !== undefined) throw system.compose.error;
-  return system;
+/** Looks up a system to plan a run. Also throws if it is unusable. */
+export function findSystem(name: string, { systems, unusable }: Catalogue): System {
+  const error = unusable?.get(name);
+  if (error !== undefined) throw error;
+  return find('system', name, systems);
 }
 
 /** Returns the system as this workload uses it. The client and the claim of a node program depend on the workload. */

@@ -5,8 +5,8 @@
  */
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import type { KubernetesTarget } from '../../protocol/origin.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import type { KubernetesTarget } from '../../environments/environment.ts';
 import { projectOf } from '../../protocol/system.ts';
 import { inSeconds } from '../../core/time.ts';
 import type { OptionValues } from '../../generators/workload.ts';
@@ -148,7 +148,7 @@ export function describeUnrepeatable(test: Test, program: string): string | null
 export function realTimeCommand(test: Test, program: string, nemesis: string = test.plan.nemeses.join(',')): string {
   const { plan, system } = test;
   const settings =
-    system.kind === 'service' ? listSettings(test, 'system', plan.systemOptions, [withFallbacks(system.options)]) : [];
+    system.kind === 'store' ? listSettings(test, 'system', plan.systemOptions, [withFallbacks(system.options)]) : [];
   const environment = projectOf(system) === undefined ? 'local' : 'docker';
   const args = ['--workload', quote(plan.workload), '--nemesis', quote(nemesis), '--node-count', plan.nodes.length];
   return [program, 'test', ...systemArgs(plan), ...args, ...settings.map(formatSetFlag), '--env', environment].join(

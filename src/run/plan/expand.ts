@@ -14,10 +14,11 @@ import {
   type Claim,
   type Guarantee,
   type System,
-  anyConsistencyModels,
   adminFunctions,
+  anyConsistencyModels,
   findGuarantee,
   isQueueModel,
+  toPublicSystem,
 } from '../../protocol/system.ts';
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { currentOptionName, renameKeys } from '../../core/aliases.ts';
@@ -174,7 +175,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     ...readTiming(request, system),
     ...readLiveness(request),
     ...readUpgrade(request, selections),
-    ...readPrepared(request, system.kind === 'service' && traitsOf(environment.name).simulatesHardware),
+    ...readPrepared(request, system.kind === 'store' && traitsOf(environment.name).simulatesHardware),
     ...(request.stopsEarly === true ? { stopsEarly: true } : {}),
     ...(claim === undefined ? {} : { claim }),
     ...(request.availability === undefined ? {} : { availability: request.availability }),
@@ -194,7 +195,7 @@ const givenTimes = ({ timing, timeLimit = Infinity, operationTimeout = Infinity 
 
 function readTiming(request: PlanRequest, system: System): Pick<RunPlan, 'timing' | 'derived'> {
   const { timing } = request;
-  if (system.kind === 'service')
+  if (system.kind === 'store')
     return { ...(timing && { timing }), derived: derivableTimes.filter((name) => request[name] === undefined) };
   if (timing !== undefined) throw new UsageError(`--timing describes a store, but ${system.name} is none. Remove it.`);
   return {};
@@ -245,20 +246,20 @@ function findParts(request: PlanRequest, catalogue: Catalogue): Pick<Test, 'syst
   const name =
     request.workload ??
     preferred ??
-    defaultWorkload(system, catalogue.workloads, system.kind === 'service' ? request.claim : undefined);
+    defaultWorkload(system, catalogue.workloads, system.kind === 'store' ? request.claim : undefined);
   const workload = findWorkload(name, system, catalogue);
   return { system: systemFor(system, workload), bug, workload };
 }
 
 function findWorkload(name: string, system: System, { workloads }: Catalogue): Test['workload'] {
   const workload = find('workload', name, workloads);
-  return workload.forSystem?.(system) ?? workload;
+  return workload.forSystem?.(toPublicSystem(system)) ?? workload;
 }
 
 /** Returns the nemeses with the variants that depend on the system. */
 export function nemesesFor(system: System, { nemeses }: Catalogue): Catalogue['nemeses'] {
   const known = withRoles(nemeses, system.roles, system.roleOf?.bind(system));
-  return system.kind === 'service' ? forStore(known, adminFunctions(system)) : known;
+  return system.kind === 'store' ? forStore(known, adminFunctions(system)) : known;
 }
 
 /**

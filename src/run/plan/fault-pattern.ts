@@ -7,7 +7,7 @@ import { type FaultPattern, canChurn, hasRealShortFaults } from '../schedule/rea
 import { longestTimeout } from './options.ts';
 import { type PlannedPattern, type Test, isFaulty } from './plan.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import { isStateless, projectOf } from '../../protocol/system.ts';
+import { isStateless, membersOf } from '../../protocol/system.ts';
 import { givenTiming } from './timing.ts';
 
 /** Whether the test runs on real nodes that support rounds of short faults. */
@@ -73,7 +73,7 @@ function defaultPattern(test: Test, isAll: boolean): FaultPattern {
   // Churn chooses its own targets, so it would not inject a named variant.
   if (!isAll || test.plan.nemeses.some((name) => name.includes(':')) || !hasTimeForChurn(test)) return 'long';
   // Only long faults measure a failover, and churn that is faster than the store would test nothing.
-  if (projectOf(test.system) !== undefined && givenTiming(test).failover === undefined) return 'long';
+  if (membersOf(test.system).length > 0 && givenTiming(test).failover === undefined) return 'long';
   return canChurn(test.selections.filter(hasRealShortFaults), test.plan.nodes.length) ? 'churn' : 'long';
 }
 

@@ -25,7 +25,7 @@ const faultsByKind: ByKind<KindFaults> = {
   protocol: { support: protocolSupport, optIn: () => ['admin'] },
   // Maelstrom injects none of these faults by default, so a node program need not tolerate them.
   program: { support: programSupport, optIn: () => ['kill', 'clock', 'disk', 'packets:duplicate'] },
-  service: {
+  store: {
     support: storeSupport,
     // Duplicates affect only a store that uses UDP.
     optIn: (name) =>
@@ -45,7 +45,7 @@ export function faultSupport(system: System, environment: EnvironmentFaults): Ne
   if (!simulatesHardware || !isSupervised)
     for (const variant of ['disk:call', 'disk:nearly-full'] as const)
       limitations.set(variant, `${variant} works only for stores and node programs, with --env sim.`);
-  if (!hasNodeAccess || system.kind !== 'service')
+  if (!hasNodeAccess || system.kind !== 'store')
     for (const variant of ['kill:graceful', 'kill:upgrade'] as const)
       limitations.set(variant, 'Graceful stops and upgrades work only for stores that harness starts. Use kill.');
   if (!startsCluster) {

@@ -4,10 +4,10 @@
  */
 import { type EnvironmentName, traitsOf } from '../../core/environment-traits.ts';
 import { groupBy } from '../../core/group-by.ts';
+import type { KubernetesTarget } from '../../protocol/origin.ts';
 import type { UpgradeSource } from '../../protocol/store-node.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Duration, milliseconds } from '../../core/time.ts';
-import type { KubernetesTarget } from '../../environments/environment.ts';
 import type { OptionValues, Workload, WorkloadPlan } from '../../generators/workload.ts';
 import type { ChurnPreset } from '../schedule/churn/profile.ts';
 import type { FaultPattern } from '../schedule/real/pattern.ts';
@@ -232,7 +232,7 @@ export const valueBytesOf = ({ workload, workloadOptions }: RunPlan): number =>
 
 /** Whether the test accepts `--set value-bytes`. */
 export const supportsLargeValues = ({ system, workload }: Pick<Test, 'system' | 'workload'>): boolean =>
-  system.kind === 'service' && workload.name === 'register';
+  system.kind === 'store' && workload.name === 'register';
 
 /**
  * The claims that the run is checked against: the system's claims under the plan's options, or the model given by
@@ -276,13 +276,13 @@ export const assumesNoFalseSuspicion = (test: Pick<Test, 'system' | 'plan' | 'wo
 
 /** The worst crash that the system's acknowledged data survives. Ignores `--claim`. */
 export function survivalOf({ system, plan }: Pick<Test, 'system' | 'plan'>): Survival {
-  if (system.kind === 'service') return system.survives?.(systemOptionsOf(plan)) ?? 'power';
+  if (system.kind === 'store') return system.survives?.(systemOptionsOf(plan)) ?? 'power';
   return system.kind === 'program' ? 'kill' : 'power';
 }
 
 /** Returns a remark on the nemeses for stores that `--nemesis all` never selects. */
 export function byNameRemarks({ system, plan }: Test, known: { readonly [name: string]: Nemesis }): readonly string[] {
-  if (system.kind !== 'service' || !traitsOf(plan.environment).hasNodeAccess) return [];
+  if (system.kind !== 'store' || !traitsOf(plan.environment).hasNodeAccess) return [];
   const omitted = Object.values(known).filter((one) => one.byNameOnly === true && !namesNemesis(plan.nemeses, one));
   return omitted.length === 0 ? [] : [`Used only if named: ${omitted.map(({ name }) => name).join(', ')}.`];
 }
@@ -298,7 +298,7 @@ export const keepsKeys = (test: Test): boolean => claimsOf(test).some((claim) =>
 
 /** Whether the harness can read each node's local value of a key. */
 export const canPeek = (system: System): boolean =>
-  system.kind === 'service' ? system.peek !== undefined : system.kind === 'protocol';
+  system.kind === 'store' ? system.peek !== undefined : system.kind === 'protocol';
 
 export const workloadPlanOf = (plan: RunPlan): WorkloadPlan => ({
   values: plan.workloadOptions,

@@ -65,7 +65,7 @@ function checkFaults({ system }: Test, { actions }: Script): void {
     if (action.type !== 'inject') continue;
     if (action.fault.kind === 'admin' && !adminFunctions(system).includes(action.fault.name))
       throw new UsageError(`script.actions.${index} calls an admin function that ${system.name} does not define.`);
-    if (action.fault.kind === 'corrupt' && system.kind !== 'service')
+    if (action.fault.kind === 'corrupt' && system.kind !== 'store')
       throw new UsageError(`script.actions.${index} corrupts a file, which works only for stores.`);
     if (action.fault.kind !== 'membership') continue;
     if ((action.fault.leads === true ? system.membership?.transfer : system.membership) === undefined)

@@ -3,8 +3,8 @@ import { UsageError } from '../../core/errors.ts';
 import { addSecrets, secretReference, secretVariable } from '../../core/secrets.ts';
 import { separateSettings } from '../../core/settings.ts';
 import type { OptionValues } from '../../generators/workload.ts';
-import { listSecrets } from '../../protocol/compose-project.ts';
-import { type System, projectOf } from '../../protocol/system.ts';
+import { listSecrets } from '../../protocol/members.ts';
+import { type System, membersOf } from '../../protocol/system.ts';
 import type { Catalogue } from './catalogue.ts';
 import type { RunPlan } from './plan.ts';
 
@@ -26,7 +26,7 @@ export function readSecrets(system: System, given: OptionValues): Pick<RunPlan, 
     systemOptions[name] = value;
     masks[name] = value === fallback ? defaultMask : reference;
   }
-  addSecrets(listSecrets(projectOf(system)));
+  addSecrets(listSecrets(membersOf(system)));
   return Object.keys(masks).length === 0 ? { systemOptions } : { systemOptions, masks };
 }
 

@@ -22,7 +22,7 @@ export function readUpgrade(
 export function validateUpgrade({ plan, system }: Test): void {
   const source = plan.upgradeFrom;
   if (source === undefined) return;
-  if (system.kind !== 'service') throw new UnsupportedError('Only stores can be upgraded. Remove --upgrade-from.');
+  if (system.kind !== 'store') throw new UnsupportedError('Only stores can be upgraded. Remove --upgrade-from.');
   if (source === true && system.upgradeFrom === undefined)
     throw new UnsupportedError(
       `The store ${system.name} has no old version to upgrade from. Pass --upgrade-from, or add upgradeFrom to its definition.`,
@@ -32,7 +32,7 @@ export function validateUpgrade({ plan, system }: Test): void {
       `The store ${system.name} does not define version, so harness cannot confirm an upgrade. Add version to its definition.`,
     );
   const isImage = source === true ? system.upgradeFrom?.image !== undefined : !isProgramFolder(source);
-  if (!isImage && system.project !== undefined)
+  if (!isImage && system.origin.kind === 'compose')
     throw new UnsupportedError('A Compose project can be upgraded only from an image. Pass one to --upgrade-from.');
   if (isImage && !traitsOf(plan.environment).swapsImages)
     throw new UnsupportedError(

@@ -26,7 +26,7 @@ export function validate(test: Test): void {
       `--attempt-timeout ${inSeconds(plan.attemptTimeout)} must not be longer than --operation-timeout ` +
         `${inSeconds(plan.operationTimeout)}, or clients never try a second node. Lower --attempt-timeout.`,
     );
-  if (system.kind !== 'service' && !hasNodeAccess)
+  if (system.kind !== 'store' && !hasNodeAccess)
     throw new UnsupportedError(
       `${system.name} runs only on nodes that harness starts. Remove --nodes, or choose a store with --system ./mystore.mjs.`,
     );

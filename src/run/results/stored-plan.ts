@@ -332,8 +332,8 @@ function fromPlanFile({ plan, script, ...rest }: PlanFile, folder: string): Stor
 }
 
 /** Returns the user's file that the run depended on. Null if there was none, or if the plan cannot be read. */
-export function readRunSource(folder: string): Source | null {
-  return ignoreErrors(() => readStoredPlan(folder).plan.source);
+export function peekPlan(folder: string): RunPlan | null {
+  return ignoreErrors(() => readStoredPlan(folder).plan);
 }
 
 /**

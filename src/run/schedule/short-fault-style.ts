@@ -16,11 +16,11 @@ const protocol = {
 
 export type ShortFaultStyle = Readonly<typeof protocol>;
 
-export const shortFaultStyles: Record<'protocol' | 'program' | 'service', ShortFaultStyle> = {
+export const shortFaultStyles: Record<'protocol' | 'program' | 'store', ShortFaultStyle> = {
   protocol,
   program: { ...protocol, countsRefusals: true },
   // A store needs a shorter quiet period, because its scheduler already waits for a success after each burst.
-  service: { ...protocol, quietPaces: 1, pollsRoles: true, hasShortChurn: true, context: { isStore: true } },
+  store: { ...protocol, quietPaces: 1, pollsRoles: true, hasShortChurn: true, context: { isStore: true } },
 };
 
 /** The fields that override a style on processes and containers. See real/short-round.ts. */

@@ -13,7 +13,7 @@ const seeds = Array.from({ length: 20 }, (_, seed) => seed);
 const runBursts = (seed: number, more: Partial<Parameters<typeof run>[0]> = {}) =>
   run({
     nemeses: [killAll],
-    shortFaults: { pace: seconds(1), within: seconds(20), style: shortFaultStyles.service },
+    shortFaults: { pace: seconds(1), within: seconds(20), style: shortFaultStyles.store },
     stopAt: seconds(30),
     seed,
     ...more,

@@ -1,12 +1,12 @@
 /** etcd: the Raft-based key-value store that Kubernetes uses. */
-import type { StoreSystem } from '../../../src/protocol/system.ts';
+import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
 import { etcd as client, etcdOptions } from '../../clients/etcd/etcd.ts';
 import { compact, snapshot, transferLeadership } from './admin.ts';
 
 const isAt = (peer: string, urls: readonly string[]): boolean => urls.includes(`http://${peer}`);
 
-export const etcd: StoreSystem = defineStore({
+export const etcd: ServiceSystem = defineStore({
   ...client,
   name: 'etcd',
   title: 'etcd',

@@ -1,11 +1,11 @@
 /** A MongoDB replica set: the members elect a primary, and the secondaries replicate its oplog. */
-import type { StoreSystem } from '../../../src/protocol/system.ts';
+import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
 import { concernOptions, mongodb as client } from '../../clients/mongodb/mongodb.ts';
 import { isStartedByHarness } from '../password.ts';
 import { command, replicaSet } from './server.ts';
 
-export const mongodb: StoreSystem = defineStore({
+export const mongodb: ServiceSystem = defineStore({
   ...client,
   name: 'mongodb',
   title: 'MongoDB',

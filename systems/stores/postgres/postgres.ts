@@ -1,5 +1,5 @@
 /** PostgreSQL with synchronous replication: the primary waits until one standby has each commit. */
-import type { AnyTransactionModel, StoreSystem } from '../../../src/protocol/system.ts';
+import type { AnyTransactionModel, ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
 import { isStaleRead, isWriteSkew, lacksSnapshot } from '../../clients/evidence.ts';
 import { execute } from '../../clients/postgres/connection.ts';
@@ -15,7 +15,7 @@ const levels: { readonly [level: string]: AnyTransactionModel } = {
   'read committed': 'read-committed',
 };
 
-export const postgres: StoreSystem = defineStore({
+export const postgres: ServiceSystem = defineStore({
   ...withLogin(client, logIn),
   name: 'postgres',
   title: 'PostgreSQL',

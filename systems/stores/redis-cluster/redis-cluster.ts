@@ -1,5 +1,5 @@
 /** Redis Cluster: each shard has a primary, and a majority of the primaries elects its replacement when it fails. */
-import type { StoreSystem } from '../../../src/protocol/system.ts';
+import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
 import type { RedisClient } from '../../clients/redis/redis.ts';
 import { isStartedByHarness } from '../password.ts';
@@ -8,7 +8,7 @@ import { explainPowerLoss } from '../redis/durability.ts';
 import { serverCommand, serverSettings } from '../redis/server.ts';
 import { createShards, shardCount, tagKey } from './shards.ts';
 
-export const redisCluster: StoreSystem = defineStore<RedisClient>({
+export const redisCluster: ServiceSystem = defineStore<RedisClient>({
   ...redisClient,
   name: 'redis-cluster',
   title: 'Redis Cluster',

@@ -1,5 +1,5 @@
 /** Redis with Sentinel: replicas follow a primary, and the Sentinels promote a replica when the primary fails. */
-import type { StoreSystem } from '../../../src/protocol/system.ts';
+import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
 import { isStartedByHarness } from '../password.ts';
 import { redisClient } from './client.ts';
@@ -9,7 +9,7 @@ import { configuration, sentinelId, serverAndSentinelCommand } from './server.ts
 /** The port of the Sentinel that runs next to each Redis server. */
 const sentinelPort = 26_379;
 
-export const redis: StoreSystem = defineStore({
+export const redis: ServiceSystem = defineStore({
   ...redisClient,
   name: 'redis',
   vocabulary: { leader: 'primary', follower: 'replica' },

@@ -15,6 +15,7 @@ it('does not count a config in a volume as data that may be corrupted', () => {
     { deployment: { nodes: [node] } } as unknown as RunContext,
     {} as StoreSystem,
     { services: [{ node, mounts }] } as unknown as ComposeProject,
+    false,
   );
   expect(['/data/cluster.conf', '/data/wal'].map((path) => containers.isData?.(node, path))).toEqual([false, true]);
 });

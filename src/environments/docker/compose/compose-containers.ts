@@ -9,7 +9,8 @@ import { type NodeId, serviceLabel } from '../../../core/ids.ts';
 import { inMilliseconds } from '../../../core/time.ts';
 import { waitingFor } from '../../../core/waits.ts';
 import { type Observation, environmentError } from '../../../core/observations.ts';
-import { type ComposeProject, type ComposeService, isJob } from '../../../protocol/compose-project.ts';
+import type { ComposeProject, ComposeService } from '../../../protocol/compose-project.ts';
+import { isJob } from '../../../protocol/members.ts';
 import type { NodePorts } from '../../../protocol/store-node.ts';
 import { type StoreSystem, portsOf } from '../../../protocol/system.ts';
 import { identify } from '../../real/process-table.ts';
@@ -43,6 +44,7 @@ export class ComposeContainers implements NodeContainers {
   readonly #context: RunContext;
   readonly #system: StoreSystem;
   readonly #project: ComposeProject;
+  readonly #isDiscovery: boolean;
   /** The services that are not nodes. */
   readonly #others: readonly ComposeService[];
   readonly #containers = new Map<string, ServiceContainer>();
@@ -62,13 +64,14 @@ export class ComposeContainers implements NodeContainers {
   /** Rejects when a crash loop ends the start. */
   readonly #failedStart = new Promise<never>((_resolve, reject) => (this.#failStart = reject));
 
-  constructor(context: RunContext, system: StoreSystem, project: ComposeProject) {
+  constructor(context: RunContext, system: StoreSystem, project: ComposeProject, isDiscovery: boolean) {
     const { deployment, parts, closed, folder } = context;
     this.#context = context;
     this.#system = system;
     this.#project = project;
+    this.#isDiscovery = isDiscovery;
     this.#others = project.services.filter(({ node }) => node === null);
-    this.loops = new CrashLoops(system, { start: deployment.timing?.current.start, now });
+    this.loops = new CrashLoops(system, { start: deployment.timing?.current.start, now, isDiscovery });
     this.#failedStart.catch(() => null);
     const { signal } = this.#stopped;
     setMaxListeners(0, signal);
@@ -203,7 +206,7 @@ export class ComposeContainers implements NodeContainers {
     );
     this.#readyAt = now();
     // In a discovery, the nodes have only been launched by now.
-    if (this.#started.add(node).size === this.#context.deployment.nodes.length && this.#project.open === undefined)
+    if (this.#started.add(node).size === this.#context.deployment.nodes.length && !this.#isDiscovery)
       this.loops[Symbol.dispose]();
   }
 
@@ -289,7 +292,7 @@ export class ComposeContainers implements NodeContainers {
   #add(service: ComposeService, options: Omit<ContainerOptions, 'container'>): ServiceContainer {
     const { name, node } = service;
     const container = new ServiceContainer(
-      node === null || this.#project.open !== undefined ? name : `${node} (${serviceLabel(name)})`,
+      node === null || this.#isDiscovery ? name : `${node} (${serviceLabel(name)})`,
       { ...options, container: () => this.#engineContainer(service) },
       new Restarts(service.restart, startTimeoutOf(this.#system)),
       (exit) => void this.#onExit(name, exit).catch(this.#failStart),

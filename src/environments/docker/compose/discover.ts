@@ -5,10 +5,9 @@ import { join } from 'node:path';
 import { UsageError, ignoreErrors, isUsageError, messageOf } from '../../../core/errors.ts';
 import { inSeconds } from '../../../core/time.ts';
 import { waitingFor } from '../../../core/waits.ts';
-import type { ComposeProject } from '../../../protocol/compose-project.ts';
 import { StoreTiming } from '../../../protocol/store-timing.ts';
-import type { StoreSystem } from '../../../protocol/system.ts';
-import { Prober, type RunningProject } from '../../discovery/prober.ts';
+import { type StoreSystem, membersOf, projectOf } from '../../../protocol/system.ts';
+import { Prober, type RunningMembers } from '../../discovery/prober.ts';
 import { type WatchOptions, watchProject } from '../../discovery/watch-project.ts';
 import type { Discovery, DiscoveryRequest } from '../../environment.ts';
 import { bypassProxy } from '../../real/proxy-bypass.ts';
@@ -20,14 +19,14 @@ import type { ComposeContainers } from './compose-containers.ts';
 
 /** @throws UsageError if the project does not start, or if its nodes are unclear. */
 export async function discover(request: DiscoveryRequest, parts: DockerParts, signal: AbortSignal): Promise<Discovery> {
-  const { options, logFolder, start } = request;
-  const system = request.system as StoreSystem;
-  const { services } = system.project as ComposeProject;
+  const { system, options, open, logFolder, start } = request;
+  const services = membersOf(system);
   const nodes = services.flatMap(({ node }) => node ?? []);
   const timing = new StoreTiming(start === undefined ? {} : { start });
   const platform = new ContainerPlatform(
     { system, options, nodes, timing, bug: null, seed: 0, directory: null },
     parts,
+    true,
   );
   const stopped = new AbortController();
   const ended = AbortSignal.any([signal, stopped.signal]);
@@ -44,21 +43,21 @@ export async function discover(request: DiscoveryRequest, parts: DockerParts, si
     );
     restoreProxy = bypassProxy([...hosts, '127.0.0.1', 'localhost'], process.env);
     const settings: WatchOptions = {
-      isListed: system.project?.open?.isListed === true,
+      isListed: open.isListed,
       startWithin: inSeconds(startTimeoutOf(system)),
       loops: (platform.project as ComposeContainers).loops,
       onStatus: (text) => (status = text),
       // The container's own error quotes its log.
       onExit: (name) => platform.project?.container({ name }).requireNoFailure(),
     };
-    const watching = watchProject(new Prober(describeProject(platform), system, options, start), settings, ended);
+    const watching = watchProject(new Prober(reachContainers(platform, system), request), settings, ended);
     const failure = new Promise<never>((_resolve, reject) => {
       signal.addEventListener('abort', () => reject(signal.reason as Error), { signal: stopped.signal });
       startAll(platform, system, ended).catch(reject);
     });
     return await Promise.race([watching, failure]);
   } catch (error) {
-    const isSaved = logFolder !== undefined && ignoreErrors(() => saveLogs(platform.folder, logFolder)) === true;
+    const isSaved = ignoreErrors(() => saveLogs(platform.folder, logFolder)) === true;
     const where = `The services' logs are in ${logFolder}.`;
     if (isSaved && isUsageError(error)) throw new UsageError(`${messageOf(error)}\n${where}`, { cause: error });
     if (isSaved) parts.progress(where);
@@ -76,8 +75,8 @@ export async function discover(request: DiscoveryRequest, parts: DockerParts, si
 }
 
 /** Starts the services in the order of `depends_on`. Rejects if a condition fails. */
-async function startAll(platform: ContainerPlatform, { project }: StoreSystem, signal: AbortSignal): Promise<void> {
-  const launchers = (project as ComposeProject).services.flatMap(({ name, node }) =>
+async function startAll(platform: ContainerPlatform, system: StoreSystem, signal: AbortSignal): Promise<void> {
+  const launchers = membersOf(system).flatMap(({ name, node }) =>
     node === null ? [] : { node, launcher: platform.createLauncher(node, join(platform.folder, `service-${name}`)) },
   );
   const starts = launchers.map(({ node, launcher }) =>
@@ -91,12 +90,16 @@ async function startAll(platform: ContainerPlatform, { project }: StoreSystem, s
   await Promise.all(starts);
 }
 
-function describeProject(platform: ContainerPlatform): RunningProject {
+function reachContainers(platform: ContainerPlatform, system: StoreSystem): RunningMembers {
   const containers = platform.project as ComposeContainers;
   return {
     run: platform.epoch.toString(36),
     log: join(platform.folder, 'client.log'),
     stateOf: (service) => containers.container(service).state,
+    restartsAlways: ({ name }) =>
+      projectOf(system)?.services.some(
+        (one) => one.name === name && one.restart.maxRestarts > 0 && one.restart.afterSuccess,
+      ) === true,
     listProcesses: (service) => containers.container(service).listProcesses(),
     readSockets(node) {
       // A sidecar may miss its deadline while the project starts. The next round asks again.

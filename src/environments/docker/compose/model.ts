@@ -2,7 +2,8 @@
  * The output of `docker compose config --format json`: the Compose specification's model, with files merged, variables
  * replaced, paths made absolute and short forms expanded. Only the fields that the harness reads are declared.
  */
-import type { ComposeDependency, ComposeProject, ComposeService } from '../../../protocol/compose-project.ts';
+import type { ComposeProject, ComposeService } from '../../../protocol/compose-project.ts';
+import type { Dependency } from '../../../protocol/members.ts';
 
 type Named<T> = { readonly [name: string]: T };
 
@@ -76,7 +77,7 @@ export interface ServiceModel {
     readonly resources?: { readonly limits?: Named<unknown> };
     readonly restart_policy?: { readonly condition?: string; readonly max_attempts?: number };
   };
-  readonly depends_on?: Named<{ readonly condition: ComposeDependency['condition']; readonly required?: boolean }>;
+  readonly depends_on?: Named<{ readonly condition: Dependency['condition']; readonly required?: boolean }>;
   readonly links?: readonly string[];
   readonly network_mode?: string;
   readonly networks?: Named<{ readonly aliases?: readonly string[]; readonly ipv4_address?: string } | null>;

@@ -32,7 +32,7 @@ export async function readProject(files: readonly string[]): Promise<ComposeProj
   const services = Object.keys(model.services)
     .toSorted(new Intl.Collator('en', { numeric: true }).compare)
     .flatMap((service) => replicaNames(model, service).map((name, index) => describe(model, service, name, index + 1)));
-  return { files, services, skipped: [], subnet: findSubnet(model, services), model, selection: [] };
+  return { files, services, skipped: [], subnet: findSubnet(model, services), model };
 }
 
 const countReplicas = ({ deploy, scale }: ServiceModel): number => deploy?.replicas ?? scale ?? 1;
@@ -54,7 +54,7 @@ function describe(model: Model, service: string, name: string, replica: number):
     name,
     service,
     node: null,
-    origin:
+    software:
       build === undefined
         ? (own.image ?? '').replace(/(?::[^/]*)?(?:@.*)?$/, '')
         : JSON.stringify([build['context'], build['dockerfile'], build['target']]),

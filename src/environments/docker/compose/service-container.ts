@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { UsageError } from '../../../core/errors.ts';
 import { type Duration, milliseconds } from '../../../core/time.ts';
-import type { ComposeDependency } from '../../../protocol/compose-project.ts';
+import type { Dependency } from '../../../protocol/members.ts';
 import { parseSockets } from '../../discovery/sockets.ts';
 import { withTimeout } from '../../os/timeouts.ts';
 import type { Exit } from '../../real/exit.ts';
@@ -146,11 +146,7 @@ export class ServiceContainer implements NodeLauncher {
    * Resolves to null when the condition holds, and to a message after the timeout, which starts with the container.
    * @throws UsageError if the container fails or is unhealthy.
    */
-  async reach(
-    condition: ComposeDependency['condition'],
-    timeoutMs: number,
-    signal: AbortSignal,
-  ): Promise<string | null> {
+  async reach(condition: Dependency['condition'], timeoutMs: number, signal: AbortSignal): Promise<string | null> {
     while (this.#current === null) await sleep(pollIntervalMs, null, { signal });
     await this.#current.started;
     if (condition === 'service_started') return null;

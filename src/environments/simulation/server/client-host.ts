@@ -5,10 +5,11 @@
 import { createInterface } from 'node:readline';
 import { isUsageError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
-import { type ComposeProject, projectAddresses } from '../../../protocol/compose-project.ts';
+import { memberAddresses } from '../../../protocol/members.ts';
+import type { MemberOrigin } from '../../../protocol/origin.ts';
 import type { SystemOptions } from '../../../protocol/protocol.ts';
 import type { LaunchContext, NodeLaunch, NodeAddresses } from '../../../protocol/store-node.ts';
-import { type StoreSystem, portsOf } from '../../../protocol/system.ts';
+import { type StoreSystem, launchNode, portsOf, projectOf } from '../../../protocol/system.ts';
 import type { ClientId, RequestBody, ResponseBody } from '../../../protocol/wire.ts';
 import type { Address } from '../../os/address.ts';
 import { realClock } from '../../os/clock.ts';
@@ -23,7 +24,8 @@ import { assignAddresses, describeServer } from './server-addresses.ts';
 export interface HostSettings {
   readonly system: string;
   readonly source: Deployment['source'];
-  readonly project: ComposeProject | undefined;
+  /** The store's origin, if it has members. */
+  readonly members: MemberOrigin | undefined;
   readonly options: SystemOptions;
   readonly seed: number;
   /** The IP address of each node. */
@@ -133,11 +135,11 @@ class ClientHost {
       port: portsOf(system, node).clients,
     });
     const described = this.#nodes.map((node) => this.#describe(node));
-    const { project } = system;
+    const project = projectOf(system);
     const { servers } = assignAddresses(this.#nodes.length, project);
     const aliases =
       project &&
-      projectAddresses(
+      memberAddresses(
         project,
         (node) => portsOf(system, node).clients,
         (service, port) => ({ host: servers[project.services.indexOf(service)] ?? '', port }),
@@ -163,7 +165,7 @@ class ClientHost {
 
   #launch({ node: self, life, folder: directory = nodeFolder, joined, upgradeFrom }: LaunchRequest): HostAnswer {
     try {
-      const launch = this.#system.launch({
+      const launch = launchNode(this.#system, {
         self,
         life,
         nodes: joined ?? this.#nodes,

@@ -39,7 +39,15 @@ export async function provideFolders(
   const other = projectOf(system)?.services.find(({ node }) => node === null);
   if (other !== undefined)
     throw new UnsupportedError(`The data folders cannot be prepared, because the service ${other.name} is not a node.`);
-  const key = JSON.stringify([system.name, source?.path, options, nodes, seed, upgradeFrom, projectOf(system)]);
+  const key = JSON.stringify([
+    system.name,
+    source?.path,
+    options,
+    nodes,
+    seed,
+    upgradeFrom,
+    system.kind === 'store' && system.origin,
+  ]);
   const folders =
     cache.get(key) ??
     (await prepare({ system, source, options, bug, nodes, seed, upgradeFrom, directory: null }).catch(explainFailure));

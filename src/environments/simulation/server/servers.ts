@@ -11,9 +11,10 @@ import { type Json, sameJson } from '../../../core/json.ts';
 import { testClients } from '../../../core/messages.ts';
 import type { Random } from '../../../core/random.ts';
 import { type Cancel, type Duration, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
+import { hasMembers } from '../../../protocol/origin.ts';
 import type { NodeContext, Protocol, ProtocolTypes } from '../../../protocol/protocol.ts';
 import type { NodeLaunch, NodeAddresses } from '../../../protocol/store-node.ts';
-import { type StoreSystem, portsOf } from '../../../protocol/system.ts';
+import { type StoreSystem, portsOf, projectOf } from '../../../protocol/system.ts';
 import { ProgramLog } from '../program/program-log.ts';
 import { wakeTimer } from '../program/program-node.ts';
 import { supervise } from '../../supervisor/supervised-process.ts';
@@ -141,7 +142,8 @@ export class Servers {
     const { system, deployment, timeline, network, messages, random, clock } = options;
     this.#options = options;
     for (const path of options.prepared?.executed ?? []) this.#executed.add(path);
-    const [{ project }, { nodes, hasMessageFaults, onTcpMessage }] = [system, deployment];
+    const project = projectOf(system);
+    const { nodes, hasMessageFaults, onTcpMessage } = deployment;
     const addresses = assignAddresses(nodes.length, project);
     const clientHost = (this.#clientHost = { name: testClients, address: addresses.clients, isNode: false });
     const hosts = addresses.servers.map((address, index) => ({
@@ -207,7 +209,8 @@ export class Servers {
     const { system, deployment, prepared, timeline } = this.#options;
     const { nodes, options, source } = deployment;
     const addresses = Object.fromEntries([...this.#servers].map(([node, { host }]) => [node, host.address]));
-    this.#clients.load({ system: system.name, source, project: system.project, options, addresses });
+    const members = hasMembers(system.origin) ? system.origin : undefined;
+    this.#clients.load({ system: system.name, source, members, options, addresses });
     const startNode = (node: NodeId): Promise<void> =>
       this.#project?.startNode(node, () => this.#startNode(node)) ?? this.#startNode(node);
     const isRestart = prepared !== undefined;
@@ -347,7 +350,7 @@ export class Servers {
     return [
       ...listBinaries(this.#executed, this.#arguments, process.env['PATH'] ?? ''),
       ...this.#scripts.values(),
-      ...listImageFiles(this.#options.images, this.#options.system.project),
+      ...listImageFiles(this.#options.images, projectOf(this.#options.system)),
       ...(this.#project?.mountedFolders() ?? []),
     ];
   }

@@ -7,7 +7,7 @@ import { tellStory } from './story.ts';
 import { crashFocus } from './testing/focus.ts';
 
 const ms = 1e6;
-const focus = crashFocus({ kind: 'service' });
+const focus = crashFocus({ kind: 'store' });
 
 function segment(
   at: number,

@@ -30,7 +30,7 @@ export type StoryStyle = Readonly<typeof protocol>;
 const styles: ByKind<StoryStyle> = {
   protocol,
   program: { ...protocol, quotesLogsOfPass: false, isEcho: repeatsMessageOrRole },
-  service: {
+  store: {
     parsesLogs: false,
     isEcho: () => false,
     quotesLogsOfPass: false,

@@ -116,7 +116,7 @@ const lostBytes = (node: string, bytes: number, path: string): DataLoss => ({
 test('a story says what a server lost with its power', () => {
   const fault = logged(1, { kind: 'kill', nodes: [n1], power: true }, [n1], 100, 2000);
   const [first] = tell({
-    focus: crashFocus({ kind: 'service', faults: [{ ...fault, effects: [lostBytes(n1, 600, 'wal')] }] }),
+    focus: crashFocus({ kind: 'store', faults: [{ ...fault, effects: [lostBytes(n1, 600, 'wal')] }] }),
   });
   expect(first?.text).toBe('n1 lost power and, with it, 600 unsynced bytes in wal.');
 });
@@ -255,7 +255,7 @@ test("a story marks the answer of a deposed leader, in the system's own words", 
 
 test('a story marks an acknowledgment without a majority, but only if the partition covered the write', () => {
   const cut = [n1, n3].map((other) => [n2, other] as const);
-  const sources = { focus: staleRead({ kind: 'service' }), roles: [leader(0, n2, 1), leader(500, n1, 2)] };
+  const sources = { focus: staleRead({ kind: 'store' }), roles: [leader(0, n2, 1), leader(500, n1, 2)] };
   const cutAt = (from: number) =>
     marked({ ...sources, faults: [logged(1, { kind: 'partition', cut }, [n2], from, 800)] });
   expect([cutAt(200), cutAt(305)]).toMatchInlineSnapshot(`
@@ -384,7 +384,7 @@ test('of several power losses, a story marks that of the node that lacks the wri
     effects: nodes.map((node) => lostBytes(node, 9, `${node}.wal`)),
   });
 
-  expect(keyStep({ focus: staleRead({ kind: 'service', faults: [losing(0, [n3]), losing(1, [n3, n1])] }) })).toBe(
+  expect(keyStep({ focus: staleRead({ kind: 'store', faults: [losing(0, [n3]), losing(1, [n3, n1])] }) })).toBe(
     'n3 and n1 lost power (n1 lost 9 unsynced bytes in n1.wal; n3 also lost data).',
   );
   expect(keyStep({ focus: staleRead({ faults: [losing(0, [n3])] }) })).toMatch(/^n3 lost power/);
@@ -394,7 +394,7 @@ test('of several power losses, a story marks that of the node that lacks the wri
 test("a story marks a store's acknowledgment only if it preceded the replication", () => {
   const segment = { connection: 1, port: 1, bytes: 9, isBinary: true, text: '' };
   const sentAt = (at: number) =>
-    keyStep({ focus: staleRead({ kind: 'service' }), messages: [{ ...sent(at, n2, n3, { type: 'data' }), segment }] });
+    keyStep({ focus: staleRead({ kind: 'store' }), messages: [{ ...sent(at, n2, n3, { type: 'data' }), segment }] });
   expect([sentAt(310), sentAt(302)]).toMatchInlineSnapshot(`
     [
       "n2 acknowledged process 1's write of 1 before any other node had received it.",
@@ -533,7 +533,7 @@ test('a story has every restart between the write and the read, and the write th
   const earlier = logged(9, { kind: 'kill', nodes: [n2] }, [n2], 10, 20);
   const focus = {
     ...findFocus({ ...staleRead().incident, keys: ['k1'] }, {}, [], [earlier, ...faults]),
-    kind: 'service' as const,
+    kind: 'store' as const,
   };
   const operations = [{ ...write(7, 495, 505), type: 'fail' as const }];
   expect(marked({ focus, operations })).toMatchInlineSnapshot(`

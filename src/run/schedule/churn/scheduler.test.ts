@@ -96,7 +96,7 @@ test('the churn of a simulated store goes on until a write has succeeded', () =>
   const shortFaults = {
     pace: seconds(1),
     within: seconds(200),
-    style: shortFaultStyles.service,
+    style: shortFaultStyles.store,
     churn: { transitions: 2, functions: [] },
   };
   const late = writes.filter(({ at }) => at < seconds(0.11) || at > seconds(60));

@@ -5,13 +5,8 @@ import { StartupError, UnsupportedError, UsageError } from '../../../../core/err
 import type { NodeId } from '../../../../core/ids.ts';
 import type { Random } from '../../../../core/random.ts';
 import { type Duration, inSeconds, milliseconds, seconds } from '../../../../core/time.ts';
-import {
-  type ComposeDependency,
-  type ComposeMount,
-  type ComposeProject,
-  type ComposeService,
-  isJob,
-} from '../../../../protocol/compose-project.ts';
+import type { ComposeMount, ComposeProject, ComposeService } from '../../../../protocol/compose-project.ts';
+import { type Dependency, isJob } from '../../../../protocol/members.ts';
 import type { Executable } from '../../../environment.ts';
 import type { ProgramEnd } from '../../../program-process.ts';
 import { StartOrder } from '../../../stores/compose-order.ts';
@@ -219,7 +214,7 @@ export class SimulatedProject {
   }
 
   /** Resolves to null once the condition holds, or to a message if a job does not finish in time. */
-  async #await(member: Member, condition: ComposeDependency['condition']): Promise<string | null> {
+  async #await(member: Member, condition: Dependency['condition']): Promise<string | null> {
     const { timeline, streams, startTimeout } = this.#options;
     const { host } = member;
     for (;;) {

@@ -5,7 +5,7 @@ import { ignoreErrors } from '../../../../core/errors.ts';
 import type { NodeId } from '../../../../core/ids.ts';
 import type { ComposeProject } from '../../../../protocol/compose-project.ts';
 import { type NodeLaunch, peerPort } from '../../../../protocol/store-node.ts';
-import { type StoreSystem, portsOf } from '../../../../protocol/system.ts';
+import { type StoreSystem, launchNode, packagesOf, portsOf, projectOf } from '../../../../protocol/system.ts';
 import type { Deployment, Executable } from '../../../environment.ts';
 import { requestImages } from '../../../unpacked-images/image-provider.ts';
 import type { UnpackedImage } from '../../../unpacked-images/unpacked-image.ts';
@@ -24,7 +24,7 @@ export async function provideImages(
   signal: AbortSignal,
 ): Promise<StoreImages> {
   const images = new Map<string, UnpackedImage>();
-  const { project, packages = [] } = system;
+  const [project, packages = []] = [projectOf(system), packagesOf(system)];
   if (project !== undefined) {
     const all = await requestImages({ project }, signal);
     return new Map(project.services.map(({ name }, index) => [name, all[index] as UnpackedImage]));
@@ -51,15 +51,21 @@ export function listImageFiles(images: StoreImages, project: ComposeProject | un
   ];
 }
 
-/** Omits this machine's paths, so that a project may move. */
+/**
+ * Omits this machine's paths, so that a project may move. Saved runs have the hash of this text, so its fields keep their
+ * released names and order.
+ */
 const formatSettings = ({ services }: ComposeProject): string =>
   JSON.stringify(
-    services.map((service) => ({
-      ...service,
+    services.map(({ name, service, node, software: _software, ...others }) => ({
+      name,
+      service,
+      node,
       origin: null,
+      ...others,
       exits: undefined,
       hasNoAddress: undefined,
-      mounts: service.mounts.map((mount) => ({ ...mount, source: null })),
+      mounts: others.mounts.map((mount) => ({ ...mount, source: null })),
     })),
   );
 
@@ -70,7 +76,7 @@ function previewLaunch(system: StoreSystem, { nodes, options }: Deployment, self
   const peerOf = (node: NodeId): string => `${addressOf(node)}:${peerPort(portsOf(system, node))}`;
   const directory = imageFolder;
   return ignoreErrors(() =>
-    system.launch({ self, nodes, options, life: 1, joins: false, directory, addressOf, clientOf, peerOf }),
+    launchNode(system, { self, nodes, options, life: 1, joins: false, directory, addressOf, clientOf, peerOf }),
   );
 }
 

@@ -1,13 +1,13 @@
-/** Defines the store of `--client`, and reads the Compose files of stores. */
+/** Defines the store of `--client`. */
 import { statSync } from 'node:fs';
-import { basename, dirname, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, resolve } from 'node:path';
 import { clients } from '../../systems/clients/index.ts';
-import { UsageError, isUsageError } from '../core/errors.ts';
-import { serviceLabel } from '../core/ids.ts';
+import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
-import { type StoreSystem, type System, portsOf } from '../protocol/system.ts';
-import { adaptStore, defineStore } from '../store-api/define-store.ts';
+import type { PublicSystem } from '../protocol/system.ts';
+import { type DefinedStore, enterStore, toDefinedStore } from '../store-api/defined-store.ts';
 import type { ClientDefinition, StoreDefinition } from '../store-api/definition.ts';
+import { validateDefinition } from '../store-api/validate-definition.ts';
 import type { LoadOptions } from './selection.ts';
 
 const example = "export default { claim: 'linearizable', client: ({ url }) => ({ read, write }) }";
@@ -56,49 +56,28 @@ export const nameAfterFolder = (folder: string): string =>
     .replaceAll(/[^\w-]+/g, '-') || 'store';
 
 /** Returns the store of a built-in client. It claims nothing, so a run needs `--claim`. */
-export const defineBuiltInStore = ({ files, name }: ClientSource, client: ClientDefinition): StoreSystem =>
-  adaptStore({ ...client, name, ...(files === undefined ? {} : { compose: files }) });
+export const defineBuiltInStore = ({ files, name }: ClientSource, client: ClientDefinition): DefinedStore =>
+  toDefinedStore({ ...client, name, ...(files === undefined ? {} : { compose: files }) });
 
-/** `fields` is the default export of the client's file. */
-export function defineClientStore({ files, client, name }: ClientSource, fields: unknown): StoreSystem {
-  if (typeof fields !== 'object' || fields === null || 'kind' in fields || !('client' in fields))
-    throw new UsageError(`${client} must export a plain object with a claim and a client. Write: ${example}`);
-  const store = { name, ...(fields as Omit<StoreDefinition, 'name'>) };
+/** `exported` is the default export of the client's file: the fields of a definition, or the result of `defineStore`. */
+export function defineClientStore({ files, client, name }: ClientSource, exported: unknown): DefinedStore {
+  const store = { name, ...readFields(client, exported) };
   // The same file may serve a Compose project and a running cluster, which has no services.
   const { services: _services, skipServices: _skipped, ...running } = store;
-  return defineStore(files === undefined ? running : { ...store, compose: files });
+  const definition = files === undefined ? running : { ...store, compose: files };
+  validateDefinition(definition);
+  return toDefinedStore(definition);
 }
 
-export const isComposeStore = (system: System | undefined): boolean =>
-  system?.kind === 'service' && system.compose !== undefined;
-
-/**
- * Has Compose read the system's files, if it has any. A failure is kept in `compose.error`, so that other systems still run.
- * `selection` is that of `ComposeProject`.
- */
-export async function withProject(system: System, selection: readonly string[] | null = []): Promise<System> {
-  if (system.kind !== 'service' || system.compose === undefined) return system;
-  const { readProject } = await import('../environments/docker/compose/read-project.ts');
-  const { requireIsolation } = await import('../environments/docker/compose/refusals.ts');
-  try {
-    const bound = system.bind?.({ ...(await readProject(system.compose.files)), selection }) ?? system;
-    if (bound.project !== undefined) requireIsolation(bound.project);
-    return bound;
-  } catch (error) {
-    if (!isUsageError(error)) throw error;
-    return { ...system, compose: { ...system.compose, error } };
-  }
-}
-
-/** Says which service each node is. Returns no line for a system without a Compose project, or before discovery. */
-export function describeServices(system: System): readonly string[] {
-  if (system.kind !== 'service' || system.project === undefined || system.project.open !== undefined) return [];
-  const { services } = system.project;
-  const nodes = services.flatMap(({ name, node }) =>
-    node === null
-      ? []
-      : `${node} is ${serviceLabel(name)}${system.servesClients?.(node) === false ? ' (no operations)' : `:${portsOf(system, node).clients}`}`,
+function readFields(file: string, exported: unknown): Omit<StoreDefinition, 'name'> {
+  const mistake = new UsageError(`${file} must export an object with a claim and a client. Write: ${example}`);
+  if (typeof exported !== 'object' || exported === null || !('client' in exported)) throw mistake;
+  if (!('kind' in exported)) return exported as StoreDefinition;
+  const system = exported as PublicSystem;
+  const { origin, definition } = system.kind === 'service' ? enterStore(system) : {};
+  if (definition === undefined) throw mistake;
+  if (origin?.kind === 'addresses') return definition;
+  throw new UsageError(
+    `--client needs a definition that does not say where its nodes come from, but ${file} has ${origin?.kind === 'compose' ? 'a Compose file' : 'a command or an image'}. Remove that from the definition, or test it as it is with --system ${isAbsolute(file) || file.startsWith('.') ? '' : './'}${file}.`,
   );
-  const others = services.filter(({ node }) => node === null).map(({ name }) => name);
-  return [`Nodes: ${nodes.join(', ')}.${others.length === 0 ? '' : ` Without faults: ${others.join(', ')}.`}`];
 }

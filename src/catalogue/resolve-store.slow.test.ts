@@ -5,8 +5,9 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { messageOf } from '../core/errors.ts';
 import { nodeNames } from '../core/ids.ts';
-import { findSystem } from '../run/plan/catalogue.ts';
-import { defineClientStore, describeServices, withProject } from './compose-store.ts';
+import type { ComposeOrigin } from '../protocol/origin.ts';
+import { defineClientStore } from './client-store.ts';
+import { describeMembers, readComposeOrigin } from './resolve-store.ts';
 
 /** Returns the line that names the nodes, or the error. */
 async function describe(text: string, fields: object = {}, selection: readonly string[] | null = []): Promise<string> {
@@ -16,15 +17,10 @@ async function describe(text: string, fields: object = {}, selection: readonly s
   writeFileSync(file, text);
   try {
     const store = { claim: 'linearizable', client: () => ({}), ...fields };
-    const system = await withProject(
-      defineClientStore({ files: [file], client: 'client.mjs', name: 'kv' }, store),
-      selection,
-    );
-    findSystem('kv', { systems: { kv: system }, workloads: {}, nemeses: {} }).claims(
-      { bug: null, values: {} },
-      nodeNames(system.nodeCount ?? 1),
-    );
-    return describeServices(system).join() || 'undecided';
+    const defined = defineClientStore({ files: [file], client: 'client.mjs', name: 'kv' }, store);
+    const { store: system, open } = (await readComposeOrigin(defined, defined.origin as ComposeOrigin))(selection);
+    system.claims({ bug: null, values: {} }, nodeNames(system.nodeCount ?? 1));
+    return open === null ? describeMembers(system).join() : 'undecided';
   } catch (error) {
     return messageOf(error).replaceAll(/\S*\/compose\.yaml/g, 'compose.yaml');
   }

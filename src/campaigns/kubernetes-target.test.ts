@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readTarget } from './find-pods.ts';
+import { readTarget } from './kubernetes-target.ts';
 
 test.each([
   [{ env: 'kubernetes', namespace: 'db' }, 'needs --context NAME and --namespace NAME'],

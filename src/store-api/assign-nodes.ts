@@ -1,6 +1,6 @@
 /**
- * Turns the services of a Compose project into nodes, as `--services` and the definition say. Where they leave a choice
- * open, every candidate becomes a node, and `project.open` tells discovery what to find out.
+ * Decides which members of a store are nodes, from `--services` and the definition. Where those leave a choice open,
+ * every candidate becomes a node, so that discovery can start it and try the client on it.
  */
 import { UsageError } from '../core/errors.ts';
 import { groupBy } from '../core/group-by.ts';
@@ -8,31 +8,34 @@ import type { NodeId } from '../core/ids.ts';
 import { unknownName } from '../core/suggest.ts';
 import {
   type Candidate,
-  type ComposeProject,
-  type ComposeService,
+  type Member,
+  type MemberNode,
+  type OpenQuestions,
   isJob,
   noPort,
-} from '../protocol/compose-project.ts';
+} from '../protocol/members.ts';
 import { type MemberEntry, defaultRole, parseEntry } from '../protocol/member-entries.ts';
 import type { StoreDefinition, StoreRole } from './definition.ts';
 import { formerNodes, formerPorts, wasJob } from './released-nodes.ts';
 
-export interface ComposeNode {
-  readonly service: string;
-  readonly port: number;
-  readonly serves: boolean;
-  /** Whether the definition has put the node in a role with `serves: false`, where its hooks may expect it. */
-  readonly mayTakeHooks: boolean;
+/** What the user has said about the members. */
+export interface Selection extends Pick<StoreDefinition, 'roles' | 'ports'> {
+  /** The entries of `--services`, as typed or discovered. Null for a run of a release that did not record them. */
+  readonly entries: readonly string[] | null;
+  /** The entries in the definition, which apply unless `entries` lists nodes. */
+  readonly listed: readonly string[];
+  /** The names of the members that are not started. */
+  readonly skipped: readonly string[];
 }
 
-/** The fields that a project adds to a definition. */
-export interface ComposeFields extends Pick<StoreDefinition, 'roles' | 'nodeCount' | 'startWithin'> {
-  readonly project?: ComposeProject;
-  /** The entries for n1, n2, ... */
-  readonly composeNodes?: readonly ComposeNode[];
+export interface Assignment<M extends Member> {
+  /** The members that run, the nodes first. */
+  readonly members: readonly M[];
+  readonly skipped: readonly M[];
+  readonly nodes: readonly MemberNode[];
+  /** Null if the selection decides everything, so that no discovery is needed. */
+  readonly open: OpenQuestions | null;
 }
-
-type Selection = Pick<StoreDefinition, 'services' | 'skipServices' | 'roles' | 'ports' | 'startWithin'>;
 
 interface Group {
   readonly name: string;
@@ -40,22 +43,18 @@ interface Group {
   readonly members: readonly MemberEntry[];
 }
 
-/** The default startup timeout in seconds. It is long because a replica may first have to copy its primary. */
-const startTimeout = 300;
-
-/** @throws UsageError if the definition or `whole.selection` names an unknown service or a published port. */
-export function assignNodes(store: Selection, whole: ComposeProject): ComposeFields {
-  const isReleased = whole.selection === null;
-  const skipped = select([...whole.services, ...whole.skipped], store.skipServices ?? []);
-  const started = whole.services.filter((service) => !skipped.includes(service));
-  const [given, own] = [expand(started, whole.selection ?? []), expand(started, store.services ?? [])];
-  const all = started.map((service) =>
-    [...given, ...own].some(({ name, use }) => name === service.name && use === 'job') ||
-    (isReleased && wasJob(service))
-      ? { ...service, exits: true as const }
-      : service,
+/** @throws UsageError if the selection names an unknown member or a published port. */
+export function assignNodes<M extends Member>(store: Selection, found: readonly M[]): Assignment<M> {
+  const isReleased = store.entries === null;
+  const skipped = select(found, store.skipped);
+  const started = found.filter((member) => !skipped.includes(member));
+  const [given, own] = [expand(started, store.entries ?? []), expand(started, store.listed)];
+  const all = started.map((member): M =>
+    [...given, ...own].some(({ name, use }) => name === member.name && use === 'job') || (isReleased && wasJob(member))
+      ? { ...member, exits: true }
+      : member,
   );
-  const find = ({ name }: MemberEntry): ComposeService => all.find((one) => one.name === name) as ComposeService;
+  const find = ({ name }: MemberEntry): M => all.find((one) => one.name === name) as M;
   const listed = [given, own].map((list) => list.filter(({ use }) => use !== 'job')).find((list) => list.length > 0);
   const isListed = listed !== undefined || store.roles !== undefined;
   const groups =
@@ -67,7 +66,8 @@ export function assignNodes(store: Selection, whole: ComposeProject): ComposeFie
             ),
         )
       : groupByRole(store.roles, all, listed ?? []);
-  const entries = groups.flatMap(({ role, members }) => {
+  const hasRoles = store.roles !== undefined || groups.length > 1;
+  const entries = groups.flatMap(({ name, role, members }) => {
     const nodes = members.map(find);
     const declared = nodes.map((node) => (isReleased ? formerPorts(node, nodes) : node.ports));
     const wanted = (role.ports ?? store.ports)?.client;
@@ -75,37 +75,33 @@ export function assignNodes(store: Selection, whole: ComposeProject): ComposeFie
       requireInnerPort(entry.port ?? wanted, entry.port === undefined ? nodes : [find(entry)]);
       const chosen = isListed || isReleased ? choosePort(entry, role, wanted, declared[index] ?? [], declared) : null;
       const candidate = chosen ?? { ...entry, port: wanted, isOpen: true };
-      return { candidate, port: candidate.port ?? declared[index]?.[0] ?? noPort, role };
+      return { candidate, port: candidate.port ?? declared[index]?.[0] ?? noPort, role: hasRoles ? name : undefined };
     });
   });
   const candidates = entries.map(({ candidate }) => candidate);
   const nodes = candidates.map(find);
   if (candidates.every(({ use }) => use !== 'operations'))
     throw new UsageError('No service of the Compose file gets operations. List the nodes, as in --services kv1,kv2.');
-  const twice = nodes.find((service, index) => nodes.indexOf(service) < index);
+  const twice = nodes.find((member, index) => nodes.indexOf(member) < index);
   if (twice !== undefined) throw new UsageError(`The service ${twice.name} has two roles. Remove it from one of them.`);
-  const services = [...nodes, ...all.filter((service) => !nodes.includes(service))].map((service, index) => ({
-    ...service,
-    node: index < nodes.length ? (`n${index + 1}` as NodeId) : null,
-    dependencies: service.dependencies.filter((dependency) => all.some(({ name }) => name === dependency.service)),
-  }));
-  const isOpen = !isReleased && candidates.some((one) => one.isOpen);
-  const roles = Object.fromEntries(groups.map(({ name, role, members }) => [name, { ...role, count: members.length }]));
   return {
-    project: { ...whole, services, skipped, open: isOpen ? { isListed, candidates } : undefined },
-    composeNodes: entries.map(({ candidate: { name, use }, port, role }) => ({
-      service: name,
+    members: [...nodes, ...all.filter((member) => !nodes.includes(member))].map((member, index) => ({
+      ...member,
+      node: index < nodes.length ? (`n${index + 1}` as NodeId) : null,
+      dependencies: member.dependencies.filter((dependency) => all.some(({ name }) => name === dependency.service)),
+    })),
+    skipped,
+    nodes: entries.map(({ candidate: { name, use }, port, role }) => ({
+      member: name,
       port,
       serves: use === 'operations',
-      mayTakeHooks: store.roles !== undefined && role.serves === false,
+      role,
     })),
-    nodeCount: nodes.length,
-    startWithin: store.startWithin ?? startTimeout,
-    ...(store.roles === undefined && groups.length === 1 ? {} : { roles }),
+    open: !isReleased && candidates.some((one) => one.isOpen) ? { isListed, candidates } : null,
   };
 }
 
-const toEntry = ({ name }: ComposeService): MemberEntry => ({ name, use: 'operations' });
+const toEntry = ({ name }: Member): MemberEntry => ({ name, use: 'operations' });
 
 /** The built-in targets of `--nemesis kill:TARGET`. A role with one of these names would shadow the target. */
 export const reservedRoles: RegExp = /^(?:one|minority|majority|all|primary|zone|n\d+)$/;
@@ -121,14 +117,14 @@ function groupByUse(entries: readonly MemberEntry[]): readonly Group[] {
   );
   return [
     { name: 'data', role: {}, members: entries.filter(({ use }) => use === 'operations') },
-    ...[...others].map(([name, members]) => ({ name, role: { serves: false }, members })),
+    ...[...others].map(([name, members]) => ({ name, role: {}, members })),
   ];
 }
 
 /** The roles list the nodes, so `listed` can only add details. */
 function groupByRole(
   roles: NonNullable<Selection['roles']>,
-  all: readonly ComposeService[],
+  all: readonly Member[],
   listed: readonly MemberEntry[],
 ): readonly Group[] {
   const groups = Object.entries(roles).map(([name, role]) => ({
@@ -142,14 +138,14 @@ function groupByRole(
 }
 
 /** Parses the entries, and returns one per container. The first entry that matches a container applies. */
-const expand = (all: readonly ComposeService[], texts: readonly string[]): readonly MemberEntry[] =>
+const expand = (all: readonly Member[], texts: readonly string[]): readonly MemberEntry[] =>
   texts
     .map(parseEntry)
     .flatMap((entry) => select(all, [entry.name]).map(({ name }) => ({ ...entry, name })))
     .filter(({ name }, index, entries) => entries.findIndex((entry) => entry.name === name) === index);
 
-/** Returns the services with these names, in the order of the names. A final `*` matches any text. */
-function select(all: readonly ComposeService[], names: readonly string[]): readonly ComposeService[] {
+/** Returns the members with these names, in the order of the names. A final `*` matches any text. */
+function select<M extends Member>(all: readonly M[], names: readonly string[]): readonly M[] {
   const found = names.flatMap((wanted) => {
     const matches = all.filter(({ name, service }) =>
       wanted.endsWith('*') ? name.startsWith(wanted.slice(0, -1)) : [name, service].includes(wanted),
@@ -160,7 +156,7 @@ function select(all: readonly ComposeService[], names: readonly string[]): reado
   return [...new Set(found)];
 }
 
-function requireInnerPort(wanted: number | undefined, nodes: readonly ComposeService[]): void {
+function requireInnerPort(wanted: number | undefined, nodes: readonly Member[]): void {
   const inner = nodes.map(({ published }) => published[String(wanted)]).find((port) => port !== undefined);
   if (inner !== undefined && !nodes.some(({ ports }) => ports.some((port) => port === wanted)))
     throw new UsageError(`${wanted} is a published port. Give the port inside the container, which is ${inner}.`);

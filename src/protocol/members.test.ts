@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type ComposeProject, listSecrets } from './compose-project.ts';
+import { listSecrets } from './members.ts';
 
 test.each([
   [['redis-server', '--requirepass', 'a b', '--masterauth', 'c', '--port', '1'], {}, ['a b', 'c']],
@@ -7,6 +7,5 @@ test.each([
   [['mongod', '--auth', '--replSet', 'rs0'], { ALLOW_EMPTY_PASSWORD: 'yes' }, []],
   [null, { DB_PASSWORD: 'e', REDIS_ARGS: '--requirepass f' }, ['e', 'f']],
 ])('finds the secrets in %j and %j', (command, environment, expected) => {
-  const project = { services: [{ entrypoint: null, command, environment }] } as unknown as ComposeProject;
-  expect(listSecrets(project)).toEqual(expected);
+  expect(listSecrets([{ command, environment }])).toEqual(expected);
 });

@@ -1,0 +1,140 @@
+/**
+ * The members of a store that harness finds instead of launching: the containers of a Compose project, or the pods of a
+ * namespace. Some members become nodes, and the others only run beside them. All types here are plain JSON.
+ */
+import type { NodeId } from '../core/ids.ts';
+import { isSecretName } from '../core/secrets.ts';
+import type { MemberEntry } from './member-entries.ts';
+import type { AddressMap, Endpoint } from './store-node.ts';
+
+export interface Member {
+  /** The name of the pod, or of the Compose service followed by `-1`, `-2`, ... if that has several replicas. */
+  readonly name: string;
+  /** The name of the Compose service, which its replicas share. For a pod, it equals `name`. */
+  readonly service: string;
+  /** Identifies the image's repository or Dockerfile, so that members with the same software can be recognized. */
+  readonly software: string;
+  /** The node that this member is. Null if it gets neither operations nor faults, or if no nodes are assigned yet. */
+  readonly node: NodeId | null;
+  /** Set if the member is listed as a job, so that it is expected to exit. */
+  readonly exits?: true;
+  /** Set if the member has no network, or uses the network of another member. */
+  readonly hasNoAddress?: true;
+  /** All host names that resolve to this member. */
+  readonly aliases: readonly string[];
+  /** The TCP ports that the member declares, as numbered inside its container. */
+  readonly ports: readonly number[];
+  /** Maps each port that is published on the host to the container's port. */
+  readonly published: { readonly [port: string]: number };
+  /** Replaces the image's ENTRYPOINT and discards its CMD, unless it is null. */
+  readonly entrypoint: readonly string[] | null;
+  /** Replaces the image's CMD, unless it is null. */
+  readonly command: readonly string[] | null;
+  readonly environment: { readonly [name: string]: string };
+  /** The members that this one waits for before it starts. */
+  readonly dependencies: readonly Dependency[];
+}
+
+export interface Dependency {
+  /** The `name` of another member. */
+  readonly service: string;
+  readonly condition: 'service_started' | 'service_healthy' | 'service_completed_successfully';
+}
+
+/** How a test uses a member that is a node. */
+export interface MemberNode {
+  /** The `name` of the member. */
+  readonly member: string;
+  /** The port on which clients connect, or `noPort`. */
+  readonly port: number;
+  /** Whether clients send operations to the node. Otherwise it gets only faults. */
+  readonly serves: boolean;
+  /** The node's role, which faults can target. Undefined if the store has no roles. */
+  readonly role: string | undefined;
+}
+
+/** What the definition and `--services` have left for discovery to find out. */
+export interface OpenQuestions {
+  /** Whether the user has listed the nodes, so that only their client ports are unknown. */
+  readonly isListed: boolean;
+  readonly candidates: readonly Candidate[];
+}
+
+/** A member that may be a node. */
+export interface Candidate extends MemberEntry {
+  /** Whether discovery must try the client on this member: on `port` if that is set, and otherwise on all its ports. */
+  readonly isOpen: boolean;
+}
+
+/** Stands for an unknown port. Nothing listens on it. */
+export const noPort = 1;
+
+/** Returns a member of which only the name is known, as from the entries of `--services` that a run has saved. */
+export const namedMember = (name: string): Member => ({
+  name,
+  service: name,
+  software: name,
+  node: null,
+  aliases: [name],
+  ports: [],
+  published: {},
+  entrypoint: null,
+  command: null,
+  environment: {},
+  dependencies: [],
+});
+
+/** Whether a member is expected to exit: it is listed as a job, or another one waits for its completion. */
+export const isJob = ({ name, exits }: Member, all: readonly Member[]): boolean =>
+  exits === true ||
+  all.some(({ dependencies }) =>
+    dependencies.some(({ service, condition }) => service === name && condition === 'service_completed_successfully'),
+  );
+
+/** Matches a flag and its value, in a command or in a variable such as REDIS_ARGS. */
+const flagPattern = /(?<!\S)--([\w-]+)[= ]+(?!--)(?:"([^"]*)"|'([^']*)'|([^\s;]+))/g;
+
+/** Returns the values of the members' variables and flags that are named like credentials. */
+export const listSecrets = (
+  members: readonly (Pick<Member, 'environment' | 'command'> & Partial<Pick<Member, 'entrypoint'>>)[],
+): readonly string[] =>
+  members.flatMap(({ environment, entrypoint, command }) => {
+    // Quote an argument that follows a flag, because it may contain spaces.
+    const words = [...(entrypoint ?? []), ...(command ?? [])].map((word, at, all) =>
+      /^--[\w-]+$/.test(all[at - 1] ?? '') && word.includes(' ') ? `"${word}"` : word,
+    );
+    const flags = [words.join(' '), ...Object.values(environment)]
+      .flatMap((text) => [...text.matchAll(flagPattern)])
+      .flatMap(([, name = '', ...values]) =>
+        isSecretName(name) || /^(?:requirepass|(?:master|primary)?auth)$/.test(name) ? values.join('') : [],
+      );
+    const variables = Object.entries(environment).flatMap(([name, value]) => (isSecretName(name) ? value : []));
+    // A switch such as ALLOW_EMPTY_PASSWORD holds no credential.
+    return [...variables, ...flags].filter((value) => !/^(?:yes|no|true|false|[01])$/i.test(value));
+  });
+
+const unreachable: Endpoint = { host: '127.0.0.1', port: noPort };
+
+/**
+ * Maps each `name:port` of the members, and each published port on localhost, to the endpoint that clients must use.
+ * `locate` returns null for a port that clients cannot reach. Connections to such a port or to a `skipped` member fail,
+ * so that they never reach a copy of the store that the user has started.
+ */
+export function memberAddresses<M extends Member>(
+  { services, skipped }: { readonly services: readonly M[]; readonly skipped: readonly M[] },
+  clientPort: (node: NodeId) => number,
+  locate: (member: M, port: number) => Endpoint | null,
+): AddressMap {
+  const addresses: { [address: string]: Endpoint } = {};
+  for (const member of [...services, ...skipped]) {
+    const add = (hosts: readonly string[], outer: number | string, inner: number): void => {
+      const endpoint = skipped.includes(member) ? null : locate(member, inner);
+      for (const host of hosts) addresses[`${host.toLowerCase()}:${outer}`] ??= endpoint ?? unreachable;
+    };
+    const { node, aliases, ports, published } = member;
+    for (const port of node === null ? ports : [clientPort(node), ...ports]) add(aliases, port, port);
+    for (const [outer, inner] of Object.entries(published))
+      add(['localhost', '127.0.0.1', '::1', '0.0.0.0'], outer, inner);
+  }
+  return addresses;
+}

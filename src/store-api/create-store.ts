@@ -1,0 +1,519 @@
+/** Builds the system that the engine tests from a definition's client and checks, and from a resolved origin. */
+import { UsageError, messageOf } from '../core/errors.ts';
+import type { NodeId } from '../core/ids.ts';
+import type { Inspection } from '../core/inspection.ts';
+import { addSecrets, redact } from '../core/secrets.ts';
+import { seconds } from '../core/time.ts';
+import { type Member, type MemberNode, listSecrets, noPort } from '../protocol/members.ts';
+import { type ResolvedOrigin, hasMembers, listMembers } from '../protocol/origin.ts';
+import type { ConnectionContext, Endpoint } from '../protocol/store-node.ts';
+import {
+  type Claim,
+  type StoreSystem,
+  type Violation,
+  isJobModel,
+  isLogModel,
+  isQueueModel,
+  plainClaim,
+  survivalAssumptions,
+} from '../protocol/system.ts';
+import { clientScope } from './address-translation.ts';
+import { AuxiliaryNodes } from './auxiliary-nodes.ts';
+import type { NodeSettings, StoreAddress, StoreClient, StoreDefinition, StoreNode, Options } from './definition.ts';
+import { isRedirect } from './failures.ts';
+import { claimedIsolation, claimedModels, claimedSurvival, normalizeOptions } from './options.ts';
+import { type OwnFunctions, listOwnFunctions } from './own-functions.ts';
+import { reach } from './reach.ts';
+import { type Roles, adaptRoles, checkNodeCount, locateNode } from './roles.ts';
+import { RoutingClient } from './routing-client.ts';
+import { toInspection } from './status.ts';
+import { StoreConnection, checkHttpStatus, functionNames, listFunctions, WrittenNumbers } from './store-connection.ts';
+
+/** The containers or pods of the store. Both are empty or undefined unless its origin has members. */
+interface MemberFields {
+  readonly allMembers: readonly Member[];
+  readonly memberNodes: readonly MemberNode[] | undefined;
+}
+
+/** The default startup timeouts in seconds. A member gets longer, because a replica may first have to copy its primary. */
+const startTimeouts = { launched: 30, member: 300 };
+
+/** `origin` replaces the origin that the definition names. */
+export function createStore<C extends StoreClient>(
+  definition: StoreDefinition<C>,
+  origin: ResolvedOrigin,
+): StoreSystem {
+  const memberNodes = hasMembers(origin) ? origin.nodes : undefined;
+  const store: StoreDefinition<C> & MemberFields = { ...definition, allMembers: listMembers(origin), memberNodes };
+  const auxiliary = new AuxiliaryNodes(memberNodes ?? [], store);
+  // If the definition does not list the client's functions, assume all of them until a client has connected to a
+  // running node and they can be detected.
+  let operations = listOperations(store, () => store.functions ?? functionNames);
+  const detect = (client: StoreClient): void =>
+    void (operations = listOperations(store, () => requireFunctions(store.name, store.functions, client)));
+  const numbersBySize: Record<number, WrittenNumbers> = {};
+  const roles = adaptRoles(store);
+  const servesClients = (node: NodeId): boolean => roles.servesClients?.(node) ?? true;
+  const asConnection = (connection: unknown): StoreConnection<C> => connection as StoreConnection<C>;
+  return {
+    kind: 'store',
+    origin,
+    ...describeStore(store),
+    ...roles,
+    ...adaptInvariants(store),
+    isStateless: store.stateless ?? hasStatelessReplicas(store),
+    ...(memberNodes && { answerWithoutClient: auxiliary.answer.bind(auxiliary) }),
+    ...(store.failoverWithin === undefined ? {} : { failoverWithin: seconds(store.failoverWithin) }),
+    ...(store.setup === undefined || store.status === undefined ? {} : { inspectsAfterSetUp: true }),
+    ...(store.upgradeFrom === undefined ? {} : { upgradeFrom: store.upgradeFrom }),
+    startWithin: seconds(store.startWithin ?? startTimeouts[memberNodes === undefined ? 'launched' : 'member']),
+    ...(definition.startWithin === undefined ? {} : { declaredStartWithin: seconds(definition.startWithin) }),
+    startFirst: store.order ?? [],
+    survives: ({ values }) => claimedSurvival(store, values),
+    mayNeedRepair: store.mayNeedRepair === true,
+    ...(store.status === undefined ? { leadership: 'unreported' } : {}),
+    setOperations: (found) => void (operations = found),
+    load: () => explainMissingPackage(store.name, Promise.resolve(store.load?.())),
+    async connect(host, port, place) {
+      const address = toStoreAddress(store, { host, port }, place);
+      const scope = memberNodes && clientScope(place);
+      const { valueBytes = 0 } = place.options;
+      const numbers = (numbersBySize[valueBytes] ??= new WrittenNumbers(valueBytes));
+      const opened = StoreConnection.open((given) => store.client(given), address, `${place.run}-`, numbers, scope);
+      const connection = await explainMissingPackage(store.name, opened);
+      connection.own = store;
+      detect(connection.client);
+      return connection;
+    },
+    inspect: (opened) => inspect(store, asConnection(opened), auxiliary),
+    async setUp(opened) {
+      const connection = asConnection(opened);
+      const { client, address } = connection;
+      await connection.run(async () => await store.setup?.(client, address)).catch(explainSetupArguments);
+      // The setup may have found out that the store supports another function.
+      detect(client);
+    },
+    answeredBy: (opened, type) => store.answeredBy?.(asConnection(opened).client, type),
+    isReady: (opened) => isReady(store, asConnection(opened)),
+    ...adaptHooks(store),
+    client: (context) => new RoutingClient(context, context.nodes.filter(servesClients), store.idempotent),
+    claims({ values }, nodes) {
+      checkNodeCount(store, nodes.length);
+      return storeClaims(store, operations, values);
+    },
+    options: normalizeOptions(store.options),
+    bugs: [],
+    get operations() {
+      return operations;
+    },
+    transactions: store.transactions ?? ['list-append'],
+  };
+}
+
+/** Without a claim, the functions of the client are only the helpers of the service's own operations. */
+function listOperations<C extends StoreClient>(
+  store: StoreDefinition<C>,
+  listClient: () => readonly string[],
+): readonly string[] {
+  const own = listOwnFunctions(store);
+  return own.length > 0 && (store.claim ?? store.promise) === undefined ? own : [...listClient(), ...own];
+}
+
+function adaptInvariants<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'hasReady' | 'own'> {
+  const { operations = {}, invariants } = store;
+  return {
+    hasReady: store.ready !== undefined || invariants !== undefined,
+    ...(invariants && { own: { operations, invariants } }),
+  };
+}
+
+/**
+ * The replicas of a Compose service have one configuration and no names of their own, so they can hardly form a cluster.
+ * Other nodes with a common port may be one, whose failover must be awaited.
+ */
+function hasStatelessReplicas({
+  status,
+  allMembers,
+  memberNodes = [],
+}: MemberFields & { readonly status?: unknown }): boolean {
+  const serving = memberNodes.flatMap(({ serves }, index) => (serves ? [allMembers[index]?.service] : []));
+  const ports = memberNodes.flatMap(({ serves, port }) => (serves || port === noPort ? [] : port));
+  return (
+    status === undefined && new Set(serving).size === 1 && ports.length > 0 && new Set(ports).size === ports.length
+  );
+}
+
+async function inspect<C extends StoreClient>(
+  store: StoreDefinition<C>,
+  connection: StoreConnection<C>,
+  auxiliary: AuxiliaryNodes,
+): Promise<Inspection> {
+  const { client, address } = connection;
+  const inspection = await connection.runHook('status', async () => {
+    const status = await store.status?.(client, address);
+    return status === undefined ? null : toInspection(status);
+  });
+  auxiliary.onStatus(address.node);
+  if (inspection === null && !(await isReady(store, connection))) throw new Error('it is not ready');
+  return inspection ?? { role: 'node' };
+}
+
+function describeStore<C extends StoreClient>(
+  store: StoreDefinition<C>,
+): Pick<
+  StoreSystem,
+  | 'name'
+  | 'title'
+  | 'vocabulary'
+  | 'summary'
+  | 'workloadFor'
+  | 'usualPorts'
+  | 'usualClaims'
+  | 'settings'
+  | 'likelyCause'
+  | 'sources'
+> {
+  const { name, title, vocabulary, usualPorts, usualClaims, summary = `The store ${name}.` } = store;
+  return {
+    name,
+    ...(title === undefined ? {} : { title }),
+    ...(vocabulary === undefined ? {} : { vocabulary }),
+    ...(usualPorts === undefined ? {} : { usualPorts }),
+    ...(usualClaims === undefined ? {} : { usualClaims }),
+    summary,
+    workloadFor(values) {
+      const models = claimedModels(store, values);
+      if (store.invariants !== undefined) return 'invariants';
+      if (models.length > 0 && models.every(isJobModel)) return 'jobs';
+      return models.some(isQueueModel) ? 'queue' : models.length > 0 && models.every(isLogModel) ? 'log' : undefined;
+    },
+    settings: (values, claim, functions) => listSettings(store, values, claim, functions),
+    likelyCause: (violation, { values }) => findLikelyCause(store, violation, values),
+    sources: () => listSources(store),
+  };
+}
+
+const adaptHooks = <C extends StoreClient>(store: StoreDefinition<C>) => ({
+  ...adaptTeardown(store),
+  ...adaptRestart(store),
+  ...adaptAdmin(store),
+  ...adaptPeek(store),
+  ...adaptClock(store),
+  ...adaptMembership(store),
+  ...adaptVersion(store),
+  ...adaptRemarks(store),
+});
+
+function checkSuccess(result: unknown): void {
+  if (result === false) throw new Error('it returned false');
+  checkHttpStatus(result);
+}
+
+function adaptTeardown<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'tearDown'> {
+  if (store.teardown === undefined) return {};
+  return {
+    async tearDown(opened) {
+      const connection = opened as StoreConnection<C>;
+      await connection.run(async () => await store.teardown?.(connection.client, connection.address));
+    },
+  };
+}
+
+function adaptRestart<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'afterRestart'> {
+  if (store.afterRestart === undefined) return {};
+  return {
+    async afterRestart(opened) {
+      const connection = opened as StoreConnection<C>;
+      const { client, address } = connection;
+      await reach(address);
+      await connection.runHook('afterRestart', async () => checkSuccess(await store.afterRestart?.(client, address)));
+    },
+  };
+}
+
+function adaptAdmin<C extends StoreClient>({ admin }: StoreDefinition<C>): Pick<StoreSystem, 'admin'> {
+  if (admin === undefined) return {};
+  const adapt = (name: string) => async (opened: unknown) => {
+    const connection = opened as StoreConnection<C>;
+    const { client, address } = connection;
+    await connection.runHook(name, async () => checkSuccess(await admin[name]?.(client, address)));
+  };
+  return { admin: new Map(Object.keys(admin).map((name) => [name, adapt(name)])) };
+}
+
+function listSources<C extends StoreClient>(store: StoreDefinition<C>): { readonly [name: string]: string } {
+  const hooks = (['client', 'setup', 'afterRestart'] as const).map((name) => [name, store[name]?.toString()]);
+  const admin = Object.entries(store.admin ?? {}).map(([name, code]) => [`admin.${name}`, code.toString()]);
+  return Object.fromEntries([...hooks, ...admin].filter(([, text]) => text !== undefined));
+}
+
+function adaptMembership<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'membership'> {
+  if (store.members === undefined) return {};
+  const run = async <T>(
+    name: string,
+    opened: unknown,
+    ask: (client: C) => Promise<T> | undefined,
+  ): Promise<T | undefined> => {
+    const connection = opened as StoreConnection<C>;
+    return await connection.runHook(name, async () => await ask(connection.client));
+  };
+  return {
+    membership: {
+      members: async (opened, all) =>
+        validateMembers(await run('members', opened, (client) => store.members?.(client, withRoles(store, all))), all),
+      setMembers: async (opened, members, all = members) =>
+        void (await run('setMembers', opened, (client) =>
+          store.setMembers?.(client, withRoles(store, members), withRoles(store, all)),
+        )),
+    },
+  };
+}
+
+/**
+ * Rethrows an error from the `setup` hook, with a hint if it suggests wrong parameters. A common mistake is to expect
+ * the list of nodes as an argument, as in `command`.
+ */
+function explainSetupArguments(error: unknown): never {
+  if (!(error instanceof TypeError) || !/is not (?:a function|iterable)|of undefined/i.test(error.message)) throw error;
+  throw new Error(`${error.message}. Its arguments are (client, address), and address.nodes lists the nodes`, {
+    cause: error,
+  });
+}
+
+/** Whether an error from `runHook` was caused by a `Redirect`. */
+const wasRedirected = (error: unknown): boolean => error instanceof Error && isRedirect(error.cause);
+
+function adaptPeek<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'peek' | 'isAbstention'> {
+  if (store.peek === undefined) return {};
+  return {
+    async peek(opened, key) {
+      const connection = opened as StoreConnection<C>;
+      const { client, numbers } = connection;
+      return numbers.restore(
+        await connection.runHook('peek', async () => await store.peek?.(client, connection.keyOf(key))),
+      );
+    },
+    isAbstention: wasRedirected,
+  };
+}
+
+function adaptClock<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'clock'> {
+  if (store.clock === undefined) return {};
+  return {
+    async clock(opened) {
+      const connection = opened as StoreConnection<C>;
+      return validateClock(await connection.runHook('clock', async () => await store.clock?.(connection.client)));
+    },
+  };
+}
+
+function adaptVersion<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'version'> {
+  if (store.version === undefined) return {};
+  return {
+    async version(opened) {
+      const connection = opened as StoreConnection<C>;
+      const version = await connection.run(async () => await store.version?.(connection.client, connection.address));
+      if (typeof version === 'string' && version.trim() !== '') return version.trim().replaceAll(/\s+/g, ' ');
+      throw new TypeError(`version must return a non-empty string; got ${JSON.stringify(version)}`);
+    },
+  };
+}
+
+function adaptRemarks<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'nodeRemarks'> {
+  if (store.remarks === undefined) return {};
+  return {
+    async nodeRemarks(opened) {
+      const connection = opened as StoreConnection<C>;
+      const remarks = await connection.run(async () => await store.remarks?.(connection.client, connection.address));
+      return [remarks ?? []].flat().map(redact);
+    },
+  };
+}
+
+function validateMembers(members: unknown, all: readonly StoreNode[]): readonly NodeId[] {
+  const names: readonly unknown[] = all.map(({ name }) => name);
+  if (Array.isArray(members) && members.every((member) => names.includes(member))) return members as NodeId[];
+  throw new TypeError(
+    `members must return a list of node names such as ${String(names[0])}; got ${JSON.stringify(members)}`,
+  );
+}
+
+/**
+ * Validates the result of the `clock` hook, which must be in milliseconds. The threshold catches a time in seconds,
+ * which would be read as a date in January 1970.
+ */
+function validateClock(result: unknown): number {
+  if (typeof result === 'number' && result > 1e11) return result;
+  throw new TypeError(`clock must return milliseconds since 1970; got ${String(result)}`);
+}
+
+/** Whether the node can serve requests. The default check is a read, because many clients connect lazily. */
+async function isReady<C extends StoreClient>(
+  store: StoreDefinition<C>,
+  connection: StoreConnection<C>,
+): Promise<boolean> {
+  const { client, address } = connection;
+  const answer = await connection.runHook('ready', async () => await store.ready?.(client, address));
+  if (answer !== undefined) return answer;
+  const [name, invariant] = Object.entries(store.invariants ?? {})[0] ?? [];
+  if (invariant !== undefined)
+    await connection.runHook(`invariant "${name}"'s read`, async () => checkHttpStatus(await invariant.read(client)));
+  else if (client.read === undefined) await reach(address);
+  else
+    await connection
+      .runHook('read', async () => await client.read?.(connection.keyOf('ready')))
+      .catch((error: unknown) => {
+        if (!wasRedirected(error)) throw error;
+      });
+  return true;
+}
+
+function requireFunctions(
+  name: string,
+  functions: readonly string[] | undefined,
+  client: StoreClient,
+): readonly string[] {
+  const found = typeof client === 'object' && client !== null ? listFunctions(client) : [];
+  if (found.length === 0)
+    throw new UsageError(
+      `The client of the store ${name} has no functions. Implement at least one of: ${functionNames.join(', ')}.`,
+    );
+  const missing = functions?.find((f) => !found.includes(f));
+  if (missing === undefined) return functions ?? found;
+  throw new UsageError(
+    `The client of the store ${name} has no function ${missing}, which is listed in the field functions. Implement it or remove it from the list.`,
+  );
+}
+
+const withRoles = <N extends StoreNode>(store: Roles, nodes: readonly N[]): readonly (N & StoreNode)[] =>
+  nodes.map((node) => ({ ...node, ...locateNode(store, node.name) }));
+
+const withUrl = <E extends Endpoint>(endpoint: E): E & { readonly url: string } => ({
+  ...endpoint,
+  url: `http://${endpoint.host}:${endpoint.port}`,
+});
+
+function memberSettings({ allMembers }: MemberFields, member: string | undefined): NodeSettings {
+  const { environment = {}, entrypoint, command } = allMembers.find(({ name }) => name === member) ?? {};
+  return { environment, command: [...(entrypoint ?? []), ...(command ?? [])] };
+}
+
+function toStoreAddress(
+  store: Pick<StoreDefinition, 'name' | 'roles' | 'options' | 'claim' | 'promise' | 'isolation'> & MemberFields,
+  endpoint: Endpoint,
+  { node, nodes, options, run, log, addresses, settingsOf }: ConnectionContext,
+): StoreAddress {
+  const { role, service } = locateNode(store, node);
+  const { values, claim } = options;
+  // The clients of a simulated store run in a process that has not planned the run.
+  const secrets = normalizeOptions(store.options).flatMap(({ name, secret }) =>
+    secret === true ? String(values[name] ?? '') : [],
+  );
+  addSecrets([...secrets, ...listSecrets(store.allMembers)]);
+  const located =
+    nodes &&
+    withRoles(store, nodes).map((one) => ({
+      ...withUrl(one),
+      ...memberSettings(store, one.service),
+      ...settingsOf?.(one),
+    }));
+  return {
+    ...withUrl(endpoint),
+    node,
+    options: values,
+    run,
+    claims: listClaims(store, values, claim),
+    ...memberSettings(store, service),
+    ...settingsOf?.(endpoint),
+    ...(role === undefined ? {} : { role }),
+    ...(service === undefined ? {} : { service }),
+    ...(located === undefined ? {} : { nodes: located }),
+    ...(log === undefined ? {} : { log }),
+    ...(addresses === undefined ? {} : { addresses }),
+  };
+}
+
+type ClaimFields = Pick<StoreDefinition, 'name' | 'claim' | 'promise' | 'isolation'>;
+
+const listClaims = (store: ClaimFields, options: Options, claim: string | undefined): readonly string[] =>
+  claim === undefined ? [...claimedModels(store, options), claimedIsolation(store, options) ?? []].flat() : [claim];
+
+/** Calls the store's `settings`. It never throws, because a faulty function must not prevent the report. */
+function listSettings(
+  store: ClaimFields & Pick<StoreDefinition, 'options' | 'settings'>,
+  options: Options,
+  claim: string | undefined,
+  functions: readonly string[],
+): Options {
+  try {
+    const modes = normalizeOptions(store.options).filter(({ choices }) => choices !== undefined);
+    const settings =
+      store.settings?.({ options, claims: listClaims(store, options, claim), functions }) ??
+      Object.fromEntries(modes.map(({ name, fallback }) => [name, options[name] ?? fallback]));
+    return Object.fromEntries(
+      Object.entries(settings).map(([name, value]) => [name, typeof value === 'string' ? redact(value) : value]),
+    );
+  } catch (error) {
+    return { settings: `unknown (${redact(messageOf(error))})` };
+  }
+}
+
+/** Converts the `claim` and `isolation` of a store into claims about its operations. */
+function storeClaims(
+  store: Pick<StoreDefinition, 'name' | 'claim' | 'promise' | 'isolation' | 'locksExpire' | 'survives'> &
+    OwnFunctions<never>,
+  all: readonly string[],
+  options: Options,
+): readonly Claim[] {
+  const { locksExpire = false } = store;
+  const own = listOwnFunctions(store);
+  const operations = all.filter((f) => !own.includes(f));
+  const models = claimedModels(store, options);
+  const isExpiring = (f: string): boolean => locksExpire && (f === 'acquire' || f === 'release');
+  const expiring = operations.filter(isExpiring);
+  const isolationLevel = claimedIsolation(store, options);
+  const assumed = survivalAssumptions[claimedSurvival(store, options)];
+  return [
+    ...models.flatMap((model) => [
+      plainClaim(
+        model,
+        operations.filter((f) => !isExpiring(f)),
+      ),
+      // Claims about expiring locks hold only in runs without faults, because any fault can make a lock expire: even a
+      // slow disk or delayed packets can hold up its renewal.
+      ...(expiring.length === 0 ? [] : [{ ...plainClaim(model, expiring), assumes: { noFaults: true } as const }]),
+    ]),
+    ...(isolationLevel === undefined ? [] : [plainClaim(isolationLevel, ['txn'])]),
+    ...(own.length === 0 ? [] : [plainClaim('invariants', own)]),
+  ].map((claim) => ({ ...claim, assumes: { ...claim.assumes, ...assumed } }));
+}
+
+/** Calls the store's `likelyCause`. It never throws, because a faulty hint must not prevent the report. */
+export function findLikelyCause(
+  store: Pick<StoreDefinition, 'name' | 'likelyCause'>,
+  violation: Violation,
+  options: Options,
+): string | undefined {
+  try {
+    const cause: unknown = store.likelyCause?.(violation, options);
+    if (cause instanceof Promise) cause.catch(() => {});
+    if (!cause) return undefined;
+    if (typeof cause === 'string') return cause;
+    return `Unknown: likelyCause of the store ${store.name} must return a string or undefined, and must not be async.`;
+  } catch (error) {
+    return `Unknown: likelyCause of the store ${store.name} failed: ${messageOf(error)}`;
+  }
+}
+
+const explainMissingPackage = <T>(store: string, work: Promise<T>): Promise<T> =>
+  work.catch((error: unknown) => Promise.reject(missingPackage(store, error) ?? error));
+
+/** Turns the failed import of a client package into installation advice. Returns null for other errors. */
+function missingPackage(store: string, error: unknown): UsageError | null {
+  if ((error as { readonly code?: unknown } | null)?.code !== 'ERR_MODULE_NOT_FOUND') return null;
+  const name = /^Cannot find package '([^']+)'/.exec((error as Error).message)?.[1];
+  if (name === undefined) return null;
+  return new UsageError(`The client of ${store} needs a package that is not installed. Run: npm install ${name}`, {
+    cause: error,
+  });
+}
