@@ -91,8 +91,8 @@ function readResult(resultsFolder: string, record: string): Pick<CaseResult, 'ro
  * alone is not enough, because a missing engine, image or program also causes it.
  */
 async function isUnsupportedFault(message: string): Promise<boolean> {
-  const { serviceLimitations } = await chooseEnvironment('local');
-  return [...(serviceLimitations?.().values() ?? [])].some((reason) => message.includes(reason));
+  const { storeLimitations } = await chooseEnvironment('local');
+  return [...(storeLimitations?.().values() ?? [])].some((reason) => message.includes(reason));
 }
 
 /** Describes how the result differs from the expected verdict. Returns null if it matches. */

@@ -25,7 +25,7 @@ export interface ChosenEnvironment {
 /** An environment that has not been opened yet. Opening it may be slow and may fail. */
 export interface EnvironmentChoice extends Pick<
   Environment,
-  'name' | 'faults' | 'limitations' | 'protocolLimitations' | 'serviceFaults' | 'serviceLimitations' | 'listMembers'
+  'name' | 'faults' | 'limitations' | 'protocolLimitations' | 'storeFaults' | 'storeLimitations' | 'listMembers'
 > {
   readonly reason: string;
   readonly open: (options: Omit<DockerOptions, 'limits'> & { readonly pull: PullPolicy }) => Promise<Environment>;
@@ -145,14 +145,14 @@ function toChoice(environment: Environment, reason: string, limits: Partial<Node
   const { name, faults, limitations = new Map(), protocolLimitations = new Map() } = environment;
   if (Object.keys(limits).length > 0)
     throw new UsageError(`--node-memory and --node-cpus need --env docker. Remove them to use --env ${name}.`);
-  const { serviceFaults = new Set(), serviceLimitations = () => new Map() } = environment;
+  const { storeFaults = new Set(), storeLimitations = () => new Map() } = environment;
   return {
     name,
     faults,
     limitations,
     protocolLimitations,
-    serviceFaults,
-    serviceLimitations,
+    storeFaults,
+    storeLimitations,
     reason,
     ...(environment.listMembers && { listMembers: environment.listMembers.bind(environment) }),
     open: async () => environment,

@@ -32,13 +32,13 @@ export interface Environment {
   readonly limitations?: Limitations;
   /** The additional limitations that apply to protocols. */
   readonly protocolLimitations?: Limitations;
-  /** Fault kinds that are supported for services only. */
-  readonly serviceFaults?: ReadonlySet<FaultKind>;
+  /** Fault kinds that are supported for stores only. */
+  readonly storeFaults?: ReadonlySet<FaultKind>;
   /**
-   * Returns the additional limitations that apply to services. They are computed on demand, because detecting them
+   * Returns the additional limitations that apply to stores. They are computed on demand, because detecting them
    * takes time.
    */
-  readonly serviceLimitations?: () => Limitations;
+  readonly storeLimitations?: () => Limitations;
   /**
    * Starts the nodes. If a node fails to start, rejects with the tail of its log. Crashes and external kills do not
    * reject; the cluster reports them through `findings` and `observations`.

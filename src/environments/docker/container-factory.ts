@@ -75,7 +75,7 @@ export class ContainerFactory implements NodeContainers {
   }
 
   /**
-   * Creates the container for an incarnation, unless the existing one has the right settings. A service may need a
+   * Creates the container for an incarnation, unless the existing one has the right settings. A store may need a
    * different command on restart, and the command of an existing container cannot be changed.
    */
   async #provide(node: NodeId, sidecar: Sidecar, incarnation: number): Promise<void> {

@@ -1,4 +1,4 @@
-/** Defines what runs in a node's container: the built-in node program, or the program of an existing service. */
+/** Defines what runs in a node's container: the built-in node program, or the program of a store. */
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import { UsageError } from '../../core/errors.ts';
@@ -24,9 +24,9 @@ const ownPorts = { peers: [7000], clients: 7001 } as const;
 
 export interface Launch {
   portsOf(node: NodeId): NodePorts;
-  /** Tracks the cluster's members. Set only for services. */
+  /** Tracks the cluster's members. Set only for stores. */
   readonly members?: StoreRoster | undefined;
-  /** The ports that link faults affect. Null means all ports, because a service's nodes may use any of them. */
+  /** The ports that link faults affect. Null means all ports, because a store's nodes may use any of them. */
   readonly linkPorts: readonly number[] | null;
   /** The Linux capabilities of the network sidecar. */
   readonly sidecarCapabilities: readonly string[];

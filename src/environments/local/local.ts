@@ -44,25 +44,24 @@ const onlySlowLinks =
   'The links of local processes can only be slowed down. Choose packets without a variant, or use --env sim.';
 
 /** The faults that local processes support on a machine with all prerequisites. */
-export const localFaultSupport: Pick<Environment, 'faults' | 'serviceFaults' | 'limitations' | 'protocolLimitations'> =
-  {
-    faults: new Set([...basicFaultKinds, 'packets']),
-    serviceFaults: new Set(['disk', 'clock']),
-    limitations: new Map([
-      ['disk:torn', onlySimulated],
-      ['disk:sync-error', onlySimulated],
-      ['packets:loss', onlySlowLinks],
-      ['packets:duplicate', onlySlowLinks],
-      ['packets:reorder', onlySlowLinks],
-      ['packets:hold', onlySlowLinks],
-    ]),
-    protocolLimitations: new Map([
-      [
-        'packets:rate',
-        'On local processes, only stores support packets:rate. Choose packets:delay, or use --env docker or --env sim.',
-      ],
-    ]),
-  };
+export const localFaultSupport: Pick<Environment, 'faults' | 'storeFaults' | 'limitations' | 'protocolLimitations'> = {
+  faults: new Set([...basicFaultKinds, 'packets']),
+  storeFaults: new Set(['disk', 'clock']),
+  limitations: new Map([
+    ['disk:torn', onlySimulated],
+    ['disk:sync-error', onlySimulated],
+    ['packets:loss', onlySlowLinks],
+    ['packets:duplicate', onlySlowLinks],
+    ['packets:reorder', onlySlowLinks],
+    ['packets:hold', onlySlowLinks],
+  ]),
+  protocolLimitations: new Map([
+    [
+      'packets:rate',
+      'On local processes, only stores support packets:rate. Choose packets:delay, or use --env docker or --env sim.',
+    ],
+  ]),
+};
 
 /**
  * Creates the local environment. `nodeProgram` is the program that each node runs, such as node-bundle.js; a source
@@ -73,7 +72,7 @@ export function local(nodeProgram: URL): Environment {
   return {
     name: 'local',
     ...localFaultSupport,
-    serviceLimitations() {
+    storeLimitations() {
       const reasons = new Map<FaultKind | FaultVariant, string | null>([
         ['partition', whyNoNamespaces()],
         ['packets', whyNoShaping('rate')],

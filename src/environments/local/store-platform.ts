@@ -1,5 +1,5 @@
 /**
- * Runs an existing service as local processes. Normally they listen on free ports of this machine. If the run's faults
+ * Runs a store as local processes. Normally they listen on free ports of this machine. If the run's faults
  * require it, each node gets its own network namespace instead.
  */
 import { randomInt } from 'node:crypto';

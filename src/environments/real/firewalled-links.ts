@@ -2,8 +2,8 @@
  * Links between nodes that each have their own network stack: containers, or processes in network namespaces. A link is
  * cut by firewall rules in the receiver's network sidecar, and the rules' counters show the dropped packets. A probe is
  * a connection attempt from the sender's sidecar, which shares the sender's address. A built-in node is probed on its
- * peer port: the kernel accepts the connection if the node is paused, and refuses it if the node is dead. A service is
- * probed on a port of its sidecar instead, because the service may not listen on its peer port, and its accept queue
+ * peer port: the kernel accepts the connection if the node is paused, and refuses it if the node is dead. A store is
+ * probed on a port of its sidecar instead, because the store may not listen on its peer port, and its accept queue
  * may fill up while it is paused.
  */
 import type { NodeId } from '../../core/ids.ts';
@@ -30,7 +30,7 @@ export class FirewalledLinks implements LinkObserver {
 
   /**
    * `ports` are the destination ports to block, or null to block all packets. A built-in node sends only over
-   * connections that it opened, so blocking the receiver's port cuts just one direction. A service may open a
+   * connections that it opened, so blocking the receiver's port cuts just one direction. A store may open a
    * connection from either side, so all of its ports must be blocked.
    */
   constructor(sidecars: ReadonlyMap<NodeId, LinkEnd>, ports: readonly number[] | null) {

@@ -39,7 +39,7 @@ export interface PacketParts {
   readonly nodes: ReadonlyMap<NodeId, { readonly isHealthy: boolean }>;
   readonly isCut: (link: Link) => boolean;
   /**
-   * The peer port on which built-in nodes respond to probes. Null for services, which may use any port. If null, all
+   * The peer port on which built-in nodes respond to probes. Null for stores, which may use any port. If null, all
    * traffic between the nodes is shaped, and the receiver's sidecar responds to probes.
    */
   readonly port: number | null;

@@ -65,11 +65,11 @@ export interface NodePlatform {
   createLauncher(node: NodeId, folder: string): NodeLauncher;
   /** Returns handlers for the fault kinds that not every environment supports. */
   extraHandlers?(parts: CommonParts): ReadonlyMap<FaultKind, FaultHandler>;
-  /** Tracks the cluster's members. Only set for services. */
+  /** Tracks the cluster's members. Only set for stores. */
   readonly members?: StoreRoster | undefined;
   /** Cuts and restores the power of the nodes' disks. Set only if the disks support that. */
   readonly power?: RealParts['power'];
-  /** Damages a file of a service node that is down, and returns the evidence. */
+  /** Damages a file of a store's node that is down, and returns the evidence. */
   corrupt?(node: NodeId, corruption: Corruption): Promise<string>;
   /** Called before any node is started. */
   prepare(signal: AbortSignal): Promise<void>;
@@ -100,13 +100,13 @@ export class RealCluster implements Cluster {
     messages: () => this.#control.messages(),
   };
   readonly #platform: NodePlatform;
-  /** The system under test, if it is a service. Null for protocol systems. */
+  /** The system under test, if it is a store. Null for protocol systems. */
   readonly #store: StoreSystem | null;
   readonly #control: Control;
   readonly #permanent: PermanentErrors | null;
   readonly #admin: AdminCalls;
   readonly #restartHook: RestartHook;
-  /** Handles the membership faults of a service. Null for protocol systems, which use `Membership` instead. */
+  /** Handles the membership faults of a store. Null for protocol systems, which use `Membership` instead. */
   readonly #members: StoreMembership | null;
   readonly #nodes: ReadonlyMap<NodeId, RealNode>;
   readonly #findings: Finding[] = [];
@@ -355,7 +355,7 @@ export class RealCluster implements Cluster {
     return new RealNode({
       name,
       folder,
-      ...(isBuiltIn ? {} : { service: system.name }),
+      ...(isBuiltIn ? {} : { store: system.name }),
       now: () => this.world.now(),
       launcher: this.#platform.createLauncher(name, folder),
       wanted: () => this.faults.wanted(name),

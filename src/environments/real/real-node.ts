@@ -73,8 +73,8 @@ export interface RealNodeOptions {
   readonly launcher: NodeLauncher;
   /** The folder for the node's log. */
   readonly folder: string;
-  /** The name of the service. Absent for the built-in node program, which logs its own starts. */
-  readonly service?: string;
+  /** The name of the store. Absent for the built-in node program, which logs its own starts. */
+  readonly store?: string;
   /** Returns the time since the start of the run. */
   now(): Instant;
   /** Returns the desired state under the active faults. */
@@ -116,7 +116,7 @@ export class RealNode {
   #state: 'absent' | 'changing' | 'running' | 'stopped' = 'absent';
   /** The node's exit, if it was unexpected. */
   #failed: Exit | null = null;
-  /** The role that was last logged for a service. */
+  /** The role that was last logged for a store. */
   #role = upRoleText;
   #closed = false;
   #changes: Promise<unknown> = Promise.resolve();
@@ -148,11 +148,11 @@ export class RealNode {
   }
 
   /**
-   * Logs the role of a service node when it changes; built-in nodes log their own. If the node did not respond, its
+   * Logs the role of a store's node when it changes; built-in nodes log their own. If the node did not respond, its
    * role is logged as unknown, unless a fault explains the silence.
    */
   logRole(inspection: Inspection | null): void {
-    if (this.#options.service === undefined || this.#current === null || this.#closed) return;
+    if (this.#options.store === undefined || this.#current === null || this.#closed) return;
     if (inspection === null && !this.isHealthy) return;
     const role = inspection === null || inspection.role === 'node' ? upRoleText : formatRole(inspection);
     if (role !== this.#role) this.#log((this.#role = role));
@@ -202,11 +202,11 @@ export class RealNode {
     await this.#awaitGone(this.#timeoutsMs.start);
     this.#state = 'changing';
     const incarnation = this.#options.launcher.launch(++this.#incarnations, this.#options.onStarted);
-    const [{ service, onEnded }, number] = [this.#options, this.#incarnations];
+    const [{ store, onEnded }, number] = [this.#options, this.#incarnations];
     void Promise.race([incarnation.exited, incarnation.ended ?? incarnation.exited]).then(() => onEnded?.(number));
     // Log the start now, before the program can write anything to the log.
-    if (service !== undefined)
-      this.#log(formatExternalStart(this.#incarnations, service, new Date().toISOString()), upRoleText);
+    if (store !== undefined)
+      this.#log(formatExternalStart(this.#incarnations, store, new Date().toISOString()), upRoleText);
     this.#role = upRoleText;
     this.#current = incarnation;
     const gone = incarnation.exited.then((exit) => {

@@ -67,7 +67,7 @@ export function push({ bytes, within, ...target }: Push | UnixPush): Promise<num
 }
 
 /**
- * Starts a server that answers the probes of `push` with a pong, as a built-in node does. Services do not answer these
+ * Starts a server that answers the probes of `push` with a pong, as a built-in node does. Stores do not answer these
  * probes, so this server answers in their place. It listens on any free port until the process exits. Resolves to that
  * port.
  */

@@ -70,7 +70,7 @@ export class Control {
 
   /**
    * Returns the message counters from the inspections so far, summed over all nodes and incarnations. Undefined for a
-   * service, which has no such counters.
+   * store, which has no such counters.
    */
   messages(): MessageCounters | undefined {
     const all = [...this.#messages.values()];
@@ -79,7 +79,7 @@ export class Control {
     return { serverMessages: sum('serverMessages'), clientMessages: sum('clientMessages') };
   }
 
-  /** Resolves if a service node is ready to serve after its first start, and rejects otherwise. */
+  /** Resolves if a store's node is ready to serve after its first start, and rejects otherwise. */
   async ready(node: NodeId): Promise<void> {
     const waited = this.#world.now() - (this.#firstReadyAt ??= this.#world.now());
     await this.#request(node, { type: 'harness/ready' }, Math.ceil(inMilliseconds(retryTimeout(waited)))).catch(
@@ -91,46 +91,46 @@ export class Control {
     this.unready.delete(node);
   }
 
-  /** Runs the setup function of a service, which prepares the store for its clients. */
+  /** Runs the setup function of a store, which prepares the store for its clients. */
   async setUp(node: NodeId, withinMs: number): Promise<void> {
     await this.#request(node, { type: 'harness/set-up' }, withinMs);
   }
 
-  /** Runs the function that removes the run's data from a service. */
+  /** Runs the function that removes the run's data from a store. */
   async tearDown(node: NodeId, withinMs: number): Promise<void> {
     await this.#request(node, { type: 'harness/tear-down' }, withinMs);
   }
 
-  /** Runs the function that prepares a service node after a restart. */
+  /** Runs the function that prepares a store's node after a restart. */
   async afterRestart(node: NodeId): Promise<void> {
     await this.#request(node, { type: 'harness/after-restart' }, this.#timeoutMs('hook'));
   }
 
-  /** Calls one of a service's admin functions. */
+  /** Calls one of a store's admin functions. */
   async admin(node: NodeId, name: string): Promise<void> {
     await this.#request(node, { type: 'harness/admin', name }, this.#timeoutMs('hook'));
   }
 
-  /** Returns the version of a service node's program. */
+  /** Returns the version of the program that a store's node runs. */
   async version(node: NodeId, { reconnects = false }: { readonly reconnects?: boolean } = {}): Promise<string> {
     const body = { type: 'harness/version', reconnects };
     return (await this.#request(node, body, changeFactor * this.#timeoutMs('poll')))['version'] as string;
   }
 
-  /** Returns the remarks of a service's client about the node. */
+  /** Returns the remarks of a store's client about the node. */
   async remarks(node: NodeId): Promise<readonly string[]> {
     const { remarks } = await this.#request(node, { type: 'harness/remarks' }, this.#timeoutMs('hook'));
     return remarks as readonly string[];
   }
 
-  /** Returns the cluster's members as this service node sees them. */
+  /** Returns the cluster's members as this store's node sees them. */
   async members(node: NodeId, all: readonly NodeAddresses[]): Promise<readonly NodeId[]> {
     const { members } = await this.#request(node, { type: 'harness/members', nodes: all as unknown as Json });
     return members as readonly NodeId[];
   }
 
   /**
-   * Asks a service node to replace the cluster's members with `members`. The request has its own connection, which is
+   * Asks a store's node to replace the cluster's members with `members`. The request has its own connection, which is
    * closed at the timeout, so that the client does not resume the change later and revert a newer one.
    */
   async setMembers(node: NodeId, members: readonly NodeAddresses[], all: readonly NodeAddresses[]): Promise<void> {

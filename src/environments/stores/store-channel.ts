@@ -1,7 +1,7 @@
 /**
- * A connection from one client to one node of a service. If the connection cannot be opened, the request was definitely
+ * A connection from one client to one node of a store. If the connection cannot be opened, the request was definitely
  * not sent. After any later failure, the request's outcome is unknown. This class also handles control requests,
- * because a service has no protocol host to handle them.
+ * because a store has no protocol host to handle them.
  */
 import { setImmediate } from 'node:timers/promises';
 import { type UsageError, isUsageError, messageOf } from '../../core/errors.ts';

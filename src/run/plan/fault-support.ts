@@ -94,20 +94,20 @@ function programSupport(_: System, { name }: EnvironmentFaults): Support {
 }
 
 function storeSupport(system: StoreSystem, environment: EnvironmentFaults): Support {
-  const { name, faults, serviceFaults } = environment;
+  const { name, faults, storeFaults } = environment;
   const all = new Map(environment.limitations);
   if (traitsOf(name).simulatesHardware) {
     all.set('membership:transfer', 'Stores transfer leadership through an admin function. Use --nemesis admin.');
     return { faults, limitations: all };
   }
-  for (const [fault, reason] of environment.serviceLimitations?.() ?? []) all.set(fault, reason);
+  for (const [fault, reason] of environment.storeLimitations?.() ?? []) all.set(fault, reason);
   all.set(
     'partition:one-way',
     'On real nodes, stores do not support one-way partitions. Choose another partition, or use --env sim.',
   );
   // A power loss needs the same control over the nodes' disks as a disk fault.
-  if (serviceFaults?.has('disk') !== true) all.set('kill:power', noPowerLoss);
-  if (!all.has('disk') && serviceFaults?.has('disk') !== true)
+  if (storeFaults?.has('disk') !== true) all.set('kill:power', noPowerLoss);
+  if (!all.has('disk') && storeFaults?.has('disk') !== true)
     all.set(
       'disk',
       'Disk faults of stores, except for disk:corrupt, are supported only with --env sim, or as root with --env local.',
@@ -117,8 +117,8 @@ function storeSupport(system: StoreSystem, environment: EnvironmentFaults): Supp
       'clock',
       `The clocks of ${system.name} cannot be changed on real nodes, where clock faults need a program that works with libfaketime and a store definition that reports the time (clock). Use --env sim.`,
     );
-  else if (serviceFaults?.has('clock') !== true)
+  else if (storeFaults?.has('clock') !== true)
     all.set('clock', 'Clock faults of stores are supported only with --env sim, or as root with --env local.');
   all.set('clock:within-bound', noSmallSteps).set('membership:transfer', noTransfer(system));
-  return { faults: [...faults, ...(serviceFaults ?? [])], limitations: all };
+  return { faults: [...faults, ...(storeFaults ?? [])], limitations: all };
 }

@@ -24,7 +24,7 @@ export type ContextEntry =
  * - `tools` adds iptables and tc to `base`.
  * - `node` adds the node program to `base`.
  * - `holder` adds the network sidecar program to `tools`.
- * - `service` is an existing service, installed from packages.
+ * - `service` is a store, installed from packages.
  * - `control` is the image of the control container, or one of its parents.
  */
 export type ImageRole = 'base' | 'tools' | 'node' | 'holder' | 'service' | 'control';

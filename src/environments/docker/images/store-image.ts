@@ -1,4 +1,4 @@
-/** Provides the image of an existing service: its own image, or one built from its Dockerfile or Debian packages. */
+/** Provides the image of a store: its own image, or one built from its Dockerfile or Debian packages. */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -25,7 +25,7 @@ interface ImageOrigin {
 }
 
 /**
- * Returns the name of an image that contains the service's program. Returns null if the service specifies neither an
+ * Returns the name of an image that contains the store's program. Returns null if the store specifies neither an
  * image nor packages, in which case it runs in the node image.
  */
 export async function storeImage(

@@ -13,7 +13,7 @@ export type SidecarRequest =
   | { readonly kind: 'sockets' }
   /** Replaces the content of the file atomically. */
   | { readonly kind: 'write'; readonly path: string; readonly text: string }
-  /** Creates a world-writable folder, because a service may run as a user other than root. */
+  /** Creates a world-writable folder, because a store may run as a user other than root. */
   | { readonly kind: 'share'; readonly path: string }
   /** Sets a fault's clock skew, or removes it if null. Responds once the clock file is written. */
   | { readonly kind: 'skew'; readonly fault: FaultId; readonly skew: ClockSkew | null }

@@ -1,7 +1,7 @@
 /**
  * The program of a network sidecar, which owns the network namespace of a node. The node joins the namespace but cannot
  * change it. As a result, network faults survive the death of the node, can be changed while the node is paused, and
- * need no tools in a service's image. The harness keeps the program's standard input open, and the program exits when
+ * need no tools in a store's image. The harness keeps the program's standard input open, and the program exits when
  * that input closes.
  */
 import { chmodSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
