@@ -237,7 +237,7 @@ describe('a node that exits unexpectedly', () => {
 });
 
 it('logs each role change of a service, and silence only if no fault explains it', async () => {
-  const { node, become, state } = setUp(undefined, { service: 'mykv' });
+  const { node, become, state } = setUp(undefined, { store: 'mykv' });
   await become('running');
 
   for (const role of ['node', 'follower', 'follower', 'leader']) node.logRole({ role });
