@@ -1,4 +1,7 @@
-/** Everything that harness creates in a cluster: a relay, an agent per machine and a record of the run, in one namespace. */
+/**
+ * Manages the namespace that holds everything that harness creates in a cluster: a relay, one agent per machine, and a
+ * record of the run.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError, clauseOf } from '../../core/errors.ts';
 import { waitingFor } from '../../core/waits.ts';
@@ -21,7 +24,10 @@ import { Relay, relayProgram, relayWatchdog } from './relay.ts';
 import { programVariable } from './remote-program.ts';
 import { Watch } from './watch.ts';
 
-/** What another process needs to clean up after a run. While the record exists, no other run starts in the namespace. */
+/**
+ * The data that another process needs to clean up after a run. It also serves as a lock: while the record exists, no
+ * other run starts in the namespace.
+ */
 export interface RunRecord {
   readonly target: KubernetesTarget;
   /** The id in the names of the run's tables and keys. */
@@ -35,15 +41,20 @@ export interface RunRecord {
 }
 
 const recordName = 'harness-run';
-/** Marks the objects that harness deletes. An administrator's namespace lacks it. */
+/**
+ * The label of the objects that harness creates and later deletes. If an administrator has created the agents'
+ * namespace, the namespace lacks this label, and harness keeps it.
+ */
 const temporary = 'harness-ts/temporary';
 const labels = { [temporary]: 'true' };
-/** Includes pulling the image. */
+/** How long an agent or the relay may take to start, including the time to pull its image. */
 const startTimeoutMs = 180_000;
 const connectTimeoutMs = 30_000;
-/** The pods exit 30 s after the last heartbeat. */
+/** How long to wait for the pods of an earlier run to exit. They exit 30 s after that run's last heartbeat. */
 const expiryMs = 45_000;
-/** A run creates its first pod within this time of its record. */
+/**
+ * The maximum time between creating a run's record and its first pod. A younger record without pods counts as active.
+ */
 const firstPodMs = 20_000;
 /** A pod that runs for a day is stopped, whatever its program does. */
 const maxLifetimeSeconds = 86_400;
@@ -87,7 +98,11 @@ export class AgentNamespace {
     return text === undefined ? null : (JSON.parse(text) as RunRecord);
   }
 
-  /** Creates the namespace if it is missing, and the record. @throws UsageError if another run was faster. */
+  /**
+   * Claims the namespace for this run by creating the run's record. Creates the agents' namespace first if it is
+   * missing.
+   * @throws UsageError if another run has already created its record.
+   */
   async claim(record: RunRecord): Promise<void> {
     if ((await this.#findNamespace()) === null) {
       const admission = Object.fromEntries(
@@ -134,13 +149,16 @@ export class AgentNamespace {
       () => new Relay(this.#kubectl, this.name, 'relay'),
       signal,
     );
-    // All pods must exist before a failure is cleaned up.
+    // Wait for every start to settle before throwing, so that no pod is created after the caller has cleaned up.
     const results = await Promise.allSettled([relay, ...machines.map((machine) => this.agentOn(machine, signal))]);
     for (const result of results) if (result.status === 'rejected') throw result.reason;
     return await relay;
   }
 
-  /** Starts the agent if necessary, because a pod may have moved to another machine. */
+  /**
+   * Returns the agent on a machine, and starts it on first use. An agent may have to start during a run, because a
+   * replacement pod of the store can be scheduled on another machine.
+   */
   agentOn(machine: string, signal?: AbortSignal): Promise<Agent> {
     const name = `agent-${this.#agents.size + 1}`;
     const connect = (): Agent => new Agent(this.#kubectl, this.name, name, machine);
@@ -161,7 +179,7 @@ export class AgentNamespace {
     for (const program of this.#programs) program.close();
   }
 
-  /** An agent undoes its faults when its pod is deleted. */
+  /** Deletes the pods of the agents and the relay. Each agent undoes its faults as its pod is deleted. */
   async deletePods(): Promise<void> {
     await this.#kubectl.run(['delete', 'pods', `--namespace=${this.name}`, `--selector=${temporary}`]);
   }
@@ -290,7 +308,7 @@ const stateMount = { name: 'state', mountPath: '/state' };
 /** Kubernetes would expand `$(NAME)` and `$$` in the value. */
 const programEntry = (text: string): object => ({ name: programVariable, value: text.replaceAll('$', '$$$$') });
 
-/** Whether the pod cannot belong to an active run. */
+/** Whether an agent or relay pod has exited or cannot start, so that no active run can be using it. */
 const isIdle = (pod: Pod): boolean => hasEnded(pod) || explainFailure(pod) !== null;
 
 /** Returns why the pod will not run, or null if it may. */

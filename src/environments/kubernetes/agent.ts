@@ -90,7 +90,7 @@ export class Agent {
     });
   }
 
-  /** Returns the command's output, or null if its pod or container has no process. */
+  /** Runs a command and returns its output, or null if the pod or container that the command targets has no process. */
   async call(...command: Command): Promise<string | null> {
     const answer = await withTimeout(timeoutMs, (await this.program.connected(timeoutMs)).send(command));
     if (answer?.status === 0) return answer.output;

@@ -19,7 +19,10 @@ import { PodFaults } from './pod-faults.ts';
 import { PodLogs } from './pod-logs.ts';
 import type { Session } from './session.ts';
 
-/** After this time without its relay, a run ends. The relay itself expires a little later. */
+/**
+ * A run ends if its connection to the relay is down for this long. The relay's pod exits a little later, 30 s after the
+ * last heartbeat.
+ */
 const maxOutageMs = 20_000;
 
 export async function attachToPods(
@@ -76,7 +79,11 @@ export async function attachToPods(
   };
 }
 
-/** Returns the API server's Service first, and then its real addresses, to which eBPF may translate before any rule applies. */
+/**
+ * Returns the endpoints of the API server: first the address of its Service, then the real addresses behind that
+ * Service. A partition must block both, because an eBPF network plugin may translate the Service's address before
+ * iptables sees the packet.
+ */
 async function findApiServers(kubectl: Kubectl, pods: readonly NodePod[]): Promise<readonly Endpoint[]> {
   const reached = await Promise.all(pods.map((pod) => pod.reach()));
   const [host = '', port] = (await reached.find((one) => one !== null)?.agent.call('api'))?.split(' ') ?? [];
@@ -84,6 +91,6 @@ async function findApiServers(kubectl: Kubectl, pods: readonly NodePod[]): Promi
   const real = (endpoints ?? [])
     .flatMap(({ addresses }) => addresses)
     .flatMap((address) => (ports ?? []).map((one) => ({ host: address, port: one.port ?? 443 })));
-  // AKS may set the variable to a host name.
+  // `host` comes from KUBERNETES_SERVICE_HOST, which on Azure (AKS) may be a host name instead of an IP address.
   return [...(isIP(host) === 0 ? [] : [{ host, port: Number(port) }]), ...real];
 }

@@ -13,7 +13,11 @@ const handshakeTimeoutMs = 2_000;
 /** With TLS 1.3, a server rejects the client's certificate only after the handshake. */
 const rejectionTimeoutMs = 500;
 
-/** `pems` are the pod's certificates and keys. `open` connects to the port. Returns undefined if there is no certificate. */
+/**
+ * Detects whether a port uses TLS, by trying a handshake first without a client certificate and then with each of the
+ * pod's. `pems` are the pod's certificates and keys, and `open` connects to the port. Returns undefined if `pems` has
+ * no certificate.
+ */
 export async function detectTls(pems: readonly string[], open: () => Promise<Duplex>): Promise<PortTls | undefined> {
   const blocks = (label: string): readonly string[] => [
     ...new Set(
@@ -25,7 +29,7 @@ export async function detectTls(pems: readonly string[], open: () => Promise<Dup
   const ca = certificates.filter((one) => one.ca || one.issuer === one.subject).join('');
   const identities = blocks('[A-Z ]*PRIVATE KEY').flatMap((key) => {
     const own = certificates.filter((one) => ignoreErrors(() => one.checkPrivateKey(createPrivateKey(key))));
-    // A server needs the intermediate CAs too.
+    // Send the issuer along with the certificate, because the server needs an intermediate CA to verify it.
     return own.map((one) => ({
       key,
       cert: [one, ...certificates.filter((other) => other !== one && one.checkIssued(other))].join(''),
@@ -39,7 +43,10 @@ export async function detectTls(pems: readonly string[], open: () => Promise<Dup
   return { isUsed: true, ...trusted };
 }
 
-/** Sends no data, so the server need not be verified. */
+/**
+ * Tries a TLS handshake with this client identity. The server's certificate is not verified, because no application
+ * data is sent.
+ */
 function handshake(stream: Duplex, identity: Identity): Promise<'accepted' | 'rejected' | 'plain'> {
   const socket = connect({ socket: stream, rejectUnauthorized: false, ...identity });
   let timer: NodeJS.Timeout;

@@ -15,14 +15,17 @@ export interface Cleanup {
   readonly keptData: string | null;
 }
 
-/** Returns the store that can remove the data of the recorded run, or null if there is none. */
+/**
+ * Returns the definition of the recorded run's store, whose client removes the run's data, or null if it is not found.
+ */
 export type FindStore = (
   record: RunRecord,
 ) => Promise<{ readonly system: StoreSystem; readonly options: SystemOptions } | null>;
 
 /**
- * Thaws the pods, removes their rules and the run's data, and deletes the agents. Returns null if nothing was left. If
- * the data cannot be removed, the record stays for another attempt, unless this one `isLast`.
+ * Cleans up after an earlier run: thaws the pods, removes their iptables rules and the run's data, and deletes the
+ * agents. Returns null if no run has left anything behind. If the data cannot be removed, the run's record is kept for
+ * a later attempt, unless `isLast` is set.
  */
 export async function cleanNamespace(
   kubectl: Kubectl,
@@ -35,7 +38,7 @@ export async function cleanNamespace(
   const found = await agents.findLeftovers(signal);
   if (found === null) return null;
   const { agentImage = found.target.agentImage, relayImage = found.target.relayImage } = given;
-  // Another user may have another name for the context.
+  // Use the caller's context instead of the recorded one, because each user's kubeconfig may name it differently.
   const target = { ...found.target, context: given.context, namespace: given.namespace, agentImage, relayImage };
   const record = { ...found, target };
   const pods = await selectPods(kubectl, target).catch((error: unknown) =>
@@ -63,7 +66,11 @@ export async function cleanNamespace(
   }
 }
 
-/** Without entries, returns the ports at which discovery may have written. */
+/**
+ * Returns the client ports through which the run's data can be removed. `services` are entries of `--services`. If it
+ * is empty, as during discovery, returns the likely ports of all pods, because discovery may have written through any
+ * of them.
+ */
 export function listClientPorts(
   { namespace: { members } }: Session,
   { usualPorts }: StoreSystem,

@@ -36,7 +36,11 @@ export function createReader(kubectl: Kubectl, namespace: string): ReadData {
   };
 }
 
-/** With `secret`, only that Secret provides logins. @throws UsageError if it does not exist. */
+/**
+ * Reads a pod's variables, command, logins and certificates. If the target names a Secret (`--secret`), the logins come
+ * only from that Secret, and the variables and the command are left empty.
+ * @throws UsageError if that Secret does not exist.
+ */
 export async function readSettings(
   pod: Pod,
   { secret, namespace }: KubernetesTarget,
@@ -72,7 +76,7 @@ const expand = (text: string, find: (name: string) => string | undefined): strin
     name === undefined ? '$' : (find(name) ?? match),
   );
 
-/** Each password of a Secret makes a login, together with the Secret's user and database. */
+/** Returns one login for each password in a Secret. Each gets the Secret's user name and database, if it has them. */
 function listLogins(data: Data): readonly Login[] {
   const entries = Object.entries(data).filter(([, value]) => !isPem(value));
   const find = (pattern: RegExp): string | undefined => entries.find(([key]) => pattern.test(key))?.[1].trim();

@@ -1,10 +1,13 @@
 /** Decides which faults would destroy a pod or its data, for which the store must not be blamed. */
 import { type Container, type Pod, controllerOf } from './objects.ts';
 
-/** A pause counts too, because a liveness probe may restart the container. */
+/** A fault that may make Kubernetes restart a container. A pause can do so by making a liveness probe fail. */
 export type Disruption = 'kill' | 'stop' | 'pause';
 
-/** The volumes that hold no data of the store, and those that a new pod may not get again. */
+/**
+ * The kinds of volume that do not preserve the store's data. `configuration` volumes never hold any, and the contents
+ * of `ephemeral` volumes may be lost when the pod is replaced.
+ */
 const configuration = ['secret', 'configMap', 'projected', 'downwardAPI', 'image'];
 const ephemeral = ['emptyDir', 'ephemeral', 'hostPath'];
 
@@ -17,7 +20,10 @@ function listSurvivors(pod: Pod, { volumeMounts = [] }: Container, fault: Disrup
   );
 }
 
-/** Completes "The pod NAME ...". Returns null if the pod's spec shows no reason against the fault. */
+/**
+ * Explains why the fault would destroy the pod or its data, as a phrase that completes "The pod NAME ...". Returns null
+ * if the fault is safe according to the pod's spec.
+ */
 export function explainLoss(
   pod: Pod,
   fault: Disruption,
@@ -55,10 +61,13 @@ export function explainMeasuredLoss(pod: Pod, fault: Disruption, container: Cont
   return `writes ${data}, which does not survive ${survived[fault]}`;
 }
 
-/** A write-ahead log may end in `.log` too, but its name is a number. */
+/**
+ * Matches the paths of files that hold no data of the store, such as devices, logs and pid files. A `.log` file matches
+ * only if its name starts with a letter, because write-ahead logs have names such as `000003.log`.
+ */
 const otherFiles = /^\/(?:dev|proc|sys|run|var\/log|var\/run)\/|\/[a-z][^/]*\.(?:log|out|pid)[.\d]*$| \(deleted\)$/i;
 
-/** Returns the largest file that may hold data. One in `/tmp` counts only if there is no other. */
+/** Returns the largest open file that may hold data. A file in `/tmp` is chosen only if there is no other candidate. */
 function findData(written: string): string | undefined {
   const paths = [...written.matchAll(/^([1-9]\d*) (\/.*)$/gm)]
     .toSorted((one, other) => Number(other[1]) - Number(one[1]))

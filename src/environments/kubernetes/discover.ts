@@ -13,7 +13,9 @@ import { type Pod, declaredPorts } from './objects.ts';
 import { listProcesses, readSockets, watchCrashLoops } from './pod-crash-loops.ts';
 import type { Session } from './session.ts';
 
-/** The pods already run, so they get less time than a project that has to start. */
+/**
+ * The default time to wait for a pod to answer. It is shorter than for Compose, because the pods are already running.
+ */
 const defaultWait = seconds(60);
 
 export const describePod = (name: string, pod: Pod): Member => ({

@@ -1,6 +1,7 @@
 /**
- * Gives each port of a pod or Service a port on this machine, which stays the same when the pod is replaced. Such a port
- * accepts every connection, so a client first waits until the relay has reached the real one.
+ * Forwards a local port to each port of a pod or Service, through the relay. The local port stays the same when the pod
+ * is replaced. A local port accepts connections even if the pod is down, so the gateway connects to the pod first, and
+ * lets a client connect only if that succeeds.
  */
 import { once } from 'node:events';
 import { type AddressInfo, type Server, type Socket, createServer } from 'node:net';
@@ -35,7 +36,10 @@ class LocalPort {
     }));
   }
 
-  /** Connects to the real port, for the next client. A mere probe would show in the server's log and error counts. */
+  /**
+   * Connects to the port in the cluster, and keeps the connection for the next client. A probe that connected and
+   * closed again would show up in the server's log and error counters.
+   */
   async reserve(): Promise<void> {
     const stream = await this.open();
     this.#reserved.add(stream.once('close', () => this.#reserved.delete(stream)));
@@ -67,7 +71,7 @@ interface PodPort {
   readonly port: number;
   readonly local: LocalPort;
   tls?: PortTls | undefined;
-  /** The detection of TLS. It is repeated until a client has connected. */
+  /** The current or finished TLS detection. Until a client has connected once, each failed connection resets it. */
   detecting?: Promise<unknown> | undefined;
   hasWorked?: true;
 }

@@ -3,7 +3,7 @@ import type { Readable, Writable } from 'node:stream';
 import { execa } from 'execa';
 import { UsageError } from '../../core/errors.ts';
 
-/** kubectl has failed. `reason` is the API server's, in lowercase, such as `notfound`. */
+/** A failed call of kubectl. `reason` is the reason code from the API server, in lowercase, such as `notfound`. */
 export class KubectlError extends UsageError {
   readonly reason: string | undefined;
 
@@ -25,7 +25,7 @@ export interface KubectlStream {
   stop(): void;
 }
 
-/** Allows for a login in the browser. */
+/** The timeout of a kubectl call. It is long because kubectl may wait for the user to log in with a browser. */
 const timeoutMs = 90_000;
 
 /** Turns off the user's kuberc, whose defaults, such as `delete --interactive`, would change what a call does. */
@@ -76,7 +76,8 @@ export class Kubectl {
 
   /** @throws UsageError if the context does not exist, or its login fails. */
   static async connect(context: string): Promise<Kubectl> {
-    // A kuberc can also forbid credential plugins, so the first login uses it, with a command that has no options.
+    // The user's kuberc may forbid credential plugins, so the first call, which logs in, runs with the kuberc on.
+    // `api-versions` has no options, so the kuberc's defaults cannot change what it does.
     await runKubectl([`--context=${context}`, 'api-versions'], {});
     const view = ['config', 'view', '--minify', '--output=jsonpath={.clusters[0].cluster}'];
     const cluster = await runKubectl([`--context=${context}`, ...view], withoutKuberc);
@@ -108,7 +109,10 @@ export class Kubectl {
     });
   }
 
-  /** With `survivesInterrupt`, Ctrl-C does not reach the process. It must then end when its input closes. */
+  /**
+   * Starts a long-running kubectl command. With `survivesInterrupt`, Ctrl-C does not reach the process, so the command
+   * must be one that exits when its standard input closes.
+   */
   stream(
     args: readonly string[],
     { survivesInterrupt = false }: { readonly survivesInterrupt?: boolean } = {},
@@ -116,7 +120,7 @@ export class Kubectl {
     return startKubectl(this.#withServer(args), survivesInterrupt);
   }
 
-  /** Like `get`, but streams the response, for at most that time. */
+  /** Like `get`, but streams the response. The request ends after at most `maxSeconds`. */
   follow(path: string, maxSeconds: number): KubectlStream {
     return startKubectl([...this.#rawGet(path), `--request-timeout=${maxSeconds}s`], false);
   }
@@ -125,7 +129,10 @@ export class Kubectl {
     return [...this.#flags, `--server=${this.#origin}${this.#prefix}`, ...args];
   }
 
-  /** `--raw` drops the server's path up to kubectl 1.33 and keeps it since 1.34, so the path moves into the request. */
+  /**
+   * Returns the arguments of a raw GET request. If the server's URL has a path, `--raw` drops that path up to kubectl
+   * 1.33 and keeps it from 1.34 on. To work with both, `--server` gets only the origin, and `--raw` gets the full path.
+   */
   #rawGet(path: string): readonly string[] {
     return [...this.#flags, `--server=${this.#origin}`, 'get', `--raw=${this.#prefix}${path}`];
   }

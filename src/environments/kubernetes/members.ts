@@ -5,14 +5,20 @@ import { type Pod, controllerOf, hasEnded } from './objects.ts';
 const claimsOf = ({ spec }: Pod): readonly string[] =>
   spec.volumes?.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []) ?? [];
 
-/** Returns the part of the name that a replacement keeps, or undefined if it keeps the whole name. */
+/**
+ * Returns the prefix that a pod's generated name shares with its replacements, such as `web-` for `web-5d4f8-x7k2p`.
+ * Returns undefined if the name is stable, as in a StatefulSet.
+ */
 function prefixOf(pod: Pod): string | undefined {
   const { generateName, labels } = pod.metadata;
   if (controllerOf(pod)?.kind === 'StatefulSet') return undefined;
   return generateName?.replace(`${labels?.['pod-template-hash'] ?? ' '}-`, '');
 }
 
-/** The evidence that a pod replaces another one, strongest first. */
+/**
+ * The tests for whether the pod `next` replaces the pod `old`, most reliable first: the same name, the same volume
+ * claims, or the same name prefix and controller.
+ */
 const succeeds: readonly ((next: Pod, old: Pod) => boolean)[] = [
   (next, old) => next.metadata.name === old.metadata.name,
   (next, old) =>
@@ -25,7 +31,10 @@ const succeeds: readonly ((next: Pod, old: Pod) => boolean)[] = [
 
 export const isActive = (pod: Pod): boolean => !hasEnded(pod) && pod.metadata.deletionTimestamp === undefined;
 
-/** Pods with generated names are numbered, as in `web-1`, so that a command can name them again after a replacement. */
+/**
+ * Returns the pods by member name. A pod with a stable name keeps it. Pods with generated names are numbered, as in
+ * `web-1`, so that the names on a command line stay valid after a pod is replaced.
+ */
 export function nameMembers(pods: readonly Pod[]): ReadonlyMap<string, Pod> {
   const sorted = pods.toSorted((one, other) =>
     one.metadata.name.localeCompare(other.metadata.name, 'en', { numeric: true }),
@@ -49,7 +58,7 @@ export class Members {
   readonly #known: Set<string>;
   #present: ReadonlySet<string>;
 
-  /** `all` are the pods of the namespace. */
+  /** `members` has the pod of each member, by name. `all` lists every pod in the namespace. */
   constructor(members: ReadonlyMap<string, Pod>, all: readonly Pod[]) {
     this.#last = new Map(members);
     this.#known = new Set([...all, ...members.values()].map(({ metadata }) => metadata.uid));

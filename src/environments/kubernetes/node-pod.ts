@@ -1,4 +1,4 @@
-/** One node of the store, whichever pod it currently is. It is killed, deleted and paused here. */
+/** Tracks one node of the store across replacements of its pod, and kills, deletes or pauses its current pod. */
 import { HarnessError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -20,7 +20,10 @@ export interface NodePodOptions {
   readonly kubectl: Kubectl;
 }
 
-/** A little less than the scheduler waits, so that this error is the one that is shown. */
+/**
+ * How long to wait for Kubernetes to stop or restart a pod. It is a little shorter than the timeout of the whole fault,
+ * `maxPodRestart`, so that the user sees the more specific error from this file.
+ */
 const restartTimeoutMs = inMilliseconds(maxPodRestart) - 10_000;
 
 export class NodePod {
@@ -34,7 +37,7 @@ export class NodePod {
   readonly #options: NodePodOptions;
   /** The name of the container that serves the port. */
   #container: string;
-  /** The id of its last incarnation. */
+  /** The container id that `#container` had when it last ran. A new id means that it has been restarted. */
   #lastId: string | undefined;
   #lastUid: string;
   /** The containers and pods that harness has killed or deleted. */
@@ -130,7 +133,11 @@ export class NodePod {
     return count === 0 ? 'had just exited' : `the kernel has frozen ${pluralize(count, 'container')}`;
   }
 
-  /** With `confirms`, throws after thawing if the pause has ended early, unless a restart has ended it. */
+  /**
+   * Thaws the node's containers, and returns the evidence. If `confirms` is set, also checks that the node was still
+   * frozen, and throws after thawing if it was not. A pause that ended because Kubernetes restarted the container is
+   * not an error.
+   */
   async resume(confirms: boolean): Promise<string> {
     const [frozen, reached] = [this.#frozen, await this.reach()];
     if (frozen.size === 0 || reached === null) return 'was not frozen';
@@ -149,7 +156,7 @@ export class NodePod {
     return this.#restarts === null ? [] : [{ kind: 'pod-restarts', node: this.node, ...this.#restarts }];
   }
 
-  /** Ends all waits. */
+  /** Stops waiting for Kubernetes, so that pending calls of `delete` and `awaitRestart` end promptly. */
   close(): void {
     this.#isClosed = true;
   }

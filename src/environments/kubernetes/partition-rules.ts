@@ -12,7 +12,7 @@ export interface Cut {
     readonly apiServers: readonly Endpoint[];
     /** The ports on which the pod listens. An operator's requests arrive there. */
     readonly ports: readonly number[];
-    /** The addresses that may still connect to them: the pod's side, its kubelet and the relay. */
+    /** The addresses that may still connect to `ports`: the pods on the same side, the kubelet and the relay. */
     readonly allowed: readonly string[];
   };
 }
@@ -33,8 +33,9 @@ export const serviceAddresses = ({ spec, status }: Service): readonly string[] =
 ];
 
 /**
- * Both ends get such rules. With source NAT, a server cannot tell who connects through a Service, so the client's end
- * blocks the whole Service, even if that also leads to pods on its own side.
+ * Returns the iptables rules for one pod. The pods on both sides of a partition get rules. With source NAT, a server
+ * cannot tell which pod connects through a Service, so the client's rules block the whole Service, even if the Service
+ * also leads to pods on the client's own side.
  */
 export function listRules({ peers, services, controlPlane }: Cut): readonly string[] {
   const { apiServers = [], ports = [], allowed = [] } = controlPlane ?? {};
@@ -54,7 +55,8 @@ export function listRules({ peers, services, controlPlane }: Cut): readonly stri
       ]),
     ),
     ...apiServers.flatMap(({ host, port }) => blockPort(host, port)),
-    // The pod's own address is allowed, so the last rules match no outgoing packet.
+    // These rules apply to both directions. `allowed` includes the pod's own address, so outgoing packets return here,
+    // and the port rules below drop only incoming packets.
     ...allowed.map((address) => rule(address, `-s ${address}`, 'RETURN')),
     ...ports.map((port) => rule(null, `-p tcp --dport ${port}`)),
   ];

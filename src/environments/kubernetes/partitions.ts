@@ -1,4 +1,7 @@
-/** Keeps the rules of all pods in line with the active partitions, also when pods and Services change, and confirms them. */
+/**
+ * Injects and heals partitions with iptables rules in the pods, and confirms with probes that they take effect. The
+ * rules are updated whenever pods or Services change.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { HarnessError, clauseOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
@@ -12,14 +15,17 @@ import { type Cut, listRules, serviceAddresses } from './partition-rules.ts';
 import type { Session } from './session.ts';
 import { type SocketCounters, findLeak, parseCounters } from './socket-counters.ts';
 
-/** The kernel ignores rules 20 s after their last renewal. */
+/** How often the rules are reinstalled. As a safeguard, they expire in the kernel 20 s after the last renewal. */
 const renewalMs = 4_000;
-/** Allows the data that a socket has already received to be counted. */
+/**
+ * The delay between installing the rules and first reading the sockets' byte counters. Without it, data that arrived
+ * just before the partition could be counted later, and be mistaken for a leak.
+ */
 const settleMs = 200;
 
 interface Probe {
   readonly from: NodePod;
-  /** Names the target independently of its address. */
+  /** The target's name in messages, such as `n2` or `the API server`. It also identifies a probe across restarts. */
   readonly title: string;
   readonly target: Endpoint;
   /** Set if the target is a pod. */
@@ -56,7 +62,7 @@ export class Partitions {
     session.namespace.onChange(() => this.#update(false));
   }
 
-  /** Returns the evidence. */
+  /** Installs a partition, confirms that it blocks traffic, and returns the evidence as text. */
   async inject(id: FaultId, cut: readonly Link[]): Promise<string> {
     const pairs = cut.map(([from, to]) => [this.#nodes.get(from), this.#nodes.get(to)] as [NodePod, NodePod]);
     const partition: Partition = {
@@ -94,8 +100,10 @@ export class Partitions {
   }
 
   /**
-   * Of the partitions that cut a minority off completely, the first and then every other one include the control plane.
-   * It often decides who leads, so only those may cause a failover.
+   * Chooses the nodes that this partition also cuts off from the control plane (the API server and any operator), and
+   * returns them with their ports. Only a fully isolated minority qualifies, and only in every second such partition,
+   * starting with the first. The control plane often decides which node leads, in which case a partition causes a
+   * failover only if it includes the control plane.
    */
   async #chooseIsolated(pairs: Partition['pairs']): Promise<Partition['isolated']> {
     const all = [...this.#nodes.values()];
@@ -118,7 +126,10 @@ export class Partitions {
     });
   }
 
-  /** Updates run one at a time, and each uses the state at its start. */
+  /**
+   * Brings the rules of all pods up to date. With `renews`, unchanged rules are reinstalled too, so that they do not
+   * expire. Calls are queued, and each computes its rules only when its turn comes.
+   */
   async #apply(renews: boolean): Promise<void> {
     const update = this.#updates.then(async () => {
       const results = await Promise.allSettled([...this.#nodes.values()].map((node) => this.#applyTo(node, renews)));
@@ -176,7 +187,8 @@ export class Partitions {
 
   #listProbes({ pairs, isolated }: Partition): readonly Probe[] {
     const { namespace } = this.#session;
-    // eBPF may translate a Service's address before any rule applies, and then choose a pod on the same side.
+    // Probe a Service only if all of its nodes are on the other side of the partition. An eBPF network plugin may
+    // translate the Service's address before iptables sees the packet, and so reach a pod on the sender's own side.
     const leadsOnlyAcross = (from: NodePod, service: Service): boolean =>
       [...this.#nodes.values()].every(
         (node) =>

@@ -9,7 +9,7 @@ import type { Session } from './session.ts';
 
 const maxLogLines = 200;
 
-/** Watches the pods of the system until the result is disposed. `start` is the time that the user has given. */
+/** Watches the system's pods for crash loops until the result is disposed. `start` is the user's start timeout. */
 export function watchCrashLoops(
   kubectl: Kubectl,
   session: Session,
@@ -41,7 +41,7 @@ export function watchCrashLoops(
     if (loops.record(member, { code, how, log, count: status.restartCount + 1 }))
       loops.judge(member, await Promise.all(members.map((one) => readActivity(session, one))));
   };
-  // If an agent cannot be reached, the next exit is judged instead.
+  // If an agent cannot be reached, skip this check. The crash loop is checked again at the next exit.
   const observeAll = (): void => members.forEach((member) => void observe(member).catch(() => null));
   namespace.onChange(observeAll);
   observeAll();
@@ -51,7 +51,9 @@ export function watchCrashLoops(
 const lastExitOf = ({ state, lastState }: ContainerStatus) =>
   state?.waiting === undefined ? state?.terminated : lastState?.terminated;
 
-/** An init container that has finished does not count. */
+/**
+ * Whether a container has exited and is not running again. Successful completion, as of an init container, is ignored.
+ */
 const hasExited = (status: ContainerStatus): boolean =>
   lastExitOf(status) !== undefined && status.state?.terminated?.exitCode !== 0;
 

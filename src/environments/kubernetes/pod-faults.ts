@@ -38,9 +38,12 @@ export class PodFaults implements RunningFaults {
   readonly kinds: ReadonlySet<FaultKind> = podFaultKinds;
   readonly #parts: PodFaultParts;
   readonly #active: ActiveFaults;
-  /** The injection of each fault. Its healing waits for it. */
+  /** The promise of each fault's injection. `heal` awaits it, so that a fault is never healed while being injected. */
   readonly #injections = new Map<FaultId, Promise<unknown>>();
-  /** For each fault, how often the agents of its nodes had lost their connection before. They then undo their faults. */
+  /**
+   * For each fault, the outage counters of the agents involved, with their values when the fault was injected. An agent
+   * undoes its faults when it loses its connection, so a higher count at healing means that the fault did not last.
+   */
   readonly #outages = new Map<FaultId, ReadonlyMap<{ readonly count: number }, number>>();
   /** The nodes of each active kill that has been injected. */
   readonly #kills = new Map<FaultId, readonly NodeId[]>();

@@ -11,7 +11,10 @@ import type { NodePod } from './node-pod.ts';
 import { type ClusterEvent, type ContainerStatus, type List, statusesOf } from './objects.ts';
 import type { StoreNamespace } from './store-namespace.ts';
 
-/** A stream is renewed this often, so that it does not outlive a harness process that is killed. */
+/**
+ * The maximum duration of one `kubectl logs` call, after which it is started again. The limit ensures that kubectl
+ * exits even if the harness process is killed.
+ */
 const streamSeconds = 60;
 
 export class PodLogs {
@@ -56,7 +59,9 @@ export class PodLogs {
     const { metadata } = node.lastPod;
     const isRunning = (): boolean =>
       statusesOf(node.pod).some((one) => one.containerID === containerID && one.state?.running !== undefined);
-    /** The time of the last line. Such times have a fixed width, so they can be compared as text. */
+    /**
+     * The timestamp of the last saved line. kubectl's timestamps have a fixed width, so they can be compared as text.
+     */
     let last = '';
     do {
       const since = last;

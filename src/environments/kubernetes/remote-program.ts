@@ -30,7 +30,7 @@ export interface RemoteProgramOptions<C extends ProgramConnection> {
 }
 
 const heartbeatMs = 2_000;
-/** The programs give up after the same time. */
+/** A connection counts as broken after this long without output. The agent and the relay use the same timeout. */
 const maxSilenceMs = 10_000;
 const retryMs = 1_000;
 
@@ -82,7 +82,8 @@ export class RemoteProgram<C extends ProgramConnection> {
     const args = ['exec', '--stdin', `--namespace=${namespace}`, pod, '--', ...command];
     const stream = (this.#stream = kubectl.stream(args, { survivesInterrupt: true }));
     const conversation = this.#options.open(stream.output, stream.input);
-    // The first answer may have to wait for an earlier session to end.
+    // Allow twice the time for the first answer, because the program may first wait for its previous instance to time
+    // out.
     let deadline = performance.now() + 2 * maxSilenceMs;
     stream.output.on('data', () => {
       deadline = performance.now() + maxSilenceMs;

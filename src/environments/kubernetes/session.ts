@@ -44,7 +44,10 @@ export class Session {
     this.gateway = gateway;
   }
 
-  /** With `resumes`, the record exists already, and stays if the session does not start. */
+  /**
+   * Claims the namespace, and starts the agents, the relay and the gateway. With `resumes`, the session takes over the
+   * record of an earlier run instead of creating one, and keeps that record if it fails to start.
+   */
   static async open(
     kubectl: Kubectl,
     record: RunRecord,
@@ -83,7 +86,7 @@ export class Session {
     return { pod, uid: pod.metadata.uid, agent: await this.agents.agentOn(pod.spec.nodeName) };
   }
 
-  /** Opens the client port of each entry. The first entry is the node n1. */
+  /** Opens a local port for each entry's client port, and returns the nodes' addresses. The first entry becomes n1. */
   async locate(entries: readonly (MemberEntry & { readonly port: number })[]): Promise<NodeLocations['nodes']> {
     const locate = async (name: (typeof names)[number], index: number) => {
       const { name: member, port } = entries[index] as (typeof entries)[number];
@@ -102,8 +105,10 @@ export class Session {
   }
 
   /**
-   * Without this check, an agent that cannot find a pod would take it for one that has just exited.
-   * @throws UsageError if the agent finds no process or no freezer of a container that Kubernetes shows as running.
+   * Checks that the agent can find the member's pod. Otherwise, every fault would wrongly report that the pod has just
+   * exited.
+   * @throws UsageError if Kubernetes shows a container as running, but the agent cannot find its processes or its
+   * cgroup freezer.
    */
   async requireVisible(member: string): Promise<void> {
     const reached = await this.reach(member);
@@ -117,7 +122,10 @@ export class Session {
     );
   }
 
-  /** Removes the run's data through the first entry at which that works. Returns the last error, or null. */
+  /**
+   * Removes the run's data from the store, trying each entry until one succeeds. Returns null on success, and otherwise
+   * the message of the last error.
+   */
   async tearDown(
     given: StoreSystem,
     options: SystemOptions,
@@ -136,7 +144,10 @@ export class Session {
     return why;
   }
 
-  /** Unless the run `isClean`, its record stays, so that `harness clean` or the next run can finish the work. */
+  /**
+   * Disconnects, and deletes the agents and the relay. If `isClean` is false, the run's record is kept, so that
+   * `harness clean` or the next run can finish the cleanup.
+   */
   async close(isClean: boolean): Promise<void> {
     this.#restoreProxy();
     this.gateway.close();

@@ -1,6 +1,6 @@
 /**
- * Finds a connection that still carries data between two pods. Behind source NAT or a proxy, neither end sees the other's
- * address, so the two ends are recognized by their byte counts.
+ * Finds a connection that still carries data between two pods. Behind source NAT or a proxy, neither end sees the
+ * other's address, so the two ends are matched by their byte counts.
  */
 
 export interface SocketCounters {
@@ -27,10 +27,15 @@ export type Samples = readonly [before: readonly SocketCounters[], after: readon
 
 type Range = readonly [number, number];
 
-/** The side that connects counts its SYN as a byte. */
+/**
+ * Whether two ranges of byte counts overlap. One byte of slack allows for the SYN, which the connecting side counts.
+ */
 const overlap = ([from, to]: Range, [otherFrom, otherTo]: Range): boolean => from <= otherTo + 1 && otherFrom <= to + 1;
 
-/** Returns the remote address of such a connection at the first pod, or null. `unrelated` are the addresses of other peers. */
+/**
+ * Looks for a connection that carried data between two pods between their samples. Returns its remote address as the
+ * first pod sees it, or null if there is no such connection. Sockets to the `unrelated` addresses are ignored.
+ */
 export function findLeak(one: Samples, other: Samples, unrelated: ReadonlySet<string>): string | null {
   const listActive = ([before, after]: Samples) =>
     after.flatMap(({ id, remote, sent, received }) => {

@@ -9,7 +9,10 @@ import { Watch } from './watch.ts';
 
 export class NoPods extends UsageError {}
 
-/** Returns the pods that the target selects, by their names in `--services`. @throws UsageError if one cannot be tested. */
+/**
+ * Returns the pods that the target selects, keyed by their names in `--services`.
+ * @throws UsageError if a selected pod cannot be tested.
+ */
 export async function selectPods(
   kubectl: Kubectl,
   target: KubernetesTarget,
@@ -110,7 +113,7 @@ export class StoreNamespace {
     ];
   }
 
-  /** Like `hostsOfPod`. */
+  /** Returns the host names and cluster IP addresses of a Service, the fully qualified name first. */
   hostsOfService({ metadata, spec }: Service): readonly string[] {
     return [...this.#qualify(metadata.name), ...(spec.clusterIPs ?? []).filter((address) => address !== 'None')];
   }
