@@ -9,7 +9,7 @@ import { adviseJob } from '../stores/store-start.ts';
 
 export interface ObservedMember {
   readonly name: string;
-  /** The name in the file, which replicas share. */
+  /** The name of the service in the Compose file. All replicas of a service share it. */
   readonly service: string;
   /** Identifies the image, so that services with the same image can be recognized. */
   readonly software: string;
@@ -19,10 +19,10 @@ export interface ObservedMember {
   /** Undefined for a service that cannot be a node. */
   readonly candidate: Candidate | undefined;
   readonly declaresPorts: boolean;
-  /** Whether it is restarted even after it has exited with code 0, which shows that it is no job. */
+  /** Whether the service is restarted even after it has exited with code 0, which shows that it is not a job. */
   readonly restartsAlways?: boolean;
   readonly state: 'waiting' | 'running' | 'finished' | 'failed';
-  /** Whether it keeps exiting and being restarted. Its state is `failed` once that has lasted too long. */
+  /** Whether the service is in a crash loop. Once the loop has lasted too long, `state` becomes `failed`. */
   readonly isLooping?: boolean;
   /** Describes its last exit. Completes the sentence "api ...". */
   readonly exit?: string | undefined;
@@ -53,7 +53,7 @@ export interface Survey {
   /** The seconds since then. */
   readonly quietFor: number;
   readonly startWithin: number;
-  /** Whether messages may suggest a Compose job that forms the cluster. Default: true. */
+  /** Whether messages may suggest adding a Compose job that forms the cluster. Default: true. */
   readonly mayLackJob?: boolean;
 }
 
@@ -64,7 +64,10 @@ export type Decision =
   | { readonly kind: 'error'; readonly message: string; readonly failed?: string | undefined }
   | { readonly kind: 'found'; readonly entries: readonly MemberEntry[]; readonly reasons: readonly string[] };
 
-/** How many seconds without a change to wait for a silent service, by the strength of the evidence that it is a node. */
+/**
+ * How long to wait for a service that does not answer, in seconds since the last change of any service. The stronger
+ * the evidence that the service is a node, the longer the wait.
+ */
 const timeouts = { weak: 5, some: 15, strong: 30 };
 
 export function decide(survey: Survey): Decision {
@@ -110,8 +113,10 @@ function isFatal(one: ObservedMember, answering: readonly ObservedMember[], surv
   if (isListed && one.candidate !== undefined) return true;
   if (answering.length > 0)
     return answering.some((other) => areAlike(one, other, 'image') || other.dependsOn.includes(one.name));
-  // The looping service may be unrelated to the store, such as an exporter next to nodes that are slow to answer. More
-  // often it is the application, and the others are its databases, so those get only some more time.
+  // No service answers yet. A service in a crash loop may be unrelated to the store, such as an exporter next to nodes
+  // that are slow to answer, so the loop is not fatal while another candidate may still answer. More often, the looping
+  // service is the user's application and the other candidates are its databases, on which the client never works. A
+  // candidate that already listens therefore gets only a limited time to answer.
   if (one.isLooping === true)
     return candidates.every(
       (other) =>
@@ -146,8 +151,10 @@ function awaitFirstAnswer(survey: Survey): Decision {
 }
 
 /**
- * One rejected login is enough. Other protocols are enough only if every service runs another store, because a node may
- * open an HTTP port, or its coordination service may start, long before the node's client port opens.
+ * Returns an error message if waiting longer cannot make the client work, and null otherwise. A rejected login on one
+ * service is enough to give up. A wrong protocol is enough only if every running service speaks the protocol of a
+ * different store, because a node may open an HTTP port, or its coordination server may start, long before the node's
+ * client port opens.
  */
 function explainPermanent(running: readonly ObservedMember[]): string | null {
   const errors = running.flatMap(({ name, permanent }) => permanent.map((one) => ({ name, ...one })));
@@ -157,13 +164,16 @@ function explainPermanent(running: readonly ObservedMember[]): string | null {
   return first === undefined ? null : describePermanentError(`${first.name}:${first.port}`, first.error);
 }
 
-/** Returns further lines for a message, unless no node runs or a job has already finished. */
+/**
+ * Returns advice to add a Compose job that forms the cluster, to be appended to an error message. Returns '' if
+ * `mayLackJob` is false, `nodes` is empty, or a job has already finished.
+ */
 const suggestJob = (nodes: readonly ObservedMember[], { services, mayLackJob = true }: Survey): string =>
   !mayLackJob || nodes.length === 0 || listJobs(services).length > 0
     ? ''
     : `\n${adviseJob(nodes.map(({ service }) => service))}`;
 
-/** Whether the service works without listening, as a job does. */
+/** Whether the service may be a job: it is running and not idle, but listens on no port. */
 export const mayBeJob = (one: ObservedMember): boolean =>
   one.state === 'running' && one.listening.length === 0 && !isIdle(one);
 
@@ -335,14 +345,22 @@ function findNeeded(nodes: readonly ObservedMember[], services: readonly Observe
   return servers.filter((one) => needed.has(one));
 }
 
-/** A migration looks like a worker for a while, and must not be restarted or blamed for its exit. */
+/**
+ * Returns the workers of an application: its background services that are always restarted. The restart policy
+ * distinguishes a worker from a database migration, which looks the same while it runs, but must not be restarted or
+ * blamed for its exit.
+ */
 const findWorkers = (
   nodes: readonly ObservedMember[],
   services: readonly ObservedMember[],
 ): readonly ObservedMember[] =>
   findBackgroundServices(nodes, services).filter(({ restartsAlways }) => restartsAlways === true);
 
-/** Returns the services that use the database of an application, whose nodes are the replicas of one service, but listen on no port. */
+/**
+ * Returns the background services of the user's application: services that listen on no port, but connect to a server
+ * that the nodes need, such as their database. The nodes count as an application only if they are all replicas of one
+ * service.
+ */
 function findBackgroundServices(
   nodes: readonly ObservedMember[],
   services: readonly ObservedMember[],
@@ -367,7 +385,7 @@ function assignRoles(services: readonly ObservedMember[]): readonly MemberEntry[
   });
 }
 
-/** Orders the nodes so that a service named like one of them, such as `n2`, becomes that node. */
+/** Orders the services so that a service with a node's name becomes that node: the service `n2` comes second. */
 function alignNames(nodes: readonly ObservedMember[]): readonly ObservedMember[] {
   const namesakes = nodeNames(nodes.length).map((node) => nodes.find(({ name }) => name === node));
   const others = nodes.filter((one) => !namesakes.includes(one));

@@ -23,7 +23,7 @@ const processesIntervalMs = 2_000;
  */
 const unlikelyPortDelaysMs = { replica: 20_000, other: 2_000 };
 
-/** What an environment supplies to discovery: a way to reach the containers of a Compose project, or the pods of a namespace. */
+/** The interface through which discovery reaches the containers of a Compose project, or the pods of a namespace. */
 export interface RunningMembers {
   /** The id that the client uses in the names of its data. */
   readonly run: string;
@@ -39,7 +39,7 @@ export interface RunningMembers {
   addressOf(node: NodeId): string;
   /** Returns the endpoint at which clients reach the port. */
   openPort(node: NodeId, port: number): Promise<Endpoint>;
-  /** Returns the addresses that do not depend on `openPort`. */
+  /** Returns the address mappings that exist without a call of `openPort`, from a `host:port` to its endpoint. */
   aliases(): AddressMap;
   /** Whether a job or a health check is pending. */
   isStarting(): Promise<boolean>;
@@ -66,7 +66,7 @@ interface Watched {
 }
 
 export class Prober {
-  /** Whether the store's setup and the markers may have left data. */
+  /** Whether discovery may have left data in the store, by running the store's setup or by writing marker values. */
   hasWritten = false;
   readonly #running: RunningMembers;
   readonly #system: StoreSystem;

@@ -22,7 +22,10 @@ export async function watchProject(prober: Prober, options: WatchOptions, signal
   const { loops } = options;
   const startedAt = performance.now();
   const elapsed = (): number => (performance.now() - startedAt) / 1000;
-  /** Each state counts as a change only once, so that a service that keeps restarting cannot prolong the wait. */
+  /**
+   * The states in which each service has been seen. Only a new state counts as a change and restarts the timeouts, so a
+   * service that keeps restarting cannot prolong the wait.
+   */
   const states = new Set<string>();
   let changedAt = 0;
   await sleep(roundIntervalMs, null, { signal });
@@ -57,8 +60,9 @@ export async function watchProject(prober: Prober, options: WatchOptions, signal
 }
 
 /**
- * Adds the servers on which the client fails, because the looping service may be unrelated to the test. Its dependencies
- * are omitted, because the client is expected to fail on the database of an application.
+ * Returns the error for a crash loop that ends discovery. If the client works nowhere, the error also lists the other
+ * listening services, because the looping service may be unrelated to the test. The list omits the dependencies of the
+ * looping service, because the client is expected to fail on the database of an application.
  */
 function explainLoops(loops: CrashLoops, services: readonly ObservedMember[]): Error {
   const looping = services.filter(({ name }) => loops.isLooping(name));
