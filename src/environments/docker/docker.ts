@@ -50,7 +50,7 @@ export async function openDocker(engine: Engine, nodeProgram: URL, options: Dock
   const { memory = null, cpus = null } = options.limits ?? {};
   const whyNoCpus = cpus === null ? null : await whyNoLimit(engine, 'CPU');
   if (whyNoCpus !== null) throw new UnsupportedError(`${whyNoCpus} Remove --node-cpus.`);
-  // The engine drops a memory limit without an error.
+  // An engine that cannot limit memory ignores the limit without an error, so warn the user.
   const whyNoMemory = memory === null ? null : await whyNoLimit(engine, 'memory');
   if (whyNoMemory !== null) options.progress?.(`${whyNoMemory} The nodes run without the limit of --node-memory.`);
   // A rootless engine does not report whether it can pause containers, so try it.

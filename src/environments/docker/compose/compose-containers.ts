@@ -61,7 +61,7 @@ export class ComposeContainers implements NodeContainers {
   readonly #started = new Set<NodeId>();
   readonly #sidecars = new Map<string, LauncherOptions['sidecar']>();
   #failStart: (error: unknown) => void = () => {};
-  /** Rejects when a crash loop ends the start. */
+  /** Rejects when a service has been in a crash loop for too long, which aborts the start of the project. */
   readonly #failedStart = new Promise<never>((_resolve, reject) => (this.#failStart = reject));
 
   constructor(context: RunContext, system: StoreSystem, project: ComposeProject, isDiscovery: boolean) {
@@ -205,7 +205,8 @@ export class ComposeContainers implements NodeContainers {
       },
     );
     this.#readyAt = now();
-    // In a discovery, the nodes have only been launched by now.
+    // Stop watching for crash loops once all nodes have started. Discovery keeps watching, because its nodes have only
+    // been launched at this point, and may not be ready.
     if (this.#started.add(node).size === this.#context.deployment.nodes.length && !this.#isDiscovery)
       this.loops[Symbol.dispose]();
   }
@@ -215,7 +216,7 @@ export class ComposeContainers implements NodeContainers {
     const reading = this.#project.services.map(
       async (one) => await this.container(one).readActivity(this.#sidecars.get(one.name)?.()),
     );
-    // If the engine fails to answer, the next exit is judged instead.
+    // If the engine does not answer, skip this check. The crash loop is checked again at the next exit.
     const activities = await Promise.all(reading).catch(() => null);
     if (activities === null) return;
     this.loops.judge(name, activities);

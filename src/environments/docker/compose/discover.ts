@@ -47,7 +47,7 @@ export async function discover(request: DiscoveryRequest, parts: DockerParts, si
       startWithin: inSeconds(startTimeoutOf(system)),
       loops: (platform.project as ComposeContainers).loops,
       onStatus: (text) => (status = text),
-      // The container's own error quotes its log.
+      // Throw the container's error instead of the generic one from discovery, because it quotes the container's log.
       onExit: (name) => platform.project?.container({ name }).requireNoFailure(),
     };
     const watching = watchProject(new Prober(reachContainers(platform, system), request), settings, ended);
@@ -102,7 +102,7 @@ function reachContainers(platform: ContainerPlatform, system: StoreSystem): Runn
       ) === true,
     listProcesses: (service) => containers.container(service).listProcesses(),
     readSockets(node) {
-      // A sidecar may miss its deadline while the project starts. The next round asks again.
+      // A request to the sidecar may time out while the project starts. Discovery polls, so it will ask again.
       const sidecar = platform.sidecarOf(node);
       return sidecar.sockets().catch(() => (sidecar.assertConnected(), null));
     },

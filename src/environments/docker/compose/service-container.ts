@@ -91,7 +91,10 @@ export class ServiceContainer implements NodeLauncher {
     return details === null || details.State.Health?.Status === 'starting';
   }
 
-  /** `sidecar` is that of a node. The sockets of another service are known only if its image has `cat`. */
+  /**
+   * Returns whether the container is down, starting, listening or silent. A node's sockets are read through its
+   * `sidecar`. Other services have no sidecar, so their sockets can be read only if their image has `cat`.
+   */
   async readActivity(sidecar?: Pick<Sidecar, 'sockets'>): Promise<Activity> {
     if (this.#current === null || this.#exit !== null) return { kind: 'down' };
     const details = await this.#options.container().inspect();
