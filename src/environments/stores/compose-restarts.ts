@@ -67,7 +67,7 @@ export class Restarts {
     return !this.isCrashLoop && !this.hasRecovered(now) && this.#unexplained.length > 1;
   }
 
-  /** Reports the restarts since a time, if there were any. */
+  /** Returns an observation that counts the policy's restarts at or after `since`, or nothing if there were none. */
   observe(service: string, since: number): readonly Observation[] {
     const exits = this.#exits.filter(({ at }) => at >= since);
     return exits.slice(0, 1).map(({ text }) => ({ kind: 'policy-restarts', service, count: exits.length, exit: text }));

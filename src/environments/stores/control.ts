@@ -28,7 +28,7 @@ export const isControlClient = (client: ClientId): boolean => client.startsWith(
 export class Control {
   /** Why each node failed its last readiness check. */
   readonly unready: Map<NodeId, string> = new Map();
-  /** See `Cluster.declareLeaderless`. */
+  /** The groups that have been marked as leaderless. See `StoreCluster.declareLeaderless`. */
   readonly leaderless: Set<string | undefined> = new Set();
   readonly #world: World;
   readonly #connection: ClientConnection;

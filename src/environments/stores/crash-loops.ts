@@ -1,6 +1,7 @@
 /**
- * Watches for services that keep exiting during a start, in containers, in simulation and on Kubernetes. A service may
- * restart until its database is ready, so a crash loop ends the start only if it continues after the others listen.
+ * Detects crash loops while a store starts, in containers, in simulation and on Kubernetes. A service may keep exiting
+ * until its database is ready, so a crash loop fails the start only if it continues after the other services listen on
+ * their ports.
  *
  * The class acts only when a service exits. It sets no timers, and so has no effect on the trace of a simulation.
  */
@@ -37,7 +38,7 @@ export type Activity =
   | { readonly kind: 'silent'; readonly processes: readonly string[] };
 
 interface Options {
-  /** The time that the user has given for the start. */
+  /** The start timeout that the user has set, as with `--timing start=60s`. */
   readonly start: Duration | undefined;
   /** Returns the time in nanoseconds. */
   readonly now: () => number;
@@ -51,7 +52,7 @@ interface Loop extends StartExit {
   readonly count: number;
   /** The output since the previous exit. */
   readonly output: string;
-  /** The service counts as recovered if it has not exited again by `recoversAt`. */
+  /** The time at which the service counts as recovered, unless it has exited again by then. */
   readonly recoversAt: number;
   readonly at: number;
 }
@@ -77,7 +78,10 @@ export class CrashLoops implements Disposable {
   readonly #overdue = new Set<string>();
   /** The services that a crash loop may be waiting for. */
   #awaited: readonly string[] = [];
-  /** When the time limit started, and which services were listening then. */
+  /**
+   * When the time limit for crash loops started to run, and which services were listening then. The limit starts once
+   * no service is awaited, and starts again if another service starts to listen.
+   */
   #settled: { readonly listening: readonly string[]; readonly since: number } | null = null;
 
   constructor(system: StoreSystem, options: Options) {
@@ -143,7 +147,10 @@ export class CrashLoops implements Disposable {
     return exit && `${exit.how}; ${describeOutput(exit.log)}`;
   }
 
-  /** Whether this loop and all others have exceeded the limit. A loop within its limit may recover and unblock the rest. */
+  /**
+   * Whether the service is in a crash loop, and all current crash loops have exceeded the time limit. All of them must,
+   * because a service that is still within its limit may recover and unblock the others.
+   */
   isOverdue(name: string): boolean {
     return (
       this.isLooping(name) && [...this.#loops.keys()].every((one) => this.#overdue.has(one) || !this.isLooping(one))
@@ -155,7 +162,10 @@ export class CrashLoops implements Disposable {
     if (this.#services.some((one) => this.isOverdue(one.name) && this.#isNeeded(one))) throw this.toError();
   }
 
-  /** Replaces the error of a node that has timed out in a crash loop, because its advice assumes a running node. */
+  /**
+   * Returns the crash loop error if `error` is the start timeout of a node in a crash loop, and `error` otherwise. The
+   * timeout's message would mislead, because its advice assumes that the node is running.
+   */
   explain(error: Error): Error {
     const { failure } = error.cause instanceof NodeStartError ? error.cause : {};
     const service = this.#services.find(({ node }) => node === failure?.node);
@@ -191,7 +201,10 @@ export class CrashLoops implements Disposable {
     return `it has exited ${count} times; ${describeOutput(output)}`;
   }
 
-  /** A service that does not listen is awaited, because it may be a slow database or a migration. */
+  /**
+   * Whether a looping service may be waiting for `service`. That includes any service that is busy but does not listen,
+   * because it may be a slow database or a migration.
+   */
   #isAwaited(service: Member, activity: Activity): boolean {
     if ((this.#successes.get(service.name) ?? 0) >= minExits) return false;
     if (activity.kind !== 'silent') return activity.kind === 'starting';

@@ -1,6 +1,6 @@
 /**
- * Detects the errors of a store's start that waiting does not fix: a login that no node accepts, and another protocol on
- * the port. Both also occur briefly while a server initializes, so they count only once they have lasted.
+ * Detects the errors during a store's start that waiting does not fix: a login that no node accepts, and a port that
+ * speaks another protocol. Both also occur briefly while a server initializes, so they count only if they persist.
  */
 import { clauseOf, isLoginRejection, messageOf } from '../../core/errors.ts';
 import { type Duration, inMilliseconds, seconds } from '../../core/time.ts';
@@ -10,7 +10,7 @@ import { findOtherProtocol } from './port-protocol.ts';
 import { isRefusal } from './start-failure.ts';
 
 export type PermanentError =
-  /** `message` is the client's, with its advice. */
+  /** No node accepts the login. `message` is the client's error message, which includes advice. */
   | { readonly kind: 'login'; readonly message: string; readonly limitMs: number }
   | {
       readonly kind: 'protocol';
@@ -20,7 +20,7 @@ export type PermanentError =
     };
 
 interface Options {
-  /** The time that the user has given for the start. */
+  /** The start timeout that the user has set, as with `--timing start=60s`. */
   readonly start?: Duration | undefined;
   /** Whether a job or a health check is pending, which may still change a node's answer. */
   readonly isPending?: () => Promise<boolean>;
@@ -40,7 +40,7 @@ const pendingIntervalMs = 1_000;
 const keyOf = ({ host, port }: Endpoint): string => `${host}:${port}`;
 
 export class PermanentErrors {
-  /** The system, with a `connect` function whose results this class sees. */
+  /** The store with a wrapped `connect` function, through which this class observes every connection attempt. */
   readonly system: StoreSystem;
   readonly #options: Options;
   readonly #now: () => number;
@@ -54,7 +54,7 @@ export class PermanentErrors {
     this.#now = options.now ?? (() => performance.now());
     this.system = {
       ...system,
-      // They are known only once a client has connected.
+      // A getter, because a store's operations may be known only after a client has connected.
       get operations() {
         return system.operations;
       },
@@ -79,7 +79,10 @@ export class PermanentErrors {
     }
   }
 
-  /** Call this after each failed readiness check of the endpoint. */
+  /**
+   * Returns the endpoint's permanent error, or null if waiting may still help. Call it after each failed readiness
+   * check.
+   */
   async find(endpoint: Endpoint): Promise<PermanentError | null> {
     if (!this.#failing.has(keyOf(endpoint))) return null;
     if (this.#now() - this.#askedAt >= pendingIntervalMs) {

@@ -4,7 +4,7 @@ import type { Endpoint } from '../../protocol/store-node.ts';
 
 interface Protocol {
   readonly title: string;
-  /** The built-in client, and the first of its `usualPorts`. */
+  /** The built-in client for this protocol. `port` is the first of that client's `usualPorts`. */
   readonly client?: { readonly name: string; readonly port: number };
   /** Matches the response to one of `probes`. */
   readonly response: RegExp;
@@ -12,8 +12,11 @@ interface Protocol {
 }
 
 /**
- * An HTTP request, to which most servers respond in their own protocol, PostgreSQL's SSLRequest, and ZooKeeper's status
- * command. None changes anything. The first has no Host header, which Redis would log as an attack.
+ * The requests that are sent to identify a protocol, all of which are read-only:
+ * - An HTTP request, which most servers answer in their own protocol. It has no Host header, because Redis would log
+ *   that as an attack.
+ * - PostgreSQL's SSLRequest.
+ * - ZooKeeper's status command.
  */
 const probes = ['GET /version HTTP/1.0\r\n\r\n', '\0\0\0\u0008\u0004\u00d2\u0016\u002f', 'srvr'];
 
@@ -35,8 +38,9 @@ const probeTimeoutMs = 1_000;
 const maxResponseLength = 4_096;
 
 /**
- * Returns the protocol of the port, if the client with these usual ports certainly speaks another one. The protocol of a
- * client is known only if it has the usual port of a built-in one.
+ * Probes the endpoint, and returns its protocol if that is certainly not the client's protocol. Otherwise returns null.
+ * The client's protocol is inferred from the first of its `usualPorts`, such as Redis from 6379. If no built-in client
+ * uses that port, the result is always null.
  */
 export async function findOtherProtocol(
   endpoint: Endpoint,

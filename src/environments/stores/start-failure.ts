@@ -17,7 +17,10 @@ export interface Ending {
   readonly isExplained?: true;
 }
 
-/** The node was running at the deadline, but `refused` connections, or was `unready`: it timed out or returned errors. */
+/**
+ * The node was still running at the start deadline, but was not ready. `refused` means that it refused connections, and
+ * `unready` that the readiness check timed out or returned an error.
+ */
 interface Timeout {
   readonly kind: 'refused' | 'unready';
   readonly within: Duration;
@@ -35,7 +38,7 @@ export interface StartFailure {
   readonly notes?: readonly string[];
 }
 
-/** A node did not start. The error that adds the advice for a store has this one as its cause. */
+/** A node did not start. For a store, this error is wrapped as the `cause` of another error, which adds advice. */
 export class NodeStartError extends HarnessError {
   readonly failure: StartFailure;
 
@@ -45,7 +48,7 @@ export class NodeStartError extends HarnessError {
   }
 }
 
-/** A shell exits with 127 if it cannot find a command. */
+/** Distinguishes a missing program from an ordinary exit. A shell exits with 127 if it cannot find a command. */
 export const classifyExit = (exit: Omit<Ending, 'kind'>): Ending => ({
   ...exit,
   kind: exit.code === 127 || exit.launchError?.includes('ENOENT') === true ? 'program-missing' : 'exited',
@@ -83,7 +86,7 @@ interface Context {
 interface Rule {
   /** Matches the output of the program, the operating system or the container engine. */
   readonly pattern: RegExp;
-  /** An exit code that has the same meaning. */
+  /** An exit code that indicates the same cause as a match of `pattern`. */
   readonly code?: number;
   readonly cause: (line: string, context: Context) => string;
 }

@@ -91,8 +91,9 @@ class StoreChannel implements Channel {
         (answer) => (this.#closed ? undefined : receiver.reply(attempt, answer)),
         (error: unknown) => (this.#closed ? undefined : receiver.undeliverable(attempt, 'before', messageOf(error))),
       );
-    // Control requests overlap, so each states in milliseconds how long a response may take.
-    // So do the attempts of an idempotent call that is repeated at once.
+    // A request that is still pending normally means that the connection is stuck, so a new one is opened. However,
+    // control requests overlap on purpose, and so do the attempts of an idempotent call that is sent twice at the same
+    // time. For these, `allowed` is how many milliseconds an earlier request may have been pending.
     const allowed =
       body.type.startsWith('harness/') || body['overlaps'] === true
         ? Number(body['within'] ?? inMilliseconds(minCallTimeout))

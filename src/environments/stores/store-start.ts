@@ -24,7 +24,7 @@ import type { Control } from './control.ts';
 import { requireTcp } from './store-channel.ts';
 import { NodeStartError, type StartFailure, describeLikelyCause, describeProblem, isTimeout } from './start-failure.ts';
 
-/** The version and the remarks are requested up to this many times, because a busy node may miss the deadline of a single request. */
+/** How often the version and the remarks are requested at most. A busy node may miss the deadline of one request. */
 const queryAttempts = 3;
 
 const minSetUpTimeoutMs = 30_000;
@@ -113,7 +113,10 @@ export function titleOf(system: StoreSystem, node: string): string {
   return member === undefined ? node : `${node} (${serviceLabel(member)})`;
 }
 
-/** Returns null until the node has failed a check. Before that, it may be waiting for a dependency. */
+/**
+ * Describes the wait for a node in a progress message. `why` is the error of the node's last check. Returns null if no
+ * check has failed yet, because the node may still be waiting for a dependency.
+ */
 function describeWait(system: StoreSystem, node: NodeId, goal: string, why: string | null = null): string | null {
   return why && `${titleOf(system, node)} ${goal}: ${why.replace(/\n.*/s, '').slice(0, maxReasonLength)}`;
 }
@@ -145,8 +148,8 @@ async function awaitStatus(start: StoreStart, node: NodeId, signal: AbortSignal)
 }
 
 /**
- * Queries the store's version and remarks. Every node is asked, because a cluster may run mixed versions. A failed query
- * produces a warning and does not end the run.
+ * Queries the store's version and remarks. Every node is asked, because a cluster may run mixed versions. A failed
+ * query produces a warning and does not end the run.
  */
 export async function queryStore(
   system: StoreSystem,
@@ -184,8 +187,8 @@ export interface StuckService {
 }
 
 /**
- * Adds the stuck services to the error of a failed start. They come first if a node did not respond or the setup failed,
- * because a healthy node may be waiting for them.
+ * Adds the stuck services to the error of a failed start. They are listed first if a node did not respond or the setup
+ * failed, because a healthy node may be waiting for them.
  */
 export function addStuckServices(error: Error, stuck: readonly StuckService[]): void {
   // An error about the service itself already quotes its log.
@@ -221,12 +224,12 @@ export function explainStartFailure(
     address: endpoint,
     isSimulated,
   });
-  // The simulation words an exit during the start like any later exit.
+  // In simulation, an exit during the start is reported like any later exit, without "did not start".
   const isPlainExit = isSimulated && !isTimeout(problem);
   if (cause !== null) return `${cause}\n${describeProblem(isPlainExit ? node : 'It', failure)}`;
   const message = describeProblem(isPlainExit ? title : `${title} did not start: it`, failure);
-  // Omit the advice if the store is built in, or if the node has exited. In those cases the log shows the cause.
-  // A simulated server may also be silent because of the simulation.
+  // Omit the advice if the store is built in, or if the node has exited, because the log then shows the cause. Omit it
+  // in simulation too, where the simulation itself may be the reason why the server does not respond.
   if (isSimulated || packages !== undefined || !isTimeout(problem)) return message;
   const expected = `harness expects this node to accept clients at ${endpoint}. If its log shows no cause, check ${project === undefined ? 'command' : 'services'}, ports and client in the store's definition. A read of a missing key must return null.`;
   const services = project?.services ?? [];
