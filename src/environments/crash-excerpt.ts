@@ -42,7 +42,8 @@ export function findCrash(output: string, maxLines: number): CrashExcerpt {
   const all = stripVTControlCharacters(output)
     .split(/[\r\n]+/)
     .filter((line) => line.trim() !== '');
-  // The first incarnation's line does not count, because a program that fails at once may print before it.
+  // Look only at the output since the last restart. The line that harness logs for the first start is not used as a
+  // boundary, because a program that fails at once may print its error before that line is written.
   const lines = all.slice(all.findLastIndex(isRestartLine) + 1);
   const [fatal] = findStarts(lines, fatalStarts, (line) => timeOfDay.test(line), maxLaterLines.fatal);
   const start = fatal ?? findStarts(lines, errorStarts, (line) => /^\S/.test(line), maxLaterLines.error).at(-1);

@@ -24,7 +24,7 @@ import type { StoreTiming } from '../protocol/store-timing.ts';
 export type Limitations = ReadonlyMap<FaultKind | FaultVariant, string>;
 
 export interface Environment {
-  /** The name in `--env` and in stored plans. `traitsOf` returns the traits that the environment declares under it. */
+  /** The environment's name, as used in `--env` and in stored plans. `traitsOf(name)` returns its traits. */
   readonly name: EnvironmentName;
   /** The supported fault kinds. */
   readonly faults: ReadonlySet<FaultKind>;
@@ -47,8 +47,8 @@ export interface Environment {
   /** Lists the members that already run, such as the pods of a namespace. It changes nothing. */
   listMembers?(): Promise<readonly Member[]>;
   /**
-   * Tries the store's client on the candidates to find out which of them are nodes. A Compose project is started for
-   * that, and removed again.
+   * Finds out which of the candidates are nodes, by trying the store's client on each. For a Compose project, this
+   * starts the project and removes it afterward.
    */
   discover?(request: DiscoveryRequest, signal: AbortSignal): Promise<Discovery>;
 }
@@ -60,7 +60,7 @@ export interface DiscoveryRequest {
   readonly open: OpenQuestions;
   /** The folder that receives the logs of Compose services if discovery fails or is interrupted. */
   readonly logFolder: string;
-  /** The time that the user has given for the start of the store. */
+  /** The start timeout that the user has set, as with `--timing start=60s`. */
   readonly start: Duration | undefined;
 }
 
@@ -73,12 +73,15 @@ export interface Discovery {
 
 export interface SentMessage {
   readonly at: number;
-  /** There are several if the message has pipelined requests, or answers them. */
+  /** The kinds of message that this message counts as. Pipelined requests, and their replies, have several sites. */
   readonly sites: readonly MessageSite[];
-  /** The names of the hosts. */
+  /** The name of the sending host. `to` is the name of the receiving host. */
   readonly from: string;
   readonly to: string;
-  /** The link in a fault at this message. Null if neither host is a node. */
+  /**
+   * The link that a fault must name to target this message. If only one of the hosts is a node, it is the link from
+   * that node to itself. Null if neither host is a node.
+   */
   readonly link: Link | null;
 }
 
@@ -117,13 +120,19 @@ export interface Deployment {
   readonly hasClockFaults?: boolean;
   /** Set if the nodes of a store start on an old version. */
   readonly upgradeFrom?: UpgradeSource | undefined;
-  /** Whether the nodes start from the folders of an earlier first start and setup. Only for simulated stores. */
+  /**
+   * Whether the nodes start from prepared data folders, which were saved after an earlier start and setup of the store,
+   * instead of from empty folders. Only for simulated stores.
+   */
   readonly prepared?: true | undefined;
   /** The initial offsets of the wall clocks, in nanoseconds. Simulation only. Default: random, up to 50 ms. */
   readonly clockOffsets?: ReadonlyMap<NodeId, number> | undefined;
-  /** Whether the environment must observe false suspicions. */
+  /** Whether the environment must report false suspicions, in which a node presumes a live node to be dead. */
   readonly watchesSuspicions?: boolean;
-  /** Whether a simulation checks the events that a protocol reports. A broken rule is a `node-warning`. */
+  /**
+   * Whether the simulation checks the events that a protocol reports, such as votes and decisions, against the rules in
+   * `ProtocolRules`. Each violation is reported as a `node-warning` observation.
+   */
   readonly checksRules?: boolean;
   /** The folder for logs and data, with a subfolder per node. Null if nothing is saved. */
   readonly directory: string | null;
@@ -146,7 +155,10 @@ export interface Deployment {
   readonly onDiskCall?: ((node: NodeId, at: Instant, call: ObservedCall) => void) | undefined;
   /** Called for each message that a simulated server or its client sends. */
   readonly onTcpMessage?: ((message: SentMessage) => void) | undefined;
-  /** Whether the run has faults at single messages, which need every connection to be followed from its start. */
+  /**
+   * Whether the run has faults that target a single TCP message. If so, the simulation must track the messages of every
+   * connection from the moment it opens.
+   */
   readonly hasMessageFaults?: boolean | undefined;
   /** The faults that take effect during the first start, before the schedule injects them. Simulation only. */
   readonly startFaults?: readonly Fault[] | undefined;
@@ -225,7 +237,7 @@ export interface NetworkProfile {
 
 /**
  * A running cluster. Every environment implements the required members. It adds `store` if it runs stores, and
- * `diagnostics` if it can look into its nodes. The other two groups belong to the simulation.
+ * `diagnostics` if it can look into its nodes. Only the simulation provides `simulation` and `virtualTime`.
  *
  * An environment that starts real nodes need not implement this interface itself. It gives a `NodePlatform` to
  * `RealCluster` (real/real-cluster.ts), which starts, watches and restarts the nodes. Disposal heals all faults, and
@@ -251,21 +263,30 @@ export interface Cluster extends AsyncDisposable {
    * list, so it must be cheap to get, and may only grow at its end.
    */
   observations(): readonly Observation[];
-  /** Returns what holds for the run as a whole, or at its end. Called once, after `run`. */
+  /**
+   * Returns the observations that summarize the run or describe its end, such as how often a pod was restarted. Called
+   * once, after `run`.
+   */
   finalObservations(): readonly Observation[];
   /** Set if the system is a store. */
   readonly store?: StoreCluster | undefined;
   readonly diagnostics?: Diagnostics;
   /** Set if the nodes are on the simulated network, whichever clock they follow. */
   readonly simulation?: Simulation;
-  /** Set if the run is deterministic. Only then is a missed deadline the system's fault, and not the machine's. */
+  /**
+   * Set if the run uses virtual time, and is therefore deterministic. Only in such a run can a missed deadline be
+   * blamed on the system under test, because in real time the machine may simply have been slow.
+   */
   readonly virtualTime?: VirtualTime | undefined;
 }
 
 export interface StoreCluster {
   /** Queries the nodes for their version and remarks. Null if the store has not started. */
   facts(signal: AbortSignal): Promise<StoreFacts | null>;
-  /** From now on, inspections show no leader in this group. Undefined stands for a store without groups. */
+  /**
+   * Marks a replication group as leaderless, so that later inspections report no leader for it. Pass undefined for a
+   * store that has no groups.
+   */
   declareLeaderless(group: string | undefined): void;
   /** Returns the nodes that are not back yet after a crash. */
   recoveringNodes(): readonly ObservationOf<'unstarted' | 'pending-restart'>[];
@@ -289,13 +310,16 @@ export interface Simulation {
   readonly hasFailedStart: boolean;
   /** From now on, the network profile neither loses messages nor delays them more than normally. */
   stabilizeNetwork(): void;
-  /** Whether a node program on virtual time reads the files that it has written when it starts again. */
+  /**
+   * Whether the node program restores its state from its files after a restart. This is tested by restarting a copy of
+   * the first node. False unless the nodes are programs that run on virtual time.
+   */
   restoresSavedState(): boolean;
   /** Returns the programs and scripts that the nodes of a store have run so far. */
   executables(): readonly Executable[] | undefined;
   /** Returns how often the nodes handled each kind of input in each role, with keys such as `append > follower`. */
   inputs(): { readonly [pair: string]: number };
-  /** Returns the roles that the nodes took, in order. Empty unless the run records or follows a script. */
+  /** Returns the nodes' role changes, in order. They are recorded only if the deployment has `choices`. */
   roleChanges(): readonly RoleChange[];
   /** Returns the counters that the simulation keeps for node programs. Other nodes report their own. */
   counters(): { readonly [name: string]: number } | undefined;
@@ -338,9 +362,14 @@ export interface StoreFacts {
 
 export interface Finding {
   /**
-   * - `crash`: a protocol's step threw. `exit`: a node's process ended. `no-restart`: a node did not start again.
-   * - `storm` and `runaway`: messages, or a single step, without end. `protocol`: a program wrote an invalid message.
-   * - `memory`: the run is only undecided, because the system may just have a large state.
+   * - `crash`: a step of a protocol threw an exception.
+   * - `exit`: a node's process ended.
+   * - `no-restart`: a node did not start again.
+   * - `storm`: the nodes sent messages without end.
+   * - `runaway`: a node is stuck in an endless loop, such as a step that never returns.
+   * - `protocol`: a program wrote an invalid message.
+   * - `memory`: the heap was nearly full. This makes the run undecided instead of failed, because the system may just
+   *   have a large state.
    */
   readonly kind: 'crash' | 'exit' | 'storm' | 'runaway' | 'no-restart' | 'memory' | 'protocol';
   /** The node that failed. Empty if no single node is responsible. */

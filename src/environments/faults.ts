@@ -111,8 +111,8 @@ export type PacketInterference =
   /** Limits the bandwidth of a link. Excess frames are queued. */
   | { readonly type: 'rate'; readonly bytesPerSecond: number }
   /**
-   * Affects one message on one of the links. A link from a node to itself stands for its connections to the clients and
-   * to the services that are not nodes. Only simulated stores support it.
+   * Affects a single message on one of the fault's links. A link from a node to itself, such as `[n1, n1]`, stands for
+   * the node's connections to clients and to services that are not nodes. Only simulated stores support this.
    */
   | MessageProblem;
 
@@ -162,7 +162,10 @@ export type FaultVariant =
 
 export type FaultId = number;
 
-/** `effects` states as data what the evidence of a fault says about its nodes. */
+/**
+ * The outcome of a request, such as injecting a fault. `effects` lists what the fault did to its nodes, such as losing
+ * unsynced data, so that callers need not parse the evidence text in `value`.
+ */
 export type Result<T> =
   | { readonly ok: true; readonly value: T; readonly effects?: readonly FaultEffect[] }
   | { readonly ok: false; readonly error: string };
@@ -216,7 +219,7 @@ export interface Faults {
   heal(id: FaultId, done: Done<string>): void;
   /**
    * Calls `done` for each fault whose effect has ended by itself, as when Kubernetes has restarted a killed node. The
-   * fault must still be healed. Absent if all faults last until then.
+   * fault must still be healed. The method is absent if every fault lasts until it is healed.
    */
   watchExpiry?(done: (id: FaultId) => void): void;
   inspect(node: NodeId, done: Done<Inspection>): void;

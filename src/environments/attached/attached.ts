@@ -34,7 +34,7 @@ export async function attached({ nodes, faults }: RunningCluster): Promise<Envir
   };
 }
 
-/** `addresses` has the address of each of the nodes. */
+/** Returns the attachment to running nodes with known addresses. `addresses` is in the same order as `nodes`. */
 export function attachTo(
   nodes: readonly NodeId[],
   system: StoreSystem,

@@ -37,7 +37,10 @@ export interface ClockParts {
   readonly timeoutMs?: number;
 }
 
-/** The time that a clock showed, in milliseconds since 1970, at some moment of a round trip. */
+/**
+ * One reading of a clock. `wall` is the time that it showed, in milliseconds since 1970, at an unknown moment between
+ * the request (`from`) and the response (`to`).
+ */
 type Reading = Span & { readonly wall: number };
 
 /**
@@ -49,7 +52,7 @@ type Expectation = (present: ClockModel) => ClockModel;
 const defaultTimeoutMs = 8_000;
 /** The minimum time over which a rate is measured, in milliseconds. */
 const minMeasureMs = 250;
-/** A reading with at most this round trip, in milliseconds, is not repeated. */
+/** A clock reading whose round trip takes at most this many milliseconds is precise enough, and is not retried. */
 const fastRoundTripMs = 2;
 /** After a strobe is healed, the clock must show its normal offset in this many samples. */
 const steadySamples = 10;
@@ -273,7 +276,10 @@ const isPrecise = ({ uncertainty }: Sample): boolean => uncertainty <= precision
 const tooBusy = (node: NodeId, { uncertainty }: Sample): string =>
   `the machine was too busy to measure ${node}'s wall clock, whose reading was uncertain by ${formatMs(uncertainty)}`;
 
-/** Blames the machine if slow round trips left too few precise samples to judge a strobe. Otherwise returns null. */
+/**
+ * Returns a message that the machine was too busy, if slow round trips left too few precise samples to confirm a
+ * strobe. Otherwise returns null.
+ */
 function explainTooFew(node: NodeId, samples: readonly Sample[]): string | null {
   const slow = samples.findLast((sample) => !isPrecise(sample));
   return slow !== undefined && samples.filter(isPrecise).length < steadySamples ? tooBusy(node, slow) : null;

@@ -130,7 +130,9 @@ function effects({ skew, since }: Active, seen: Span): readonly Range[] {
   });
 }
 
-/** Returns the true offsets that can have led to a sample. */
+/**
+ * Returns the range of true clock offsets that are consistent with a sample, given its uncertainty and the tolerance.
+ */
 const tolerated = ({ ahead, uncertainty }: Sample): Range => [
   ahead - uncertainty - precisionMs,
   ahead + uncertainty + precisionMs,

@@ -39,7 +39,7 @@ interface RunningProject {
   startInOrder(node: NodeId, start: () => Promise<void>): Promise<void>;
   /** Whether a job, a health check or a dependency is still pending. */
   isStarting(): Promise<boolean>;
-  /** Returns the error of a failed start, with what else was not ready. */
+  /** Extends the error of a failed start with what the project knows, such as a crash loop or an unfinished job. */
   explainFailedStart(error: Error): Error;
   /** Called after the run. Resolves when a node that its policy restarts has recovered or stays down. */
   awaitRestarts(node: NodeId): Promise<void>;

@@ -25,14 +25,17 @@ import { poll } from '../os/timeouts.ts';
 
 /** What an environment knows about nodes that it has not started. */
 export interface Attachment {
-  /** The system, possibly with another way to connect. */
+  /** The store under test. The environment may have wrapped its `connect` function, for example to add credentials. */
   readonly system: StoreSystem;
   /** The id that the client uses in the names of its data. */
   readonly run: string;
   readonly nodes: NodeLocations['nodes'];
   /** Returns the node's address or pod, for messages. */
   describe(node: NodeId): string;
-  /** Present if the nodes' exits are visible. `describe` then returns the name of the node's service. */
+  /**
+   * Starts watching for crash loops. Present only if the environment can see the nodes' exits. If it is present,
+   * `describe` must return the name by which `CrashLoops` knows the node.
+   */
   watchCrashLoops?(): CrashLoops;
   createFaults(parts: FaultParts): RunningFaults;
   observations?(): readonly Observation[];
@@ -85,7 +88,7 @@ class RunningCluster implements Cluster {
   readonly #restoreProxy: () => void;
   /** A mistake in the store's definition that the user must fix before any request can succeed. */
   #usageError: UsageError | null = null;
-  /** The nodes that have been ready. The setup does not start without them. */
+  /** The nodes that have become ready. If a node that the setup waits for never did, there is no data to tear down. */
   readonly #ready = new Set<NodeId>();
 
   constructor({ nodes, options, directory, timing }: Deployment, attachment: Attachment) {
@@ -195,7 +198,7 @@ class RunningCluster implements Cluster {
   async #heal(): Promise<void> {
     try {
       await this.faults.close();
-      // The cluster outlives the run, so prepare the nodes that an interrupted run has just restarted.
+      // The cluster outlives the run, so let `afterRestart` finish on the nodes that the healing has just restarted.
       await poll(lastRestartMs, () => this.#restartHook.pending().length === 0 || null);
     } catch (error) {
       throw new HarnessError(`Some faults could not be healed. Undo them manually: ${messageOf(error)}`, {
