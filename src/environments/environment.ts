@@ -368,7 +368,7 @@ export interface Finding {
    * - `storm`: the nodes sent messages without end.
    * - `runaway`: a node is stuck in an endless loop, such as a step that never returns.
    * - `protocol`: a program wrote an invalid message.
-   * - `memory`: the heap was nearly full. This makes the run undecided instead of failed, because the system may just
+   * - `memory`: the nodes used too much memory. The run is then undecided, not failed, because the system may just
    *   have a large state.
    */
   readonly kind: 'crash' | 'exit' | 'storm' | 'runaway' | 'no-restart' | 'memory' | 'protocol';
