@@ -57,11 +57,18 @@ export interface ClientEffects {
   complete(outcome: Outcome, node?: NodeId): void;
   setTimer(timer: string, after: Duration): void;
   clearTimer(timer: string): void;
-  /** For a client that sends a call several times with the same id. */
+  /**
+   * The effects for a client that sends one call several times with the same id, to test that the call is idempotent.
+   */
   readonly repeats?: {
-    /** Records a further attempt. The service remembers the id for `within`. */
+    /**
+     * Records that the call was sent again. `within` is how long the receiver remembers the id to deduplicate calls.
+     */
     sent(when: Repetition, node: NodeId, within: Duration): void;
-    /** Records the operation's result. The client gets no new call before `complete`, whose outcome is then ignored. */
+    /**
+     * Records the operation's outcome in the history while other attempts may still follow. The client gets no new call
+     * until it calls `complete`, and the outcome that it passes to `complete` is ignored.
+     */
     acknowledge(outcome: Outcome, node: NodeId): void;
     /** States that no attempt can take effect anymore. */
     settle(): void;

@@ -11,13 +11,13 @@ export interface PastOperation<Name extends string = string, Input = Json> {
   readonly result: Json;
 }
 
-/** The operations that started before a read ended. Each is in one list. */
+/** The operations that started before an invariant's `read` ended. Each operation is in exactly one of the lists. */
 export interface PastOperations<Operation = PastOperation> {
-  /** They were acknowledged before the read started. */
+  /** The operations that were acknowledged before the read started. */
   readonly ok: readonly Operation[];
-  /** They definitely had no effect, and ended before the read started. */
+  /** The operations that definitely had no effect, and ended before the read started. */
   readonly failed: readonly Operation[];
-  /** They may have had their effect: they ended in an error or a timeout, or overlap the read. */
+  /** The operations that may or may not have taken effect: they ended in an error or a timeout, or overlap the read. */
   readonly indeterminate: readonly Operation[];
 }
 

@@ -16,7 +16,7 @@ export interface Member {
   readonly software: string;
   /** The node that this member is. Null if it gets neither operations nor faults, or if no nodes are assigned yet. */
   readonly node: NodeId | null;
-  /** Set if the member is listed as a job, so that it is expected to exit. */
+  /** Set if the member is listed as `NAME:job`, which means that it is expected to exit. */
   readonly exits?: true;
   /** Set if the member has no network, or uses the network of another member. */
   readonly hasNoAddress?: true;
@@ -53,7 +53,10 @@ export interface MemberNode {
   readonly role: string | undefined;
 }
 
-/** What the definition and `--services` have left for discovery to find out. */
+/**
+ * The questions that the store's definition and `--services` leave unanswered: which members are nodes, and on which
+ * ports they serve clients. Discovery answers them by trying the store's client on the running members.
+ */
 export interface OpenQuestions {
   /** Whether the user has listed the nodes, so that only their client ports are unknown. */
   readonly isListed: boolean;
@@ -66,10 +69,10 @@ export interface Candidate extends MemberEntry {
   readonly isOpen: boolean;
 }
 
-/** Stands for an unknown port. Nothing listens on it. */
+/** The placeholder for a node's client port if that port is unknown. Nothing listens on port 1. */
 export const noPort = 1;
 
-/** Returns a member of which only the name is known, as from the entries of `--services` that a run has saved. */
+/** Returns a member that has only a name, for example because it comes from the `--services` of a saved run. */
 export const namedMember = (name: string): Member => ({
   name,
   service: name,
@@ -117,8 +120,9 @@ const unreachable: Endpoint = { host: '127.0.0.1', port: noPort };
 
 /**
  * Maps each `name:port` of the members, and each published port on localhost, to the endpoint that clients must use.
- * `locate` returns null for a port that clients cannot reach. Connections to such a port or to a `skipped` member fail,
- * so that they never reach a copy of the store that the user has started.
+ * `locate` returns null for a port that clients cannot reach. Such ports, and the ports of `skipped` members, map to an
+ * endpoint on which nothing listens. Otherwise a client could connect to another copy of the store, which the user is
+ * running on the same ports.
  */
 export function memberAddresses<M extends Member>(
   { services, skipped }: { readonly services: readonly M[]; readonly skipped: readonly M[] },

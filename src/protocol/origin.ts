@@ -14,7 +14,10 @@ export interface LaunchedOrigin {
   readonly packages: readonly string[] | undefined;
 }
 
-/** The nodes already run, at the addresses of `--nodes`. This is also the origin of a definition that names none. */
+/**
+ * The nodes are already running, at the addresses of `--nodes`. A definition without a command, an image or Compose
+ * files has this origin too.
+ */
 export interface AddressesOrigin {
   readonly kind: 'addresses';
 }
@@ -49,11 +52,17 @@ export interface KubernetesTarget {
 
 export type Origin = LaunchedOrigin | AddressesOrigin | ComposeOrigin | PodsOrigin;
 
-/** An origin whose members are known. `nodes` has the entries for n1, n2, and so on. It is plain JSON. */
+/**
+ * An origin whose members (containers or pods) are known. `nodes` describes the members that are the nodes n1, n2, and
+ * so on, in that order. The whole value is plain JSON.
+ */
 export type MemberOrigin = { readonly nodes: readonly MemberNode[] } & (
   | { readonly kind: 'compose'; readonly project: ComposeProject }
   | { readonly kind: 'pods'; readonly members: readonly Member[] }
-  /** The members that a saved run has recorded, if its Compose files cannot be read. Such a run can only be checked. */
+  /**
+   * The members that a saved run has recorded. They stand in for a Compose project whose files cannot be read. That is
+   * enough to check the run's history, but not to start the store.
+   */
   | { readonly kind: 'recorded'; readonly members: readonly Member[] }
 );
 

@@ -267,7 +267,10 @@ export interface OptionDefinition {
   readonly unit?: 'ms';
   /** Whether the value is a credential, which is never written or printed. */
   readonly secret?: boolean;
-  /** Whether the value is a path. The contents of a PEM file are then rejected before they are saved or printed. */
+  /**
+   * Whether the value is the path of a file. If the user passes the contents of a PEM file instead of its path, the
+   * value is rejected, so that a private key is never saved or printed.
+   */
   readonly file?: boolean;
 }
 
@@ -401,7 +404,10 @@ export type AnyProtocolSystem = ProtocolSystem<any>;
 interface StoreChecks {
   /** The models to suggest if the store has no claim of its own. */
   readonly usualClaims?: readonly string[];
-  /** Returns the settings that the guarantee depends on. `claim` is the model of `--claim`, and `functions` are the workload's. */
+  /**
+   * Returns the settings that the guarantee depends on, such as a read concern. `claim` is the model given with
+   * `--claim`, and `functions` are the functions that the workload calls.
+   */
   settings?(
     values: SystemOptions['values'],
     claim: string | undefined,
@@ -424,7 +430,10 @@ interface StoreLayout {
   portsOf?(node: NodeId): NodePorts;
   /** How long a node may take to start. Default 30 s. */
   readonly startWithin?: Duration;
-  /** `startWithin`, if the definition sets it. Unlike the default, it extends the time limit of a crash loop. */
+  /**
+   * The definition's own `startWithin`, or undefined if it has none. This value also extends the time for which a crash
+   * loop is tolerated while the store starts. The default of `startWithin` does not extend that time.
+   */
   readonly declaredStartWithin?: Duration;
   /** Nodes that start first, one after the other, before all others start together. Default: none. */
   readonly startFirst?: readonly string[];
@@ -439,9 +448,16 @@ interface StoreLayout {
 interface StoreAccess {
   /** The protocol's usual client ports, the most likely first. */
   readonly usualPorts?: readonly number[];
-  /** Whether the store defines `ready`. Without it and `read`, `isReady` accepts any open port. */
+  /**
+   * Whether the definition has its own readiness check: a `ready` hook or an invariant. If it has none, and the client
+   * has no `read`, then `isReady` only checks that the port is open.
+   */
   readonly hasReady?: boolean;
-  /** Answers a control request in place of a node that gets only faults. Returns undefined for any other request. */
+  /**
+   * Answers a request of harness itself, such as `harness/ready`, on behalf of a node that gets faults but no
+   * operations. The store's client may not speak that node's protocol. Returns undefined if the request must go through
+   * the client.
+   */
   answerWithoutClient?(node: NodeId, type: string, endpoint: Endpoint): Promise<ResponseBody> | undefined;
   /** Loads the client's library. Rejects with a UsageError if it is not installed. */
   load?(): Promise<unknown>;
@@ -510,8 +526,8 @@ export interface StoreSystem extends StoreBehavior {
 }
 
 /**
- * A store as users see it: `defineStore` returns one, and a configuration lists it. Its kind and its members are
- * released. src/store-api/defined-store.ts converts it where it enters harness.
+ * A store as users see it: `defineStore` returns one, and a configuration lists it. Its `kind` and its other fields are
+ * public API, so they must not change. `enterStore` in src/store-api/defined-store.ts converts it to the internal form.
  */
 export interface ServiceSystem extends StoreBehavior {
   readonly kind: 'service';
@@ -600,9 +616,10 @@ export interface Violation {
 }
 
 /**
- * Returns a claim that `model` holds under any faults, with no liveness guarantee. Only a log model covers the
- * operations of logs, and only a job model those of jobs. Of the rest, a transactional model covers all, a queue model those of queues, and any other model
- * all except `txn`.
+ * Returns a claim that `model` holds under any faults, with no liveness guarantee. The claim covers the `operations`
+ * that fit the model. Log operations fit only log models, and job operations only job models. Of the remaining
+ * operations, all fit a transactional model, the queue operations fit a queue model, and all except `txn` fit any other
+ * model.
  */
 export const plainClaim = (model: Guarantee, operations: readonly string[]): Claim => ({
   model,
@@ -656,7 +673,10 @@ export function toServiceSystem(store: StoreSystem): ServiceSystem {
 export const toPublicSystem = (system: System): PublicSystem =>
   system.kind === 'store' ? toServiceSystem(system) : system;
 
-/** Returns a copy of a store with other fields. Unlike a spread, it keeps `operations` a getter, whose value changes. */
+/**
+ * Returns a copy of `store` with `fields` added or replaced. A spread would freeze the current value of the getter
+ * `operations`, which changes once the client's functions are detected. This copy keeps the getter.
+ */
 export const withFields = <Fields extends object>(store: StoreBehavior, fields: Fields): StoreBehavior & Fields =>
   Object.create(Object.getPrototypeOf(store) as object | null, {
     ...Object.getOwnPropertyDescriptors(store),
