@@ -20,7 +20,10 @@ import { formerNodes, formerPorts, wasJob } from './released-nodes.ts';
 
 /** What the user has said about the members. */
 export interface Selection extends Pick<StoreDefinition, 'roles' | 'ports'> {
-  /** The entries of `--services`, as typed or discovered. Null for a run of a release that did not record them. */
+  /**
+   * The entries of `--services`, as the user typed them or as discovery found them. Null for a run that was saved by an
+   * older release, which did not record them.
+   */
   readonly entries: readonly string[] | null;
   /** The entries in the definition, which apply unless `entries` lists nodes. */
   readonly listed: readonly string[];

@@ -1,4 +1,7 @@
-/** Keeps the client and the hooks away from the nodes that get only faults, such as a database's etcd. */
+/**
+ * Handles auxiliary nodes, which get faults but no operations, such as the etcd that a database uses for coordination.
+ * The store's client and hooks may not work on these nodes, so harness answers its own requests on their behalf.
+ */
 import type { NodeId } from '../core/ids.ts';
 import { type MemberNode, noPort } from '../protocol/members.ts';
 import { codes } from '../protocol/outcomes.ts';
@@ -10,8 +13,9 @@ import { reach } from './reach.ts';
 const maxStatusAttempts = 10;
 
 /**
- * Such a node is ready once its port is open, and is in no replication group. A role of the definition may hold servers
- * that its hooks know, such as the shards behind a router. It keeps its other hooks, unless `status` never works there.
+ * An auxiliary node is ready once its port is open, and belongs to no replication group. If the definition gives the
+ * node a role with `serves: false`, the store's hooks may work on it, as on the shards behind a router. The other hooks
+ * are then still called for that node, unless `status` never succeeds on it.
  */
 export class AuxiliaryNodes {
   readonly #nodes: readonly MemberNode[];

@@ -29,7 +29,10 @@ import { RoutingClient } from './routing-client.ts';
 import { toInspection } from './status.ts';
 import { StoreConnection, checkHttpStatus, functionNames, listFunctions, WrittenNumbers } from './store-connection.ts';
 
-/** The containers or pods of the store. Both are empty or undefined unless its origin has members. */
+/**
+ * The members of the store (its containers or pods), and the members that are nodes. For a store that is neither a
+ * Compose project nor a set of pods, `allMembers` is empty and `memberNodes` is undefined.
+ */
 interface MemberFields {
   readonly allMembers: readonly Member[];
   readonly memberNodes: readonly MemberNode[] | undefined;
@@ -38,7 +41,7 @@ interface MemberFields {
 /** The default startup timeouts in seconds. A member gets longer, because a replica may first have to copy its primary. */
 const startTimeouts = { launched: 30, member: 300 };
 
-/** `origin` replaces the origin that the definition names. */
+/** Builds the store from a definition. Its nodes come from `origin`, whatever the definition says about them. */
 export function createStore<C extends StoreClient>(
   definition: StoreDefinition<C>,
   origin: ResolvedOrigin,
@@ -110,7 +113,10 @@ export function createStore<C extends StoreClient>(
   };
 }
 
-/** Without a claim, the functions of the client are only the helpers of the service's own operations. */
+/**
+ * Lists the operations that workloads may call. If the definition has its own `operations` and `invariants` but no
+ * claim, the client's functions are left out, because they are only helpers for those operations.
+ */
 function listOperations<C extends StoreClient>(
   store: StoreDefinition<C>,
   listClient: () => readonly string[],
@@ -128,8 +134,12 @@ function adaptInvariants<C extends StoreClient>(store: StoreDefinition<C>): Pick
 }
 
 /**
- * The replicas of a Compose service have one configuration and no names of their own, so they can hardly form a cluster.
- * Other nodes with a common port may be one, whose failover must be awaited.
+ * Guesses whether the nodes that serve clients are stateless, so that a run need not wait for failovers. That requires:
+ * - The definition has no `status` hook.
+ * - These nodes are replicas of one Compose service. Replicas share one configuration and have no names of their own,
+ *   so they are unlikely to form a cluster.
+ * - Other nodes listen on known ports, and so may hold the data. No two of them use the same port, because two that do
+ *   may be a replicated database, which has failovers.
  */
 function hasStatelessReplicas({
   status,
@@ -405,7 +415,8 @@ function toStoreAddress(
 ): StoreAddress {
   const { role, service } = locateNode(store, node);
   const { values, claim } = options;
-  // The clients of a simulated store run in a process that has not planned the run.
+  // Register the secrets for redaction here too. Planning a run registers them, but the clients of a simulated store
+  // run in another process.
   const secrets = normalizeOptions(store.options).flatMap(({ name, secret }) =>
     secret === true ? String(values[name] ?? '') : [],
   );

@@ -15,8 +15,9 @@ export interface DefinedStore {
   /** The client and the checks. Undefined if the user has implemented `ServiceSystem` without `defineStore`. */
   readonly definition: StoreDefinition | undefined;
   /**
-   * The store without members. If harness launches the nodes, it is ready to run. For any other origin it is the client
-   * alone, which is enough to list the store and to connect to an address.
+   * The store in a form that needs no containers or pods to be looked up. If harness launches the nodes itself, this
+   * form is ready to run. Otherwise it has only the client, which is enough to list the store and to connect to an
+   * address.
    */
   readonly standalone: StoreSystem;
 }
@@ -29,16 +30,22 @@ type Published = ServiceSystem & { readonly [definedKey]?: DefinedStore & Pick<S
 const withoutMembers = (origin: Origin): ResolvedOrigin =>
   origin.kind === 'launched' ? origin : { kind: 'addresses' };
 
-/** Does not validate the definition, so that a built-in client needs no claim of its own. */
+/**
+ * Wraps a definition as a `DefinedStore`. It does not validate the definition, because a built-in client has no claim
+ * and would be rejected.
+ */
 export function toDefinedStore<C extends StoreClient>(given: StoreDefinition<C>): DefinedStore {
-  // Each function of the definition only ever receives the client that the same definition has created.
+  // Erasing the client's type is safe, because the definition's hooks only receive clients that it has created itself.
   const definition = given as unknown as StoreDefinition;
   const origin = readOrigin(definition);
   const standalone = createStore(definition, withoutMembers(origin));
   return { kind: 'defined-store', name: definition.name, origin, definition, standalone };
 }
 
-/** Returns what `defineStore` gives to the user. It carries the definition, also through a spread. */
+/**
+ * Builds the object that `defineStore` returns to the user. The object keeps the definition under `definedKey`, which
+ * survives if the user copies the object with a spread.
+ */
 export function publishStore<C extends StoreClient>(definition: StoreDefinition<C>): ServiceSystem {
   const defined = toDefinedStore(definition);
   const system = toServiceSystem(defined.standalone);
@@ -47,7 +54,10 @@ export function publishStore<C extends StoreClient>(definition: StoreDefinition<
   return Object.assign(system, compose, { [definedKey]: { ...defined, launch: system.launch } });
 }
 
-/** Converts a store where it enters harness. The user may have replaced any of its members, or have written all of them. */
+/**
+ * Converts a store from the user's code to the internal form. The user may have overridden fields of the result of
+ * `defineStore`, or may have written the whole object by hand.
+ */
 export function enterStore(system: Published): DefinedStore {
   const { name, packages, [definedKey]: defined } = system;
   const isLaunched = defined === undefined || defined.origin.kind === 'launched' || defined.launch !== system.launch;

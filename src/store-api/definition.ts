@@ -29,7 +29,10 @@ export interface DescribedOption {
   readonly range?: readonly [min: number, max: number];
   /** Whether the value is a credential. */
   readonly secret?: boolean;
-  /** Whether the value is a path. The contents of a PEM file are then rejected before they are saved or printed. */
+  /**
+   * Whether the value is the path of a file. If the user passes the contents of a PEM file instead of its path, the
+   * value is rejected, so that a private key is never saved or printed.
+   */
   readonly file?: boolean;
 }
 
@@ -49,7 +52,10 @@ export interface StoreNode {
   readonly index?: number;
 }
 
-/** The settings of a node's Compose service or pod. The harness always sets the variables and the command, which may be empty. */
+/**
+ * The settings of a node's Compose service or pod. harness always sets `environment` and `command`, though they may be
+ * empty.
+ */
 export interface NodeSettings extends PodCredentials {
   readonly environment?: { readonly [name: string]: string };
   /** The service's `entrypoint`, followed by its `command`. */
@@ -226,14 +232,19 @@ export interface ExtendedStoreClient extends StoreClient {
 export interface OwnOperation<C> {
   /** Draws the input, which must be JSON. Use only `random`, so that a seed repeats the run. */
   input?(random: Random): unknown;
-  /** Ends like a function of `StoreClient`. `id` is a UUID, which the invariants see too. */
+  /**
+   * Performs the operation. As in `StoreClient`, returning means that it took effect, throwing `Refused` means that it
+   * definitely did not, and any other error leaves the outcome unknown. `id` is a UUID for this operation, which the
+   * invariants also receive.
+   */
   call(client: C, input: never, id: string): Promise<unknown>;
 }
 
 export interface OwnInvariant<C> {
   /**
-   * Set this if `read` sees one instant, in which the invariant must hold. It is then checked throughout the run, and
-   * otherwise only at the deadline after the faults. Default: false.
+   * Set this if `read` returns an atomic snapshot, and the invariant must hold at every instant. The invariant is then
+   * checked throughout the run. Otherwise it is checked only after the faults have healed and the workload's `deadline`
+   * has passed. Default: false.
    */
   readonly atomic?: boolean;
   /** Returns JSON for `check`. An error means that the service could not be reached. */
@@ -323,8 +334,8 @@ export interface ClientFields<C extends StoreClient> {
    */
   readonly functions?: readonly Exclude<keyof ExtendedStoreClient, 'close'>[];
   /**
-   * The functions or operations that take effect at most once per id, each with the seconds for which an id is
-   * remembered. They get a UUID as their last argument, and some calls are repeated with it.
+   * The functions or operations that take effect at most once per id. Each name maps to the number of seconds for which
+   * the store remembers an id. harness passes a UUID as the last argument, and repeats some calls with the same UUID.
    */
   readonly idempotent?: { readonly [name: string]: number | undefined };
   /** Prepares the store, for example by creating a table. Called once, on the first node, when all nodes are ready. */
@@ -410,8 +421,9 @@ export interface CheckFields<C extends StoreClient> {
   /** What must be true of the service's data, by name. With invariants, `claim` is optional. */
   readonly invariants?: { readonly [name: string]: OwnInvariant<C> };
   /**
-   * Whether the nodes that serve clients keep their data elsewhere, so that they have no failover and no quorum. Default:
-   * true for the replicas of one Compose service without `status`, if its databases have one node each.
+   * Whether the nodes that serve clients keep their data elsewhere, so that they have no failover and no quorum.
+   * Default: true if these nodes are the replicas of one Compose service, the definition has no `status`, and each
+   * database behind them has a single node.
    */
   readonly stateless?: boolean;
   /**

@@ -51,7 +51,8 @@ export function formatErrorChain(error: unknown): string {
 /** Rethrows an error of a client without the secrets in its message. It keeps its class and its other fields. */
 export function rethrowRedacted(error: unknown): never {
   const message = redact(messageOf(error));
-  // Redaction would garble the advice of a rejected login if the password is a word such as "password".
+  // The message of a rejected login is not redacted. It contains advice, which redaction would garble if the password
+  // is an ordinary word such as "password".
   if (message === messageOf(error) || isLoginRejection(error)) throw error;
   throw error instanceof Error ? Object.defineProperty(error, 'message', { value: message }) : new Error(message);
 }

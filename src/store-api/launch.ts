@@ -9,7 +9,9 @@ import { locateNode, roleFields } from './roles.ts';
 
 type Launched = OriginFields & { readonly name: string };
 
-/** Builds the launch of the version that the node runs. */
+/**
+ * Returns how to start a node: on the old version while `place.upgradeFrom` is set, and otherwise on the current one.
+ */
 export function launchVersion(store: Launched, place: LaunchContext): NodeLaunch {
   const { upgradeFrom } = place;
   if (typeof upgradeFrom !== 'string') return buildLaunch(store, place, upgradeFrom && store.upgradeFrom);
@@ -17,13 +19,16 @@ export function launchVersion(store: Launched, place: LaunchContext): NodeLaunch
   const launch = buildLaunch(store, place);
   if (launch.command.length === 0)
     throw new UsageError(`The store ${store.name} has no command. Pass an image to --upgrade-from, not a folder.`);
-  // The node looks for the folder itself, because it may run in a container.
+  // The script checks on the node that the folder exists, because a node in a container has its own file system.
   const script = `[ -d "$0" ] || { echo "Error: --upgrade-from: this node has no folder $0" >&2; exit 1; }
 PATH="$0:$PATH"; exec "$@"`;
   return { ...launch, command: ['sh', '-c', script, upgradeFrom, ...launch.command] };
 }
 
-/** The fields of `old` take precedence over those of the node's role and of the store. */
+/**
+ * Returns how to start a node. `old` holds the fields that differ in the old version of an upgrade test. They take
+ * precedence over the fields of the node's role, which take precedence over the store's.
+ */
 function buildLaunch(store: Launched, place: LaunchContext, old: StoreRole = {}): NodeLaunch {
   const { self, nodes, clientOf, peerOf, directory: folder, life, joins, options } = place;
   const describe = (name: NodeId): StoreNode => ({

@@ -1,4 +1,4 @@
-/** Calls the operations and the reads of invariants that a service defines for itself. */
+/** Calls the functions that users define for their own service: its operations, and the `read` of each invariant. */
 import type { Json } from '../core/json.ts';
 import { readInvariant } from '../core/service-functions.ts';
 import type { RequestBody, ResponseBody } from '../protocol/wire.ts';
@@ -10,7 +10,10 @@ export type OwnFunctions<C extends StoreClient> = Pick<StoreDefinition<C>, 'oper
 export const listOwnFunctions = ({ operations, invariants }: OwnFunctions<never>): readonly string[] =>
   invariants === undefined ? [] : [...Object.keys(operations ?? {}), readInvariant];
 
-/** The key of an operation is its id. */
+/**
+ * Calls the operation or the invariant's `read` that a request names. The request's `key` is the id for an operation,
+ * and the invariant's name for a read.
+ */
 export async function callOwnFunction<C extends StoreClient>(
   { operations, invariants }: OwnFunctions<C>,
   client: C,
@@ -25,7 +28,10 @@ export async function callOwnFunction<C extends StoreClient>(
   return { type: `${type}_ok`, result: toJson(result, type === readInvariant) };
 }
 
-/** A `check` that gets something else than `read` returned would blame the service, so `isExact` rejects such values. */
+/**
+ * Converts a value to JSON. With `isExact`, it rejects a bigint, Map or Set, which the conversion would alter. An
+ * invariant's `check` would otherwise receive another value than `read` returned, and report a false positive.
+ */
 function toJson(value: unknown, isExact: boolean): Json {
   const replace = (_: string, part: unknown): unknown => {
     if (isExact && (typeof part === 'bigint' || part instanceof Map || part instanceof Set))

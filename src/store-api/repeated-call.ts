@@ -23,11 +23,17 @@ export interface RepeatedCallOptions {
   readonly servers: readonly NodeId[];
 }
 
-/** The probabilities that a call is repeated although nothing went wrong. */
+/**
+ * The probabilities that a call is repeated although no attempt has failed: concurrently with the first attempt
+ * (`atOnce`), or after the reply (`later`).
+ */
 const probabilities = { atOnce: 0.2, later: 0.2 };
 const maxAttempts = 4;
 const firstBackoff = milliseconds(100);
-/** The delay of a later repeat is log-uniform, so that most are soon and keep the client busy only briefly. */
+/**
+ * The range of the delay between a reply and the repeat of its call. The delay is log-uniform, so that most delays are
+ * short and keep the client busy only briefly.
+ */
 const laterDelay = { min: milliseconds(2), max: milliseconds(2_000) };
 const repeatTimer = 'repeat';
 
@@ -36,7 +42,7 @@ export class RepeatedCall {
   readonly #startedAt: Instant;
   readonly #pending = new Set<Attempt>();
   #count = 0;
-  /** Set while the timer of a repeat runs. */
+  /** The kind of repeat that is scheduled, or null if the repeat timer is not running. */
   #next: Repetition | null = null;
   #acknowledgment: Outcome | null = null;
   #repeatsLater = false;
@@ -85,7 +91,8 @@ export class RepeatedCall {
     effects.clearTimer(String(attempt));
     if (answer.type !== 'indefinite') attempts.settleAsDefinite(attempt);
     const schedule = (when: Repetition, delay: number, limit: number): void => {
-      // An attempt needs time to arrive while the service still remembers the id.
+      // Repeat only in the first half of `within`, so that the attempt arrives while the service still remembers the
+      // id.
       if (now + delay - this.#startedAt >= Math.min(limit, within / 2)) return;
       this.#next = when;
       effects.setTimer(repeatTimer, nanoseconds(Math.ceil(delay)));

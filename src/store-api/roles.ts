@@ -36,7 +36,10 @@ export function locateNode(
   return { index };
 }
 
-/** Returns the fields that the node's role or member sets. */
+/**
+ * Returns the fields of the node's role. If the node is a container or pod, its `memberNodes` entry overrides the
+ * role's `ports` and `serves`.
+ */
 export function roleFields(store: Roles, node: string): StoreRole {
   const role = store.roles?.[locateNode(store, node).role ?? ''] ?? {};
   const own = store.memberNodes?.[nodeIndex(node)];

@@ -88,7 +88,7 @@ export class RoutingClient implements ClientMachine {
     return 'redirect' in body ? moveOn(answer.error, body['redirect'] as NodeId) : giveUp(answer.error);
   }
 
-  /** Returns null unless the call's function is idempotent. */
+  /** Creates a `RepeatedCall` for a call of an idempotent function. Returns null for any other call. */
   #repeat(now: Instant, call: Call): RepeatedCall | null {
     const time = Object.hasOwn(this.#idempotent, call.f) ? this.#idempotent[call.f] : undefined;
     if (time === undefined) return null;

@@ -135,7 +135,10 @@ const functions: {
   }),
 };
 
-/** Returns the numbers of this run's jobs. */
+/**
+ * Validates the result of `listDone`, and returns the number of each job in it. A job of this run is `prefix` followed
+ * by its number, and all other strings are ignored.
+ */
 function validateJobs(result: unknown, prefix: string): readonly number[] {
   if (!Array.isArray(result) || result.some((job) => typeof job !== 'string'))
     throw new TypeError(`listDone must return a list of the strings that submit received; got ${formatValue(result)}`);
@@ -144,7 +147,10 @@ function validateJobs(result: unknown, prefix: string): readonly number[] {
   );
 }
 
-/** Returns a client whose function `f` gets one more argument: a UUID that depends only on `name`. */
+/**
+ * Returns a client whose function `f` passes a UUID as an extra last argument. The UUID is derived from `name`, so
+ * repeated calls with the same `name` get the same UUID.
+ */
 function withId(client: ExtendedStoreClient, f: string, name: string): ExtendedStoreClient {
   const random = seeded(name);
   const id = formatUuid(() => random.below(16));

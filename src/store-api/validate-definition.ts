@@ -213,7 +213,7 @@ function validateAdmin(admin: object, title: string): void {
 
 type OwnFields = Pick<StoreDefinition, 'operations' | 'invariants' | 'idempotent'>;
 
-/** The history gives these names a meaning too. */
+/** Names that a user's operation must not have, besides `functionNames`. They already have a meaning in a history. */
 const reservedNames = ['append', 'broadcast', 'echo', 'commit_offsets', 'list_committed_offsets', readInvariant];
 
 function validateOwnFunctions({ operations, invariants }: OwnFields, store: string): void {
