@@ -21,7 +21,10 @@ export interface ClientSource {
   readonly name: string;
 }
 
-/** Returns undefined without `compose` and `client`. Like a Compose project, the store is named after its folder. */
+/**
+ * Reads `--client` and `--compose`, and returns undefined if neither is given. The store is named after the folder of
+ * its first Compose file. Without Compose files, it is named after the built-in client or else the current folder.
+ */
 export function selectClient(given: LoadOptions): ClientSource | undefined {
   const { compose, client } = given;
   if (compose === undefined && client === undefined) return undefined;
@@ -59,10 +62,14 @@ export const nameAfterFolder = (folder: string): string =>
 export const defineBuiltInStore = ({ files, name }: ClientSource, client: ClientDefinition): DefinedStore =>
   toDefinedStore({ ...client, name, ...(files === undefined ? {} : { compose: files }) });
 
-/** `exported` is the default export of the client's file: the fields of a definition, or the result of `defineStore`. */
+/**
+ * Returns the store for `--client FILE`. `exported` is the file's default export: either the fields of a definition, or
+ * the result of `defineStore`.
+ */
 export function defineClientStore({ files, client, name }: ClientSource, exported: unknown): DefinedStore {
   const store = { name, ...readFields(client, exported) };
-  // The same file may serve a Compose project and a running cluster, which has no services.
+  // One client file may be used both with a Compose project and with a running cluster. For a running cluster, drop the
+  // fields that name Compose services.
   const { services: _services, skipServices: _skipped, ...running } = store;
   const definition = files === undefined ? running : { ...store, compose: files };
   validateDefinition(definition);

@@ -22,7 +22,10 @@ import { locateProgram } from './node-program-file.ts';
 import { resolveStore } from './resolve-store.ts';
 import type { LoadOptions, Selection } from './selection.ts';
 
-/** Everything that a command has loaded. The origins of its stores are not resolved yet, so no run can be planned. */
+/**
+ * The systems and the configuration that a command has loaded. The stores are not resolved yet, which means that their
+ * nodes are still unknown, so no run can be planned.
+ */
 export interface LoadedDefinitions {
   readonly catalogue: Catalogue<System | DefinedStore>;
   /** The name of the selected system, if any. */
@@ -42,7 +45,10 @@ export interface Definitions extends LoadedDefinitions {
   readonly catalogue: Catalogue;
 }
 
-/** Returns the definitions with these resolved stores. Each other store, which the command does not test, has no members. */
+/**
+ * Returns the definitions with the stores in `resolved`, whose nodes are known. The command does not test the other
+ * stores, so each of them gets its `standalone` form, which has no containers or pods.
+ */
 export function withResolved(loaded: LoadedDefinitions, resolved: Catalogue['systems'] = {}): Definitions {
   const systems = Object.entries(loaded.catalogue.systems).map(
     ([name, system]) => [name, system.kind === 'defined-store' ? system.standalone : system] as const,

@@ -1,6 +1,7 @@
 /**
- * Resolves a store's origin from the entries of `--services`, without starting anything. If those entries leave the nodes
- * open, src/campaigns/find-nodes.ts finds better ones.
+ * Determines which members of a store (its containers or pods) are nodes, from the entries of `--services` and without
+ * starting anything. If the entries do not identify the nodes and their ports, src/campaigns/find-nodes.ts runs
+ * discovery to complete them.
  */
 import { UsageError, ignoreErrors, isUsageError } from '../core/errors.ts';
 import { serviceLabel } from '../core/ids.ts';
@@ -15,14 +16,18 @@ import type { StoreDefinition } from '../store-api/definition.ts';
 
 /** The result of applying some entries of `--services` to the members of an origin. */
 export interface Draft {
-  /** Unless `open` is null, every candidate is a node of this store, which is then good only for discovery. */
+  /**
+   * The resulting store. While `open` has questions, every member that might be a node is treated as a node, so the
+   * store can be used only for discovery.
+   */
   readonly store: StoreSystem;
   readonly open: OpenQuestions | null;
 }
 
 /**
- * Has Compose read the project. Returns a function that applies entries to it, or null for a run of a release that did
- * not record them. Both throw a UsageError if the project cannot be tested.
+ * Reads the project with Compose, and returns a function that builds a draft from the entries of `--services`. Pass
+ * null as the entries for a run that was saved by an older release, which did not record them.
+ * @throws UsageError if the project cannot be tested. The returned function may throw it too.
  */
 export async function readComposeOrigin(
   defined: DefinedStore,
@@ -40,7 +45,10 @@ export async function readComposeOrigin(
   };
 }
 
-/** Applies entries to members that have no Compose project. By default, the members are those that the entries name. */
+/**
+ * Builds a draft from the entries of `--services` for Kubernetes pods, or for the members that a saved run has
+ * recorded. `found` lists all members, and defaults to the members that the entries name.
+ */
 export function draftFromMembers(
   defined: DefinedStore,
   kind: 'pods' | 'recorded',
@@ -57,7 +65,10 @@ function requireDefinition({ name, definition }: DefinedStore): StoreDefinition 
   throw new UsageError(`harness can find the nodes of ${name} only if defineStore has created it. Use defineStore.`);
 }
 
-/** Resolves an origin whose nodes need no discovery, such as that of a saved run. `entries` are as for a project above. */
+/**
+ * Resolves a store whose nodes need no discovery, such as the store of a saved run. `entries` are the entries of
+ * `--services`, or null for a run that was saved by an older release, which did not record them.
+ */
 export async function resolveStore(
   defined: DefinedStore,
   origin: Origin,

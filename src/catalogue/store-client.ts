@@ -14,7 +14,10 @@ async function loadSystems({ source }: HostSettings): Promise<{ readonly [name: 
     .systems;
 }
 
-/** This process cannot run Compose, so it receives the members that harness has resolved. */
+/**
+ * Loads the store whose clients this process runs. The process cannot run Compose, so it takes the store's containers
+ * from `settings.members`, which the main harness process has resolved.
+ */
 async function loadStore(settings: HostSettings): Promise<StoreSystem> {
   const system = (await loadSystems(settings))[settings.system];
   if (system?.kind !== 'defined-store')
