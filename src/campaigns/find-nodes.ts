@@ -1,6 +1,8 @@
 /**
- * Resolves the stores that a command is about to test. If the definition and `--services` leave a store's nodes open,
- * discovery finds them. That is one flow, `findEntries`, for all origins with members; each supplies a `Finder`.
+ * Determines the nodes of the stores that a command is about to test. A store in a Compose project or a Kubernetes
+ * namespace consists of members (containers or pods), and only some members may be nodes. If the store's definition and
+ * `--services` do not identify the nodes and their client ports, discovery finds them by trying the client on the
+ * running members. `findEntries` does this for both Compose and Kubernetes, and a `Finder` holds what differs.
  */
 import { join } from 'node:path';
 import { type Definitions, type LoadedDefinitions, withResolved } from '../catalogue/configuration.ts';
@@ -31,30 +33,31 @@ export type DiscoveryOptions = KubernetesOptions &
   >;
 
 export interface DiscoveryHost {
-  /** Receives the progress and the decision. */
+  /** Prints a message about the progress or the result of discovery. */
   readonly note: (text: string) => void;
-  /** Runs work that must clean up after Ctrl-C. `interrupted` tells the user what happens then. */
+  /** Runs `work`, and aborts its signal on Ctrl-C so that it can clean up. `interrupted` is the message for Ctrl-C. */
   readonly interruptible: <T>(work: (signal: AbortSignal) => Promise<T>, interrupted: string) => Promise<T>;
 }
 
-/** What discovery needs from an origin whose nodes are among its members. */
+/** The parts of discovery that differ between a Compose project and a Kubernetes namespace. */
 interface Finder {
-  /** The user's own entries of `--services`, applied to all members. */
+  /** The store as the user's `--services` describes it, with the questions that discovery still has to answer. */
   readonly draft: Draft;
-  /** The entries that the source records if the draft leaves nothing open. */
+  /** The entries of `--services` to save with the run if no discovery is needed. */
   readonly entries: readonly string[] | undefined;
   /** Returns the environment that can reach the members. */
   readonly reach: () => Promise<EnvironmentChoice>;
   /** The messages for the start of discovery, and for Ctrl-C. */
   readonly starting: string | null;
   readonly interrupted: string;
-  /** Returns the store with these nodes. A saved run gets the same store from the same entries. */
+  /** Builds the store from the final entries of `--services`. A saved run later rebuilds it from the same entries. */
   readonly resolve: (entries: readonly string[]) => StoreSystem;
 }
 
 /**
- * Returns the definitions with the stores in `names` resolved. The source records their nodes, so that worker threads and
- * saved runs need no discovery. A store whose Compose files are rejected becomes `unusable`, and the others still run.
+ * Returns the definitions in which the stores in `names` have their nodes. The nodes are also recorded in
+ * `source.services`, so that worker threads and saved runs need not repeat discovery. A store whose Compose files are
+ * rejected is listed in `catalogue.unusable`, and the other stores still run.
  */
 export async function resolveDefinitions(
   loaded: LoadedDefinitions,
@@ -92,7 +95,10 @@ function requirePodsClient({ catalogue, system = '', source }: LoadedDefinitions
     );
 }
 
-/** Returns null for an origin without members, and an error if only this store cannot run. */
+/**
+ * Returns the `Finder` for a store, or null if the store is neither a Compose project nor a set of pods. If its Compose
+ * project cannot be tested, the error is returned instead of thrown, so that the other stores can still run.
+ */
 async function openFinder(
   defined: DefinedStore,
   origin: Origin,
@@ -124,7 +130,8 @@ async function composeFinder(
       `The store ${name} is a Compose project, which needs Docker. Use --env docker or --env sim.`,
     );
   const apply = await readComposeOrigin(defined, origin);
-  // The control container has no engine, so its host has done the discovery.
+  // When harness runs inside its control container, it cannot reach Docker. The harness process on the host has then
+  // done the discovery already, and has handed over the result.
   const entries = findHandover()?.services[name] ?? listed;
   return {
     draft: apply(entries ?? []),
@@ -146,7 +153,7 @@ async function podsFinder(
   const draft = draftFromMembers(defined, 'pods', services, pods);
   return {
     draft,
-    // A saved run is checked without the cluster, so its entries must spell out every node.
+    // List every node explicitly, because a saved run is later checked without access to the Kubernetes cluster.
     entries: listEntries(draft.store),
     reach: async () => choice,
     starting: null,
@@ -160,7 +167,10 @@ const listEntries = ({ origin }: StoreSystem): readonly string[] =>
     formatEntry(serves ? { name, port, use: 'operations' } : { name, port, use: 'faults', role }),
   );
 
-/** Returns the entries of `--services` that decide the nodes. Undefined if the definition alone decides them. */
+/**
+ * Returns the entries of `--services` that identify the store's nodes, and runs discovery if necessary. Returns
+ * undefined if the store's definition already identifies them.
+ */
 async function findEntries(
   finder: Finder,
   loaded: LoadedDefinitions,
@@ -170,7 +180,8 @@ async function findEntries(
   const { store: system, open } = finder.draft;
   if (open === null) return finder.entries;
   const choice = await finder.reach();
-  // Reject mistakes before anything is started or changed. A variant may name a role that is still unknown.
+  // Plan a trial run to reject invalid options before anything is started or changed. The variant of a nemesis (the
+  // part after the colon) is left out, because it may name a role that discovery has yet to find.
   const trial = withResolved(loaded, { [system.name]: system });
   const request = buildRequest({ set, workload, claim, nemesis: nemesis?.map(withoutVariant), upgradeFrom }, trial);
   const planned = expand(request, env === 'sim' ? await chooseEnvironment(env) : choice, trial.catalogue);

@@ -29,7 +29,7 @@ export function programName(
   const [folder, name, folders] = [dirname(invokedPath), basename(invokedPath), searchPath.split(delimiter)];
   // npx adds the programs of parent folders and of its cache to the PATH, but the user's shell does not find them.
   if (path.startsWith(npmBin) || (folders.includes(folder) && folder.endsWith(npmBin))) return `npx ${name}`;
-  // The name works in every folder, unless an earlier entry of the PATH has another installation.
+  // Prefer the bare program name, which works in every folder, if a search of the PATH finds this installation first.
   if (folders.find((entry) => entry === folder || exists(join(entry, name))) === folder) return name;
   return path.startsWith('..') || isAbsolute(path) ? path : `./${path}`;
 }
@@ -40,7 +40,7 @@ export function locateExecutable(): string {
   return existsSync(installed) ? installed : join(packageRoot, 'bin', 'harness');
 }
 
-/** Returns the libraries of the built-in clients that harness finds, by their `node_modules` folder. */
+/** Returns the paths of the installed libraries that the built-in clients use, grouped by `node_modules` folder. */
 export function findLibraries(): ReadonlyMap<string, readonly string[]> {
   const manifest = join(packageRoot, 'package.json');
   const { peerDependencies } = JSON.parse(readFileSync(manifest, 'utf8')) as { readonly peerDependencies: object };

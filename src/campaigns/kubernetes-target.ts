@@ -3,7 +3,10 @@ import { UsageError } from '../core/errors.ts';
 import type { KubernetesTarget } from '../protocol/origin.ts';
 import type { KubernetesOptions } from './options.ts';
 
-/** Returns null for another environment. @throws UsageError if the options are incomplete, or have no effect. */
+/**
+ * Returns the pods to test, or null if the environment is not `kubernetes`.
+ * @throws UsageError if the options are incomplete, or are given without `--env kubernetes`.
+ */
 export function readTarget(
   options: KubernetesOptions & { readonly env?: string | undefined },
 ): KubernetesTarget | null {
@@ -15,7 +18,7 @@ export function readTarget(
       '--context, --namespace and the other flags for pods need --env kubernetes. Add it, or remove them.',
     );
   }
-  // kubectl takes an empty name to mean the current one.
+  // Reject empty names too, because kubectl would fall back to the current context or namespace.
   if (!context || !namespace)
     throw new UsageError(
       '--env kubernetes needs --context NAME and --namespace NAME. The current ones are never assumed; kubectl config get-contexts lists the contexts.',

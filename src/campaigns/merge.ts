@@ -57,7 +57,7 @@ function explorationWork(store: string, { id, shard }: StoredShard['record']): W
   return { asked: part.asked, left: left === 0 ? null : hasTimeBudget(part) ? 'some time' : pluralize(left, 'seed') };
 }
 
-/** `repeat` is the command that runs the remaining cells. */
+/** Combines the cells of the shards of `matrix`. `repeat` is the command line that runs the remaining cells. */
 export function judgeMatrixShards(group: ShardGroup, failOnSkip: boolean, repeat: string): Progress {
   const { asked: own, cells = [] } = group.shards[0]?.record.matrix ?? {};
   const asked = { ...own, ...(failOnSkip && { 'fail-on-skip': true }) };
@@ -93,11 +93,16 @@ export interface JudgedExploration extends MergedResults, Pick<ShardResult, 'ask
   readonly row: RunSummary;
   /** Whether `row` describes a saved run. */
   readonly hasRun: boolean;
-  /** Null if the shards are complete, or had a time budget. */
+  /**
+   * Describes the missing and unfinished shards. Null if there are none, or if the search had a time budget (`--for`).
+   */
   readonly gap: ReturnType<typeof findGap>;
 }
 
-/** Judges the shards of `explore`. Returns null if they have no result. `moved` has the renamed runs of each folder. */
+/**
+ * Judges the shards of `explore` or `sweep` together. Returns null if no shard has a result. For each source folder,
+ * `moved` maps the old name to the new name of each run that the merge had to rename.
+ */
 export function judgeExploreShards(
   group: ShardGroup,
   moved: ReadonlyMap<string, Moved>,

@@ -161,7 +161,7 @@ export const sweepReactions = ['crash', 'down'] as const;
 
 export type SweepReaction = (typeof sweepReactions)[number];
 
-/** The options that choose faults, which a sweep does itself, and those that apply only to protocols. */
+/** The options of a run that a sweep does not accept. A sweep chooses its own faults, and does not test protocols. */
 type NotInSweeps =
   | 'nemesis'
   | 'nemesisInterval'
@@ -175,15 +175,21 @@ type NotInSweeps =
 
 export type DiskSweepOptions = Omit<RunOptions, NotInSweeps> &
   Optional<{
-    /** Ends the sweep after this stage. The first stage is small, and covers every site. */
+    /**
+     * The last stage to run. A sweep runs its cases in stages. The first stage is small, and covers every site: each
+     * place in the store that changes the disk, or each kind of message.
+     */
     stages: number;
     /** The reactions to a fault that fail the sweep too: a node crashes, or refuses to start again. */
     failOn: readonly SweepReaction[];
-    /** The only sites to sweep: names from the table of a sweep, or parts of their calls or messages. */
+    /**
+     * Restricts the sweep to these sites. Each entry is a site's id from the table that a sweep prints, or a part of
+     * the text that describes the site's disk call or message.
+     */
     site: readonly string[];
     /** The sites to leave out, given like `site`. */
     skipSite: readonly string[];
-    /** How long to start new cases. */
+    /** The time budget. Once it is used up, no new case starts. */
     for: TimeBudget;
     /** The number of cases that run at once. Default: one per CPU. */
     jobs: number;
@@ -203,7 +209,7 @@ export type SweepOptions =
   | (DiskSweepOptions & { readonly kind: 'disk' })
   | (NetworkSweepOptions & { readonly kind: 'network' });
 
-/** What a sweep injects its faults into: the calls that change the disk, or the messages between services. */
+/** The target of a sweep's faults: the system calls that change the disk, or the messages between Compose services. */
 export type SweepKind = SweepOptions['kind'];
 
 export type MatrixOptions = Omit<RunOptions, 'workload' | 'set' | 'bug' | 'nemesis' | 'topology'> &

@@ -4,7 +4,10 @@ import { join } from 'node:path';
 import { InterruptedStart } from '../core/errors.ts';
 import type { Setup } from './run-test.ts';
 
-/** Gives a run that is not saved a folder for its logs, which is kept only if the run's start is interrupted. */
+/**
+ * Calls `run` with a temporary log folder, for a run that is not saved. The folder is removed afterwards, unless the
+ * run was interrupted while its nodes were starting.
+ */
 export async function withStartLogs<T>(
   { store }: Setup,
   name: string,

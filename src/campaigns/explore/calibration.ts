@@ -45,7 +45,7 @@ export interface Calibration extends Measurements {
   readonly hasServed: boolean;
 }
 
-/** The bounds of the estimated timeout, in milliseconds. Only the failover of a store may exceed `max`. */
+/** The bounds of the estimated timeout, in milliseconds. An estimate from a measured failover may exceed `max`. */
 export const timeoutLimits: Readonly<Record<'min' | 'max', number>> = { min: 100, max: 10_000 };
 /** How long to wait for the first leader. */
 const maxStartTime = seconds(4);
@@ -73,7 +73,10 @@ export function planCalibration(setup: Setup, nodeCount: number, timeLimit = 60)
 interface Method {
   /** How long to wait for a new leader. */
   readonly maxWait: Duration;
-  /** For a store, the waiting starts only once the cluster is up, and ends if it turns out to have no leader. */
+  /**
+   * Whether the system is a store. Its wait for a leader starts only once the cluster is up, and the run ends early if
+   * the store turns out to be leaderless.
+   */
   readonly isStore?: boolean;
   /** If given, it collects the messages of the run. */
   readonly messages?: ObservedMessage[];
@@ -131,8 +134,9 @@ export async function observeElections(
 }
 
 /**
- * Derives the timeout from the failovers. Without any, uses `fallback`, in nanoseconds. `others` are the histories of
- * further runs.
+ * Estimates the timeout from the failovers of a calibration run. If the run had no failover, the estimate is
+ * `fallback`, in nanoseconds. `others` are the histories of additional runs, which also count toward `latency` and
+ * `hasServed`.
  */
 export function estimate(
   { firstElection, failovers, history, ...observed }: CalibrationRun,
@@ -162,7 +166,10 @@ export const describeTimeout = ({ timeout, evidence }: Calibration, long: string
   long: long + advice,
 });
 
-/** Isolates each new leader, or the first node if there is none, and collects the durations of the failovers. */
+/**
+ * Isolates each new leader, and measures how long the other nodes take to replace it. If no leader appears, it isolates
+ * the first node instead.
+ */
 class LeaderIsolator {
   firstElection: number | null = null;
   readonly failovers: number[] = [];
@@ -170,7 +177,7 @@ class LeaderIsolator {
   readonly #method: Method;
   readonly #finish: () => void;
   readonly #watch = new FailoverWatch();
-  /** The last response of each node. */
+  /** The result of the last successful inspection of each node. */
   readonly #seen = new Map<NodeId, Inspection>();
   #failover: Failover | null = null;
   #isolated: NodeId | null = null;
@@ -204,7 +211,11 @@ class LeaderIsolator {
       });
   }
 
-  /** Whether a store has a leader without a term. It may be one of several writers, which the setup finds out. */
+  /**
+   * Whether the store may have several writers and no leader, like MySQL in multi-primary mode. That is possible if a
+   * node reports itself as leader but reports no term. The run's setup phase detects such stores, so no node is
+   * isolated before that phase is over.
+   */
   get #mayHaveWriters(): boolean {
     return (
       this.#method.isStore === true && [...this.#seen.values()].some((one) => isLeading(one) && one.term === undefined)
@@ -219,7 +230,8 @@ class LeaderIsolator {
       const time = now - failover.since;
       this.failovers.push(time);
       this.#failover = null;
-      // Without a new term, a deposed leader cannot be told from a new one. A slow failover costs too much CPU time.
+      // Stop measuring if no leader has a higher term, because the deposed leader could then be mistaken for a new one.
+      // Also stop after a slow failover, because simulating another would cost too much CPU time.
       const term = failover.lost.find(({ name }) => name === '')?.term ?? Infinity;
       const hasNewTerm = [...this.#seen.values()].some((one) => isLeading(one) && (one.term ?? term) > term);
       if (!hasNewTerm || isSlow(time) || this.failovers.length === isolations) return this.#end();
@@ -284,8 +296,9 @@ export function findTimerPeriod(messages: readonly ObservedMessage[], nodes: rea
 }
 
 /**
- * Returns the time of the first message between two nodes, in nanoseconds, unless it reacts to an input. In a consensus
- * protocol, that is an election timeout, even if the messages are opaque.
+ * Returns the time at which the first message between two nodes was sent, in nanoseconds. In a consensus protocol, an
+ * election timeout triggers that message, so this measures the timeout even if the messages are opaque. Returns null if
+ * there is no such message, or if its sender was reacting to a message that it had just received.
  */
 export function findFirstTimeout(messages: readonly ObservedMessage[], nodes: readonly string[]): number | null {
   const between = messages.filter(({ from, to }) => nodes.includes(from) && nodes.includes(to));

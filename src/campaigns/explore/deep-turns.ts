@@ -27,7 +27,7 @@ const programTurns: readonly (DeepTurn | null)[] = [
   { profile: 'idle-leaders', changes: 24, nemeses: onlyPartitions },
   { profile: 'double-votes', changes: 24, nemeses: withKills, lateness: 'stale' },
   { profile: 'lagging-followers', changes: 40, nemeses: withKills, lateness: 'stale', keys: [3, 8], isHeavy: true },
-  // With three nodes, a single vote or acknowledgment from a peer already completes a majority.
+  // This profile uses five nodes, because with three, one peer's vote or acknowledgment already completes a majority.
   { profile: 'stale-candidates', changes: 30, nemeses: onlyPartitions, nodeCount: 5 },
   { profile: 'forwarding', changes: 20, nemeses: noRestarts, lateness: 'hold' },
   { profile: 'reelection', changes: 20, nemeses: onlyPartitions },
@@ -42,7 +42,7 @@ const programTurns: readonly (DeepTurn | null)[] = [
   { profile: 'double-votes', changes: 24, nemeses: withKills },
 ];
 
-/** Returns the turn of a node program's seed. */
+/** Returns the kind of quorum churn for this seed of a node program. Null means fault bursts or long faults instead. */
 export const programTurn = (seed: number): DeepTurn | null => programTurns[seed % programTurns.length] ?? null;
 
 /** Stores keep their usual runs, except for one heavy run in this many seeds. */

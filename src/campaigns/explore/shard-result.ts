@@ -15,7 +15,7 @@ import type { SweepResults } from '../sweep/results.ts';
 
 export interface ShardResult {
   readonly schema: 1;
-  /** The flags that determine which runs are executed, by name. A sweep has its kind under `sweep`. */
+  /** The flags that determine which runs are executed, by name. For a sweep, the key `sweep` is `disk` or `network`. */
   readonly asked: { readonly [flag: string]: unknown };
   /** The number of seeds over all shards. */
   readonly wanted: number;
@@ -48,7 +48,7 @@ export function readShardResult(store: string, record: string): ShardResult | nu
   return { ...part, asked: upgradeSweepFlags(upgradeFlags(part.asked)), totals: withCauses(part.totals) };
 }
 
-/** Older results have their reasons only as text. */
+/** Fills in each missing `cause` by parsing the text of the reason, because older releases saved only that text. */
 const withCauses = (totals: SeedTotals): SeedTotals => ({
   ...totals,
   doubts: totals.doubts.map((doubt) => ({ cause: readSeedReason(doubt.reason), ...doubt })),

@@ -18,7 +18,10 @@ export interface Kind {
   readonly keepsNodeCount: boolean;
   /** Whether a search stops if its first seeds are all inconclusive for one reason. Worthwhile if seeds are slow. */
   readonly stopsIfFutile: boolean;
-  /** Whether a seed counts although some of its nemeses got no turn, because its churn draws a few at random. */
+  /**
+   * Whether a seed counts as valid even if some of its nemeses injected no fault. That is normal under quorum churn,
+   * which chooses only a few faults at random.
+   */
   readonly ignoresUnusedNemeses: boolean;
   /** Whether a search without failures saves an undecided seed, for its logs. */
   readonly savesUndecidedSeed: boolean;

@@ -61,7 +61,8 @@ export async function checkNeverWorked(
     ...(saved.folder === null ? [] : [`The logs and the report are in ${saved.folder.path}`]),
   ];
   const reasons = [
-    // The reason may be a limit of the simulation.
+    // Keep the first reason of an inconclusive run, because it may show that the simulation is at fault, not the
+    // program.
     ...(report.outcome.exitCode === 2 ? (report.reasonData?.slice(0, 1) ?? []) : []),
     ...remarks.map((text) => ({ kind: 'remark', text }) as const),
   ];

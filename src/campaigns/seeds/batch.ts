@@ -38,7 +38,7 @@ export const representativeSeed = (
 
 export const minConclusiveFraction = 0.8;
 
-/** A confirmed fault of each nemesis is required instead of these coverage goals. */
+/** The coverage goals that a batch need not meet. Instead, each nemesis must have a confirmed fault in some seed. */
 const faultGoals = new Set(['faults happened', 'faults proven', 'faults healed']);
 
 const observationsOf = ({ cause }: InconclusiveReason): readonly Observation[] =>
@@ -90,7 +90,8 @@ function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
     const headline = `${refused.seeds} of ${pluralize(count, 'seed')} failed after a refused system call.`;
     return { kind: 'inconclusive', exitCode: 2, headline, reasons: [`Seed ${refused.first}: ${refused.reason}`] };
   }
-  // A spin is no finding, but it must not pass as one of a few inconclusive seeds.
+  // A spinning node does not fail its seed, but only makes it inconclusive. A batch tolerates a few inconclusive seeds,
+  // so report the spin here, or the batch could pass.
   for (const doubt of doubts)
     for (const { node } of ofKind(observationsOf(doubt), 'spin')) {
       const headline = `Seed ${doubt.first}: ${node} spins, in an endless loop or a busy wait.`;

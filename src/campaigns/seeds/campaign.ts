@@ -98,7 +98,10 @@ interface FinishedSeeds {
   readonly save: () => Promise<Pick<CampaignResult<BatchReport>, 'saved' | 'folders'>>;
 }
 
-/** Seeds that still run this long after the end of `--for` are abandoned, except for the first. */
+/**
+ * How long running seeds may continue after `--for` has ended, before they are abandoned. The first seed always
+ * finishes.
+ */
 const maxOvertimeMs = 3_000;
 const overtimePollMs = 100;
 
@@ -121,7 +124,7 @@ async function runSimulated(
     if (first !== null && campaign.seeds.isOutOfTime?.(maxOvertimeMs) === true) overdue.abort();
   }, overtimePollMs);
   const onFailure = (result: SeedResult): void => {
-    // The failure counts only after its rerun and all lower seeds have finished.
+    // Stop abandoning overdue seeds, because this failure is reported only after its rerun and all lower seeds finish.
     clearInterval(timer);
     found.add(result);
   };

@@ -22,7 +22,10 @@ export function selectExamples(failures: readonly SeedResult[], count: number): 
   return [...new Set([...distinct, ...firsts])].slice(0, count);
 }
 
-/** The descriptions of these findings list nodes, keys or faults, which differ in every seed. */
+/**
+ * The kinds of findings whose error text is ignored when failures are grouped. Their text lists nodes, keys or faults,
+ * which differ in every seed.
+ */
 const varyingFindings = new Set(['liveness', 'unreadable', 'unsettled', 'availability']);
 
 /** Returns a key that is equal for failures with the same anomaly or error, and the same broken rule. */

@@ -4,14 +4,17 @@ import { type SeedResult, isFailing } from './seed-result.ts';
 export interface OrderedRuns {
   readonly first: number;
   readonly count: number;
-  /** Once it returns true, no further run starts. The first run always does. */
+  /** Whether the time budget is used up. No further run starts then, but the first run always starts. */
   readonly isOutOfTime?: (() => boolean) | undefined;
   /** Whether the runs after this result are not needed. */
   readonly isLast?: (result: SeedResult) => boolean;
   /** Whether the results reported so far are enough. */
   readonly isComplete?: () => boolean;
   readonly onResult: (result: SeedResult, number: number) => void;
-  /** If a run throws, no more runs start. The error comes here if some run has failed, and is rethrown otherwise. */
+  /**
+   * Receives the error that a run has thrown, if a failing result has also been reported. Without a failing result,
+   * `runInOrder` rethrows the error instead. In both cases, no further run starts.
+   */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
@@ -29,7 +32,10 @@ export async function runInOrder(
   /** The first run that has not been reported. */
   let due = runs.first;
   let end = runs.first + runs.count;
-  /** Set once a run has ended without a result. Then only failures are reported, so that no pass covers the gap. */
+  /**
+   * Whether a run has ended without a result, because it threw or was aborted. Later results are then reported only if
+   * they are failures, so that later passes do not suggest that the missing run passed too.
+   */
   let hasGap = false;
   let hasFailed = false;
   const errors: unknown[] = [];

@@ -17,7 +17,7 @@ export interface Seeds {
   readonly looksPastExits?: boolean;
   /** Whether to stop if the first seeds are all inconclusive for the same reason. */
   readonly stopsIfFutile?: boolean;
-  /** See `ignoreUnusedNemeses`. */
+  /** Whether a seed counts as valid even if some of its nemeses injected no fault. See `ignoreUnusedNemeses`. */
   readonly ignoresUnusedNemeses?: boolean;
   /** Once it returns true, no further seed starts. The first seed always runs. */
   readonly isOutOfTime?: ((extraMs?: number) => boolean) | undefined;

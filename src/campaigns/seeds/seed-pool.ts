@@ -46,8 +46,9 @@ export class SeedPool implements AsyncDisposable {
   }
 
   /**
-   * Returns one function per slot of the pool, which runs the request with a given number, usually its seed. The runs that
-   * `check` selects are run in two threads, one after the other, and their traces are compared.
+   * Returns one runner for each slot of the pool. A runner takes a number, usually a seed, and runs the request that
+   * `requestFor` returns for it. A run that `check` selects is executed twice, in two threads one after the other, and
+   * the two traces are compared.
    */
   runners(
     requestFor: (seed: number) => PlanRequest,

@@ -13,7 +13,7 @@ export interface SeedResult {
   readonly kind: RunOutcome['kind'];
   readonly headline: string;
   readonly reasons: readonly string[];
-  /** The first finding of a failed run, or else the first reason, as data. */
+  /** The main cause of the outcome in structured form: the first finding of a failed run, or else the first reason. */
   readonly cause?: VerdictReason | undefined;
   readonly counts: { readonly ok: number; readonly fail: number; readonly info: number };
   readonly figures: Figures;
@@ -41,7 +41,10 @@ export interface SeedResult {
   };
   /** Set if a node refused to start after a disk error. */
   readonly refusedToStart?: true;
-  /** The first finding that does not count against the system, such as that refusal. */
+  /**
+   * The error text of the first finding that does not count against the system, such as a node's refusal to start after
+   * a disk error.
+   */
   readonly excusedError?: string;
   /** Set if the two runs of the seed took different steps. */
   readonly isNondeterministic?: true;
@@ -86,8 +89,9 @@ export const isConclusive = ({ kind, undecidable, coverage }: SeedResult): boole
   kind === 'inconclusive' ? undecidable.length > 0 && coverage.every(({ met }) => met) : kind !== 'unknown';
 
 /**
- * Counts a seed as valid if its only gap is that some of its nemeses never got a turn. This is for seeds that draw their
- * nemeses at random. The campaign still needs a confirmed fault of each nemesis in some seed.
+ * Turns an inconclusive result into a valid one if its only coverage gap is that some nemeses injected no fault. That
+ * is normal for a seed that chooses its faults at random. The campaign as a whole still needs a confirmed fault of each
+ * nemesis.
  */
 export function ignoreUnusedNemeses(result: SeedResult): SeedResult {
   const { kind, cause, coverage, nemeses, proven, refusedToStart } = result;

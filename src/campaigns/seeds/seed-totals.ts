@@ -16,7 +16,7 @@ export interface Counts {
 export interface InconclusiveReason {
   /** The reason as worded for the first affected seed. The numbers in it may differ for other seeds. */
   readonly reason: string;
-  /** That reason as data. */
+  /** The structured form of `reason`. */
   readonly cause?: VerdictReason | undefined;
   readonly seeds: number;
   readonly first: number;

@@ -137,11 +137,12 @@ const maxSecondsPerWork = 10;
 
 const tickMs = 100;
 const checkpointMs = 2_000;
-/** Trials may go on for this long after an abort, and after their part of the time limit. */
+/** How long running trials may continue before they are abandoned: after an abort, and after their time is up. */
 const graceMs = { abort: 500, timeLimit: 1_500 };
 /**
- * The search ends early enough for this many runs, or after half of the time limit. Half of that reserve is for the trials
- * that verify the result, and half for saving it.
+ * The time that the search leaves unused at the end of the time limit, as a number of runs. This reserve is at most
+ * half of the time limit. Its first half is for the trials that verify the result, and its second half for saving the
+ * result.
  */
 const reservedRuns = 8;
 
