@@ -41,7 +41,10 @@ export interface SearchView<Options> extends Omit<ExploreRecording, 'options'> {
   readonly terminal: Terminal & { readonly verbose: boolean };
 }
 
-/** Loads the system, applies the configured defaults, and finds the nodes. Sweeps are recorded as `explore` too. */
+/**
+ * Prepares `explore` or `sweep`: loads the system, applies the configured defaults, and finds the nodes. Both commands
+ * are recorded in the results folder under the name `explore`.
+ */
 export async function prepareSearch<Options extends ExploreArguments>(
   given: Options,
   terminal: Terminal,

@@ -29,7 +29,10 @@ export const progressView = (
   lineInterval: number,
 ): Promise<ProgressView> => createView(stream, milliseconds, () => lineInterval, progressLine, progressBlock);
 
-/** Like `progressView`, for shrinking a simulated run. That can take many minutes, so a log gets ever fewer lines. */
+/**
+ * Like `progressView`, but for shrinking a simulated run. Shrinking can take many minutes, so if the stream is not a
+ * terminal, the interval between two lines doubles after each line.
+ */
 export const shrinkProgressView = (
   stream: NodeJS.WriteStream,
   milliseconds: () => number,

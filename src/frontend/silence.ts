@@ -1,10 +1,16 @@
 /** Says what a command is waiting for whenever it has printed nothing for a while, and when a problem appears. */
 import { type Wait, listWaits } from '../core/waits.ts';
 
-/** The silence after which a wait is reported, in seconds. The phases of a run are routine, so they get more. */
+/**
+ * How long a command must have been silent before a wait is reported, in seconds. Waiting for a phase of a run is
+ * routine, so its limit is higher.
+ */
 const maxSilence = (kind: Wait['kind']): number => (kind === 'run' ? 30 : 10);
 
-/** How long a problem must last before it is reported, in seconds. A fast simulation gets past it sooner. */
+/**
+ * How long a problem, such as a crash loop, must last before it is reported, in seconds. The delay avoids reports of
+ * problems that a fast simulation gets past at once.
+ */
 const problemDelay = 1;
 
 /** The silence after which an unchanged report is repeated, in seconds. */
@@ -22,7 +28,8 @@ export function breakSilence(): void {
 /** Watches the waits of this thread until the result is disposed. */
 export function reportWaits(note: (text: string) => void): Disposable {
   const firstSeen = new WeakMap<Wait, number>();
-  // A command may start a store many times, so only its first problem is reported early.
+  // Only the first problem is reported without waiting for a silence, because a command may start a store many times
+  // and meet the same problem each time.
   let hasReportedProblem = false;
   let reported = '';
   const timer = setInterval(() => {

@@ -37,7 +37,7 @@ type Cell = CaseOutcome | 'unstarted';
 
 const cellOf = (one: CaseResult): Cell => (isUnstarted(one) ? 'unstarted' : one.outcome);
 
-/** Worst first. */
+/** The word that the table shows for each outcome of a case, and its meaning. The worst outcome comes first. */
 const cells: { readonly [Name in Cell]: readonly [word: string, meaning?: string] } = {
   failed: ['FAIL'],
   crashed: ['crash', 'the node crashed, but lost no data'],
@@ -101,7 +101,10 @@ export function formatFinding(first: CaseResult, settings: Pick<SweepResults, 'f
   return `${mark} ${reactionNames[first.outcome] ?? ''}${printable(first.fault ?? first.text)}`;
 }
 
-/** `details` returns the lines on the first case of a finding, such as the path of its saved run. */
+/**
+ * Formats each finding of a sweep. `details` is called with the first case that showed the finding, and returns extra
+ * lines, such as the path of that case's saved run.
+ */
 export const formatFindings = (
   results: SweepResults,
   details: (first: CaseResult) => readonly string[],

@@ -96,7 +96,10 @@ async function runSweep(view: View, signal: AbortSignal): Promise<Result> {
   return { ...runResult(recordedOutcome(outcome, record), shrunk?.run ?? shown, setup.store), repeatCommand: repeat };
 }
 
-/** Gives the row of one run the verdict and the saved runs of the whole sweep. */
+/**
+ * Returns the summary row for a whole sweep. It is `row`, the summary of one of the sweep's runs, with the sweep's
+ * verdict and with the folders of its other saved runs.
+ */
 export function sweepRow(row: RunSummary, { cases }: SweepResults, outcome: RunOutcome): RunSummary {
   const { kind, exitCode, headline, reasons } = outcome;
   const others = cases.flatMap(({ folder }) => (folder === undefined || folder === row.folder ? [] : folder));
@@ -193,7 +196,10 @@ function formatResult(result: SweepResult, outcome: RunOutcome): string {
   return formatSweep(results, outcome, seconds, details);
 }
 
-/** Returns the line that points to the report for the store's maintainers, in the first of the runs that has one. */
+/**
+ * Returns a line with the path of the bug report for the store's maintainers, from the first of `runFolders` that
+ * contains a report. Returns no line if none does.
+ */
 export function formatBugReportPath(...runFolders: readonly (string | undefined)[]): readonly string[] {
   const path = runFolders
     .flatMap((folder) => (folder === undefined ? [] : join(folder, bugReportFile)))
@@ -204,7 +210,7 @@ export function formatBugReportPath(...runFolders: readonly (string | undefined)
 const needsSync = (one: CaseResult): boolean =>
   !isMessageResult(one) && (one.effect.startsWith('power') || one.site.call === 'sync');
 
-/** `details` returns the lines on the first case of a finding. */
+/** Formats the result of a sweep. `details` returns extra lines about the first case that showed a finding. */
 export function formatSweep(
   results: SweepResults,
   outcome: RunOutcome,

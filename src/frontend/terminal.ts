@@ -70,9 +70,9 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const debounceMs = 500;
 
 /**
- * Runs `work`. The first signal aborts it and prints `message`, unless it is null; a second signal exits the process immediately. A
- * repeated SIGHUP is ignored, because a closing terminal sends two. Rejects with an Interruption if `work` fails
- * because of the abort.
+ * Runs `work`. The first signal aborts it and prints `message` (nothing if `message` is null). A second signal exits
+ * the process immediately. A repeated SIGHUP is ignored, because a closing terminal sends two. Rejects with an
+ * Interruption if `work` fails because of the abort.
  */
 export async function interruptible<T>(
   { note, signal: callerSignal }: Pick<Terminal, 'note' | 'signal'>,

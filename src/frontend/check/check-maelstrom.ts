@@ -1,4 +1,7 @@
-/** `harness check PATH --workload NAME`: checks a history of Maelstrom or of a log, and prints the summary of a run. */
+/**
+ * `harness check PATH --workload NAME`: checks a history from Maelstrom, or the history of a Kafka-style log, and
+ * prints the same summary as a run does.
+ */
 import { type WrittenFile, formatNames, readWrittenFile } from 'knossos-ts';
 import { resultsText, summaryText } from '../../../reports/index.ts';
 import type { Result } from '../result.ts';
@@ -15,7 +18,10 @@ import type { Terminal } from '../terminal.ts';
 
 const formats = Object.fromEntries(formatNames.map((name) => [name, name]));
 
-/** Prints and returns the result. A `path` of `-` means standard input. `read` is the file, if it has been read. */
+/**
+ * Checks the history at `path` against the workload `name`, and prints and returns the result. A `path` of `-` means
+ * standard input. If the caller has already parsed the file, it passes the contents as `read`.
+ */
 export async function checkMaelstrom(
   path: string,
   name: string,

@@ -23,7 +23,10 @@ export interface PrintContext {
   readonly loadCatalogue: () => Promise<typeof builtIn>;
 }
 
-/** A `path` of `-` means standard input. The history of a log is returned instead, and nothing is printed. */
+/**
+ * Checks the history at `path` and prints the verdict. A `path` of `-` means standard input. The history of a
+ * Kafka-style log needs another checker, so it is returned as `log` instead, and nothing is printed.
+ */
 export async function printCheck(
   path: string,
   options: CheckArguments,
@@ -36,7 +39,8 @@ export async function printCheck(
   const onUnrecognized = async (file: string): Promise<void> =>
     void (log = await readIfLog(file, options, /^:?(send|poll)$/i));
   try {
-    // A poll is also a queue's operation, so `checkCommand` would check a whole log as a queue before it gave up.
+    // Detect a log first. Queues have a `poll` operation too, so `checkCommand` would check the entire history as a
+    // queue before it gave up.
     if (path !== '-' && mentionsSendAndPoll(path))
       log = await readIfLog(path, options, /^:?send$/i).catch(ignoreMalformed);
     if (log !== undefined) return { log };
@@ -57,7 +61,10 @@ export async function printCheck(
   }
 }
 
-/** Whether the start of a regular file has both words. That is much faster than reading its first events. */
+/**
+ * Whether `path` is a regular file whose first 64 KiB contain the words `send` and `poll`. This test is much faster
+ * than parsing the file's first events.
+ */
 function mentionsSendAndPoll(path: string): boolean {
   const start = ignoreErrors(() => {
     if (!statSync(path).isFile()) return '';
@@ -71,18 +78,19 @@ function mentionsSendAndPoll(path: string): boolean {
   return /\bsend\b/i.test(start ?? '') && /\bpoll\b/i.test(start ?? '');
 }
 
-/** `checkCommand` reports a malformed history, with the name of the file. */
+/** Swallows the error for a malformed history, because `checkCommand` reports it too, with the name of the file. */
 function ignoreMalformed(error: unknown): undefined {
   if (!(error instanceof HistoryError)) throw error;
 }
 
-/** The functions that show that a history with `send` or `poll` is of a queue. */
+/** Matches the function names that only queues have. A history with any of them is not treated as a log. */
 const queueFunctions = /^:?(receive|recv|consume|deq|pop|take|drain|enq|offer|push|put$|add$)/i;
 
 /**
- * Reads the file if one of its first events has a function in `logFunctions`, none has one of a queue, and no model
- * was named.
- * @throws HistoryError if a later line of a log is malformed.
+ * Reads the file if it looks like the history of a Kafka-style log, and otherwise returns undefined. It looks like one
+ * if, among its first 1,000 events, some function matches `logFunctions` and none matches `queueFunctions`. If the user
+ * has named a model, the file is never treated as a log.
+ * @throws HistoryError if a later line of a log's history is malformed.
  */
 async function readIfLog(
   file: string,
@@ -101,8 +109,9 @@ async function readIfLog(
 }
 
 /**
- * Suggests a queue's names or a Maelstrom workload for a history that fits no model. The history must contain all of the workload's
- * functions. Workloads with `read` or `txn` are never suggested, because too many histories would match.
+ * Prints a hint for a history that fits no model: either to rename its operations to `enqueue` and `dequeue`, or to
+ * check it as a Maelstrom workload. A workload is suggested only if the history contains all of its functions.
+ * Workloads with `read` or `txn` are never suggested, because too many histories would match.
  */
 function suggestWorkload(
   functions: readonly string[],

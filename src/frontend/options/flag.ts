@@ -22,7 +22,10 @@ export interface Flag<Value = unknown> {
   readonly isOnByDefault?: true;
   /** Marks a flag that is accepted, but left out of help and completion. */
   readonly isHidden?: true;
-  /** Marks a hidden flag that the API accepts too, because it was released as an option. */
+  /**
+   * Marks a hidden flag that the JavaScript API still accepts as an option, because an earlier release offered it. The
+   * API does not accept other hidden flags.
+   */
   readonly isFormerOption?: true;
 }
 

@@ -1,4 +1,4 @@
-/** Converts `explore --sweep`, the released spelling of `harness sweep`. */
+/** Converts `explore --sweep`, the spelling of earlier releases, into the options of `harness sweep`. */
 import type { NetworkSweepOptions } from '../../campaigns/options.ts';
 import { formerSweepKind } from '../../core/aliases.ts';
 import { UsageError } from '../../core/errors.ts';

@@ -313,7 +313,10 @@ const hideAll = <Some extends Flags>(flags: Some): Some =>
 
 const formerSweepFlags = hideAll({ sweep: toggle(''), ...sweptCases, hold });
 
-/** The flags of both kinds of sweep. The arguments are the flags and the help texts in which the kinds differ. */
+/**
+ * Returns the flags of `sweep disk` or `sweep network`. `own` holds the flags that only this kind of sweep has, and
+ * `help` holds its help texts for the shared flags that the two kinds describe differently.
+ */
 const sweepFlags = <Own extends Flags>(
   { stores, workloads }: Choices,
   own: Own,

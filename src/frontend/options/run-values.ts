@@ -28,7 +28,10 @@ export function asPlanTime(given: unknown, flag: string): number {
   throw new UsageError(`--${flag} must be from ${min} to ${max} seconds, for example 30s; got "${text}".`);
 }
 
-/** The clients' timeouts must be a little longer, and are limited to an hour. */
+/**
+ * The maximum of `--hold`, in seconds. The clients' timeouts must be a little longer than the time for which a message
+ * is held, and they are limited to an hour.
+ */
 const maxHold = 3_000;
 
 export function asHoldTime(given: unknown, flag: string): number {

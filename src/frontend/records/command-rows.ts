@@ -27,7 +27,9 @@ export interface CommandRowsSettings {
 export interface ResultFile {
   /** The name used in error messages, such as `junit file`. */
   readonly name: string;
-  /** `details` are fields that are too large for the record, which is kept for a long time. */
+  /**
+   * Writes the file. `details` holds extra fields that the record omits because they are too large to keep for long.
+   */
   readonly write: (record: CommandRecord, details: object) => void | Promise<void>;
 }
 
@@ -77,7 +79,9 @@ export class CommandRows {
     for (const reporter of this.#settings.reporters) reporter.row(row, details);
   }
 
-  /** Sets the fields that the file of `--json=FILE` has beyond the record in the results folder. */
+  /**
+   * Sets extra fields for the file of `--json=FILE`. They are not saved in the command's record in the results folder.
+   */
   setJsonDetails(details: object): void {
     this.#details = details;
   }
