@@ -12,7 +12,7 @@ import { type Output, createTerminal } from '../frontend/terminal.ts';
 import { isVerbose, reportErrors, reportUncaughtErrors } from './exit-codes.ts';
 import { parseFlags } from './parse.ts';
 
-/** The parts of the whole program that a check may need. Each call loads it. */
+/** The functions that this small bundle borrows from the full harness program. Calling one loads that program. */
 export interface WholeProgram extends Pick<PrintContext, 'loadCatalogue'> {
   /** Checks the history of a log, prints the result or the error, and resolves to the exit code. */
   readonly checkLog: (argv: readonly string[], request: Request, log: WrittenFile) => Promise<number>;

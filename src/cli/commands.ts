@@ -342,7 +342,7 @@ export const commandGroups: { readonly [title: string]: Commands } = {
 
 export const commands: Commands = { ...testing, ...results, ...setup };
 
-/** The words with which the names of the commands start. The name of a sweep has a second word, its kind. */
+/** The first word of each command's name, without duplicates. `sweep disk` and `sweep network` both give `sweep`. */
 export const firstWords: readonly string[] = [...new Set(Object.keys(commands).map((name) => name.replace(/ .*/, '')))];
 
 /** Returns the kinds of a command, such as `disk` and `network` for `sweep`. Most commands have none. */

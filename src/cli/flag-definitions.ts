@@ -68,7 +68,10 @@ export const imagesFlags: Flags = {
   json,
 };
 
-/** The store whose data `clean` removes from a namespace. A built-in client is known from the run's record. */
+/**
+ * The flags that tell `clean` which store's client to use to remove a run's data from a Kubernetes namespace. A
+ * built-in client needs no flag, because the run's record names it.
+ */
 export const cleanedStoreFlags: FlagsFor<Pick<TestArguments, 'system' | 'client' | 'config' | 'set'>> = inGroup(
   'Kubernetes',
   {

@@ -84,7 +84,7 @@ export async function doctorSystemCommand(given: FlagValues, { print, note }: Te
   const { system, workload, nodeCount: requested, set } = buildRequest(withDefaults(options, definitions), definitions);
   const nodeCount = requested ?? catalogue.systems[system]?.nodeCount ?? 3;
   const seed = options.seed ?? 1;
-  // The times stay open, so that they follow the store's measurements.
+  // The request sets no time limit or timeouts, so that they are derived from the store's measured timing.
   const request = { system, workload, nodeCount, set, seed, source, nemesis: ['all'], rate: 25 };
   const diagnosis = await interruptible(
     { note },

@@ -19,7 +19,7 @@ import { loadMatrix } from './matrix-flags.ts';
 
 export async function matrixCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   const { options, definitions: loaded } = await loadMatrix(flags);
-  // The axes are checked cell by cell.
+  // Leave out the options that are validated for each cell later, so that discovery does not reject them for all cells.
   const { workload: _workloads, nemesis: _nemeses, claim: _claim, upgradeFrom: _version, ...others } = options;
   const shared = { ...others, set: options.set?.find((one) => one !== 'all') };
   const definitions = await withNodes(

@@ -100,8 +100,9 @@ function copyAll(stores: readonly string[], target: string): ReadonlyMap<string,
 }
 
 /**
- * Prints and saves the result of one command's shards as if that command had run on one machine. `moved` holds the
- * copied run folders, by source folder. Resolves to the exit code.
+ * Prints and saves the result of one command's shards as if that command had run on one machine. For each source
+ * folder, `moved` maps the old name to the new name of each run that the merge had to rename. Resolves to the exit
+ * code.
  */
 async function showShards(
   original: ShardGroup,
