@@ -1,6 +1,6 @@
 /** Runs the nodes of a simulated cluster as node programs, and provides the services that they may use. */
 import type { Observation } from '../../../core/observations.ts';
-import { invariant } from '../../../core/errors.ts';
+import { invariant, assertSimulation } from '../../../core/errors.ts';
 import type { NodeWarning } from '../../../core/node-warnings.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Random } from '../../../core/random.ts';
@@ -84,6 +84,10 @@ export class Programs implements NodeDisks {
       name: system.name,
       start: (now, context, _records, effects) => {
         const { self, nodes, life } = context;
+        assertSimulation(
+          !this.#processes.has(self),
+          () => `incarnation ${life} of ${self} starts while the previous one is running`,
+        );
         const directory = this.scratch.subfolder(self);
         const seeds = { random: context.random.below(2 ** 32), pid: 100 * (life % 100) + nodes.indexOf(self) };
         const onRefusal = (call: string): void => options.onRefusal(self, call);

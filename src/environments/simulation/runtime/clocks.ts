@@ -4,7 +4,7 @@
  * timers. Only the wall clock can be stepped. Both clocks keep running across restarts, but the monotonic clock gets a
  * new origin in each incarnation.
  */
-import { invariant } from '../../../core/errors.ts';
+import { invariant, assertSimulation } from '../../../core/errors.ts';
 import { type Cancel, type Duration, type Instant, type Now, instant } from '../../../core/time.ts';
 import type { Timeline } from './timeline.ts';
 
@@ -79,6 +79,12 @@ export class SimulatedClocks {
 
   #arm(alarm: Alarm): void {
     alarm.cancel = this.#timeline.after(this.#until(alarm.due), () => {
+      const passed = this.#passed();
+      // A fractional delay may leave a rounding error of less than a nanosecond.
+      assertSimulation(
+        passed + 1 >= alarm.due,
+        () => `a timer for ${alarm.due} fired at ${passed}, at the clock rate ${this.#rate}`,
+      );
       this.#alarms.delete(alarm);
       alarm.fire();
     });

@@ -162,3 +162,9 @@ test('interruptNext fires in the middle of an append, and a crash then always le
     expect(torn, `seed ${seed}`).toBe(true);
   }
 });
+
+test('a second flush during a flush is a bug of the simulation', () => {
+  expect(() => diskWith(1, append).disk.flush(append, () => {})).toThrow(
+    'Invariant broken: a flush started during a flush of 3 records',
+  );
+});

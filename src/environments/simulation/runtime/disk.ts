@@ -4,6 +4,7 @@
  * either the complete old log or the complete new one. Faults can make the disk slow or full, and can make the next
  * write fail.
  */
+import { assertSimulation } from '../../../core/errors.ts';
 import type { Random } from '../../../core/random.ts';
 import { microseconds, type Cancel, type Duration } from '../../../core/time.ts';
 import type { Encoded } from '../../../protocol/encoding.ts';
@@ -52,6 +53,14 @@ export class SimulatedDisk implements NodeDisk {
   }
 
   flush(write: DiskWrite, done: (error: Error | null) => void): void {
+    assertSimulation(
+      this.#inProgress === null,
+      () => `a flush started during a flush of ${this.#inProgress?.records.length} records`,
+    );
+    assertSimulation(
+      this.#torn === '',
+      () => `a flush started before a torn record of ${this.#torn.length} characters was removed`,
+    );
     const full = this.#fullFaults.values().next().value;
     if (full !== undefined) return this.#refuse(full, done);
     this.#inProgress = write;

@@ -3,6 +3,7 @@
  * input: inputs are queued, up to a limit, and delivered all at once when it resumes, as after SIGSTOP.
  */
 import { type Choices, chosenStream } from '../../../core/choices.ts';
+import { assertSimulation } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import type { Json } from '../../../core/json.ts';
@@ -111,6 +112,10 @@ export class SimulatedNode {
     if (this.#host !== null) return;
     const { self, nodes, protocol, options, sync, random, timeline, log, choices, program, messages, onSuspicion } =
       this.#options;
+    assertSimulation(
+      this.#backlog.length === 0,
+      () => `${self} starts with ${this.#backlog.length} inputs of an earlier incarnation`,
+    );
     this.#incarnation++;
     this.#options.onStart?.();
     const fresh = chosenStream(choices, self, random.fork(`life ${this.#incarnation}`));

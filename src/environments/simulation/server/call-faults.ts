@@ -2,6 +2,7 @@
  * Faults at single disk calls, and disks with little space left. Such a fault is confirmed when it has affected a call.
  * Healing lifts it and restarts the affected nodes, because a store may disable its storage for good after an error.
  */
+import { assertSimulation } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { type Cancel, nanoseconds, seconds } from '../../../core/time.ts';
@@ -100,7 +101,9 @@ export class CallFaults {
   }
 
   heal(id: FaultId, { trouble }: CallFault, done: Done<string>): void {
-    const { evidence, exits, cancels } = this.#armed.get(id) as ArmedFault;
+    const armed = this.#armed.get(id);
+    assertSimulation(armed !== undefined, () => `fault ${id} is healed, but is not active`);
+    const { evidence, exits, cancels } = armed;
     this.#armed.delete(id);
     for (const cancel of cancels) cancel();
     const nodes = [...evidence.keys()];

@@ -19,6 +19,14 @@ function describeFiles(probed: ProbedDisk): string {
 describe('the disk of a server', needs(whyNoServers), () => {
   const create = useProbedDisks();
 
+  it('reports a power loss under a running server as a bug of the simulation', () => {
+    const probed = create(1);
+    probed.runShell('echo a > file');
+    expect(() => probed.disk.losePower('all')).toThrow(
+      'Invariant broken: a power loss requires that n1 is down, but it is running',
+    );
+  });
+
   /** Returns all states in which power losses leave the folder. */
   function outcomes(script: string, seeds = 4, style: PowerLossStyle = 'random'): readonly string[] {
     const states = Array.from({ length: seeds }, (_, seed) => {

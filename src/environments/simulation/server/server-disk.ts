@@ -108,6 +108,8 @@ export class ServerDisk {
   /** The first observation of each kind. */
   readonly #observed = new Map<Observation['kind'], Observation>();
   readonly #dropped: string[] = [];
+  /** An incarnation is `running` from its first disk event until it is detached. Its launch may fail before that. */
+  #incarnation: 'launched' | 'running' | 'down' = 'down';
   #hasFailed = false;
   #isServing = false;
   #maxInodeNumber = 0;
@@ -139,6 +141,8 @@ export class ServerDisk {
 
   /** Returns the events to send to the supervisor of a new incarnation, so that it tracks changes to the folder. */
   attach(): readonly RequestEvent[] {
+    this.#assertDown('starting an incarnation');
+    this.#incarnation = 'launched';
     // Exiting is the accepted reaction to a failed sync, so a new incarnation must not build on unwritten blocks.
     this.#dropCache();
     this.#hasFailed = false;
@@ -157,6 +161,7 @@ export class ServerDisk {
   handle(encoded: ResponseEvent): void {
     const { node, timeline, onActivity } = this.#options;
     const event = decodeDiskEvent(encoded);
+    if (this.#incarnation === 'launched') this.#incarnation = 'running';
     if (event.kind === 'halt') return this.#calls.halted();
     if (event.kind === 'no-space') return this.#reportFailure('write');
     if ('thread' in event) return this.#serve(event);
@@ -182,6 +187,7 @@ export class ServerDisk {
     supervisor.stop();
     for (const cancel of this.#pending) cancel();
     this.#pending.clear();
+    this.#incarnation = 'down';
   }
 
   /** Makes everything durable that has been written so far. */
@@ -197,6 +203,7 @@ export class ServerDisk {
 
   /** Replaces the files before the server's first start. They count as synced. */
   restore({ snapshot, maxInodeNumber }: SavedDisk): void {
+    this.#assertDown('restoring the files');
     restoreSnapshot(snapshot, this.#options.folder, (inode, status) => this.#changes.updateStatus({ inode, status }));
     this.#maxInodeNumber = maxInodeNumber;
   }
@@ -211,7 +218,7 @@ export class ServerDisk {
   /** Discards unsynced changes. The server must be down. */
   losePower(style: PowerLossStyle): NodePowerLoss {
     const { node, folder, timeline, random } = this.#options;
-    assertSimulation(this.#pending.size === 0, () => `${node} lost power while its process was waiting for the disk`);
+    this.#assertDown('a power loss');
     this.use.hadFault = true;
     this.#changes.age(timeline.now());
     if (this.#options.volumes !== undefined) unlockDirectories(folder);
@@ -235,6 +242,7 @@ export class ServerDisk {
 
   #dropCache(): void {
     if (!this.#hasFailed) return;
+    this.#assertDown('dropping the page cache');
     const { folder, volumes } = this.#options;
     if (volumes !== undefined) unlockDirectories(folder);
     this.#dropped.push(...dropCache(folder, this.#changes));
@@ -285,6 +293,16 @@ export class ServerDisk {
 
   get #spaceError(): number {
     return this.isFailing('write') ? ENOSPC : 0;
+  }
+
+  /** Files that change under a running process would show it a state that no real disk can produce. */
+  #assertDown(action: string): void {
+    const [{ node }, { size }] = [this.#options, this.#pending];
+    assertSimulation(
+      this.#incarnation !== 'running',
+      () => `${action} requires that ${node} is down, but it is running`,
+    );
+    assertSimulation(size === 0, () => `${action} requires an idle disk, but ${node} has ${size} pending requests`);
   }
 
   #reportFailure(call: TimedCall): void {

@@ -4,7 +4,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { NodeWarning } from '../../../core/node-warnings.ts';
 import { chosenStream } from '../../../core/choices.ts';
-import { StartupError, messageOf } from '../../../core/errors.ts';
+import { StartupError, messageOf, assertSimulation } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import { type Json, sameJson } from '../../../core/json.ts';
@@ -300,7 +300,8 @@ export class Servers {
 
   /** Damages a file of a node that is down. */
   corrupt(node: NodeId, corruption: Corruption): Result<string> {
-    const { folder, disk, container, provided } = this.#server(node);
+    const { folder, disk, container, provided, machine } = this.#server(node);
+    assertSimulation(machine === null, () => `a file of ${node} is corrupted while the node is running`);
     const isData = (path: string): boolean =>
       !provided.has(path) && (container === undefined || !isUnchangedCopy(path));
     this.#server(node).recovery = null;

@@ -291,6 +291,11 @@ export class TcpEnd {
       else next.transit?.dropped('down');
       peer.#receive(next);
     }
+    const missing = this.#bytes.sent - this.#bytes.delivered;
+    assertSimulation(
+      this.#delivered < this.#sent || missing === 0,
+      () => `all ${this.#sent} segments were delivered, but ${missing} bytes are missing`,
+    );
     if (!isAcknowledged) return this.#lose(segment, 'cut');
     this.#heardAt = timeline.now();
     this.#stalledAt = null;

@@ -201,6 +201,9 @@ export class UnsyncedChanges {
   }
 
   #append(entry: Omit<JournalEntry, 'oldStatuses'>): void {
+    // Committing by age takes a prefix of the journal, so the entries must be sorted by time.
+    const last = this.journal.at(-1)?.at ?? entry.at;
+    assertSimulation(last <= entry.at, () => `a journal entry at ${entry.at} follows one at ${last}`);
     this.journal.push({ ...entry, oldStatuses: new Map() });
     this.#bytes += memoryOf(entry.change);
   }
