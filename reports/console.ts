@@ -2,6 +2,7 @@
 import { printable } from 'knossos-ts';
 import { styleText } from 'node:util';
 import { traitsOf } from '../src/core/environment-traits.ts';
+import { splitPosition } from '../src/core/stack-trace.ts';
 import { formatDuration, formatElapsed, formatTime } from '../src/core/time-format.ts';
 import { capitalize, formatCount, pluralize } from '../src/core/format.ts';
 import type { ReportFiles, Reporter } from '../src/report/reporter.ts';
@@ -167,8 +168,8 @@ function excerptOutput(run: RunReport, maxLines: number): readonly string[] {
   // The output of Go's deadlock detector is already summarized under `stacks`.
   if (run.stacks?.[0]?.path.endsWith('.log') === true) return [];
   const lines = outputLines(run);
-  const location = /^.*\((\S+:\d+)\)/.exec(run.findings[0]?.text ?? '')?.[1];
-  const frame = lines.findIndex((line) => location !== undefined && line.includes(location));
+  const { position } = splitPosition(run.findings[0]?.text ?? '');
+  const frame = lines.findIndex((line) => position !== null && line.includes(position));
   const start = Math.max(0, (frame < 0 ? lines.length : frame + 1) - maxLines);
   return lines.slice(start, start + maxLines);
 }

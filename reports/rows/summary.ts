@@ -69,10 +69,12 @@ function identifyReport(run: RunReport): Identity {
     command,
   );
   if (planCommand === undefined) return identity;
-  return { ...identity, title: `${identity.title}, script`, plan: `${scriptPrefix}${identity.plan}` };
+  return { ...identity, title: identity.title + scriptSuffix, plan: `${scriptPrefix}${identity.plan}` };
 }
 
-const scriptPrefix = 'replay ';
+/** The stored `plan` of a scripted run or a sweep starts with the name of its command. */
+const [scriptPrefix, sweepPrefix] = ['replay ', 'sweep '];
+const scriptSuffix = ', script';
 
 export const isScriptRow = ({ plan }: Pick<RunSummary, 'plan'>): boolean => plan.startsWith(scriptPrefix);
 
@@ -103,11 +105,24 @@ type Titled = Pick<RunSummary, 'system' | 'bug' | 'set' | 'workload' | 'nemesis'
  * Formats a title such as `raft × partition`. The bug, options and workload appear only if they differ from the
  * defaults.
  */
-export function formatTitle({ system, bug, set, workload, nemesis }: Titled): string {
-  const variant = [...(bug === null ? [] : [`bug ${bug}`]), ...(set === '' ? [] : [set])].join(', ');
-  const subject = variant === '' ? system : `${system} (${variant})`;
-  return `${subject} × ${nemesis === 'none' ? 'no faults' : nemesis}${workload === 'register' ? '' : `, ${workload}`}`;
+export const formatTitle = (row: Titled): string =>
+  `${formatSubject(row)} × ${row.nemesis === 'none' ? 'no faults' : row.nemesis}${workloadSuffix(row)}`;
+
+/**
+ * Formats a row's title without the nemesis and the planted bug, for a table that has a column per nemesis. The title
+ * of a sweep names neither.
+ */
+export function formatRowLabel(row: RunSummary): string {
+  if (row.plan.startsWith(sweepPrefix)) return row.title;
+  return `${formatSubject({ ...row, bug: null })}${workloadSuffix(row)}${isScriptRow(row) ? scriptSuffix : ''}`;
 }
+
+function formatSubject({ system, bug, set }: Titled): string {
+  const variant = [...(bug === null ? [] : [`bug ${bug}`]), ...(set === '' ? [] : [set])].join(', ');
+  return variant === '' ? system : `${system} (${variant})`;
+}
+
+const workloadSuffix = ({ workload }: Titled): string => (workload === 'register' ? '' : `, ${workload}`);
 
 /** Labels an incident in a few words, such as `linearizability violated`. */
 function labelIncident({ models: [model], evidence, nodes }: Incident): string {

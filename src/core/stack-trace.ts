@@ -56,3 +56,17 @@ export function takeFirstTrace(lines: readonly string[]): readonly string[] {
   const endsWithMessage = traceback >= 0 || lines[0]?.endsWith(':') === true;
   return end < 0 ? lines : lines.slice(0, end + Number(endsWithMessage));
 }
+
+/**
+ * Appends a source position to the summary of a crash, as in `panic: boom (raft.go:120)`. Node logs and stored runs
+ * keep the position only in this format, which `splitPosition` reads.
+ */
+export const withPosition = (summary: string, position: string | null): string =>
+  position === null ? summary : `${summary} (${position})`;
+
+/** Reverses `withPosition` for the first line of a text. */
+export function splitPosition(text: string): { readonly summary: string; readonly position: string | null } {
+  const [line = ''] = text.split('\n', 1);
+  const match = / \(([^()]+:\d+)\)$/.exec(line);
+  return { summary: line.slice(0, match?.index), position: match?.[1] ?? null };
+}

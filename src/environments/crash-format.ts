@@ -1,16 +1,15 @@
 /** Formats node crashes identically for the real and the simulated runtime. */
 import { inspect } from 'node:util';
 import { messageOf } from '../core/errors.ts';
+import { withPosition } from '../core/stack-trace.ts';
 import type { Crash } from '../protocol/host.ts';
 import { ProgramError } from './program-error.ts';
 import { mapStackToSources, findSystemPosition } from './source-positions.ts';
 import { formatException } from '../core/log-lines.ts';
 
 /** Returns a one-line summary for the report, including the position in the system's source. */
-export function crashSummary(error: unknown): string {
-  const position = findSystemPosition(error);
-  return `${messageOf(error).replaceAll(/\s+/g, ' ')}${position === null ? '' : ` (${position})`}`;
-}
+export const crashSummary = (error: unknown): string =>
+  withPosition(messageOf(error).replaceAll(/\s+/g, ' '), findSystemPosition(error));
 
 /** Returns the summary followed by the full stack trace. */
 export const crashDetails = (error: unknown): string => `${crashSummary(error)}\n${mapStackToSources(inspect(error))}`;

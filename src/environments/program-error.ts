@@ -1,7 +1,7 @@
 /** The ways in which a node program can fail, and their messages. */
 import type { NodeId } from '../core/ids.ts';
 import { redact } from '../core/secrets.ts';
-import { findAbortedFrames } from '../core/stack-trace.ts';
+import { findAbortedFrames, withPosition } from '../core/stack-trace.ts';
 import { type CrashExcerpt, findCrash } from './crash-excerpt.ts';
 import { type ProgramEnd, maxOutputBytes } from './program-process.ts';
 
@@ -39,7 +39,7 @@ export function quoteLine(line: string): string {
 
 /** Returns a phrase such as `panic: boom (raft.go:120)`. */
 export const quoteCause = ({ cause, frame }: CrashExcerpt): string =>
-  quoteLine(cause ?? '') + (frame === undefined ? '' : ` (${quoteLine(frame)})`);
+  withPosition(quoteLine(cause ?? ''), frame === undefined ? null : quoteLine(frame));
 
 /**
  * Formats the end of a program's standard error as extra lines for an error message. Returns an empty string if there

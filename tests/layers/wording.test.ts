@@ -9,17 +9,29 @@ const exceptions: { readonly [path: string]: string } = {
   'src/run/results/old-wording.ts': 'derives facts from the wording of stored runs',
 };
 
+/** The files that may apply a pattern to a field such as `title`, but may not match a phrase, each with its reason. */
+const fieldExceptions: { readonly [path: string]: string } = {
+  'src/core/aliases.ts': 'renames the options in the titles of stored matrix cells',
+  'src/environments/simulation/watchdog-thread.ts': 'reads the title that Node.js gives a worker',
+  'src/environments/supervisor/limitations.ts': 'splits a reason after its first sentence',
+  'src/run/explain/incidents/circumstances.ts': 'lowercases the first word of a sentence unless it may be a name',
+};
+
 describe("harness's own sentences", () => {
   using program = openSources();
   const matches = findOwnMatches(program.sources, listNativeStrings());
 
   it('are matched by no code, so that they can be reworded freely', () => {
-    const forbidden = matches.filter(({ path }) => !(path in exceptions));
+    const forbidden = matches.filter(
+      ({ path, isOnWording }) => !(path in exceptions || (isOnWording && path in fieldExceptions)),
+    );
     expect(forbidden.map(({ path, line, phrase }) => `${path}:${line} matches "${phrase}"`)).toEqual([]);
   });
 
   it('are still matched by every listed exception', () => {
-    expect(Object.keys(exceptions).filter((path) => !matches.some((one) => one.path === path))).toEqual([]);
+    expect(
+      Object.keys({ ...exceptions, ...fieldExceptions }).filter((path) => !matches.some((one) => one.path === path)),
+    ).toEqual([]);
   });
 });
 
@@ -34,6 +46,10 @@ describe('the check for own sentences', () => {
     ["export const a = (s: string) => s.includes('No space left');"],
     ['export const a = (s: string) => /lost its/i.test(s);'],
     ["export const a = (s: string) => s.startsWith('lost');"],
+    ["export const a = (run: any) => /\\((\\S+)\\)/.exec(run.findings[0]?.text ?? '');", '/\\((\\S+)\\)/'],
+    ["export const a = (title: string, bug: string) => title.replace(` (bug ${bug})`, '');", ' (bug '],
+    ["export const a = ({ reason }: any) => reason.replaceAll(/\\d+/g, '#');", '/\\d+/g'],
+    ["export const a = ({ headline }: any) => headline.split('\\n')[0].replace(/\\.$/, '');"],
   ];
   using program = openCanaries([writer, ...canaries.map(([code]) => code)].map((text) => ({ path: 'src/x.ts', text })));
   const found = canaries.map((_, index) =>

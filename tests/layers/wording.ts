@@ -1,6 +1,7 @@
 /**
  * Finds code that matches harness's own sentences. A pattern is a regular expression, or the argument of a method such
- * as `startsWith`. It matches our wording if one of its phrases also occurs in a string that our sources write.
+ * as `startsWith`. It matches our wording if one of its phrases also occurs in a string that our sources write,
+ * or if it is applied to a field that always holds our wording, such as `headline`.
  */
 import { readFileSync } from 'node:fs';
 import {
@@ -22,9 +23,22 @@ export interface OwnMatch {
   readonly path: string;
   readonly line: number;
   readonly phrase: string;
+  /** Whether the match was found by the field that it searches, and not by its phrase. */
+  readonly isOnWording: boolean;
 }
 
-const matchers = new Set(['endsWith', 'includes', 'indexOf', 'replace', 'replaceAll', 'split', 'startsWith']);
+const matchers = new Set([
+  'endsWith',
+  'includes',
+  'indexOf',
+  'match',
+  'matchAll',
+  'search',
+  'replace',
+  'replaceAll',
+  'split',
+  'startsWith',
+]);
 
 /** The built-in clients read only their stores' errors. */
 const isChecked = (path: string): boolean => !isTest(path) && !path.startsWith('systems/clients/');
@@ -43,6 +57,27 @@ function patternOf(node: Node): Node | undefined {
     isCallExpression(node) && isPropertyAccessExpression(node.expression) && matchers.has(node.expression.name.text);
   return isMatcher ? node.arguments[0] : undefined;
 }
+
+/** The fields that hold only harness's wording. A `text` may be another program's, except in a finding. */
+const wordedFields = new Set(['brief', 'findings', 'headline', 'reason', 'reasons', 'sentence', 'title']);
+
+/** Returns the text that a call such as `text.includes(x)` or `/x/.exec(text)` searches, and the pattern. */
+function searchOf(node: Node): { readonly subject: Node; readonly pattern: Node } | undefined {
+  if (!isCallExpression(node) || !isPropertyAccessExpression(node.expression)) return undefined;
+  const [{ expression: receiver, name }, [argument]] = [node.expression, node.arguments];
+  if (argument === undefined) return undefined;
+  if (name.text === 'exec' || name.text === 'test') return { subject: argument, pattern: receiver };
+  return matchers.has(name.text) ? { subject: receiver, pattern: argument } : undefined;
+}
+
+const readsWordedField = (node: Node): boolean =>
+  isIdentifier(node)
+    ? wordedFields.has(node.text)
+    : node.forEachChild((one) => readsWordedField(one) || undefined) === true;
+
+/** Whether a pattern suits any wording, because it only finds a name, whitespace or a final period. */
+const suitsAnyWording = (pattern: string): boolean =>
+  /^(?:[\w-]+|\.|(?:\s|\\[ns.]|[/?+*$]|(?<=\/)g)*)$/.test(pattern) || ignoresCase(pattern);
 
 /** Returns the runs of plain characters that have a word after a space. A single word or a flag is a name. */
 const phrasesIn = (pattern: string): readonly string[] =>
@@ -63,16 +98,23 @@ export const listNativeStrings = (): readonly string[] =>
 export function findOwnMatches(sources: readonly Source[], otherStrings: readonly string[] = []): readonly OwnMatch[] {
   const written = [...otherStrings];
   const constants = new Map<string, readonly string[]>();
-  const patterns: { readonly path: string; readonly line: number; readonly texts: () => readonly string[] }[] = [];
+  const patterns: { path: string; line: number; texts: () => readonly string[]; isOnWording: boolean }[] = [];
   for (const { path, tree } of sources.filter((one) => isChecked(one.path))) {
     const searched = new Set<Node>();
     /** The file's own constants and its imports. */
     const names = new Set<string>();
     const resolve = (node: Node): readonly string[] =>
       (isIdentifier(node) && names.has(node.text) ? constants.get(node.text) : textsOf(node)) ?? [];
-    const add = (node: Node, texts: () => readonly string[]): void =>
-      void patterns.push({ path, line: lineNumberAt(tree, node.end), texts });
+    const add = (node: Node, texts: () => readonly string[], isOnWording = false): void =>
+      void patterns.push({ path, line: lineNumberAt(tree, node.end), texts, isOnWording });
     const visit = (node: Node): void => {
+      const search = searchOf(node);
+      if (search !== undefined && readsWordedField(search.subject))
+        add(
+          node,
+          () => (isRegularExpressionLiteral(search.pattern) ? [search.pattern.text] : resolve(search.pattern)),
+          true,
+        );
       const pattern = patternOf(node);
       if (pattern !== undefined) {
         searched.add(pattern);
@@ -90,10 +132,12 @@ export function findOwnMatches(sources: readonly Source[], otherStrings: readonl
     tree.forEachChild(visit);
   }
   const wording = written.join('\n');
-  return patterns.flatMap(({ path, line, texts }) => {
-    const phrase = texts()
-      .flatMap(phrasesIn)
-      .find((one) => wording.includes(one));
-    return phrase === undefined ? [] : [{ path, line, phrase }];
+  return patterns.flatMap(({ path, line, texts, isOnWording }) => {
+    const phrase = isOnWording
+      ? texts().find((one) => !suitsAnyWording(one))
+      : texts()
+          .flatMap(phrasesIn)
+          .find((one) => wording.includes(one));
+    return phrase === undefined ? [] : [{ path, line, phrase, isOnWording }];
   });
 }

@@ -5,6 +5,7 @@ import { capitalize, formatCount, pluralize } from '../../../src/core/format.ts'
 import type { Change, VerdictChange } from '../../../src/report/changes.ts';
 import type { CommandRecord, RunSummary } from '../../../src/report/run-summary.ts';
 import { describeAnomalyChange, formatRunSize, shrunkTo } from '../../shrinkage.ts';
+import { formatRowLabel } from '../summary.ts';
 import { clip, testedLines } from '../../wording.ts';
 import { briefLine, formatHeading, statusMark, formatSentence } from '../brief.ts';
 import { describeChanges, describeVerdictChange } from '../describe-changes.ts';
@@ -157,8 +158,8 @@ function takeWhileFits(parts: readonly string[], maxBytes: number): readonly str
 /** Returns a Markdown table with a row for each system and its options, and a column for each nemesis. */
 function formatTable({ rows }: Pick<CommandRecord, 'rows'>): string {
   const columns = [...new Set(rows.map(({ nemesis }) => nemesis))];
-  const lines = [...new Set(rows.map(rowLabel))].map((subject) => {
-    const cells = rows.filter((row) => rowLabel(row) === subject);
+  const lines = [...new Set(rows.map(formatRowLabel))].map((subject) => {
+    const cells = rows.filter((row) => formatRowLabel(row) === subject);
     return [
       escapeMarkdown(subject),
       ...columns.map((column) => formatCell(cells.filter(({ nemesis }) => nemesis === column))),
@@ -168,16 +169,6 @@ function formatTable({ rows }: Pick<CommandRecord, 'rows'>): string {
   const table = [heads, heads.map((_, index) => (index === 0 ? '---' : ':-:')), ...lines];
   return [...table.map((cells) => `| ${cells.join(' | ')} |`), ''].join('\n');
 }
-
-/**
- * Returns the title without the nemesis and the planted bug. The table shows the nemesis as a column, and the bug
- * applies to only some cells of a row.
- */
-const rowLabel = ({ title, nemesis, bug }: RunSummary): string =>
-  title
-    .replace(` × ${nemesis === 'none' ? 'no faults' : nemesis}`, '')
-    .replace(` (bug ${bug})`, '')
-    .replace(`(bug ${bug}, `, '(');
 
 /** Returns the mark of the worst result among the rows. */
 function formatCell(rows: readonly RunSummary[]): string {

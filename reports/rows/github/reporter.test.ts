@@ -144,15 +144,19 @@ test('the summary has a table of all runs and the details of each failure', asyn
   const rows = [
     rowOf(valid, { title: 'raft × kill', nemesis: 'kill' }),
     rowOf(violated, { title: 'raft (bug x) × partition', nemesis: 'partition', bug: 'x' }),
-    rowOf(valid, { title: 'craq × kill, counter', nemesis: 'kill' }),
+    rowOf(valid, { title: 'craq × kill, counter', system: 'craq', workload: 'counter', nemesis: 'kill' }),
+    rowOf(valid, { title: 'etcd, sweep', system: 'etcd', plan: 'sweep etcd', nemesis: 'kill' }),
+    rowOf(valid, { title: 'raft (reads=local) × kill, script', set: 'reads=local', plan: 'replay x', nemesis: 'kill' }),
   ];
   expect((await shown(rows)).summary).toMatchInlineSnapshot(`
-    "### ✗ harness matrix: 1 failed, 2 passed
+    "### ✗ harness matrix: 1 failed, 4 passed
 
     | system | kill | partition |
     | --- | :-: | :-: |
     | raft | ✓ | ✗ |
     | craq, counter | ✓ |  |
+    | etcd, sweep | ✓ |  |
+    | raft (reads=local), script | ✓ |  |
 
     #### ✗ raft (bug x) × partition: linearizability violated
 

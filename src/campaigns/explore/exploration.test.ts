@@ -45,6 +45,24 @@ describe('an exploration', () => {
     ]);
   });
 
+  it('counts the seeds that missed one coverage goal together, whatever their wording, but keeps a spin apart', () => {
+    const spin = { kind: 'spin', node: 'n1', message: '' } as const;
+    const causes = [
+      { name: 'faults healed', text: 'A kill did not heal.' },
+      { name: 'faults healed', text: 'A pause did not heal.' },
+      { name: 'every phase', text: 'Stopped.' },
+      { name: 'every phase', text: 'Stopped.', observations: [spin] },
+    ];
+    const seeds = causes.map((cause, index) =>
+      fakeSeedResult(index + 1, { kind: 'inconclusive', reasons: [cause.text], cause: { kind: 'coverage', ...cause } }),
+    );
+    expect(addUp(seeds).doubts.map(({ first, seeds: count }) => [first, count])).toEqual([
+      [1, 2],
+      [3, 1],
+      [4, 1],
+    ]);
+  });
+
   it('requires confirmed faults only from nemeses that some seed used', () => {
     const given = (nemeses: readonly string[]) => addUp([fakeSeedResult(1, { nemeses }), fakeSeedResult(2)]);
     expect(judgeExploration(given(['kill']), 2).outcome.kind).toBe('valid');

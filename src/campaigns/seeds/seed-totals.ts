@@ -6,6 +6,7 @@ import { combineFigures } from '../../report/figures.ts';
 import type { VerdictReason } from '../../report/reasons.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { Figures } from '../../report/run-summary.ts';
+import { identifyOldReason } from '../../run/results/old-wording.ts';
 import { type SeedResult, isConclusive, isFailing } from './seed-result.ts';
 
 export interface Counts {
@@ -14,9 +15,9 @@ export interface Counts {
 
 /** A reason why seeds were inconclusive. */
 export interface InconclusiveReason {
-  /** The reason as worded for the first affected seed. The numbers in it may differ for other seeds. */
+  /** The reason as worded for the first affected seed. Its details may differ for other seeds. */
   readonly reason: string;
-  /** The structured form of `reason`. */
+  /** The structured form of `reason`. The shards of older versions may lack it. */
   readonly cause?: VerdictReason | undefined;
   readonly seeds: number;
   readonly first: number;
@@ -163,18 +164,26 @@ function mergeCoverage(one: SeedTotals['coverage'], later: SeedTotals['coverage'
   return all;
 }
 
-/** Reasons that differ only in their numbers are counted together. */
+/** Returns a key that is equal for the reasons that are counted together, such as those of one unmet coverage goal. */
+function identifyReason({ cause, reason }: InconclusiveReason): string {
+  if (cause === undefined) return identifyOldReason(reason);
+  if (cause.kind === 'refused-calls') return [cause.kind, ...cause.calls].join();
+  if (cause.kind !== 'coverage') return cause.kind;
+  // The verdict on a batch looks for certain observations, so a reason that has one must not hide behind another.
+  return [cause.kind, cause.name, ...new Set(cause.observations?.map(({ kind }) => kind))].join();
+}
+
 function mergeReasons(
   one: readonly InconclusiveReason[],
   later: readonly InconclusiveReason[],
 ): readonly InconclusiveReason[] {
   if (later.length === 0) return one;
-  const pattern = ({ reason }: InconclusiveReason): string => reason.replaceAll(/\d+/g, '#');
-  const all = new Map(one.map((doubt) => [pattern(doubt), doubt]));
+  const all = new Map(one.map((doubt) => [identifyReason(doubt), doubt]));
   for (const doubt of later) {
-    const known = all.get(pattern(doubt));
-    if (known !== undefined) all.set(pattern(doubt), { ...known, seeds: known.seeds + doubt.seeds });
-    else if (all.size < maxInconclusiveReasons) all.set(pattern(doubt), doubt);
+    const key = identifyReason(doubt);
+    const known = all.get(key);
+    if (known !== undefined) all.set(key, { ...known, seeds: known.seeds + doubt.seeds });
+    else if (all.size < maxInconclusiveReasons) all.set(key, doubt);
   }
   return [...all.values()];
 }

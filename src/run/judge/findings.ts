@@ -1,4 +1,5 @@
 /** Decides which findings are the same crash, within a run and across runs. */
+import { splitPosition } from '../../core/stack-trace.ts';
 import type { FindingReport } from '../../report/run-report.ts';
 
 /** The repeats of one finding, sorted by time. */
@@ -21,16 +22,12 @@ export interface CrashIdentity {
 export const isDurabilityKind = (kind: string): kind is 'no-restart' | 'unreadable' =>
   kind === 'no-restart' || kind === 'unreadable';
 
-/** Matches the source position at the end of a crash summary (see `crashSummary`). */
-const trailingLocation = / \(([^()]+:\d+)\)$/;
-
 export function identifyCrash({ kind, node, text }: Pick<FindingReport, 'kind' | 'node' | 'text'>): CrashIdentity {
-  const summary = firstLine(text);
-  const message = summary.replace(trailingLocation, '');
+  const { summary: message, position } = splitPosition(text);
   const anonymous = node === '' ? message : message.replaceAll(node, 'nN');
   return {
     finding: kind,
-    location: trailingLocation.exec(summary)?.[1] ?? findSourceLocation(text),
+    location: position ?? findSourceLocation(text),
     message: anonymous.replaceAll(/(code )?\d+(?:[.,]\d+)*/g, (match, code) =>
       kind === 'exit' && code !== undefined ? match : 'N',
     ),

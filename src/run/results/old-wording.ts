@@ -70,6 +70,9 @@ export function readSeedReason(text: string): VerdictReason | undefined {
   };
 }
 
+/** Returns a key that is equal for the reasons of a stored shard that differ only in their numbers. */
+export const identifyOldReason = (text: string): string => text.replaceAll(/\d+/g, '#');
+
 const refusedCalls = /^The failure may be due to the simulation, which does not support (.*)\. .* --env (\w+)\.$/;
 
 /** Returns the first finding of a failed seed in a stored shard. Its reason has the form `crash on n1 (3 times): error`. */
