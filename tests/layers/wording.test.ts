@@ -6,12 +6,12 @@ import { findOwnMatches, listNativeStrings } from './wording.ts';
 const exceptions: { readonly [path: string]: string } = {
   'reports/rows/older-identity.ts': 'reads the repeat commands of stored runs',
   'src/cli/commands/list-claims.ts': 'recognizes the pages that earlier versions have generated',
+  'src/core/aliases.ts': 'upgrades the commands and the titles of stored runs',
   'src/run/results/old-wording.ts': 'derives facts from the wording of stored runs',
 };
 
 /** The files that may apply a pattern to a field such as `title`, but may not match a phrase, each with its reason. */
 const fieldExceptions: { readonly [path: string]: string } = {
-  'src/core/aliases.ts': 'renames the options in the titles of stored matrix cells',
   'src/environments/simulation/watchdog-thread.ts': 'reads the title that Node.js gives a worker',
   'src/environments/supervisor/limitations.ts': 'splits a reason after its first sentence',
   'src/run/explain/incidents/circumstances.ts': 'lowercases the first word of a sentence unless it may be a name',
