@@ -8,13 +8,13 @@ import { join } from 'node:path';
 import { type Definitions, type LoadedDefinitions, withResolved } from '../catalogue/configuration.ts';
 import { type Draft, draftFromMembers, readComposeOrigin, resolveStore } from '../catalogue/resolve-store.ts';
 import type { Selection } from '../catalogue/selection.ts';
-import { UnsupportedError, UsageError, invariant, isUsageError } from '../core/errors.ts';
+import { UsageError, invariant, isUsageError } from '../core/errors.ts';
 import { withoutVariant } from '../core/nemesis-list.ts';
 import { findHandover } from '../environments/control-handover.ts';
 import { resolvePullPolicy } from '../environments/docker/images/pull-policy.ts';
 import { formatEntry } from '../protocol/member-entries.ts';
-import { type ComposeOrigin, type Origin, hasMembers } from '../protocol/origin.ts';
-import type { StoreSystem } from '../protocol/system.ts';
+import { type ComposeOrigin, type Origin, type PodsOrigin, hasMembers } from '../protocol/origin.ts';
+import { type StoreSystem, composeNeedsDocker } from '../protocol/system.ts';
 import { optionsWithByzantine } from '../run/plan/byzantine.ts';
 import { expand } from '../run/plan/expand.ts';
 import type { Source } from '../run/plan/plan.ts';
@@ -110,11 +110,12 @@ async function openFinder(
     case 'addresses':
       return null;
     case 'compose':
-      return await composeFinder(defined, origin, source?.services?.[defined.name], options).catch((error: unknown) =>
+      if (options.env === 'local') return composeNeedsDocker(defined.name);
+      return await composeFinder(defined, origin, source?.services?.[defined.name]).catch((error: unknown) =>
         isUsageError(error) ? (error as Error) : Promise.reject(error),
       );
     case 'pods':
-      return await podsFinder(defined, source, options);
+      return await podsFinder(defined, origin, source, options);
   }
 }
 
@@ -122,13 +123,8 @@ async function composeFinder(
   defined: DefinedStore,
   origin: ComposeOrigin,
   listed: readonly string[] | undefined,
-  { env }: DiscoveryOptions,
 ): Promise<Finder> {
   const { name } = defined;
-  if (env === 'local')
-    throw new UnsupportedError(
-      `The store ${name} is a Compose project, which needs Docker. Use --env docker or --env sim.`,
-    );
   const apply = await readComposeOrigin(defined, origin);
   // When harness runs inside its control container, it cannot reach Docker. The harness process on the host has then
   // done the discovery already, and has handed over the result.
@@ -145,12 +141,13 @@ async function composeFinder(
 
 async function podsFinder(
   defined: DefinedStore,
+  { listed }: PodsOrigin,
   source: Source | undefined,
   { services = [] }: DiscoveryOptions,
 ): Promise<Finder> {
   const choice = await chooseEnvironment('kubernetes', { source });
-  const pods = await choice.listMembers?.();
-  const draft = draftFromMembers(defined, 'pods', services, pods);
+  invariant(choice.listMembers !== undefined, () => `${choice.name} cannot list its members`);
+  const draft = draftFromMembers(defined, 'pods', services, { found: await choice.listMembers(), listed });
   return {
     draft,
     // List every node explicitly, because a saved run is later checked without access to the Kubernetes cluster.

@@ -47,16 +47,20 @@ export async function readComposeOrigin(
 
 /**
  * Builds a draft from the entries of `--services` for Kubernetes pods, or for the members that a saved run has
- * recorded. `found` lists all members, and defaults to the members that the entries name.
+ * recorded. `found` lists all members, and `listed` has the entries of the definition. By default, the members are
+ * those that `entries` names.
  */
 export function draftFromMembers(
   defined: DefinedStore,
   kind: 'pods' | 'recorded',
   entries: readonly string[],
-  found: readonly Member[] = entries.map((entry) => namedMember(parseEntry(entry).name)),
+  { found, listed }: { readonly found: readonly Member[]; readonly listed: readonly string[] } = {
+    found: entries.map((entry) => namedMember(parseEntry(entry).name)),
+    listed: [],
+  },
 ): Draft {
   const definition = requireDefinition(defined);
-  const { members, nodes, open } = assignNodes({ ...definition, entries, listed: [], skipped: [] }, found);
+  const { members, nodes, open } = assignNodes({ ...definition, entries, listed, skipped: [] }, found);
   return { store: createStore(definition, { kind, members, nodes }), open };
 }
 

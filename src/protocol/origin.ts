@@ -34,7 +34,7 @@ export interface ComposeOrigin {
 }
 
 /** The nodes are among the pods of a namespace. */
-export interface PodsOrigin {
+export interface PodsOrigin extends Pick<ComposeOrigin, 'listed'> {
   readonly kind: 'pods';
   readonly target: KubernetesTarget;
 }

@@ -9,7 +9,7 @@ import {
   standardModelName,
   transactionModels,
 } from 'knossos-ts';
-import { UsageError, invariant } from '../core/errors.ts';
+import { UnsupportedError, UsageError, invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection, RingNode, Vocabulary } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
@@ -651,9 +651,13 @@ export const memberNameOf = (system: System, node: string): string | undefined =
 export const packagesOf = ({ origin }: StoreSystem): readonly string[] | undefined =>
   origin.kind === 'launched' ? origin.packages : undefined;
 
+export const composeNeedsDocker = (store: string): UsageError =>
+  new UnsupportedError(`The store ${store} is a Compose project, which needs Docker. Use --env docker or --env sim.`);
+
 /** Returns how to start a node. @throws UsageError if the store has neither a command nor an image. */
 export function launchNode({ name, origin }: StoreSystem, context: LaunchContext): NodeLaunch {
   if (origin.kind === 'launched') return origin.launch(context);
+  if (origin.kind === 'compose') throw composeNeedsDocker(name);
   throw new UsageError(
     `The store ${name} has no command, so harness cannot start it. Add command, image, build or compose, or pass the addresses of a running cluster with --nodes.`,
   );
@@ -674,14 +678,26 @@ export const toPublicSystem = (system: System): PublicSystem =>
   system.kind === 'store' ? toServiceSystem(system) : system;
 
 /**
- * Returns a copy of `store` with `fields` added or replaced. A spread would freeze the current value of the getter
- * `operations`, which changes once the client's functions are detected. This copy keeps the getter.
+ * Returns a view of `store` with `fields` added or replaced. A spread would freeze the getter `operations`, whose value
+ * changes once the client's functions are detected, and would lose the methods of a store that a user wrote as a class.
  */
-export const withFields = <Fields extends object>(store: StoreBehavior, fields: Fields): StoreBehavior & Fields =>
-  Object.create(Object.getPrototypeOf(store) as object | null, {
-    ...Object.getOwnPropertyDescriptors(store),
-    ...Object.getOwnPropertyDescriptors(fields),
-  }) as StoreBehavior & Fields;
+export function withFields<Fields extends object>(store: StoreBehavior, fields: Fields): StoreBehavior & Fields {
+  const view = {};
+  for (
+    let owner: object | null = store;
+    owner !== null && owner !== Object.prototype;
+    owner = Reflect.getPrototypeOf(owner)
+  )
+    for (const key of Object.getOwnPropertyNames(owner)) {
+      const value: unknown = Reflect.get(store, key);
+      const property =
+        key === 'operations'
+          ? { get: () => store.operations }
+          : { value: typeof value === 'function' ? (value.bind(store) as unknown) : value, writable: true };
+      Object.defineProperty(view, key, { ...property, enumerable: true, configurable: true });
+    }
+  return Object.assign(view as StoreBehavior, fields);
+}
 
 export const adminFunctions = (system: System): readonly string[] =>
   system.kind === 'store' ? [...(system.admin?.keys() ?? [])] : [];

@@ -31,11 +31,11 @@ import { StoreConnection, checkHttpStatus, functionNames, listFunctions, Written
 
 /**
  * The members of the store (its containers or pods), and the members that are nodes. For a store that is neither a
- * Compose project nor a set of pods, `allMembers` is empty and `memberNodes` is undefined.
+ * Compose project nor a set of pods, both are undefined.
  */
 interface MemberFields {
-  readonly allMembers: readonly Member[];
-  readonly memberNodes: readonly MemberNode[] | undefined;
+  readonly allMembers?: readonly Member[];
+  readonly memberNodes?: readonly MemberNode[];
 }
 
 /** The default startup timeouts in seconds. A member gets longer, because a replica may first have to copy its primary. */
@@ -47,7 +47,9 @@ export function createStore<C extends StoreClient>(
   origin: ResolvedOrigin,
 ): StoreSystem {
   const memberNodes = hasMembers(origin) ? origin.nodes : undefined;
-  const store: StoreDefinition<C> & MemberFields = { ...definition, allMembers: listMembers(origin), memberNodes };
+  // Copy the definition only if necessary, because a copy of a class instance lacks its methods.
+  const store: StoreDefinition<C> & MemberFields =
+    memberNodes === undefined ? definition : { ...definition, allMembers: listMembers(origin), memberNodes };
   const auxiliary = new AuxiliaryNodes(memberNodes ?? [], store);
   // If the definition does not list the client's functions, assume all of them until a client has connected to a
   // running node and they can be detected.
@@ -143,7 +145,7 @@ function adaptInvariants<C extends StoreClient>(store: StoreDefinition<C>): Pick
  */
 function hasStatelessReplicas({
   status,
-  allMembers,
+  allMembers = [],
   memberNodes = [],
 }: MemberFields & { readonly status?: unknown }): boolean {
   const serving = memberNodes.flatMap(({ serves }, index) => (serves ? [allMembers[index]?.service] : []));
@@ -403,7 +405,7 @@ const withUrl = <E extends Endpoint>(endpoint: E): E & { readonly url: string } 
   url: `http://${endpoint.host}:${endpoint.port}`,
 });
 
-function memberSettings({ allMembers }: MemberFields, member: string | undefined): NodeSettings {
+function memberSettings({ allMembers = [] }: MemberFields, member: string | undefined): NodeSettings {
   const { environment = {}, entrypoint, command } = allMembers.find(({ name }) => name === member) ?? {};
   return { environment, command: [...(entrypoint ?? []), ...(command ?? [])] };
 }
@@ -420,7 +422,7 @@ function toStoreAddress(
   const secrets = normalizeOptions(store.options).flatMap(({ name, secret }) =>
     secret === true ? String(values[name] ?? '') : [],
   );
-  addSecrets([...secrets, ...listSecrets(store.allMembers)]);
+  addSecrets([...secrets, ...listSecrets(store.allMembers ?? [])]);
   const located =
     nodes &&
     withRoles(store, nodes).map((one) => ({

@@ -35,13 +35,13 @@ test.each([
 });
 
 test("flags replace the definition's origin", () => {
-  const { origin } = enterStore(defineStore({ ...client, compose: 'a.yaml' }));
+  const { origin } = enterStore(defineStore({ ...client, compose: 'a.yaml', services: ['kv*'] }));
   const target = { context: 'c', namespace: 'n' };
   expect([
     chooseOrigin(origin, { kubernetes: target, hasAddresses: false }),
     chooseOrigin(origin, { kubernetes: undefined, hasAddresses: true }),
     chooseOrigin(origin, { kubernetes: undefined, hasAddresses: false }),
-  ]).toEqual([{ kind: 'pods', target }, { kind: 'addresses' }, origin]);
+  ]).toEqual([{ kind: 'pods', target, listed: ['kv*'] }, { kind: 'addresses' }, origin]);
 });
 
 test('the members that a user has replaced in a spread take effect', () => {
@@ -51,15 +51,38 @@ test('the members that a user has replaced in a spread take effect', () => {
   expect(launchNode(standalone, context)).toEqual({ command: ['mine'] });
 });
 
-test('a system that was written without defineStore is launched by its own method', () => {
-  const own = {
-    kind: 'service',
-    name: 'own',
-    launch(this: ServiceSystem) {
-      return { command: [this.name] };
-    },
-  } as unknown as ServiceSystem;
-  expect(launchNode(enterStore(own).standalone, context)).toEqual({ command: ['own'] });
+test('the Compose files that a user has replaced in a spread take effect', () => {
+  const changed = { ...defineStore({ ...client, compose: 'a.yaml' }), compose: { files: ['/b.yaml'] } };
+  expect(enterStore(changed).origin).toMatchObject({ kind: 'compose', files: ['/b.yaml'] });
+});
+
+test('a system that is a class with private fields keeps its methods', () => {
+  class Own {
+    readonly kind = 'service';
+    readonly #program = 'own';
+    launch() {
+      return { command: [this.#program] };
+    }
+    roleOf() {
+      return this.#program;
+    }
+  }
+  const { standalone } = enterStore(new Own() as unknown as ServiceSystem);
+  expect([launchNode(standalone, context), standalone.roleOf?.(context.self)]).toEqual([{ command: ['own'] }, 'own']);
+});
+
+test('a definition that is a class keeps its methods', async () => {
+  class Definition {
+    readonly name = 'kv';
+    readonly claim = 'linearizable';
+    client() {
+      return { read: async () => null };
+    }
+  }
+  const { standalone } = enterStore(defineStore(new Definition()));
+  const connection = await standalone.connect('127.0.0.1', 1, { node: context.self, options, run: 'r' });
+  connection.close();
+  expect(standalone.operations).toEqual(['read']);
 });
 
 test('the operations that a connection detects reach the converted store', async () => {

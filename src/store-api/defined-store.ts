@@ -59,17 +59,18 @@ export function publishStore<C extends StoreClient>(definition: StoreDefinition<
  * `defineStore`, or may have written the whole object by hand.
  */
 export function enterStore(system: Published): DefinedStore {
-  const { name, packages, [definedKey]: defined } = system;
-  const isLaunched = defined === undefined || defined.origin.kind === 'launched' || defined.launch !== system.launch;
-  const origin: Origin = isLaunched
-    ? { kind: 'launched', launch: (context) => system.launch(context), packages }
-    : defined.origin;
+  const { name, [definedKey]: defined } = system;
+  const origin = readPublishedOrigin(system);
   const standalone = withFields(system, { kind: 'store', origin: withoutMembers(origin) } as const);
-  return {
-    kind: 'defined-store',
-    name,
-    origin,
-    definition: defined?.definition && { ...defined.definition, name },
-    standalone,
-  };
+  const definition = defined?.definition && { ...defined.definition, name };
+  return { kind: 'defined-store', name, origin, definition, standalone };
+}
+
+function readPublishedOrigin(system: Published): Origin {
+  const { packages, compose, [definedKey]: defined } = system;
+  const own = defined?.origin;
+  if (compose !== undefined)
+    return { kind: 'compose', listed: [], skipped: [], ...(own?.kind === 'compose' && own), files: compose.files };
+  if (own?.kind === 'addresses' && defined?.launch === system.launch) return own;
+  return { kind: 'launched', launch: (context) => system.launch(context), packages };
 }

@@ -31,6 +31,7 @@ export interface OriginFlags {
 
 /** Returns the origin that a command tests. The flags take precedence over the definition's own origin. */
 export function chooseOrigin(own: Origin, { kubernetes, hasAddresses }: OriginFlags): Origin {
-  if (kubernetes !== undefined) return { kind: 'pods', target: kubernetes };
+  if (kubernetes !== undefined)
+    return { kind: 'pods', target: kubernetes, listed: own.kind === 'compose' ? own.listed : [] };
   return hasAddresses ? { kind: 'addresses' } : own;
 }

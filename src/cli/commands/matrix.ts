@@ -5,7 +5,7 @@ import { type MatrixEvent, matrix } from '../../campaigns/matrix/matrix.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { formatRepeat, formatRunCommand } from '../../campaigns/run-test.ts';
 import { formatMatrix } from '../../campaigns/matrix/table.ts';
-import { listReadySystems } from '../../catalogue/configuration.ts';
+import { listReadySystems, withResolved } from '../../catalogue/configuration.ts';
 import { UnsupportedError } from '../../core/errors.ts';
 import type { FlagValues } from '../../frontend/options/flag.ts';
 import { withNodes } from '../../frontend/nodes.ts';
@@ -26,7 +26,7 @@ export async function matrixCommand(flags: FlagValues, terminal: Terminal): Prom
     loaded,
     shared,
     terminal,
-    options.system ?? Object.keys(loaded.catalogue.systems),
+    options.system ?? listReadySystems(withResolved(loaded).catalogue),
   );
   if (options.env === 'sim')
     await placeSystems(options, definitions, options.system ?? listReadySystems(definitions.catalogue)).catch(

@@ -65,7 +65,7 @@ class ManualIncarnation implements Incarnation {
 
 function setUp(
   launched: Promise<unknown> = Promise.resolve(),
-  more: { service?: string; stopsGracefully?: () => boolean } = {},
+  more: { store?: string; stopsGracefully?: () => boolean } = {},
 ) {
   const incarnations: ManualIncarnation[] = [];
   const exits: Exit[] = [];

@@ -331,7 +331,7 @@ function fromPlanFile({ plan, script, ...rest }: PlanFile, folder: string): Stor
   return { ...rest, plan: { ...fields, pattern: readPattern(), network: weather, claim: promise, source } };
 }
 
-/** Returns the user's file that the run depended on. Null if there was none, or if the plan cannot be read. */
+/** Returns the plan of a saved run, or null if it cannot be read. */
 export function peekPlan(folder: string): RunPlan | null {
   return ignoreErrors(() => readStoredPlan(folder).plan);
 }
