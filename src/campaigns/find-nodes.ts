@@ -105,18 +105,12 @@ async function openFinder(
   source: Source | undefined,
   options: DiscoveryOptions,
 ): Promise<Finder | Error | null> {
-  switch (origin.kind) {
-    case 'launched':
-    case 'addresses':
-      return null;
-    case 'compose':
-      if (options.env === 'local') return composeNeedsDocker(defined.name);
-      return await composeFinder(defined, origin, source?.services?.[defined.name]).catch((error: unknown) =>
-        isUsageError(error) ? (error as Error) : Promise.reject(error),
-      );
-    case 'pods':
-      return await podsFinder(defined, origin, source, options);
-  }
+  if (origin.kind === 'launched' || origin.kind === 'addresses') return null;
+  if (origin.kind === 'pods') return await podsFinder(defined, origin, source, options);
+  if (options.env === 'local') return composeNeedsDocker(defined.name);
+  return await composeFinder(defined, origin, source?.services?.[defined.name]).catch((error: unknown) =>
+    isUsageError(error) ? (error as Error) : Promise.reject(error),
+  );
 }
 
 async function composeFinder(

@@ -78,29 +78,32 @@ export async function resolveStore(
   origin: Origin,
   entries: readonly string[] | null,
 ): Promise<StoreSystem> {
-  switch (origin.kind) {
-    case 'launched':
-      return defined.standalone;
-    case 'addresses':
-      return withFields(defined.standalone, { kind: 'store', origin } as const);
-    case 'compose':
-      return (await readComposeOrigin(defined, origin))(entries).store;
-    case 'pods':
-      return draftFromMembers(defined, 'pods', entries ?? []).store;
-  }
+  if (origin.kind === 'launched') return defined.standalone;
+  if (origin.kind === 'addresses') return withFields(defined.standalone, { kind: 'store', origin } as const);
+  if (origin.kind === 'pods') return draftFromMembers(defined, 'pods', entries ?? []).store;
+  return (await readComposeOrigin(defined, origin))(entries).store;
 }
 
 /**
- * Like `resolveStore`, but falls back to the recorded entries if the Compose files cannot be read. The result is good
- * only for checking a history, which needs just the names and uses of the members.
+ * Returns a variant of `resolveStore` that also works if the Compose files cannot be read. The store is then good only for
+ * checking a history, which needs just the names and uses of the nodes. `names` are the members that were n1, n2, and so
+ * on, or empty if the run did not record them.
  */
-export const resolveToCheck: typeof resolveStore = (defined, origin, entries) =>
-  resolveStore(defined, origin, entries).catch((error: unknown) => {
-    const recorded = isUsageError(error)
-      ? ignoreErrors(() => draftFromMembers(defined, 'recorded', entries ?? []))
-      : null;
-    return recorded?.store ?? Promise.reject(error);
-  });
+export const resolveToCheck =
+  (names: readonly string[]): typeof resolveStore =>
+  (defined, origin, entries) =>
+    resolveStore(defined, origin, entries).catch((error: unknown) => {
+      if (origin.kind !== 'compose' || !isUsageError(error)) throw error;
+      // An entry may be a pattern, or may name a service with the replicas api-1 and api-2.
+      const found = names.map((name) => ({ ...namedMember(name), service: name.replace(/-\d+$/, '') }));
+      const members = names.length === 0 ? undefined : { found, listed: withoutJobs(origin.listed) };
+      const recorded = ignoreErrors(() => draftFromMembers(defined, 'recorded', withoutJobs(entries ?? []), members));
+      if (recorded === null) throw error;
+      return recorded.store;
+    });
+
+const withoutJobs = (entries: readonly string[]): readonly string[] =>
+  entries.filter((entry) => parseEntry(entry).use !== 'job');
 
 /** Returns a line that says which container or pod each node is. A system without members gets no line. */
 export function describeMembers(system: System): readonly string[] {

@@ -15,7 +15,7 @@ export function readOrigin(fields: OriginFields & { readonly name: string }): Or
       skipped: skipServices,
     };
   const isLaunched = [fields, ...Object.values(roles)].some(
-    (one) => (one.command ?? one.image ?? one.build) !== undefined,
+    (one) => one.command !== undefined || (one.image ?? one.build) !== undefined,
   );
   if (!isLaunched) return { kind: 'addresses' };
   return { kind: 'launched', launch: (context) => launchVersion(fields, context), packages };

@@ -98,8 +98,6 @@ it.for([
   }).toMatchSnapshot();
   expect(stored.command).toBe(command);
 
-  // The plan stores a pattern as it was given, and only the Compose file says which services match it.
-  if (flags.includes('*')) return;
   rmSync(join(folder, 'compose.yaml'));
   const withoutDocker = { PATH: project.path('missing'), DOCKER_HOST: `unix://${project.path('missing.sock')}` };
   const checked = await harness(folder, 'check --json', withoutDocker);

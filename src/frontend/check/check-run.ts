@@ -6,6 +6,7 @@ import { programName } from '../../campaigns/installation.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { customResultsFolder } from '../../campaigns/run-test.ts';
 import { catalogue as own } from '../../catalogue/built-in.ts';
+import { readReport } from '../../campaigns/replay/saved-run.ts';
 import { loadSavedDefinitions } from '../../catalogue/configuration.ts';
 import { resolveToCheck } from '../../catalogue/resolve-store.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
@@ -33,7 +34,8 @@ export async function checkRun(path: string, options: CheckArguments, terminal: 
       `--${unused} applies only to a history file. Remove it: ${path} is a run, and its plan determines how it is checked.`,
     );
   const plan = peekPlan(path) ?? { system: '', source: null };
-  const { catalogue, config, source } = await loadSavedDefinitions(plan, own, options.config, resolveToCheck);
+  const resolveOrigin = resolveToCheck(Object.values(readReport(path)?.services ?? {}));
+  const { catalogue, config, source } = await loadSavedDefinitions(plan, own, options.config, resolveOrigin);
   const { recording, folder } = readRecording(path, catalogue, programName(), source);
   if (recording.torn) terminal.note('Warning: the last line of the history is incomplete and was ignored.');
   try {
