@@ -71,7 +71,7 @@ export interface DriveOptions {
   /** The source of the simulation's random choices. Must be the same object that the cluster was deployed with. */
   readonly choices?: Choices | undefined;
   readonly recorder?: ScriptRecorder | undefined;
-  /** The remarks of a store's client, for the history. */
+  /** Remarks that the store's client has made. The driver records them in the history. */
   readonly remarks?: readonly string[] | undefined;
   /** Aborting heals the faults and ends the run early. */
   readonly signal: AbortSignal;
@@ -115,7 +115,7 @@ class Driver {
   readonly #versions: VersionWatch;
   /** Undefined unless the system is a store. */
   readonly #timing: TimingWatch | undefined;
-  /** Undefined unless the system is a store. */
+  /** Detects a store that has several writers and no leader. Undefined unless the system is a store. */
   readonly #writers: WriterWatch | undefined;
   /** The member ids that the nodes of a store have reported, by node and id. */
   readonly #members = new Map<string, Mark>();

@@ -1,4 +1,4 @@
-/** Copies what the cluster has noticed into the history. */
+/** Records the cluster's findings and observations in the history, as marks. */
 import { Interruption } from '../../core/errors.ts';
 import { describeObservation } from '../../core/observation-text.ts';
 import type { Observation } from '../../core/observations.ts';
@@ -12,7 +12,7 @@ import type { Mark, MarkOf } from '../results/marks.ts';
  */
 const maxFalseSuspicions = 10_000;
 
-/** Returns the mark that stores an observation. Four kinds have marks of their own. */
+/** Returns the mark that stores an observation. Some kinds, such as a refused call, have a dedicated type of mark. */
 export function toMark(observation: Observation): Mark {
   if (observation.kind === 'refused-call') return { mark: 'refusal', ...withoutKind(observation) };
   if (observation.kind === 'false-suspicion') return { mark: 'false-suspicion', ...withoutKind(observation) };
@@ -71,7 +71,7 @@ export class EventRecorder {
     this.#mark({ mark: 'note', text, observations: failures });
   }
 
-  /** Returns the fields of the end mark that follow from the observations. */
+  /** Returns the fields that the recorded observations add to the mark of the run's last phase, `end`. */
   summarize(): Pick<MarkOf<'phase'>, 'fellBehind' | 'coverageGaps'> {
     const coverageGaps = withEffect(this.#recorded, 'gap').map(describeObservation);
     return {

@@ -6,7 +6,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { type GroupStatus, type Inspection, hasLeadership, isLeading } from '../../core/inspection.ts';
 import type { Instant } from '../../core/time.ts';
 
-/** A node's claim to lead a group. A system without groups has one, with an empty name. */
+/** A node's claim to lead a group. A system without groups counts as a single group whose name is empty. */
 type Leadership = Pick<GroupStatus, 'name'> & { readonly term?: number | undefined };
 
 export interface Failover {
@@ -30,7 +30,10 @@ export class FailoverWatch {
     if (seen !== null) this.#withRoles[hasLeadership(seen) ? 'add' : 'delete'](node);
   }
 
-  /** Returns the failover that a fault causes if it leaves only `nodes` connected. Null if they include all leaders. */
+  /**
+   * Returns the failover to expect after a fault that leaves only `nodes` connected. Returns null if no failover is
+   * needed, because `nodes` include all leaders.
+   */
   expect(since: Instant, nodes: readonly NodeId[]): Failover | null {
     const lost = [...this.#led.values()].flat().filter((one) => !this.#isLedWithin(nodes, one));
     return this.#withRoles.size > 0 && lost.length === 0 ? null : { since, nodes, lost };
@@ -41,7 +44,7 @@ export class FailoverWatch {
     return lost.length > 0 && lost.every((one) => this.#isLedWithin(nodes, one));
   }
 
-  /** Ignores a deposed leader that still claims an earlier term. */
+  /** Whether one of `nodes` leads the group. A deposed leader that still claims an earlier term does not count. */
   #isLedWithin(nodes: readonly NodeId[], { name, term = -Infinity }: Leadership): boolean {
     return nodes.some((node) => this.#led.get(node)?.some((one) => one.name === name && (one.term ?? term) >= term));
   }

@@ -21,18 +21,21 @@ export interface Leader {
   readonly group?: string;
 }
 
-/** `why` is a clause, and `nodes` are the nodes that it is about, if any. */
+/** Why the cluster is not ready. `why` is a clause for use in a message, and `nodes` are the nodes that it is about. */
 interface Unready {
   readonly why: string;
   readonly nodes?: readonly NodeId[];
-  /** Set if those nodes did not respond. */
+  /** Set if `nodes` did not respond. */
   readonly isSilent?: true;
 }
 
 type Readiness = { readonly ready: true } | ({ readonly ready: false; readonly unsettled?: Unsettled } & Unready);
 
 export class LeaderWatch {
-  /** The groups that need no leader, because they have several writers. Undefined in a cluster without groups. */
+  /**
+   * The groups that need no leader, because they have several writers. The element `undefined` stands for the whole
+   * cluster if it has no groups.
+   */
   readonly leaderless: Set<string | undefined> = new Set();
   readonly #nodes: readonly NodeId[];
   readonly #faults: Faults;

@@ -61,7 +61,10 @@ interface OpenOperation {
   readonly timeouts: CallTimeouts;
   /** The number of sweeps since the operation timed out. */
   late: number;
-  /** The recorded outcome of an operation whose client is still repeating it. */
+  /**
+   * The outcome that the history already holds for this operation. Set if the client keeps repeating the call after it
+   * was acknowledged.
+   */
   acknowledgment?: Outcome;
 }
 

@@ -1,4 +1,4 @@
-/** The phases of a run, and the limits on their time. */
+/** The phases of a run, and their time limits. */
 import { type Duration, milliseconds, seconds } from '../../core/time.ts';
 
 /** The phases in their order. A run may skip some. */

@@ -22,10 +22,15 @@ const awaited: { readonly [phase in Phase]: string } = {
   end: 'the nodes to stop',
 };
 
-/** The main phase outlasts its time limit if too little has been tested. The length of that extension is unknown. */
+/**
+ * Describes the time left in the main phase, given in seconds. If too little has been tested, the main phase continues
+ * past its time limit, and the time left is then unknown.
+ */
 export const describeTimeLeft = (left: number): string =>
   left > 0 ? `${Math.ceil(left)} s left` : 'extended to test more';
 
-/** Returns a phrase that follows "waiting for". */
+/**
+ * Describes the progress as a phrase that completes "waiting for", such as "the final reads (9 ok, 0 fail, 1 info)".
+ */
 export const describeProgress = ({ phase, left, counts: { ok, fail, info } }: Progress): string =>
   `${awaited[phase]} (${phase === 'main' ? `${describeTimeLeft(left)}; ` : ''}${ok} ok, ${fail} fail, ${info} info)`;

@@ -1,20 +1,21 @@
 /**
- * Follows the repeated calls of idempotent functions. A service remembers an id only for a stated time. If an attempt may
- * still be on its way by then, the call may take effect again, so it is recorded once more, as indeterminate.
+ * Tracks idempotent calls that a client sends more than once with the same id. A service deduplicates an id only for a
+ * stated time. If an attempt may still be in flight when that time expires, the call may take effect again, so the
+ * history records it a second time, as indeterminate.
  */
 import { type Cancel, type Duration, nanoseconds } from '../../core/time.ts';
 import type { World } from '../../environments/environment.ts';
 
 export class Repeats {
   readonly #world: Pick<World, 'now' | 'after'>;
-  /** The timers of the calls that are in doubt. */
+  /** The expiry timers of the operations that may still have an attempt in flight. */
   readonly #timers = new Map<object, Cancel>();
 
   constructor(world: Pick<World, 'now' | 'after'>) {
     this.#world = world;
   }
 
-  /** Calls `onExpiry` when the operation is `within` old, unless it is settled first. */
+  /** Calls `onExpiry` once the time `within` has passed since the invocation, unless `settle` is called first. */
   watch(operation: { readonly invokedAt: number }, within: Duration, onExpiry: () => void): void {
     if (this.#timers.has(operation)) return;
     const left = nanoseconds(Math.max(0, Math.min(maxWait, operation.invokedAt + within - this.#world.now())));
@@ -26,11 +27,11 @@ export class Repeats {
     this.#timers.delete(operation);
   }
 
-  /** Once the faults have healed and the clients are idle, no attempt is left. */
+  /** Cancels all timers. Once the faults have healed and the clients are idle, no attempt is in flight any more. */
   settleAll(): void {
     for (const operation of this.#timers.keys()) this.settle(operation);
   }
 }
 
-/** Longer than any run, and short enough for Node's timers. */
+/** The longest timer delay: seven days in nanoseconds. That is longer than any run, and within Node's limit. */
 const maxWait = 7 * 86_400e9;

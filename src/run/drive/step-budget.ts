@@ -12,10 +12,13 @@ import type { Progress } from './progress.ts';
  */
 const steps = { base: 100_000, perTransition: 1000, perOperation: 50 };
 
-/** The steps of a liveness phase after which its total is extrapolated. A recovery usually takes a few hundred. */
+/**
+ * Once the liveness phase has taken this many steps, its total number of steps is extrapolated and compared with the
+ * budget. A recovery usually takes only a few hundred steps.
+ */
 const minStalledSteps = 25_000;
 
-/** The time that has passed in the liveness phase, and the number of steps before it. */
+/** The time that has passed in the liveness phase, and the number of steps that the run took before that phase. */
 export interface LivenessProgress {
   readonly elapsed: Duration;
   readonly stepsBefore: number;

@@ -24,13 +24,16 @@ import { finalLimit, tick } from './phases.ts';
 
 /** The number of calls of each kind from which the latency is estimated. */
 const samples = { min: 3, max: 100 };
-/** After the failover, its fault lasts this much longer, so that the old and the new leader both get calls. */
+/**
+ * How long a fault continues after the failover that it caused, so that the old and the new leader both get calls:
+ * `fraction` of the failover time, but at least `min`.
+ */
 const afterFailover = { fraction: 0.5, min: seconds(1) };
 /** The first fault that takes out a leader lasts until the remaining nodes have acknowledged this many writes. */
 const minWritesAfterFailover = 10;
 /** A store whose faults last longer than this gets only a few of them in a run. */
 const slowInterval = seconds(10);
-/** While a nemesis has not had its turn, the main phase may last this many times its time limit. */
+/** The main phase may last up to this many times its time limit while some nemesis has not injected a fault yet. */
 const maxStretch = 3;
 
 interface PendingFailover extends Failover {
@@ -60,7 +63,10 @@ export class TimingWatch implements Pacing {
   #wroteAt = -Infinity;
   #failover: PendingFailover | null = null;
   #held: { readonly fault: FaultId; readonly until: number } | null = null;
-  /** The first failover of a leader, even if its time is given. `writes` are those that the new leader still owes. */
+  /**
+   * The first failover that replaces a leader. Unlike `#failover`, it is tracked even if the failover time is already
+   * known. `writes` is the number of writes that must still succeed under the new leader before the fault may end.
+   */
   #takeover: (Failover & { readonly fault: FaultId; writes: number }) | undefined;
   /** The time that was spent waiting for a failover that did not come. */
   #lost = 0;
@@ -103,7 +109,10 @@ export class TimingWatch implements Pacing {
     return this.#waits && (!this.#hasFaults || this.#lacksFailover);
   }
 
-  /** Whether the first faults could not show the failover, because they were kills, but a later one can. */
+  /**
+   * Whether the failover time is still unknown, and a partition or another fault that is not a kill could measure it.
+   * Kills cannot measure it in an environment that restarts killed nodes by itself.
+   */
   get #lacksFailover(): boolean {
     const { plan, selections } = this.#test;
     const isUnknown = this.#timing.current.failover === undefined && this.#failover === null && this.#lost === 0;
@@ -131,7 +140,9 @@ export class TimingWatch implements Pacing {
     return this.#failover !== null || isHeld || this.#awaitsRestart(now);
   }
 
-  /** Whether the clients have yet to work with the leader that replaces the one that this fault took out. */
+  /**
+   * Whether `fault` took out a leader, and must continue because too few writes have succeeded under the new leader.
+   */
   #awaitsClients(fault: FaultId, now: Instant): boolean {
     const takeover = this.#takeover;
     return takeover?.fault === fault && takeover.writes > 0 && now - takeover.since < this.#bound(maxFailoverWait);
@@ -177,8 +188,8 @@ export class TimingWatch implements Pacing {
   }
 
   /**
-   * The length of the main phase, as far as it is known now. It does not end during a measurement, or before the
-   * nemeses that the measurements have held back have had their turn.
+   * Returns the length of the main phase, as far as it is known now. The phase is extended while a measurement is in
+   * progress. Measurements delay faults, so it is also extended until every nemesis has injected a fault.
    */
   mainLength(now: Instant): Duration {
     const isMeasuring = this.#failover !== null || (this.#isDown && this.#awaitsRestart(now));
@@ -224,7 +235,7 @@ export class TimingWatch implements Pacing {
       this.#healed = { at: now, kind };
   }
 
-  /** Starts to wait for the failover that the active faults call for, if one is possible. */
+  /** Starts to wait for a failover if the active faults cut off a leader and leave a majority that can replace it. */
   #expectFailover(fault: FaultId, since: Instant): void {
     const { nodes: all } = this.#test.plan;
     const faults = [...this.#active.values()];

@@ -1,7 +1,8 @@
 /**
  * Detects a store that has several writers and no leader, such as MySQL in multi-primary mode, or one database behind
- * several proxies. Its status says that every writer leads. So does the status of unconnected nodes and of undeclared
- * shards, so each writer must also read the writes of the others. Each replication group is considered separately.
+ * several proxies. In such a store, every writer reports that it leads. Nodes that never formed a cluster and the
+ * leaders of undeclared shards report the same, so the watch also checks that each writer can read the writes of the
+ * others. Each replication group is considered separately.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { type Inspection, findRivalLeaders } from '../../core/inspection.ts';
@@ -16,7 +17,10 @@ import type { KeyDeletion } from '../../protocol/watches.ts';
 import type { ClientId, ResponseBody } from '../../protocol/wire.ts';
 import type { Mark } from '../results/marks.ts';
 
-/** How long the same nodes must claim to lead. In a store with one leader, two claims may overlap for a moment. */
+/**
+ * How long the same nodes must all claim to lead before they are probed. Even in a store with a single leader, the
+ * claims of the old and the new leader may overlap for a moment.
+ */
 const steadyTime = seconds(3);
 const retries = { interval: milliseconds(100), max: 600 };
 
@@ -25,11 +29,11 @@ interface Probe {
   readonly write: Call;
   readonly read: Call;
   readonly shows: (result: Json) => boolean;
-  /** Whether the read also writes, so that it would show itself if it were repeated. */
+  /** Set if the read cannot be retried, because it also writes: a retry could see the effect of the first attempt. */
   readonly isSingleUse?: true;
 }
 
-/** Returns a probe that uses the functions of the store's client, or undefined if they allow none. */
+/** Returns a probe made of functions that the store's client supports, or undefined if it has no suitable pair. */
 function chooseProbe({ operations, transactions = [] }: System, key: string): Probe | undefined {
   const value = 7919;
   const call = (f: string, input: Json = null): Call => ({ f, key, value: input });
@@ -51,7 +55,7 @@ function chooseProbe({ operations, transactions = [] }: System, key: string): Pr
   return probes.find(({ write, read }) => operations.includes(write.f) && operations.includes(read.f));
 }
 
-/** Undefined in a cluster without groups. */
+/** The name of a replication group. Undefined in a cluster without groups. */
 type Group = string | undefined;
 
 export class WriterWatch {
@@ -61,7 +65,10 @@ export class WriterWatch {
   /** The last response of each node. */
   readonly #inspections = new Map<NodeId, Inspection>();
   readonly #checks = new Map<Group, SharingCheck>();
-  /** The groups that had several leaders when the first fault started. In any other group, they are a split brain. */
+  /**
+   * The groups that had several leaders when the first fault started, or null before that fault. Only these groups are
+   * still probed. If another group gets several leaders later, that is a split brain.
+   */
   #candidates: ReadonlySet<Group> | null = null;
   #count = 0;
   #isClosed = false;
@@ -112,11 +119,14 @@ export class WriterWatch {
 interface Pair {
   readonly writer: NodeId;
   readonly reader: NodeId;
-  /** Set once the write has succeeded. */
+  /** The probe whose write has succeeded on `writer`. Absent until then. */
   probe?: Probe;
 }
 
-/** Calls `done` once every writer has read a write of every other. It has one request in flight at a time. */
+/**
+ * Checks that the writers share their data, and calls `done` once each writer has read a write of every other writer.
+ * The check has one request in flight at a time.
+ */
 class SharingCheck {
   readonly writers: readonly NodeId[];
   readonly #system: System;
@@ -136,7 +146,8 @@ class SharingCheck {
     const pairs = writers.flatMap((writer) =>
       writers.flatMap((reader) => (reader === writer ? [] : { writer, reader })),
     );
-    // A node gets a write only after it has read one. A write could keep a node from joining its cluster later.
+    // Only the first node gets writes until all other nodes have read one of them. A write to a node that has not
+    // joined its cluster yet could keep it from joining.
     const [first, others] = [pairs.slice(0, writers.length - 1), pairs.slice(writers.length - 1)];
     this.#steps = [...first, ...first, ...others, ...others];
     this.#connection = world.connect(`harness-${name}` as ClientId, {
@@ -160,7 +171,8 @@ class SharingCheck {
     if (pair === undefined) return (this.close(), this.#done());
     const attempt = ++this.#attempt;
     const isWritten = pair.probe !== undefined;
-    // Each write has a new key, because a failed one may have taken effect, or its key may belong to another group.
+    // Each attempt to write uses a new key. A failed write may have taken effect, or it may have failed because its key
+    // belongs to another group.
     const probe = pair.probe ?? chooseProbe(this.#system, `${this.#name}-${attempt}`);
     if (probe === undefined) return this.close();
     const call = isWritten ? probe.read : probe.write;
