@@ -37,7 +37,10 @@ export function withCircumstances(sentence: string, faults: readonly LoggedFault
     : `${capitalize(clause)}, ${decapitalize(sentence)}`;
 }
 
-/** Puts a fault at a single message before the sentence, however long ago it was. Returns undefined if there was none. */
+/**
+ * Prefixes `sentence` with the last fault that hit a single message before `at`, however long ago that was. Returns
+ * undefined if there was no such fault.
+ */
 export function afterMessageFault(sentence: string, faults: readonly LoggedFault[], at: number): string | undefined {
   const last = faults.findLast(
     ({ begin, proof, begunAt }) => isMessageFault(begin.fault) && proof.held && begunAt <= at,

@@ -1,4 +1,4 @@
-/** Divides a run at the start of each fault, and measures what went wrong until the next one. */
+/** Divides a run into periods that each start with a fault, and measures the stale reads and lost writes in each. */
 import { type Operation, effectsOf, phrase } from 'knossos-ts';
 import { findFirstIndex } from '../../../core/binary-search.ts';
 import { groupBy } from '../../../core/group-by.ts';
@@ -41,7 +41,7 @@ export class Aftermaths {
     for (const [{ since, shard }, own] of groupBy(stale, (one) => locate(one.read.invokedAt, one))) {
       const previous = latest.get(shard);
       const joined = previous?.splitBrain && this.#measure(previous.since, shard, [...previous.stale, ...own]);
-      // A split brain that outlasts the start of another fault stays one event.
+      // If a split brain continues after the next fault has started, merge both periods, so that it is reported once.
       const continues = joined !== undefined && (joined.splitBrain?.to ?? 0) > since;
       if (continues) {
         this.#starts.set(shard, this.#starts.get(shard)?.filter((at) => at <= joined.since || at > since) ?? []);
@@ -51,7 +51,8 @@ export class Aftermaths {
       latest.set(shard, found);
       this.#known.set(`${found.since} ${shard}`, found);
     }
-    // A write of a split brain is lost there, however late that shows.
+    // If a lost write was acknowledged during a split brain, date the loss to the acknowledgment, so that it counts
+    // toward the split brain even if a read reveals it much later.
     const dated = lost.map((one) => {
       const at = one.write.completedAt;
       return at <= (locate(at, one).splitBrain?.to ?? -1) ? { ...one, at } : one;
@@ -66,7 +67,10 @@ export class Aftermaths {
     return { since, shard, stale, lost: [], splitBrain: findSplitBrain(recent, this.#input) };
   }
 
-  /** Returns the same object for all times between the starts of two faults that affected the group. */
+  /**
+   * Returns the aftermath that contains `time` in the group `shard`. All times between the starts of two consecutive
+   * faults that affected the group yield the same object.
+   */
   at(time: number, shard: string | undefined): Aftermath {
     const { faults, shards } = this.#input;
     const starts = this.#starts.get(shard) ?? shards.faultsAround(shard, faults).map(({ begunAt }) => begunAt);
@@ -78,7 +82,10 @@ export class Aftermaths {
     return found;
   }
 
-  /** Returns the aftermath that a symptom belongs to. A lost write may be noticed only after later faults. */
+  /**
+   * Returns the aftermath that a symptom belongs to. For a lost write, that is the aftermath in which the write was
+   * lost, because a read may reveal the loss only after later faults.
+   */
   of({ onset, shard, lost = [] }: Symptom): Aftermath {
     const isOwn = ({ write }: MissedWrite): boolean => lost.some(({ id }) => id === write.id);
     return (lost.length > 0 ? this.all.find((one) => one.lost.some(isOwn)) : undefined) ?? this.at(onset, shard);
@@ -89,7 +96,7 @@ export class Aftermaths {
   }
 }
 
-/** Returns undefined unless there are several stale reads. */
+/** Summarizes the period, keys and nodes of an aftermath's stale reads. Returns undefined if it has fewer than two. */
 export function measureExtent({ stale }: Aftermath, operations: readonly Operation[]): Extent | undefined {
   const [first, second] = stale;
   if (first === undefined || second === undefined) return undefined;
@@ -108,8 +115,8 @@ const nodesOf = (operations: readonly Operation[]): readonly string[] =>
   [...new Set(operations.flatMap(({ node }) => node ?? []))].toSorted();
 
 /**
- * Returns the worst missed write of an aftermath as a violation of linearizability, with just two operations. The first
- * violation of its key, which the checker reports, may be milder or harder to read.
+ * Returns the first lost write of an aftermath, or else its first stale read, as a violation of linearizability with
+ * just two operations. The checker reports only the first violation of each key, which may be milder or harder to read.
  */
 export function toSymptom({ stale, lost, shard }: Aftermath): Symptom | null {
   const { read, write } = lost[0] ?? stale[0] ?? {};

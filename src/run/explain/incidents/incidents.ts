@@ -81,7 +81,7 @@ export interface Failures {
   readonly peeks: readonly Peek[];
   /** The sentence that describes `peeks`. */
   readonly divergence?: string | undefined;
-  /** Default: none. */
+  /** All stale reads and lost writes of the history. Default: none. */
   readonly missed?: MissedWrites | null;
   /** Set if the run is the result of shrinking. */
   readonly shrunk?: Shrinkage | undefined;
@@ -236,7 +236,8 @@ function collectGroups(failures: Failures, { operationsOn, shards, aftermaths }:
   const derived = isLinearizable
     ? []
     : aftermaths.all.flatMap((one) => toSymptom(one) ?? []).map((one): Group => [one]);
-  // A run was shrunk for its violation, if it has one.
+  // In a shrunk run, a stall or a durability finding does not outrank a violation, because the violation is the failure
+  // that the run was shrunk for.
   const hasNoRecovery =
     failures.shrunk === undefined && findings.some(({ kind }) => kind === 'liveness' || isDurabilityKind(kind));
   const compare = compareByHarm(aftermaths, hasNoRecovery);
@@ -281,12 +282,12 @@ export interface RunContext extends Pick<Failures, 'falseSuspicions' | 'byzantin
   readonly likelyCause?: (violation: Violation) => string | undefined;
 }
 
-/** A group of symptoms, plus the other violations after the same fault, or of the same deposed leader. */
+/** A group of symptoms, plus the other violations that followed the same fault or involve the same deposed leader. */
 export interface Episode {
   readonly group: Group;
   readonly later: Symptom[];
   readonly deposed: Deposed | undefined;
-  /** Set for a violated claim about single keys. */
+  /** The stale reads and lost writes after the same fault. Set only if the group violates a claim on a single key. */
   readonly aftermath: Aftermath | undefined;
 }
 
@@ -382,13 +383,16 @@ const findLastFault = (faults: readonly LoggedFault[], time: number): readonly L
     .toSorted((one, other) => (one.endedAt ?? 0) - (other.endedAt ?? 0))
     .slice(-1);
 
-/** Extends a window back to the end of each fault, as a drawing does. */
+/** Extends a window back to the earliest end of one of `faults`, as the drawing of an incident does. */
 const sinceFaults = ({ from, to }: Interval, faults: readonly LoggedFault[]): Interval => ({
   from: Math.min(from, ...faults.map(({ endedAt }) => endedAt ?? Infinity)),
   to,
 });
 
-/** The stale reads are no extent of another anomaly, such as an aborted read. */
+/**
+ * Whether the stale reads and lost writes of the aftermath describe the extent of this incident. They say nothing about
+ * an unrelated anomaly, such as an aborted read.
+ */
 const isAboutMissedWrites = (anomaly: string | undefined, aftermath: Aftermath | undefined): boolean =>
   [undefined, staleRead, lostWrite].includes(anomaly) || aftermath?.splitBrain !== undefined;
 

@@ -27,7 +27,9 @@ export interface MissedWrites {
   readonly lost: readonly (MissedWrite & { readonly at: number })[];
 }
 
-/** The operations must be those of registers with unique values, of lists or of sets. */
+/**
+ * Finds the stale reads and lost writes. `operations` must act on registers with unique values, on lists or on sets.
+ */
 export function findMissedWrites(
   operations: readonly Operation[],
   marks: readonly MarkEvent[],
@@ -49,7 +51,7 @@ export function findMissedWrites(
   };
 }
 
-/** The acknowledged writes of all keys, in the order of their invocation. */
+/** The writes that each node acknowledged, on any key, in the order of their invocation. */
 type WritesByNode = ReadonlyMap<string | undefined, readonly Operation[]>;
 
 /** Returns the lost writes of one key, given its stale reads. */
@@ -64,7 +66,8 @@ function findLosses(
   const finals = new Set(history.finalValues.map(valueId));
   const seenAt = (write: Operation): number =>
     Math.max(write.completedAt, lastReads.get(valueWritten(write))?.invokedAt ?? 0);
-  // The last read of an old value has missed the most writes. A list or a set has all its history in its last read.
+  // Check only the last stale read of each register value, because it has missed the most writes. For a list or a set,
+  // check only the last stale read of all, because each read returns all elements.
   const byValue = groupBy(stale, ({ read }) => (Array.isArray(read.output) ? '' : valuesRead(read).join()));
   const witnesses = [...byValue].flatMap(([value, same]) => {
     const last = same.at(-1) as MissedWrite;
@@ -86,13 +89,16 @@ function findLosses(
     const at = seenAt(write);
     const index = findFirstIndex(stale.length, (one) => (stale[one] as MissedWrite).read.invokedAt >= at);
     const { read } = (stale[index] ?? stale.at(-1)) as MissedWrite;
-    // A key may be read only long after the first fault that can have lost its write.
+    // Date the loss to the first fault that could have caused it, because the read that reveals it may come much later.
     const fault = faults.find(({ begunAt, endedAt }) => (endedAt ?? Infinity) >= at && begunAt <= read.invokedAt);
     return { read, write, at: fault === undefined ? read.invokedAt : Math.max(at, fault.begunAt) };
   });
 }
 
-/** Maps a value to the time of the last read of a value that a chain of cas operations has derived from it. */
+/**
+ * Maps each value to the time of the last read of one of its successors. A successor is a value that replaced it
+ * through one or more cas operations: after cas(1, 2) and cas(2, 3), a read of 3 shows that 1 was not lost.
+ */
 function findSuccessorReads(
   operations: readonly Operation[],
   lastReads: ReadonlyMap<string, Operation>,
@@ -107,8 +113,9 @@ function findSuccessorReads(
 }
 
 /**
- * Whether the nodes of the write and of the read have both restarted in between, and the latter has acknowledged a new
- * write since. Before that, it may still be replaying its log. A later write to the key then only hides the loss.
+ * Whether a restart has lost the write, even if a later write to the key hides the loss from the final reads. The
+ * write's node and the read's node must both have restarted between the two operations. The read's node must also have
+ * acknowledged a new write before the read, because until then it may still be replaying its log.
  */
 function hasForgotten({ read, write }: MissedWrite, faults: readonly LoggedFault[], writes: WritesByNode): boolean {
   const findCrash = (node = ''): LoggedFault | undefined =>

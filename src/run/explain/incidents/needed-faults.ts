@@ -21,7 +21,7 @@ import { describeCallProblem } from '../../../core/disk-calls.ts';
 interface Need {
   readonly noun: string;
   readonly detail: string;
-  /** The detail after a plural noun. Default: `detail`. */
+  /** Replaces `detail` if the noun is in the plural. Default: `detail`. */
   readonly pluralDetail?: string;
 }
 
@@ -116,7 +116,7 @@ function faultNeed(fault: Fault): Need {
     : { noun: 'membership change', detail: `(${fault.adds === true ? 'adding' : 'removing'} ${fault.node})` };
 }
 
-/** The incident's sentence names the message. */
+/** Returns a noun such as `lost reply`. It omits which message was hit, because the incident's sentence says that. */
 function nameMessageFault({ site, effect }: MessageProblem): string {
   if (site.id === allConnections.id) return 'connection reset';
   return effect === 'kill'

@@ -3,12 +3,14 @@ import { changesData } from './anomalies.ts';
 import type { Aftermaths } from './extent.ts';
 import { type Symptom, symptomTime } from './symptoms.ts';
 
-/** Worst first. One side of a split brain has to lose its writes, so it counts as changed data. */
+/** The kinds of harm, worst first. A split brain counts as changed data, because one side has to lose its writes. */
 const harms = ['changed data', 'no recovery', 'wrong result', 'other finding', 'allowed'] as const;
 
 /**
- * Returns a comparator. Equal harms are ordered by their faults, and those of one fault by how easy their evidence is to
- * read. `hasNoRecovery` moves all findings up, because a crash before a stall explains it.
+ * Returns a comparator that puts the most harmful symptom first. Violations of equal harm are ordered by the start of
+ * the preceding fault, and violations after the same fault by how easy their evidence is to read. `hasNoRecovery` means
+ * that the run did not recover. All findings then rank as `no recovery`, because an earlier crash may explain the
+ * stall.
  */
 export function compareByHarm(
   aftermaths: Aftermaths,

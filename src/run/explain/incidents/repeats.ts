@@ -6,7 +6,10 @@ import type { Symptom } from './symptoms.ts';
 
 const maxNamed = 3;
 
-/** Names the repeats of a shrunk run. In other runs, most have nothing to do with the failure. */
+/**
+ * Describes the calls that were repeated up to the end of the symptom's window. A few repeats in a shrunk run are named
+ * one by one. Otherwise they are only counted, because most have nothing to do with the failure.
+ */
 export function describeRepeats(
   marks: readonly MarkEvent[],
   { window }: Symptom,

@@ -1,7 +1,8 @@
 /**
- * Recognizes a split brain: two nodes of one group both report leading, and keep acknowledging writes that the other
- * does not show. A node that forwards shows the other's writes. Shards have different keys, so they miss no writes. In a
- * handover, the old leader's last write precedes the new leader's first.
+ * Recognizes a split brain: two nodes of one group both report that they lead, and each keeps acknowledging writes that
+ * reads on the other node miss. This definition excludes three harmless cases. A node that forwards requests returns
+ * the other node's writes. The leaders of two shards serve different keys, so neither misses a write. In a handover,
+ * the old leader's last write precedes the new leader's first.
  */
 import type { Operation } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
@@ -13,14 +14,14 @@ import { type MissedWrite, valueWritten, valuesRead } from './stale-reads.ts';
 
 export interface SplitBrainInput {
   readonly operations: readonly Operation[];
-  /** Sorted by time. */
+  /** The role changes that show which nodes led, sorted by time. */
   readonly leaders: readonly RoleChange[];
 }
 
-/** The number of each node's writes that the other must have missed. A single one may have been in flight. */
+/** Each node must have missed at least this many writes of the other. A single write may just have been in flight. */
 const minMissedWrites = 2;
 
-/** `stale` are the reads and writes during and after one fault. */
+/** Returns the split brain that `stale` shows, if any. `stale` holds the stale reads during and after one fault. */
 export function findSplitBrain(stale: readonly MissedWrite[], input: SplitBrainInput): SplitBrain | undefined {
   const byPair = groupBy(stale, ({ write, read }) => `${write.node} ${read.node}`);
   for (const missed of byPair.values()) {
@@ -40,7 +41,10 @@ export function findSplitBrain(stale: readonly MissedWrite[], input: SplitBrainI
   return undefined;
 }
 
-/** Returns the period in which both nodes acknowledged such writes, given the times of each node's writes. */
+/**
+ * Returns the period in which both nodes acknowledged writes that the other missed, or null if either has too few in
+ * it. `sides` holds the times of these writes for each node.
+ */
 function findOverlap(sides: readonly (readonly number[])[]): Interval | null {
   const sorted = sides.map((times) => times.toSorted((one, other) => one - other));
   const from = Math.max(...sorted.map(([first = Infinity]) => first));
@@ -49,7 +53,10 @@ function findOverlap(sides: readonly (readonly number[])[]): Interval | null {
   return isKept ? { from, to } : null;
 }
 
-/** Whether both nodes led one group at some time of the period. A node without a status keeps its last role. */
+/**
+ * Whether both nodes led the same group at the same moment of the period. While a node reports no status, it counts as
+ * having its last known role.
+ */
 function areRivals(nodes: readonly string[], { from, to }: Interval, { leaders }: SplitBrainInput): boolean {
   return [...rolesByGroup(leaders).values()].some((all) => {
     const roles = all.filter(
@@ -62,7 +69,10 @@ function areRivals(nodes: readonly string[], { from, to }: Interval, { leaders }
   });
 }
 
-/** Whether any of `reads` returned a value that one of `writes` wrote. A deleted key shows no particular write. */
+/**
+ * Whether any of `reads` returned a value that one of `writes` wrote. A read of null does not count, because it cannot
+ * be traced to a particular write.
+ */
 function showsAny(reads: readonly Operation[], writes: readonly Operation[]): boolean {
   const written = new Set(writes.filter(hasWritten).map((write) => `${valueId(write.key)} ${valueWritten(write)}`));
   return reads.some((read) =>

@@ -4,7 +4,7 @@ import { findFirstIndex } from '../../../core/binary-search.ts';
 import { hasWritten } from '../../judge/fault-reports.ts';
 import { valueId } from '../../judge/value-id.ts';
 
-/** `read` does not show `write`, which was acknowledged before it started. */
+/** A stale read: `read` does not reflect `write`, although `write` was acknowledged before `read` started. */
 export interface MissedWrite {
   readonly read: Operation;
   readonly write: Operation;
@@ -33,13 +33,14 @@ function findMissedElement(read: Operation, writes: readonly Operation[]): reado
   return write === undefined ? [] : [{ read, write }];
 }
 
-/** Returns the last operation that showed each value. */
+/** Maps each value to the last successful operation that read it. */
 export const findLastReads = (own: readonly Operation[]): ReadonlyMap<string, Operation> =>
   new Map(own.flatMap((one) => (one.type === 'ok' ? valuesRead(one).map((value) => [value, one] as const) : [])));
 
 /**
- * Returns the nodes that have missed a write which a later read showed. A write that such a node misses may just have
- * been overwritten elsewhere, as in a split brain.
+ * Returns the lagging nodes. A node lags if one of its reads missed a write that a later read returned. A stale read on
+ * a lagging node does not prove that a write was lost: the write may have survived on other nodes until it was
+ * overwritten, as in a split brain.
  */
 export const findLaggingNodes = (
   stale: readonly MissedWrite[],

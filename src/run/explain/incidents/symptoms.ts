@@ -32,7 +32,10 @@ export interface Symptom extends Pick<
   readonly hint?: string | undefined;
   /** See `Incident.lostWrites`. Default: none. */
   readonly lost?: readonly Operation[];
-  /** Set if the evidence is a stale read and a write that it missed, instead of a checker's counterexample. */
+  /**
+   * Set if the symptom was derived from a stale read and the write that it missed, and not from a counterexample of a
+   * checker.
+   */
   readonly isDerived?: true;
   /** See `Incident.group`. */
   readonly shard?: string | undefined;

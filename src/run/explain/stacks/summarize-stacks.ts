@@ -104,7 +104,7 @@ function describeWaiters(waiters: readonly Thread[], noun: string): readonly str
 
 function describeGroup(group: Group, waiters: readonly Thread[]): string {
   const { count, frames } = group;
-  // The sentence on the waiters has already named the noun.
+  // Omit the noun, such as "thread", if the sentence from `describeWaiters` has already used it.
   const noun = waiters.length === 0 ? `${group.noun} ` : '';
   const subject =
     count === 1

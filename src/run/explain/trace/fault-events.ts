@@ -83,7 +83,10 @@ const suspicionEvent = (suspicion: FalseSuspicion): StoryEvent => ({
   actors: [suspicion.node, suspicion.suspect],
 });
 
-/** Quotes the evidence of a fault at a disk call or a message, which names it. Returns null for other faults. */
+/**
+ * Describes a fault that hit a single disk call or message by quoting the fault's confirmation, which names that call
+ * or message. Returns null for other faults.
+ */
 function affectedCall(fault: LoggedFault, sources: StorySources): readonly StoryEvent[] | null {
   if (!affectsCall(fault)) return null;
   const { begin, active, proof } = fault;
@@ -158,7 +161,7 @@ function findEvidence(fault: LoggedFault, sources: StorySources, endsLease = fal
   // A node that stays down has lost nothing that matters. It is only unreachable, as behind a partition.
   const isOutage = networkFaults.has(injected.kind) || (injected.kind === 'kill' && fault.active.to > focus.window.to);
   if (endsLease || !isOutage) return 'needed-node-fault';
-  // Every reader knows that the partition was there.
+  // A partition does not count as evidence even if it is the only cause, because the reader already knows of it.
   return hasOneCause(focus) && injected.kind !== 'partition' ? 'only-fault' : undefined;
 }
 

@@ -9,7 +9,10 @@ import { type StorySources, logPrecision, roleAt } from './story-event.ts';
 export const findResponse = (operation: Operation, messages: readonly TracedMessage[]): TracedMessage | undefined =>
   messagesOf(operation, messages).findLast(({ to }) => to === clientId(operation.process));
 
-/** In nanoseconds. An indeterminate call never completes, but is no longer forwarded after this time. */
+/**
+ * How long after its invocation a call may still be forwarded, in nanoseconds. The limit is needed because an
+ * indeterminate call never completes.
+ */
 const maxCallTime = 5e9;
 
 /**
@@ -35,7 +38,7 @@ export function followForwarding(
       findKeyIn(one, { keys }) !== undefined,
   );
   if (request === undefined || leads(node, respondedAt)) return null;
-  // The message may belong to another client's call of the same key.
+  // Give up if the node had another call on the same key pending, because the message may belong to that call.
   const hasRival = operations.some(
     (one) =>
       one.id !== operation.id &&

@@ -32,7 +32,10 @@ export function toPredicate(line: string, isPlural: boolean): string {
   return `${auxiliary}${/\(\w+\)$/.test(clause) ? `${clause.slice(0, -1)}; ` : `${clause} (`}${notes.join('; ')})`;
 }
 
-/** Returns the rest of a system's own line that starts with `verb`, such as `became`. Otherwise returns undefined. */
+/**
+ * If a log line starts with `verb`, returns the rest of it: `leader` for the verb `became` and the line
+ * `became leader`. Otherwise returns undefined.
+ */
 export function afterVerb(verb: string, line = ''): string | undefined {
   const [first, ...rest] = line.split(' ');
   return first === verb && rest.length > 0 ? rest.join(' ') : undefined;

@@ -70,7 +70,7 @@ export function operationEvents(
   ];
 }
 
-/** A call that has been pending for longer than this many nanoseconds did not fail at the fault. */
+/** A fault is not blamed for the failure of a call that was invoked more than this many nanoseconds before it. */
 const maxPendingTime = 1e9;
 
 /**

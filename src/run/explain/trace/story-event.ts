@@ -59,7 +59,7 @@ export const evidenceKinds = [
   'late-message',
   // The step in which a node crashed or an assertion failed.
   'crash',
-  // The failure needs a single pause, outage or disturbance.
+  // The only fault or disturbance that the failure needs, such as a pause or an outage.
   'only-fault',
 ] as const;
 
@@ -81,7 +81,10 @@ export interface StoryEvent extends Partial<Omit<StorySentence, 'text' | 'at' | 
   readonly action?: string;
   /** Replaces `action` if the sentence has just described the start of the same fault. */
   readonly sequel?: string;
-  /** The role that `action` states, and the action without it. A sentence states a role only once. */
+  /**
+   * The node's role, if `action` mentions it, and a version of `action` that omits it. The second form keeps a sentence
+   * from stating the same role twice.
+   */
   readonly role?: { readonly name: string; readonly actionWithout: string };
   /** Lines that the subject logged. */
   readonly lines?: readonly string[];

@@ -29,7 +29,7 @@ export function writeEvents(sources: StorySources, isKeyLogged: boolean): readon
 }
 
 interface Server {
-  /** The operation as the node that answered it saw it. */
+  /** The operation, with `node` set to the node that answered it. For a forwarded request, that is the leader. */
   readonly served: Operation;
   /** A phrase that names the node which forwarded the request. Empty if the client's node answered itself. */
   readonly via: string;
@@ -50,7 +50,10 @@ function findServer(operation: Operation, sources: StorySources): Server {
   return { served, via, at, ...findRole(served, request?.receivedAt ?? at, at, sources) };
 }
 
-/** The node of `operation` received the request at `receivedAt`, and responded `at`. */
+/**
+ * Returns the role in which the node of `operation` responded, and a clause if it had lost its leadership by then. The
+ * node received the request at time `receivedAt`, and responded at time `at`.
+ */
 function findRole(
   operation: Operation,
   receivedAt: number,
@@ -81,7 +84,10 @@ function findRole(
   };
 }
 
-/** Returns the action of a node in a role. `describe` inserts a phrase such as ` as leader`, which may be empty. */
+/**
+ * Words a node's action with and without its role. `describe` receives a phrase such as ` as leader`, or an empty
+ * string, and returns the action with that phrase inserted.
+ */
 function inRole(
   role: RoleChange | undefined,
   describe: (asRole: string) => string,
@@ -116,7 +122,10 @@ function isLocal({ invokedAt, completedAt }: Operation, { messages }: StorySourc
   );
 }
 
-/** Continues a predicate, which may end with the comma of an inserted phrase. */
+/**
+ * Appends `rest` to `start`. If `start` ends with an inserted phrase such as `, forwarded by n2,`, its final comma is
+ * kept only if `rest` starts with a space.
+ */
 const withRest = (start: string, rest: string): string =>
   (rest.startsWith(' ') ? start : start.replace(/,$/, '')) + rest;
 
