@@ -59,8 +59,9 @@ const withInferredFinalReads = (property: Property): Property => ({
 });
 
 /**
- * @throws HistoryError if the history is malformed or not of this workload, or if a violation depends on whether its
- * lines or its timestamps are in the true order.
+ * Checks an imported history. If the order of its lines contradicts its timestamps, both orders are checked.
+ * @throws HistoryError if the history is malformed or not of this workload, or if only one of the two orders has a
+ * violation.
  */
 export async function checkImported(
   test: Test,

@@ -20,14 +20,14 @@ export interface Converted {
   readonly events: readonly HistoryEvent[];
   /** Whether the history itself shows where its final phase starts. */
   readonly hasFinalFlags: boolean;
-  /** The fields that the workload did not use. A part is named after its field, as in `result.status`. */
+  /** The fields that the workload did not use. A nested field is given by its path, such as `result.status`. */
   readonly unusedFields: readonly string[];
   /** The numbers of successful operations. */
   readonly succeeded: { readonly reads: number; readonly updates: number };
 }
 
 /**
- * `indeterminate` holds the `ok` completions whose outcome is to be taken as unknown.
+ * Converts the recorded events. `indeterminate` holds the `ok` completions whose outcome is treated as unknown.
  * @throws HistoryError with the line of the first event that does not belong to the workload or breaks the order.
  */
 export function convertHistory(
@@ -80,7 +80,7 @@ function findFinalPhase(
   return entries.find(isFlagged) ?? quiet.next;
 }
 
-/** Whether the event is a final read, or the mark of the final phase in a history of harness. */
+/** Whether the event is flagged as a final read, or is the mark with which harness itself starts the final phase. */
 const isFlagged = ({ process, f, value, fields }: Entry): boolean =>
   process === 'nemesis'
     ? f === 'phase' && isObject(value) && value['phase'] === 'final'
@@ -88,7 +88,7 @@ const isFlagged = ({ process, f, value, fields }: Entry): boolean =>
 
 type ClientEntry = Entry & RecordedEvent;
 
-/** The fields that every workload reads. The reader of history.txt adds the last one. */
+/** The fields that never count as unused, whatever the workload. The parser of history.txt adds `abridged?`. */
 const commonFields: ReadonlySet<string> = new Set(
   'index time process type f value result error final? final abridged?'.split(' '),
 );
@@ -96,10 +96,10 @@ const commonFields: ReadonlySet<string> = new Set(
 /** The updates whose replies only acknowledge them, so that no converter reads their results. */
 const acknowledgedUpdates: ReadonlySet<string> = new Set(['add', 'broadcast', 'write', 'cas']);
 
-/** Bounds the memory for files whose field names contain data. */
+/** The maximum number of unused fields to collect. It bounds the memory for files whose field names contain data. */
 const maxUnusedFields = 1_000;
 
-/** Removes the key from `[key value]`. */
+/** Returns the `value` of a `[key value]` pair. Returns anything else unchanged. */
 const withoutKey = (value: Json): Json => (Array.isArray(value) && value.length === 2 ? (value[1] as Json) : value);
 
 class ConvertedHistory {
@@ -179,16 +179,17 @@ class ConvertedHistory {
     }
   }
 
-  /** Reports an argument or a result that no converter reads, by its parts if it has any. */
+  /** Records an argument or a result as unused. For an object, records each of its fields, such as `result.status`. */
   #reportParts(field: 'value' | 'result', value: Json): void {
     if (!isObject(value)) return value === null ? undefined : this.#report(field);
     for (const name in value) if (value[name] !== null && !/^err(or)?$/i.test(name)) this.#report(`${field}.${name}`);
   }
 
-  /** Reconstructs the node's reply, and reports what that leaves unread. */
+  /** Reconstructs the node's reply from a completion, and records the fields that the reply leaves out as unused. */
   #readReply(entry: ClientEntry, call: Call): ReturnType<RecordedConverter['reply']> {
     const { f, value, fields } = entry;
-    // Jepsen's Kafka client records a poll as ok, with an error, if only its commit failed.
+    // Do not report the error of a read: Jepsen's Kafka client records a poll as ok, with an error, if only its commit
+    // failed.
     if (fields['error'] && !this.#workload.api.isReadOnly(call)) this.#report('error');
     const result = withoutKey(value);
     if (acknowledgedUpdates.has(f) && !sameJson(result, call.value) && !sameJson(value, call.value)) {
@@ -229,7 +230,7 @@ class ConvertedHistory {
       const result = brief(entry.value);
       throw this.#refusal(entry, `cannot read ${result} as the result of ${entry.f}`);
     }
-    // V8 is slow to add a property after a spread.
+    // Use `Object.assign`, because V8 is slow to add a property after a spread.
     const reply = Object.assign({}, fields, { type: `${request.type}_ok` });
     const problem = api.checkReply(request, reply);
     if (problem === null) return { type: 'ok', value: api.result(call, reply) };
@@ -276,12 +277,12 @@ function parseError(error: Json): OperationError {
 
 function toEntry({ line, time, process, type, fields: written }: WrittenEvent): Entry {
   const fields = (isJson(written) ? written : toJson(written)) as Entry['fields'];
-  // A record of a whole operation has its result in a field of its own.
+  // If one record holds both the invocation and the completion, the result is in `result` and not in `value`.
   const { f = null, value: given = null, result: value = given } = fields;
   return { line, time, process, type, f: typeof f === 'string' ? f.replace(/^:/, '') : brief(f), value, fields };
 }
 
-/** Whether `toJson` would only copy the value. */
+/** Whether the value is plain JSON already, so that `toJson` would only copy it. */
 function isJson(value: Value): boolean {
   if (typeof value !== 'object' || value === null) return typeof value !== 'bigint';
   if (Array.isArray(value)) return (value as readonly Value[]).every(isJson);

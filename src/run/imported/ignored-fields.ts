@@ -1,4 +1,8 @@
-/** Applies knossos-ts's account of ignored fields to an imported history: the second check, and the verdict's wording. */
+/**
+ * Handles the fields of an imported history that the workload ignores. Such a field may explain a violation, for
+ * example if it is part of the key. This file checks the history again with the meaning that knossos-ts suggests for
+ * the field, and words the verdict.
+ */
 import { type Rereading, type WrittenEvent, describeFields, ignoredFieldsWarning, valueKey } from 'knossos-ts';
 import type { ProgramWorkload } from '../../generators/workload.ts';
 import type { RunReport } from '../../report/run-report.ts';
@@ -8,8 +12,9 @@ import { type Converted, convertHistory } from './convert-history.ts';
 const maxKeyValues = 1_000;
 
 /**
- * Whether the history passes if ignored fields have a meaning. Most workloads have no keys, so a part of the key splits
- * the history into one history for each of its values.
+ * Whether the history passes if ignored fields are read as part of the key, or as a sign of an unknown outcome. Most
+ * workloads have no keys, so in the first case the history is split by the fields' value, and each part is checked
+ * separately.
  */
 export async function passesWhenReread(
   written: readonly WrittenEvent[],
@@ -34,7 +39,8 @@ export async function passesWhenReread(
     const { outcome, models, workloadFigures } = await check(history);
     const { reads, updates } = history.succeeded;
     const holds = models.some(({ judged, valid }) => judged && valid === true);
-    // A check with figures has compared the reads with the updates, even if it stays undecided for lack of final reads.
+    // If the report has workload figures, the check has compared the reads with the updates, even if it stays undecided
+    // for lack of final reads.
     const isCompared = holds || workloadFigures !== undefined;
     if (outcome.exitCode === 1 || (reads > 0 && !isCompared)) return false;
     isTested ||= outcome.exitCode === 0 || (reads > 0 && updates > 0);
@@ -42,7 +48,10 @@ export async function passesWhenReread(
   return isTested;
 }
 
-/** Makes a violation `unknown`. `doubt` says which field explains it, without a final period. */
+/**
+ * Changes the verdict from a violation to `unknown`. `doubt` is a sentence without its final period, and says which
+ * field may explain the violation.
+ */
 export function excuseViolation(violated: RunReport, doubt: string): RunReport {
   const { consistency: _, ...report } = violated;
   const text = `${report.incidents?.[0]?.sentence ?? report.outcome.headline} ${doubt}.`;
