@@ -55,7 +55,10 @@ const countByFunction = (operations: readonly Operation[]): string =>
     ([f, calls]) => `${formatCount(calls.length)} ${f}`,
   ).join(', ');
 
-/** If the clients were cut off from the cluster, a missed target says nothing about the store. */
+/**
+ * Turns a missed availability target into a coverage gap if harness lost its connection to the cluster during the run.
+ * The failed calls then say nothing about the store.
+ */
 export function excuseRelayOutages(
   findings: readonly FindingReport[],
   marks: readonly MarkEvent[],

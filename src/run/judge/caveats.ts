@@ -1,6 +1,7 @@
 /**
- * Finds out whether a passing run could have shown a lost write, a stale read or a duplicate. The counts say whether an
- * anomaly would have been visible, and not whether the faults could cause it, so a good count is never reported.
+ * Finds the caveats of a passing run: whether its history could have revealed a lost write, a stale read or a
+ * duplicate. The checks tell only whether an anomaly would have been visible, and not whether the faults could have
+ * caused one. A good result therefore proves little, and only bad results are reported.
  */
 import { type Operation, type Value, effectsOf } from 'knossos-ts';
 import { findFirstIndex } from '../../core/binary-search.ts';
@@ -23,14 +24,14 @@ export interface CaveatContext {
   readonly servers: readonly string[];
   /** The system's word for a leader. */
   readonly role: string;
-  /** Whether the workload reads what it writes, key by key. */
+  /** Whether the workload reads back the keys that it writes. */
   readonly readsWrites: boolean;
   readonly forbidsStaleReads: boolean;
 }
 
 const keyedModels = ['cas-register', 'put-if-absent', 'counter', 'set', 'list-append', 'key-value'];
 
-/** A fault is most likely to lose the writes of the last second before it. In nanoseconds. */
+/** How long before a fault a write counts as at risk, in nanoseconds. A fault is most likely to lose recent writes. */
 const lossWindow = 1e9;
 
 /** Returns the settings that a pass depends on, and its caveats. */
@@ -47,9 +48,9 @@ export function describePass(test: Test, run: Run): Pick<RunReport, 'settings' |
       ['linearizable', 'regular', 'strict-serializable'].includes(model),
     ),
   };
-  // A script makes only the calls that it lists.
+  // Skip these caveats for a script, because it makes only the calls that it lists.
   const coverage = plan.pattern.kind === 'script' ? [] : findCaveats(run, context);
-  // An exit after a fault at a message has a remark of its own.
+  // Look for a crash after a disk error. A crash after a fault that hit a message is reported in a separate remark.
   const crash = run.faults.find(
     ({ begin, effects }) => begin.fault.kind !== 'packets' && effects.some(({ kind }) => kind === 'crashed'),
   );
@@ -111,7 +112,7 @@ function findUnservedFailover({ operations, faults, marks }: Run, { nodes, role 
     const isDuring = withinAnyFault(some);
     return operations.some((operation) => operation.type === 'ok' && isDuring(operation));
   };
-  // If no operation succeeded during any fault at all, the coverage of faults says so.
+  // Add no caveat if no operation succeeded during any fault at all, because the fault coverage already reports that.
   if (first?.successor === undefined || isServedDuring(hits.map(({ fault }) => fault)) || !isServedDuring(faults))
     return [];
   const fault = first.fault.begin.nemesis;
@@ -123,7 +124,10 @@ function isUpdate(operation: Operation): boolean {
   return operation.type === 'ok' && !effects.readOnly && !effects.refused;
 }
 
-/** Identifies what an operation wrote or read. Any read of a counter reflects all of its increments. */
+/**
+ * Returns ids for the values that an operation wrote or read, so that reads can be matched with writes. A counter is
+ * identified by its key alone, because any read of it reflects all of its increments.
+ */
 const identify = ({ f, key }: Operation, values: readonly { key: Value; value: Value }[]): readonly string[] =>
   f === 'increment' || f === 'count' ? [valueId([key])] : values.map((one) => valueId([one.key, one.value]));
 
@@ -153,8 +157,9 @@ function couldShowLoss(faults: readonly LoggedFault[], operations: readonly Oper
 }
 
 /**
- * Whether a cut-off node was asked for a key that had been written since the cut. A correct store refuses such a read,
- * so the node that a client asks first counts too, whatever the outcome.
+ * Whether a client asked a cut-off node for a key that had been written since the partition started. A correct store
+ * refuses such a read, so the read counts whatever its outcome, and also if the cut-off node was only the first node
+ * that the client tried.
  */
 function couldShowStaleRead(
   { confirmed, healRequested }: LoggedFault,
@@ -179,7 +184,10 @@ function couldShowStaleRead(
   return false;
 }
 
-/** Each indeterminate increment raises the upper bound of all later reads, and so can hide a duplicate. */
+/**
+ * Returns a caveat if a duplicate of most acknowledged increments would have gone unnoticed. Each indeterminate
+ * increment raises the highest value that later reads may return, and so can hide a duplicate.
+ */
 function findInvisibleDuplicates(operations: readonly Operation[]): readonly Caveat[] {
   const relevant = operations.filter(({ f, type }) =>
     f === 'increment' ? type !== 'fail' : f === 'count' && type === 'ok',
@@ -190,7 +198,10 @@ function findInvisibleDuplicates(operations: readonly Operation[]): readonly Cav
     let sum = 0;
     const totals = [0, ...increments.map(({ input }) => (sum += Number(input)))];
     const reads = own.filter(({ f }) => f === 'count');
-    /** For each read, the least distance of that read or a later one from its upper bound. */
+    /**
+     * A read's margin is how far its result is below the sum of the increments invoked so far. The loop below lowers
+     * each entry to the smallest margin of that read and all later reads.
+     */
     const margins = reads.map(({ returned, output }) => {
       const attempted = findFirstIndex(
         increments.length,

@@ -1,10 +1,10 @@
-/** The result of a coverage check, before its advice is worded. */
+/** The result of a coverage check, with its advice still as data. `toCoverageItem` turns it into text. */
 import type { Observation } from '../../core/observations.ts';
 import { type Advice, type Statement, describeStatement } from '../../report/reasons.ts';
 import type { CoverageItem } from '../../report/run-report.ts';
 
 export interface Coverage extends Statement, Pick<CoverageItem, 'name' | 'met'> {
-  /** The observations because of which the item is unmet. */
+  /** The observations that caused the item to be unmet. */
   readonly observations?: readonly Observation[];
 }
 

@@ -14,13 +14,17 @@ export interface ImpactInput {
   readonly missed: MissedWrites | null;
 }
 
-/** Returns one entry per fault. A fault's period lasts until the first fault that starts after its end. */
+/**
+ * Returns the impact of each fault. It is measured from the start of the fault until the next fault that starts after
+ * this one has ended.
+ */
 export function measureImpacts({ faults, operations, marks, missed }: ImpactInput): readonly FaultImpact[] {
   const final = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final') ?? marks.at(-1);
   const updates = operations.filter((one) => one.called < (final?.index ?? Infinity) && !effectsOf(one).readOnly);
   const succeeded = updates.filter((one) => one.type === 'ok' && !effectsOf(one).refused);
   const written = Float64Array.from(succeeded, ({ completedAt }) => completedAt).toSorted();
-  // Blocked clients make no further calls, so an outage lasts until their last write has ended.
+  // Measure gaps between writes up to the end of the last attempted write, and not up to its invocation, because
+  // blocked clients make no further calls during an outage.
   const lastTry = updates.reduce((last, { completedAt }) => Math.max(last, Math.min(completedAt, final?.at ?? 0)), 0);
   const takeovers = findTakeovers(marks);
   const takeoverTimes = takeovers?.map(({ at }) => at) ?? [];
@@ -41,7 +45,7 @@ export function measureImpacts({ faults, operations, marks, missed }: ImpactInpu
   });
 }
 
-/** Returns null if no leader was ever seen. */
+/** Returns the time and the new leader of each leader change. Returns null if no leader was ever seen. */
 function findTakeovers(marks: readonly MarkEvent[]): readonly { readonly at: number; readonly node: string }[] | null {
   const leaders = new Map<string | undefined, string>();
   const takeovers = marks.flatMap(({ at, mark }) => {

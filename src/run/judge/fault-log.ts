@@ -25,7 +25,7 @@ export interface LoggedFault {
   readonly active: { readonly from: number; readonly to: number };
   readonly proof: { readonly held: boolean; readonly text: string };
   readonly healed: { readonly held: boolean; readonly text: string };
-  /** What `proof` and `healed` say about the nodes, as data. */
+  /** The fault's effects on the nodes, such as a crash or lost data. `proof` and `healed` describe them as text. */
   readonly effects: readonly FaultEffect[];
 }
 
@@ -104,5 +104,5 @@ export const corruptedIn = (faults: readonly LoggedFault[]): readonly string[] =
   ...new Set(faults.flatMap(({ begin: { fault } }) => (fault.kind === 'corrupt' ? fault.nodes : []))),
 ];
 
-/** Whether the fault took effect at a single disk call or message. Its evidence then names it. */
+/** Whether the fault hit a single disk call or message. If so, the text of `proof` names that call or message. */
 export const affectsCall = ({ effects }: LoggedFault): boolean => effects.some(({ kind }) => kind === 'affected-call');

@@ -73,7 +73,10 @@ export function listWarnings(marks: readonly MarkEvent[], report: RunReport, pla
   return [...withEffect(all, 'console-only'), ...silent].map(describeObservation);
 }
 
-/** A silent node may explain an undecided run, a failed restart or a stall, unless the liveness phase has kept that node down. */
+/**
+ * Whether to warn of a node that did not respond. Such a node may explain an undecided run, a failed restart or a
+ * stall. A stall does not count in a run with a liveness phase, which may keep nodes down on purpose.
+ */
 const isSilenceRelevant = ({ outcome, findings }: RunReport, plan: RunPlan): boolean =>
   outcome.exitCode === 2 ||
   findings.some(({ kind }) => kind === 'no-restart' || (kind === 'liveness' && !plan.liveness));

@@ -18,7 +18,7 @@ import { toleranceItem } from './corruption.ts';
 import { restartItem } from './failed-restarts.ts';
 import { type Repeats, failedNodes, firstLine, groupFindings } from './findings.ts';
 
-/** An outcome whose reasons are not worded yet. */
+/** An outcome whose reasons are still data. `toOutcome` turns them into text. */
 export interface Verdict extends Omit<RunOutcome, 'reasons'> {
   readonly reasons: readonly VerdictReason[];
 }
@@ -44,7 +44,7 @@ export interface OutcomeInput {
   readonly anomaly?: string | undefined;
   /** Whether the worst incident is part of a split brain. */
   readonly isSplitBrain?: boolean;
-  /** Whether the worst incident is a finding, although a claim may be violated too. */
+  /** Whether the worst incident is a finding, such as a crash, even if the run also violated a claim. */
   readonly isFindingWorse?: boolean;
   readonly findings: readonly FindingReport[];
   readonly coverage: readonly Coverage[];
@@ -68,10 +68,10 @@ export interface OutcomeInput {
    */
   readonly refusedCalls?: readonly string[] | undefined;
   readonly refusedToStart?: readonly string[];
-  /** Whether one of those nodes has never completed a start. Such a run cannot pass. */
+  /** Whether a node in `refusedToStart` has never completed a start. Such a run cannot pass. */
   readonly hasFailedFirstStart?: boolean;
   readonly unserving?: UnservingNodes | null;
-  /** The nodes whose exits were attempts to start again after a kill. */
+  /** The nodes that exited while they were restarting after a kill. */
   readonly failedRestarts?: readonly string[];
   /** Whether the system cannot run as local processes. */
   readonly needsDocker?: boolean;
@@ -141,7 +141,7 @@ function judgeCoverage(
   if (judged.length === 0 && !isScript && (hasResults || gaps.length === 0))
     gaps.unshift({ kind: 'unclaimed', subject, functions: unclaimed });
   if ((gaps.length > 0 || input.hasFailedFirstStart === true) && refusedToStart.length > 0) {
-    // The gaps follow from the refusal, so their own advice would not help.
+    // The coverage gaps exist only because a node refused to start, so omit their usual advice, which would not help.
     const effects = gaps.map((gap) => (gap.kind === 'coverage' ? { ...gap, advice: [] } : gap));
     return inconclusive(`${refusedToStart.join(', ')} refused to start again.`, [...notes, ...effects]);
   }
@@ -156,7 +156,10 @@ function judgeCoverage(
 
 const itemOf = (gap: VerdictReason): string => (gap.kind === 'coverage' ? gap.name : '');
 
-/** Replaces the gaps that only count the failed calls of those nodes. The run's coverage still lists them. */
+/**
+ * Adds the nodes that did not serve to the reasons, and drops the coverage gaps that merely follow from their failed
+ * calls. The coverage section of the report still lists those gaps.
+ */
 function withUnserving(gaps: readonly VerdictReason[], unserving: UnservingNodes): readonly VerdictReason[] {
   const deadlines = gaps.filter((gap) => itemOf(gap) === 'every phase');
   const followsOn = (gap: VerdictReason): boolean =>

@@ -31,13 +31,21 @@ export interface Recording {
   readonly imported?: CoverageInput['imported'] & { readonly hasFinalFlags: boolean };
 }
 
-/** `damaged` are the nodes that need not recover, because they were corrupted or rightly refused to start. */
+/**
+ * A run with its faults. `damaged` lists the nodes that need not recover, because their data was corrupted or because
+ * they had a valid reason to refuse to start.
+ */
 export type InjectedRun = FaultCoverageInput & { readonly damaged: readonly string[] };
 
-/** `refusal` is set if an old node has refused a newer format. */
+/**
+ * How a run ended. `finalFrom` is the history index at which the final phase starts, or Infinity. `refusal` is set if a
+ * node on the old version refused data in a newer format.
+ */
 export type Ending = { readonly isComplete: boolean; readonly finalFrom: number; readonly refusal: string | null };
 
-/** Whether a program or a store ended the run by not recovering. Advice on how to test more would then mislead. */
+/**
+ * Whether the run ended because a program or a store did not recover. Advice on how to test more would then mislead.
+ */
 export const endedAtStall = ({ recoveryTime }: RunPlan, findings: readonly FindingReport[]): boolean =>
   findings.some(({ kind }) => (recoveryTime !== undefined && kind === 'liveness') || isDurabilityKind(kind));
 

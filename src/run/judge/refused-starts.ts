@@ -1,6 +1,7 @@
 /**
- * Excuses a node of a store that does not start again if it had a disk error, if its first start was killed, if the store
- * may need a manual repair, or if its data need not survive the crash.
+ * Excuses a node that does not start again, so that this does not count as a failure of the store. A node is excused if
+ * it had a disk error, if its first start was killed, if the store may need a manual repair, or if its data need not
+ * survive the crash.
  */
 import { type Fault, affectedNodes, crashOf, failsDiskCalls, isGraceful } from '../../environments/faults.ts';
 import { explainExcess } from '../../nemesis/bounds.ts';
@@ -59,13 +60,14 @@ export function excuseRefusedStarts(
     const healed = faults.filter(({ active }) => active.to <= at);
     const why = (one: string, early = startFaults, later = healed): Excuse | null =>
       whyMayStayDown(test, [...early, ...later.map(({ begin }) => begin.fault)], one);
-    // A node that has recovered from its first start explains no stall.
+    // A fault during a node's first start excuses a stall only if that node has a finding. Otherwise it has recovered.
     const explainsStall = (one: string): boolean =>
       why(one) !== 'first-start' || recorded.some((it) => it.node === one);
     if (kind === 'liveness') return test.plan.nodes.filter(explainsStall).flatMap((one) => why(one) ?? [])[0] ?? null;
     if (kind !== 'exit' && kind !== 'no-restart') return null;
     const served = operations.filter((one) => one.type === 'ok' && one.completedAt <= at);
-    // A node may also fail because of a peer's unfinished start.
+    // Before any call has succeeded, a fault during the first start of one node also excuses the other nodes, which may
+    // fail because their peer has not finished starting.
     const hasOnlyStartFaults = startFaults.length > 0 && healed.every(({ begin }) => isStartFault(begin.fault));
     if (served.length === 0 && hasOnlyStartFaults) return why(node) ?? 'first-start';
     // An exit is a refusal to start only if the node has served no call since the fault.

@@ -170,7 +170,10 @@ async function runChecks(
   return { injected, conditions, clocks, end, ending, excuses, replicas, figures, counted, coverage };
 }
 
-/** Returns null if the workload's reads cannot be traced to writes, or if nothing will show the result. */
+/**
+ * Finds all stale reads and lost writes. Returns null if the workload's reads cannot be traced to writes, or if only
+ * the claims are checked and none is violated, because no report would show the result.
+ */
 function measureMissedWrites(
   { workload }: Test,
   { operations, marks, faults }: InjectedRun,
@@ -199,7 +202,7 @@ const describeWorst = (
   isFindingWorse: incidents[0]?.promised === true && incidents[0].models.length === 0,
 });
 
-/** Words the verdict and the coverage. */
+/** Returns the fields of the report that state the verdict and the coverage, with their reasons turned into text. */
 const reportVerdict = (
   verdict: Verdict,
   coverage: readonly Coverage[],

@@ -71,8 +71,8 @@ export function findCoverage(
     churnEnd: plan.pattern.kind !== 'churn' ? undefined : (mainPhase(marks)?.to ?? Infinity),
   });
   const main = imported === undefined ? mainPhase(marks) : null;
-  // Quorum churn leaves a working majority, so it excuses no outage. Protocol systems are exempt: they may need all
-  // their nodes, and the liveness phase checks their claimed availability.
+  // Quorum churn always leaves a working majority, so its faults do not excuse an outage. This rule does not apply to
+  // protocol systems: they may need all their nodes, and the liveness phase checks their claimed availability.
   const keepsMajority = plan.pattern.kind === 'churn' && !capabilitiesOf(system).claimsLiveness && damaged.length === 0;
   const recovery = deadlinesOf(findTiming(test, marks)).outage;
   const outages = main === null ? [] : [checkOutages({ events, operations, faults, main, keepsMajority, recovery })];

@@ -64,9 +64,9 @@ export function collectNotes(
     : faults;
   const failover = system.hasFixedLeader === true ? null : failoverRemark(lasting, marks, plan.nodes, timing);
   const missing = findMissingVariants(plan, faults).filter((name) => !namedTargets(test).includes(name));
-  // Infer this from the history, because a user's protocol or store may be leaderless without declaring it.
   const isInjected = (name: string): boolean =>
     faults.some(({ begin }) => `${begin.nemesis}:${begin.variant}` === name);
+  // Infer from the history whether the system is leaderless, because a user's protocol or store may not declare it.
   const isLeaderless = system.kind !== 'program' && faults.length > 0 && countLeaderChanges(marks) === null;
   const random = primaryTargets(test).filter((name) => system.kind === 'protocol' || isInjected(name));
   const early = marks.find(({ mark }) => mark.mark === 'phase' && mark.violated === true);
@@ -127,7 +127,7 @@ const findMissingVariants = (plan: RunPlan, faults: readonly LoggedFault[]): rea
         (name) => name.includes(':') && !faults.some(({ begin }) => `${begin.nemesis}:${begin.variant}` === name),
       );
 
-/** Whether the main phase lasted until the time limit. Complete quorum churn ends it earlier. */
+/** Whether the main phase lasted until the time limit. Quorum churn ends it earlier once all its changes are done. */
 function reachedTimeLimit({ timeLimit }: RunPlan, marks: readonly MarkEvent[]): boolean {
   const main = mainPhase(marks);
   return main !== null && main.to - main.from >= timeLimit;
@@ -141,8 +141,9 @@ function describeEarlyStop({ at }: MarkEvent, marks: readonly MarkEvent[], plann
 }
 
 /**
- * Returns remarks on exceeded assumptions. Normally they list the excused findings. `--claim` ignores the system's
- * assumptions, so with that flag they describe a false suspicion instead, if there was one.
+ * Returns remarks on the system's assumptions that the run exceeded. Normally there is one remark for each finding that
+ * was excused for this reason. `--claim` ignores the assumptions, so with that flag the remark describes a false
+ * suspicion instead, if there was one.
  */
 export function assumptionNotes(
   { plan, system }: Test,

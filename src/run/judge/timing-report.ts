@@ -79,7 +79,10 @@ export function adviseMoreTime(outcome: Verdict, run: Inconclusive): Verdict {
   };
 }
 
-/** Whether a node has not served for longer since the last fault than `plan` would wait for it. */
+/**
+ * Whether a node still did not serve at the end of the run, although more time had passed since the last fault than
+ * `plan` allows for recovery. A rerun with `plan` would then not help.
+ */
 function staysDown({ reasons }: Verdict, { timing = {} }: RunPlan, marks: readonly MarkEvent[]): boolean {
   const healedAt = marks.findLast(({ mark }) => mark.mark === 'ended')?.at ?? Infinity;
   const waited = (marks.at(-1)?.at ?? 0) - healedAt;

@@ -18,8 +18,8 @@ import { findCommonError } from './operation-errors.ts';
 import type { InjectedRun, Recording } from './recording.ts';
 
 /**
- * Returns null unless the coverage lacks final reads or a node's status. A node counts if it did not report its status
- * after the last fault, or if all its final reads failed.
+ * Returns the nodes that did not report their status after the last fault, or else the nodes whose final reads all
+ * failed. Returns null unless the coverage lacks a node's status or final reads.
  */
 export async function findUnservingNodes(
   { test: { plan, system }, events }: Pick<Recording, 'test' | 'events'>,
@@ -34,7 +34,8 @@ export async function findUnservingNodes(
   if (lacks('whole run') || (silent.length === 0 && !lacks('served after healing'))) return null;
   const home = ({ process }: Operation): string => homeOf(processId(process), plan.nodes);
   const lastServed = (node: string): Operation | undefined => {
-    // A node that redirects its clients serves them too, unless they have bypassed it while it was silent.
+    // A call that the node redirected to another node counts as served by it. The exception is a call in the final
+    // phase if the node did not respond to inspections, because the client has then bypassed the node.
     const last = operations.findLast((one) => one.type === 'ok' && (one.node === node || home(one) === node));
     const isBypassed = silent.includes(nodeId(node)) && (last?.called ?? -1) > finalFrom;
     return isBypassed ? operations.findLast((one) => one.type === 'ok' && one.node === node) : last;
@@ -64,7 +65,7 @@ export async function findUnservingNodes(
   };
 }
 
-/** An exit that follows a restart within this many nanoseconds belongs to the start. */
+/** An exit within this many nanoseconds after a restart counts as a failure of that restart. */
 const maxStartTime = 5e9;
 
 /** Returns the nodes of a store that served calls until a kill, exited when they were restarted, and never served again. */
@@ -83,15 +84,15 @@ export function findFailedRestarts(
 
 const isKill = ({ begin }: LoggedFault): boolean => begin.fault.kind === 'kill';
 
-/** A line is recent if it is among this many at the end of the log. */
+/** The number of lines at the end of a log that count as recent. */
 const recentLines = 20;
-/** Fewer equal lines may come from as many restarts. */
+/** How often a line must occur to count as repeated. With fewer occurrences, the node may log it once per restart. */
 const minRepeats = 5;
 const maxQuoteLength = 240;
 
 /**
- * Returns the recent line that the node's log repeats most often, or else its last one. Errors come first, because a
- * retry loop also repeats harmless lines.
+ * Returns the recent line that the node's log repeats most often, or the last line if none is repeated. If there are
+ * recent error lines, only they are considered, because a retry loop also repeats harmless lines.
  */
 async function findLogLine(readLogs: ReadLogs, node: string): Promise<UnservingNodes['log']> {
   const counts = new Map<string, number>();
