@@ -161,7 +161,10 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
     return null;
   }
 
-  /** Whether a network fault would hit only nodes that are down. A store's run has too few faults to spend one on that. */
+  /**
+   * Whether a network fault would hit only nodes that are killed or paused. Always false unless the system is a store,
+   * whose runs have too few faults to waste one.
+   */
   #isWasted({ fault, nodes }: PlannedFault, view: NemesisView): boolean {
     if (this.context.pacing === undefined || (fault.kind !== 'partition' && fault.kind !== 'packets')) return false;
     const running = untouchedBy(['kill', 'pause'], view);

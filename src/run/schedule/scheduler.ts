@@ -104,7 +104,9 @@ export interface CompletedOperation {
   readonly node?: NodeId | undefined;
   /** `not-ok` means that the operation failed, was refused or has an unknown outcome. */
   readonly result: 'write-ok' | 'write-not-ok' | 'read-ok' | 'read-not-ok';
-  /** Whether the system has decided against the write, as for a cas that finds another value. */
+  /**
+   * Whether the system rejected the write because of its data, as when a cas finds a value other than the expected one.
+   */
   readonly isRefused?: boolean;
 }
 

@@ -29,7 +29,10 @@ interface Stage {
  */
 export const openEnd: Instant = instant(Number.MAX_SAFE_INTEGER);
 
-/** While a message is held, the clients call only for this last part. Leases expire without them, and calls are costly. */
+/**
+ * While a fault holds back a message, the clients are paused until this long before the fault ends. Leases expire even
+ * if the clients are idle, and calls are costly.
+ */
 const activeEndOfHold = seconds(3);
 
 export class ScriptedScheduler extends FaultScheduler<Stage> {

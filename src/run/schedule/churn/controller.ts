@@ -208,7 +208,7 @@ export class ChurnController {
       }
       case 'counted':
         if (awaited.kind === 'write') return this.#scheduleTransition(now, noDelay, trigger.nodes);
-        // Without trigger nodes, the partition spares the reply.
+        // Pass no trigger nodes, so that the partition does not drop messages in flight and the reply still arrives.
         if (awaited.kind === 'reply') return this.#scheduleTransition(now, noDelay, []);
         if (awaited.kind === 'steps') return this.#scheduleTransition(now, drawDelay(), trigger.nodes);
         if (awaited.kind !== 'progress' || !awaited.onRareMessage) return;
@@ -240,7 +240,8 @@ export class ChurnController {
     const isRefusal = operation.isRefused === true && this.#plan.style.countsRefusals;
     if (isRefusal) {
       this.#progress.recordWrite(now);
-      // The clients may expect an outdated value, so every further cas would be refused too.
+      // Read the key, so that the clients learn its current value. If they expect an outdated value, every further cas
+      // would be refused too.
       clients.sendRead(effects, operation.key);
     }
     if (awaited.kind !== 'progress') return;

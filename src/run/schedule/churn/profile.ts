@@ -97,20 +97,29 @@ export interface ChurnProfile {
    * `targetLeader`. Almost half of the other transitions let the leader keep a majority, which ends a scenario.
    */
   readonly completePartition: number;
-  /** Probability that the nodes of a complete partition still receive messages, so that only their own are lost. */
+  /**
+   * Probability that a complete partition is one-way: the sidelined nodes still receive messages, but the messages that
+   * they send are lost.
+   */
   readonly oneWay: number;
-  /** Probability that a sidelined candidate stays sidelined at a complete partition, together with other nodes. */
+  /**
+   * Probability that a complete partition keeps one already sidelined candidate among the nodes that it sidelines.
+   * Applies only if it sidelines several nodes.
+   */
   readonly keepCandidate: number;
   /** Probability that the next transition happens when a node has handled a rare message, such as a snapshot. */
   readonly onRareMessage: number;
-  /** Probability that such a message instead restarts its recipient, at once or a few messages later. */
+  /**
+   * Probability that the rare message of `onRareMessage` restarts its recipient instead of starting a transition. The
+   * restart happens at once or a few messages later.
+   */
   readonly restartOnRareMessage: number;
   /**
    * Probability that a new leader gets no request for about a timeout, and that the next transition happens while a
    * reply is on its way to it.
    */
   readonly idleLeader: number;
-  /** The probability of the scenario with this name. */
+  /** Probability of starting the scenario `isolateIdleLeader`. */
   readonly isolateIdleLeader: number;
 }
 

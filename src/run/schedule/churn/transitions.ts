@@ -233,8 +233,9 @@ export interface WaitPlan {
   /** Whether a leader election, or a node starting a new term, starts the next transition. */
   readonly onNewLeader: boolean;
   readonly onNewTerm: boolean;
-  /** See the fields `onRareMessage` and `idleLeader` of `ChurnProfile`. */
+  /** Whether a node that handles a rare message, such as a snapshot, starts the next transition. */
   readonly onRareMessage: boolean;
+  /** Whether a new leader is left idle until the next transition. See `ChurnProfile.idleLeader`. */
   readonly leaderIdles: boolean;
   /** Delay before clients send requests, unless a new leader appears first. If null, they wait for a new leader. */
   readonly requestDelay: number | null;
