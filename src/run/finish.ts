@@ -61,7 +61,7 @@ export async function finish(
       folder.write(path, content);
     } catch (error) {
       warnings.push(`${path} could not be written: ${messageOf(error)}`);
-      // The other files would fail in the same way, so skip them.
+      // If the machine is at fault, as with a full disk, the remaining files would fail too, so skip them.
       if (error instanceof MachineError) saveError = error.message;
     }
   };
@@ -137,7 +137,8 @@ export async function writeReports(
       });
     } catch (error) {
       print(`The ${reporter.name} report failed: ${messageOf(error)}`);
-      // The other reporters would fail in the same way, so run them without a folder.
+      // If the machine is at fault, as with a full disk, the other reporters could not write files either, so run them
+      // without a folder.
       if (error instanceof MachineError) folder = null;
     }
   }

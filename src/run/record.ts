@@ -56,7 +56,8 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
     prepared: plan.prepared,
     clockOffsets: boundedClocks(planned)?.offsets,
     watchesSuspicions: assumesNoFalseSuspicion(planned),
-    // The seeds of a search need no explanation until they are saved or shrunk.
+    // The checks of protocol rules only help to explain a failure, so a search skips them until it saves or shrinks a
+    // seed.
     checksRules: directory !== null || choices !== undefined,
     directory,
     quickChecks: hasShortFaults(plan),

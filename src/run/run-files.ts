@@ -70,7 +70,10 @@ export class RunFiles {
       this.folder?.write(scriptFile, formatScriptFile(stored, plan.pattern.script, this.folder.path));
   }
 
-  /** Saves the test as it ran. The client and the measurements may have changed its plan and its name. */
+  /**
+   * Saves the plan that the run actually used, and renames the folder if the run's name has changed. The capabilities
+   * of the client and the measured timing may both change the plan during the run.
+   */
   update(test: Test): void {
     const { resultsFolder } = this.#settings;
     if (test !== this.#settings.test) this.#writePlan(test);

@@ -26,7 +26,7 @@ export interface RunSettings {
   readonly program: string;
   /** The value of `--store`, if the user passed it. Used in the repeat command. */
   readonly customResultsFolder?: string | undefined;
-  /** Default: `failed`. */
+  /** When to keep the data folders of the nodes after the run. Default: `failed`. */
   readonly keepData?: KeepData | undefined;
   readonly limits: CheckLimits;
   /** Records the run as a script. Simulation only. */

@@ -27,8 +27,8 @@ export interface PatternRequest {
 const defaultQuorumChanges = 40;
 
 /**
- * Returns the requested pattern, or the default. The test has long faults or a schedule so far. `isAll` means that
- * `--nemesis` includes `all`.
+ * Returns the requested fault pattern, or the default. On entry, the pattern in `test.plan` is provisional: either long
+ * faults or a schedule. `isAll` means that `--nemesis` includes `all`.
  */
 export function choosePattern(test: Test, request: PatternRequest, isAll: boolean): PlannedPattern {
   const { plan } = test;

@@ -8,7 +8,7 @@
  *
  * - `hold=0.05,hold-max=900` holds back some messages for up to 900 ms.
  * - `stale=0.2,stale-max=9000` holds some messages until their recipient has the same role in a later term, and
- *   loses some rare ones.
+ *   drops some messages of rare types, such as snapshots.
  * - `late-duplicate=0.05,late-duplicate-max=900` duplicates some messages and delivers the copy up to 900 ms later.
  * - `late-request=0.1,late-request-max=900` delays some client requests by up to 900 ms.
  * - `replay=0.5,replay-max-age=2000` replays messages up to 2000 ms old when their recipient is in the same state again.

@@ -35,7 +35,10 @@ export function parseSettings(
   return result;
 }
 
-/** Like `parseSettings`, but ignores the settings of other owners, which may not be known yet. */
+/**
+ * Like `parseSettings`, but parses only the options of `owner`, which is the system or the workload. Other settings are
+ * ignored, because their owner may not be known yet.
+ */
 export const parseOwnSettings = (settings: Settings, owner: OptionOwner): OptionValues =>
   parseSettings(Object.fromEntries(Object.entries(settings).filter(([key]) => matchOptions(key, [owner]).length > 0)), [
     owner,

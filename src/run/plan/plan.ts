@@ -164,7 +164,10 @@ export interface PlannedSchedule {
   readonly timesFrom?: 'main-phase' | undefined;
   /** `--match-roles`: whether faults hit the nodes with the recorded roles instead of the named nodes. */
   readonly matchesRoles?: boolean | undefined;
-  /** Set if the file is from a prepared run. A simulated store then starts in the same way, so that the run repeats. */
+  /**
+   * Set if the schedule was recorded in a run whose nodes started from prepared data folders. A simulated store then
+   * starts from prepared folders again, so that the run repeats.
+   */
   readonly prepared?: true | undefined;
   readonly faults: readonly ScriptedFault[];
 }

@@ -6,7 +6,7 @@
  * - `phase`: the driver enters a phase. A history without `end` is from a run that was cut short, and is at best
  *   inconclusive.
  * - `leader`: a new leader was observed.
- * - `leaderless`: a store or one of its groups turned out to have several writers. Its `leader` marks are void.
+ * - `leaderless`: a store or one of its groups turned out to have several writers. Its `leader` marks are ignored.
  * - `groups`: a node's replication groups, or its role or term in one of them, changed.
  * - `led-majority`: during faults, this node has led a connected majority for the last two operation timeouts.
  * - `finding`: a crash, a failed assertion or a lack of progress.
@@ -61,7 +61,7 @@ export type Mark =
       readonly kind: string;
       readonly held: boolean;
       readonly text: string;
-      /** Absent if there are none. */
+      /** The fault's effects on the nodes, such as lost data. Absent if there are none. */
       readonly effects?: readonly FaultEffect[];
     }
   | {
@@ -120,7 +120,7 @@ export type Mark =
       readonly values: { readonly [key: string]: Json };
     };
 
-/** `text` is the wording of `observations`, which older runs lack. */
+/** Observations together with their description in `text`. Runs of older versions have only the text. */
 interface Worded {
   readonly text: string;
   readonly observations?: readonly Observation[];
@@ -208,11 +208,16 @@ const faultSchema = v.variant('kind', [
 ]);
 
 export const fault: v.GenericSchema<unknown, Fault> = v.custom<Fault>((value) => v.is(faultSchema, value));
-/** An observation is well-formed if it can be worded. That excludes the kinds of later versions. */
+/**
+ * Accepts an observation if `describeObservation` can describe it. This rejects kinds that later versions have added.
+ */
 const observation = v.custom<Observation>(
   (value) => typeof ignoreErrors(() => describeObservation(value as Observation)) === 'string',
 );
-/** Unreadable details count as none, because dropping their whole mark could turn a failure into a pass. */
+/**
+ * The schema of an optional list in a mark. An unreadable list is read as empty, because dropping the whole mark could
+ * turn a failure into a pass.
+ */
 const details = <Item>(item: v.GenericSchema<unknown, Item>) => v.exactOptional(v.fallback(v.array(item), []));
 const effect = v.variant('kind', [
   v.object({ kind: v.picklist(['affected-call', 'crashed', 'exited']), node: text }),
@@ -310,7 +315,10 @@ export const markEvent = (at: Instant, mark: Mark): Omit<HistoryEvent, 'index'> 
   value: mark as unknown as Value,
 });
 
-/** The marks of a history, in order. Ignores void marks, and other events of the process `nemesis`. */
+/**
+ * Returns the marks of a history, in order. Ignores events of the process `nemesis` that are not marks, and the
+ * `leader` marks of groups that turned out to be leaderless.
+ */
 export function marksOf(events: readonly HistoryEvent[]): readonly MarkEvent[] {
   const marks: MarkEvent[] = [];
   for (const event of nemesisEventsIn(events)) {

@@ -53,7 +53,10 @@ export function readStalledNodes(text: string, all: readonly string[]): readonly
   return all.filter((node) => words.includes(node));
 }
 
-/** Returns the reason of an inconclusive seed in a stored shard, if it affects the verdict on the merged shards. */
+/**
+ * Parses the text that a stored shard of a search gives for an inconclusive seed. Recognizes only the reasons that
+ * affect the verdict when the shards are merged.
+ */
 export function readSeedReason(text: string): VerdictReason | undefined {
   if (text.startsWith('The system claims nothing with these options')) return { kind: 'no-claim' };
   const [, calls, environment] = refusedCalls.exec(text) ?? [];

@@ -44,7 +44,7 @@ export const scriptFile = 'script.json';
 
 /** The stored form of a fault pattern. A simulated plan has no `faultPattern`: `strikes` and `shifts` imply it. */
 interface StoredPattern {
-  /** The pace. */
+  /** The pace: the system's longest timeout, from which the timing of short faults is derived. */
   readonly strikes?: Duration | undefined;
   /** The number of quorum changes. */
   readonly shifts?: number | undefined;
@@ -317,7 +317,8 @@ function fromPlanFile({ plan, script, ...rest }: PlanFile, folder: string): Stor
     promise,
     ...fields
   } = plan;
-  // Older versions kept the settings of the original run beside its script or schedule.
+  // A script or a schedule takes precedence, because older versions also stored the fault settings of the original run
+  // beside it.
   const readPattern = (): PlannedPattern => {
     if (script !== undefined) return { kind: 'script', script, pace };
     if (schedule !== undefined) return { kind: 'schedule', schedule };
