@@ -85,7 +85,7 @@ export function summaryText(
   const { exitCode } = run.outcome;
   const rows = exitCode === 0 ? passRows(run, paint) : exitCode === 1 ? failureRows(run) : undecidedRows(run, paint);
   const messages: Row = ['messages', paragraph(getMessageNotes(run))];
-  // In a pass, notes take the place of the repeat command.
+  // If a passing run has notes or warnings, leave out the command that repeats the run, to keep the summary short.
   const isCrowded = exitCode === 0 && (noteLines(run).length > 0 || run.warnings !== undefined);
   return [headline, ...format([...rows, messages, report, ...(isCrowded ? [] : [repeat])])].join('\n');
 }
@@ -94,7 +94,11 @@ const maxVerboseReasons = 12;
 
 const verbatimRows: ReadonlySet<string> = new Set(['output', 'errors', 'by fault', 'report', 'repeat']);
 
-/** With the verdict, the two links and the command's own lines, a failure takes at most eleven lines and its stacks. */
+/**
+ * Returns the rows that explain a failed run. They are limited so that the whole output takes at most eleven lines, not
+ * counting thread stacks. That total includes the verdict, the `report` and `repeat` rows, and the lines that the
+ * command prints itself.
+ */
 function failureRows(run: RunReport): readonly Row[] {
   if (run.shrunk === undefined) return explanationRows(run, 6);
   const [label, text] = shrinkageRow(run.shrunk);
@@ -145,7 +149,10 @@ function describeOthers(others: readonly Incident[]): string {
   );
 }
 
-/** A run that has found a failure needs no longer faults. That advice would only distract from the cause. */
+/**
+ * Removes the reasons that advise changing the load or the timing, such as "Run longer". The run has already found a
+ * failure, so this advice would only distract from the cause.
+ */
 function withoutAdviceToTestMore(run: RunReport): RunReport {
   const advisesFlag = (index: number): boolean => {
     const reason = run.reasonData?.[index];
@@ -174,7 +181,10 @@ function excerptOutput(run: RunReport, maxLines: number): readonly string[] {
   return lines.slice(start, start + maxLines);
 }
 
-/** Says what was tested, and everything that weakens the pass. Sentences share a line, and none is dropped. */
+/**
+ * Returns the rows for a passing run: what was tested, and every note and warning that weakens the result. The
+ * sentences of a row are joined into one line, so that none has to be dropped.
+ */
 const passRows = (run: RunReport, paint: Paint): readonly Row[] => [
   ['tested', [describeTested(run, paint)]],
   ['settings', optionalLine(describeSettings(run))],

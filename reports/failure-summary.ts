@@ -12,7 +12,10 @@ export const describeFailure = ({ evidence, sentence, summary }: Incident): stri
 export const describeContext = ({ circumstances }: Incident): string | undefined =>
   circumstances === undefined ? undefined : `This happened ${circumstances}.`;
 
-/** Says how long a split brain lasted, or else how many reads were stale. Undefined if the evidence already shows it all. */
+/**
+ * Describes the extent of an incident: how long a split brain lasted, or else how many reads were stale. Returns
+ * undefined for a shrunk run or an incident without several stale reads, because the evidence then shows everything.
+ */
 export function describeExtent(incident: Incident, run: RunReport): string | undefined {
   const { extent, splitBrain } = incident;
   if (extent === undefined || run.shrunk !== undefined) return undefined;
@@ -26,7 +29,7 @@ export function describeExtent(incident: Incident, run: RunReport): string | und
     return `${sides.map(({ node }) => node).join(' and ')} both acted as leader for ${period}. They acknowledged ${writes} writes, and neither showed those of the other. Reads of ${keys} were stale.`;
   }
   const { staleReads, absent, nodes, otherNodes } = extent;
-  // Lost writes stay lost after the last read that shows it.
+  // Give no duration for lost writes, because they stay lost after the last read that missed them.
   const when = incident.lostWrites === undefined ? `for ${period}` : `from ${start}`;
   const share = absent === staleReads ? 'All' : formatCount(absent);
   return [
@@ -36,7 +39,10 @@ export function describeExtent(incident: Incident, run: RunReport): string | und
   ].join(' ');
 }
 
-/** Returns a phrase such as `, starting 9 s after “kill n1” had ended`. It names the fault that started last. */
+/**
+ * Returns a phrase that relates `time` to the incident's faults, such as `, starting 9 s after “kill n1” had ended`. It
+ * names up to two faults that were active at `time`, or else up to two that had ended before.
+ */
 function describeLastFault(incident: Incident, run: RunReport, time: number): string {
   const earlier = getIncidentFaults(incident, run).filter(({ begunAt }) => begunAt <= time);
   const active = earlier.filter(({ endedAt }) => endedAt === null || endedAt >= time);
@@ -72,7 +78,7 @@ export function findCause(incident: Incident, run: RunReport): Cause | null {
   if (decisive !== undefined) return { label: 'key step', text: decisive.text };
   if (incident.warning !== undefined) return { label: 'warning', text: incident.warning.text };
   if (incident.cause !== undefined) return { label: 'cause', text: incident.cause };
-  // The extent already names the last fault.
+  // The text from `describeExtent` already names the faults, so they need not be repeated as context.
   if (describeExtent(incident, run) !== undefined) return null;
   const context = describeContext(incident);
   if (context !== undefined) return { label: 'context', text: context };

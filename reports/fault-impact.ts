@@ -5,9 +5,9 @@ import type { FaultImpact, FaultReport } from '../src/report/run-report.ts';
 
 export interface ImpactColumn {
   readonly title: string;
-  /** Returns null if the run did not measure the figure. */
+  /** Returns the text of this column's cell for one fault, or null if the run did not measure the value. */
   readonly cell: (impact: FaultImpact) => string | null;
-  /** Whether the cell shows harm. */
+  /** Whether the cell shows that the store misbehaved, for example by losing writes. */
   readonly isBad?: (impact: FaultImpact) => boolean;
 }
 

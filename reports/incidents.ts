@@ -18,7 +18,10 @@ export const getIncidentFaults = (
     run,
   );
 
-/** Ends each fault when it ceased to have an effect, as the story does. The healing is confirmed only later. */
+/**
+ * Returns the faults with `endedAt` set to the time at which each fault ceased to have an effect, if the message trace
+ * has that time. The recorded `endedAt` is later, because it includes the probe that confirms the healing.
+ */
 export const withObservedEnds = (
   faults: readonly FaultReport[],
   { messageTrace }: Pick<RunReport, 'messageTrace'>,

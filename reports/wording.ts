@@ -29,8 +29,9 @@ export function testedLines(rows: readonly Pick<RunSummary, 'system' | 'version'
 }
 
 /**
- * Returns a function that adds the Compose service to the first mention of each node, as in `n1 (db-a)`. Later texts
- * of the same function do not repeat it. The quoted name of a fault stays as it is.
+ * Returns a function that adds the Compose service to the first mention of each node, as in `n1 (db-a)`. The function
+ * remembers the nodes across its calls, so each service is named only once. Text in curly quotes, such as the name of a
+ * fault, is left unchanged.
  */
 export function serviceNamer({ services = {} }: Pick<RunReport, 'services'>): (text: string) => string {
   const unnamed = new Map(Object.entries(services));
@@ -145,6 +146,9 @@ export const describeSettings = ({ settings }: RunReport): string | undefined =>
     .map(([name, value]) => `${name}=${value}`)
     .join(', ');
 
-/** Returns an empty string if the system reports no leader, or if it kept its leader in a run without faults. */
+/**
+ * Returns a phrase such as `3 leader changes`. Returns an empty string if the system reports no leader, or if the run
+ * had neither faults nor leader changes.
+ */
 export const describeLeaderChanges = ({ leaderChanges, faults }: RunReport): string =>
   leaderChanges === null || leaderChanges + faults.length === 0 ? '' : pluralize(leaderChanges, 'leader change');

@@ -16,12 +16,16 @@ function whyImpossible({ problem: { effect }, hit: { systemCall, site } }: Input
   return isSyncWrite ? 'only the sync of a synchronous write failed, and strace would skip the write too' : null;
 }
 
-/** Returns the arguments of `-P`, or none if the file is new and its name seems to contain a random part or a pid. */
+/**
+ * Returns the paths for strace's `-P`, which limits the fault to calls on those paths. Returns none if the file is new
+ * and its name seems to contain a random part or a pid, because the name would differ in the reader's run.
+ */
 function listPaths({ hit: { path, site, systemCall }, calls, trigger }: Input, folder: string): readonly string[] {
   if (path === '') return [folder || '/'];
   const isNew = !calls.some((one) => one.at < trigger.at && (one.path === path || one.target === path));
   if (isNew && site.file !== path && /[1-9][\da-z]{4}|tmp\w{6}/i.test(basename(path))) return [];
-  // `-P` resolves descriptors, but compares a path argument as it is written.
+  // strace resolves a file descriptor to its absolute path, but compares a path argument as the program wrote it. A
+  // call that takes a path therefore needs the relative path too.
   const hasDescriptor = ['write', 'sync', 'allocate'].includes(site.call) || systemCall === 'ftruncate';
   return [`${folder}/${path}`, ...(hasDescriptor || folder === '' ? [] : [path])];
 }
@@ -70,7 +74,10 @@ function formatCommands(input: Input, paths: readonly string[]): readonly string
   ];
 }
 
-/** Returns Markdown paragraphs. */
+/**
+ * Returns the instructions for injecting the fault with strace, or the reason why strace cannot inject it, as Markdown
+ * paragraphs.
+ */
 export function describeStrace(input: Input): readonly string[] {
   const why = whyImpossible(input);
   if (why !== null) return [`strace cannot inject this fault: ${why}.`];

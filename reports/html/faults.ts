@@ -11,7 +11,10 @@ import { type Content, type Markup, html } from './markup.ts';
 
 const maxRows = 100;
 
-/** The faults of a store have a section of their own, since they show its recovery time and data loss. */
+/**
+ * Renders the faults of a store as a section of the page, because they show its recovery time and data loss. The faults
+ * of other systems are rendered by `faultsFolds`.
+ */
 export const faultsSection = (run: RunReport): Content =>
   run.versions.store !== undefined &&
   run.faults.length > 0 &&
@@ -48,7 +51,10 @@ function faultsTable(run: RunReport): Content {
 
 const hasFailed = ({ proof, healed }: FaultReport): boolean => !proof.held || !healed.held;
 
-/** The list is open if a probe has failed, because that makes the run inconclusive. */
+/**
+ * Renders the collapsible list of the probes that confirmed each fault and its healing. The list starts expanded if a
+ * probe has failed, because a failed probe makes the run inconclusive.
+ */
 function confirmationsFold(run: RunReport): Markup {
   const failed = run.faults.filter(hasFailed);
   const shown = [...failed, ...run.faults.filter((fault) => !hasFailed(fault))].slice(0, maxRows);
@@ -103,7 +109,10 @@ function row(fault: FaultReport, columns: readonly ImpactColumn[], run: RunRepor
   </tr>`;
 }
 
-/** An operation that blocks until the healing counts as unserved. Older reports count the operations that started. */
+/**
+ * Renders how many reads and writes succeeded during a fault. An operation that blocked until the fault healed counts
+ * as not served. Older reports lack `served`, so the operations that started during the fault are counted instead.
+ */
 function availability({ served, during }: FaultReport): Content {
   const lines = (
     served === undefined

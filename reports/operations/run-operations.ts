@@ -34,7 +34,7 @@ interface Span {
 
 export interface FaultSpan extends Span {
   readonly kind: string;
-  /** The name in a legend, which tells an upgrade or a stop from a kill. */
+  /** The fault's name in a chart's legend, if `kind` is too general: `stop`, `upgrade` or `power`. */
   readonly legend?: string;
   /** A label such as `partition n1 | n2 n3`. */
   readonly name: string;

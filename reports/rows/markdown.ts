@@ -1,4 +1,4 @@
-/** Keeps text from users and their programs literal in Markdown. */
+/** Escapes text that comes from users and their programs, so that Markdown shows it literally. */
 import { printable } from 'knossos-ts';
 
 /** Matches Markdown and HTML syntax, and characters that GitHub turns into links, mentions or emoji. */

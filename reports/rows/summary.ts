@@ -72,7 +72,7 @@ function identifyReport(run: RunReport): Identity {
   return { ...identity, title: identity.title + scriptSuffix, plan: `${scriptPrefix}${identity.plan}` };
 }
 
-/** The stored `plan` of a scripted run or a sweep starts with the name of its command. */
+/** The prefixes of a row's `plan` field that mark the row as a scripted run or as a sweep. */
 const [scriptPrefix, sweepPrefix] = ['replay ', 'sweep '];
 const scriptSuffix = ', script';
 
@@ -110,7 +110,7 @@ export const formatTitle = (row: Titled): string =>
 
 /**
  * Formats a row's title without the nemesis and the planted bug, for a table that has a column per nemesis. The title
- * of a sweep names neither.
+ * of a sweep is returned unchanged, because it contains no nemesis and no bug.
  */
 export function formatRowLabel(row: RunSummary): string {
   if (row.plan.startsWith(sweepPrefix)) return row.title;

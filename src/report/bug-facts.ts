@@ -1,4 +1,6 @@
-/** The facts of one case of a disk sweep, from which `reports/bug-report/` writes a report for the store's maintainers. */
+/**
+ * The facts of one case of a disk sweep, from which `reports/bug-report/` writes a report for the store's maintainers.
+ */
 import type { Operation } from 'knossos-ts';
 import type { CallProblem, ObservedCall } from '../core/disk-calls.ts';
 import type { NodeId } from '../core/ids.ts';
@@ -10,7 +12,7 @@ export interface TimedCall extends ObservedCall {
   readonly at: number;
 }
 
-/** How a reader of the report starts one node by hand. */
+/** The information that a reader of the bug report needs to start one node by hand. */
 export interface NodeStart {
   readonly node: string;
   readonly command: readonly string[];
@@ -22,7 +24,7 @@ export interface NodeStart {
   readonly folder: string;
   /** The node's Compose service, which takes the place of a command. */
   readonly service?: string;
-  /** Whether the command has a relative path, and so must run in the folder of the test instead of the node's folder. */
+  /** Whether the command has a relative path, and so must run in the test's folder instead of the node's folder. */
   readonly isRelative?: boolean;
 }
 
@@ -35,14 +37,14 @@ export type Trigger = { readonly at: number } & (
 /** The output of one incarnation of a node. */
 export interface IncarnationLog {
   readonly lines: readonly string[];
-  /** The start of its crash report, or else its last lines. */
+  /** The start of the crash report in the output, or the last lines of the output if it has no crash report. */
   readonly ending: readonly string[];
 }
 
 export interface BugFacts {
   readonly report: Pick<RunReport, 'outcome' | 'incidents' | 'faults' | 'refusedToStart' | 'plan' | 'versions'>;
   readonly isProgram: boolean;
-  /** Whether the nodes started from copies of the data folders of an earlier first start. */
+  /** Whether the nodes started from copies of data folders in which the store was already installed. */
   readonly isPrepared: boolean;
   readonly claims: readonly string[];
   /** Whether acknowledged writes must survive a power loss. They must always survive a kill. */
@@ -57,7 +59,10 @@ export interface BugFacts {
   /** The store's executables. Scripts and the shell are left out. */
   readonly binaries: readonly Binary[];
   readonly operations: readonly (Operation & { readonly error?: string })[];
-  /** One node's output since the fault. The node is the first that refused to start, or else `hit.node`. */
+  /**
+   * One node's output since the fault, with one entry per incarnation. The node is the first that refused to start, or
+   * else `hit.node`.
+   */
   readonly logs: readonly IncarnationLog[];
   /** The source code of the test: its scripts by file name, and the functions of the store's definition by name. */
   readonly sources: { readonly [name: string]: string };

@@ -1,8 +1,14 @@
-/** The warnings of a passing run, mostly on why it could hardly have shown a violation. They never affect the verdict. */
+/**
+ * The warnings that accompany a passing run. Most of them explain why the run was unlikely to expose a violation. They
+ * never affect the verdict.
+ */
 import { formatCount, pluralize } from '../core/format.ts';
 
 export type Caveat =
-  /** No operation succeeded during any of the `count` faults that took out a leader. `fault` is the kind of the first. */
+  /**
+   * `count` faults took out a leader, and no operation succeeded during any of them, although `successor` took over.
+   * `fault` is the nemesis of the first fault during which a successor took over.
+   */
   | {
       readonly kind: 'unserved-failover';
       readonly count: number;
@@ -11,18 +17,21 @@ export type Caveat =
       readonly role: string;
       readonly successor: string;
     }
-  /** `count` partitions cut off only `nodes` that were down throughout. */
+  /** `count` of the run's partitions had no effect, because they cut off only `nodes`, which were down at the time. */
   | {
       readonly kind: 'partitioned-while-down';
       readonly count: number;
       readonly partitions: number;
       readonly nodes: readonly string[];
     }
-  /** `evidence` says how the nodes ended. */
+  /** A node crashed after a disk error. `evidence` is a clause that says how the affected nodes ended. */
   | { readonly kind: 'crash-after-disk-error'; readonly evidence: string }
   | { readonly kind: 'invisible-loss' }
   | { readonly kind: 'invisible-stale-read' }
-  /** Only `visible` acknowledged increments would have pushed a later read over its upper bound if applied twice. */
+  /**
+   * Most increments could have been applied twice without being noticed. Of the `acknowledged` increments, only
+   * `visible` would have pushed a later read above its largest allowed value if they had been applied twice.
+   */
   | {
       readonly kind: 'invisible-duplicate';
       readonly visible: number;

@@ -55,7 +55,10 @@ export interface Incident {
   readonly group?: string;
   /** The acknowledged writes that the evidence shows to be lost: their number, and the first 20. */
   readonly lostWrites?: { readonly count: number; readonly operations: readonly Operation[] };
-  /** All stale reads from the start of the last fault before the incident until the next fault, if there are several. */
+  /**
+   * A summary of the stale reads between the start of the last fault before the incident and the start of the next
+   * fault. Set only if there are at least two stale reads.
+   */
   readonly extent?: Extent;
   readonly splitBrain?: SplitBrain;
   /**
@@ -90,18 +93,24 @@ export interface Incident {
   readonly evidence: Evidence;
 }
 
-/** The interval lasts from the first stale read to the last. */
+/** A summary of several stale reads. The interval lasts from the first stale read to the last. */
 export interface Extent extends Interval {
   readonly staleReads: number;
-  /** How many of them found no value at all. */
+  /** The number of stale reads that found no value at all. */
   readonly absent: number;
   readonly keyCount: number;
-  /** The nodes that returned them, and the other nodes that served reads of the same keys meanwhile. */
+  /**
+   * The nodes that returned the stale reads. `otherNodes` served reads of the same keys in the interval, and none of
+   * those reads was stale.
+   */
   readonly nodes: readonly string[];
   readonly otherNodes: readonly string[];
 }
 
-/** Two nodes that both reported leading, and the writes that each acknowledged. Neither showed those of the other. */
+/**
+ * An interval in which two nodes both reported being leader, and neither node's results reflected the other's writes.
+ * `sides` has the number of writes that each node acknowledged.
+ */
 export interface SplitBrain extends Interval {
   readonly sides: readonly { readonly node: string; readonly writes: number }[];
 }

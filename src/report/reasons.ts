@@ -8,7 +8,7 @@ import { modelNoun } from './labels.ts';
 export interface Advice {
   /** A whole sentence. */
   readonly text: string;
-  /** The flag of the load or the timing that the advice would change, without its dashes. */
+  /** The flag that the advice suggests changing, without its dashes. Set only for flags that control load or timing. */
   readonly flag?: 'time-limit' | 'rate' | 'nemesis-interval' | 'attempt-timeout' | 'fault-pattern';
 }
 
@@ -18,22 +18,31 @@ export interface Statement {
   readonly advice?: readonly Advice[];
 }
 
-/** The most frequent error of some calls, the number of calls that had it, and the nodes that those calls went to. */
+/**
+ * The most frequent error among a set of failed calls, with the number of calls that had it and the nodes that they
+ * were sent to.
+ */
 export interface CommonError {
   readonly text: string;
   readonly count: number;
   readonly nodes: readonly string[];
 }
 
-/** The nodes that did not serve at the end of a run. The other fields describe the first one. Times are in nanoseconds. */
+/**
+ * The nodes that did not serve at the end of a run. All fields except `nodes` describe the first of these nodes. Times
+ * are in nanoseconds.
+ */
 export interface UnservingNodes {
   readonly kind: 'unserving-nodes';
   readonly nodes: readonly { readonly name: string; readonly service?: string | undefined }[];
-  /** False if the node responded with errors. */
+  /** Whether the node did not respond at all. False if it responded with errors. */
   readonly isSilent: boolean;
   /** When the node last served a call. Null if it never did. */
   readonly servedAt: number | null;
-  /** The node's first kill since then, or else its first other fault. Without a served call, its last kill. */
+  /**
+   * The fault that probably stopped the node: its first kill after it last served a call, or else its first other fault
+   * after that call. For a silent node that never served a call, it is the node's last kill.
+   */
   readonly fault: { readonly kind: string; readonly at: number } | null;
   readonly error: CommonError | null;
   readonly log:
@@ -44,7 +53,7 @@ export interface UnservingNodes {
 
 export type VerdictReason =
   | UnservingNodes
-  /** The repeats of one finding. `error` is the first line of its text. */
+  /** A finding, such as a crash, that occurred `count` times. `error` is the first line of the finding's text. */
   | {
       readonly kind: 'finding';
       readonly finding: string;
@@ -52,24 +61,33 @@ export type VerdictReason =
       readonly count: number;
       readonly error: string;
     }
-  /** A finding that does not count against the system. `why` is a clause. */
+  /** A finding that does not count against the system. `why` completes the sentence "Not a finding, because ...". */
   | { readonly kind: 'excused-finding'; readonly why: string; readonly error: string }
   /** An unmet `CoverageItem`, with the observations that caused it. */
   | ({ readonly kind: 'coverage'; readonly name: string; readonly observations?: readonly Observation[] } & Statement)
-  /** Does not affect the verdict. */
+  /** A remark that does not affect the verdict. */
   | ({ readonly kind: 'remark' } & Statement)
-  /** The system failed after the simulation had refused these calls. `environment` can run it on real time. */
+  /**
+   * The system failed after the simulation had refused `calls`, which it does not support. `environment` is the
+   * environment that can test the system in real time instead.
+   */
   | { readonly kind: 'refused-calls'; readonly calls: readonly string[]; readonly environment: 'local' | 'docker' }
   /** The system claims nothing with the run's options. */
   | { readonly kind: 'no-claim' }
-  /** The system's claims do not cover these functions of the workload, or, if there are none, the run's faults. */
+  /**
+   * No claim of the system applies to the run. `functions` lists the workload's functions that the claims do not cover.
+   * If it is empty, the claims do not cover the run's faults.
+   */
   | { readonly kind: 'unclaimed'; readonly subject: string; readonly functions: readonly string[] }
   /** The checker gave up on a model, or no checker can decide it on this workload. */
   | { readonly kind: 'undecided-model' | 'unchecked-model'; readonly model: string; readonly summary: string }
   | { readonly kind: 'exceeded-assumption'; readonly clause: string }
-  /** `model` is not enforced after an exceeded assumption. `violated` are the models that the history violates. */
+  /**
+   * No model is enforced, because the run exceeded the assumptions of all claims. `violated` lists the claimed models
+   * that the history violates, and `model` is the model to suggest for `--claim`.
+   */
   | { readonly kind: 'unenforced'; readonly model: string; readonly violated: readonly string[] }
-  /** A command that avoids the cause of an inconclusive run. */
+  /** A command that repeats an inconclusive run, with a change that should make it conclusive. */
   | { readonly kind: 'rerun'; readonly change: 'more-time' | 'minority-kills'; readonly command: string };
 
 /** Returns the advice to run longer, followed by its alternatives, such as `use fewer keys`. */
@@ -78,7 +96,7 @@ export const runLonger = (...alternatives: readonly string[]): Advice => ({
   text: `${['Run longer', ...alternatives.map((one, index) => (index === alternatives.length - 1 ? `or ${one}` : one))].join(', ')}.`,
 });
 
-/** Converts a system's hint, which may be empty. */
+/** Converts a hint from a system's definition into advice. An empty hint gives no advice. */
 export const toAdvice = (hint: string = ''): readonly Advice[] => (hint === '' ? [] : [{ text: hint.trim() }]);
 
 export const describeStatement = ({ text, advice = [] }: Statement): string =>
@@ -134,7 +152,7 @@ export function describeReason(reason: VerdictReason): string {
 
 /** Returns a reason such as `crash on n1, n2 (12 times): an entry is missing`. */
 function describeFinding({ finding, nodes, count, error }: Extract<VerdictReason, { kind: 'finding' }>): string {
-  // These findings are described in full sentences.
+  // For these kinds of finding, `error` is already a full sentence, so it needs no prefix.
   if (['liveness', 'availability', 'unsettled'].includes(finding)) return error;
   if (['no-restart', 'unreadable'].includes(finding) && count === 1) return error;
   const times = count === 1 ? '' : ` (${pluralize(count, 'time')})`;
@@ -149,7 +167,7 @@ export function describeUnserving({ nodes, isSilent, fault, error, log }: Unserv
   const subject = `${names[0]} did not ${isDown ? 'come back' : isSilent ? 'respond' : 'serve'} ${when}.`;
   const rest = names.length === 1 ? '' : ` ${names.slice(1).join(', ')} did not serve at the end either.`;
   const owner = names.length === 1 ? 'Its log' : `The log of ${nodes[0]?.name}`;
-  // A node that responds states the problem in its errors.
+  // If the node responds with errors, quote an error instead of the log, because the error states the problem.
   if (log === null || (!isSilent && error !== null))
     return `${subject}${rest}${error === null ? '' : ` Calls failed with: ${error.text}`}`;
   if (log.kind === 'repeated') return `${subject}${rest} ${owner} repeats ${formatCount(log.count)} times: ${log.text}`;

@@ -30,9 +30,12 @@ export interface Binary {
    * folder.
    */
   readonly path: string;
-  /** In hexadecimal. For an image, this is the engine's ID. */
+  /** The SHA-256 hash of the file, in hexadecimal. For an image, it is the image ID from the container engine. */
   readonly sha256: string;
-  /** The hash of an image's layers and settings, which unlike its ID survives a rebuild. Older runs lack it. */
+  /**
+   * The hash of an image's layers and settings. Unlike the image ID, it stays the same when an unchanged image is
+   * rebuilt. Missing in older reports.
+   */
   readonly content?: string;
 }
 
@@ -68,7 +71,10 @@ export interface RunReport {
   readonly reasonData?: readonly VerdictReason[];
   /** The settings of a store and its client that a pass depends on. Missing if only the claims were checked. */
   readonly settings?: { readonly [name: string]: string | number | boolean };
-  /** Why a pass could hardly have shown a violation. Missing if there is no such reason, or only the claims were checked. */
+  /**
+   * Warnings on a passing run, which mostly explain why it was unlikely to expose a violation. Missing if there are
+   * none, or if only the claims were checked.
+   */
   readonly caveats?: readonly Caveat[];
   /** The failures of the run: the most harmful first. Missing in older reports. */
   readonly incidents?: readonly Incident[];
@@ -119,7 +125,10 @@ export interface RunReport {
   readonly staleness?: StalenessReport;
   /** Whether and when the replicas converged. Missing if the final values of the nodes were not read. */
   readonly convergence?: ConvergenceReport;
-  /** The fields of a history file that the check did not use and that could change the verdict. Missing if there are none. */
+  /**
+   * The fields of an imported history that the check ignored, although they could change the verdict. Missing if there
+   * are none.
+   */
   readonly ignoredFields?: readonly string[];
   /** The system's own counters, summed over all nodes. Missing if the system has none. */
   readonly counters?: { readonly [name: string]: number };
@@ -249,7 +258,7 @@ export interface ModelReport {
 
 /** Operations that contradict the model. */
 export interface Refutation extends Evidence<Edge | TransactionEdge> {
-  /** The checker's name for the violation of a model without transactions. Missing in older reports. */
+  /** The checker's name for the violation. Set only for models without transactions, and missing in older reports. */
   readonly kind?: ViolationKind;
   /** The checker's name for a transaction anomaly. Missing for other models, and in older reports. */
   readonly anomaly?: Anomaly;
@@ -390,11 +399,17 @@ export interface FaultReport {
   /** Whether a probe confirmed the fault, and what the probe observed. */
   readonly proof: { readonly held: boolean; readonly text: string };
   readonly healed: { readonly held: boolean; readonly text: string };
-  /** What `proof` and `healed` say about the nodes, as data. Absent if there is nothing, and in older reports. */
+  /**
+   * The fault's effects on the nodes, such as lost data or a crash. `proof` and `healed` describe them as text. Missing
+   * if there are none, and in older reports.
+   */
   readonly effects?: readonly FaultEffect[];
   /** Set if the fault has affected a single disk call, which `proof` names. */
   readonly affectsCall?: true;
-  /** Missing in older reports, and if only the claims were checked. */
+  /**
+   * The leader changes, write outage and anomalies during and after the fault. Missing in older reports, and if only
+   * the claims were checked.
+   */
   readonly impact?: FaultImpact;
   /** The operations invoked while the fault was active, by outcome. */
   readonly during: { readonly ok: number; readonly fail: number; readonly info: number };
@@ -414,15 +429,19 @@ export interface FaultReport {
 }
 
 /**
- * What happened from the start of a fault until the next fault after its end. The fault need not be the cause, and
- * overlapping faults share their figures. Null stands for a figure that the run cannot measure.
+ * Measurements for the period that starts with a fault, and ends when the next fault starts after this one has ended.
+ * The fault need not have caused what was measured, and an event counts for each of several overlapping faults. A field
+ * is null if the run cannot measure it.
  */
 export interface FaultImpact {
   /** The nodes that took over as leader, in order. */
   readonly newLeaders: readonly string[] | null;
-  /** The longest time without a successful write, in nanoseconds. It may have lasted longer, unless it `hasEnded`. */
+  /**
+   * The longest time without a successful write, in nanoseconds. If `hasEnded` is false, the gap was still open at the
+   * end of the period, so it may have lasted longer.
+   */
   readonly writeGap: { readonly length: number; readonly hasEnded: boolean } | null;
-  /** Lower bounds. */
+  /** The numbers of lost writes and stale reads that the history shows. The true numbers may be higher. */
   readonly lostWrites: number | null;
   readonly staleReads: number | null;
 }

@@ -270,7 +270,9 @@ const formatLogLine = ({ node, at, text }: LogLine): string =>
 /** Formats a role: `leader, term 3` or `down`. */
 export const formatRole = (change: RoleChange): string => listRoleParts(change).join(', ');
 
-/** Returns the role with its groups, followed by the term if there is one. */
+/**
+ * Returns the parts of a role's label, such as `leader of shard1` and `term 3`. The term is left out if there is none.
+ */
 export function listRoleParts(change: RoleChange): readonly string[] {
   const { role, term, termName = 'term' } = change;
   if (role === '') return ['down'];

@@ -109,7 +109,7 @@ function omissions(log: readonly ShownLine[], leftOut: number, { files, plan, se
 
 const formatSeconds = (at: number): string => (at / 1e9).toFixed(4);
 
-/** Renders a log line. Lost records and role changes are emphasized. */
+/** Renders a log line. A line that reports a role change or lost records is emphasized. */
 function lineRow({ at, node, text }: LogLine): Markup {
   const changes = isRoleLine(text) || reportsLostRecords(text);
   const cells = [formatSeconds(at), clip(node, 40), text].map((cell) => html`<td>${cell}</td> `);

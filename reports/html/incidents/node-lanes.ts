@@ -71,7 +71,7 @@ const rolesIn = (roles: readonly RoleChange[], { from, to }: Interval): readonly
     return at < to && (next?.at ?? Infinity) > from;
   });
 
-/** In nanoseconds. */
+/** The longest time, in nanoseconds, that polling is assumed to need to notice that a node has become leader. */
 const maxPollDelay = 2e9;
 
 function roleItems(
@@ -86,7 +86,8 @@ function roleItems(
   );
   return own.map((change, index) => {
     const { at, role, leads } = change;
-    // A store's role is only polled, so a node may serve as leader before it is seen to lead.
+    // A store's roles are polled, so a node may serve as leader before a poll shows it. If a node without a known role
+    // is seen to lead shortly after the drawn interval, label it as "leader by" the time of that poll.
     const later = roles.find((one) => one.node === node && one.at > at);
     const isPromoted =
       role === 'up' && later?.leads === true && later.at >= drawn.to && later.at - drawn.to < maxPollDelay;

@@ -75,7 +75,7 @@ export interface Period extends DiagramItem {
   readonly start: number | null;
   readonly end: number | null;
   readonly label: string;
-  /** For `leads`, the system's word for a leader. */
+  /** The system's word for a leader, such as `primary`. It applies only if `kind` is `leads`. */
   readonly role?: string;
 }
 
