@@ -142,12 +142,15 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
     }
   }
 
-  /** Starts a store, stops it gracefully so that no prepared run pays for a recovery, and returns its folders. */
+  /**
+   * Builds the data folders from which later runs start, so that they can skip the store's installation. It starts the
+   * store, and then stops it gracefully, so that those runs need not start with a crash recovery.
+   */
   static async #prepare(first: Deployment, options: LoopOptions, signal: AbortSignal): Promise<PreparedFolders> {
     const unobserved = { ...options, observe: undefined, cutOff: undefined };
     await using cluster = await this.deploy(first, unobserved, signal);
     const [servers, running] = [cluster.#servers as Servers, new Set(first.nodes)];
-    // A server may wait for its clients to disconnect.
+    // Close the clients first, because a server may not shut down until its clients have disconnected.
     servers.control.close();
     for (const node of first.nodes) servers.terminate(node, () => running.delete(node));
     await cluster.#runUntil(() => running.size === 0 || signal.aborted);
@@ -235,7 +238,8 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
   }
 
   finalObservations(): readonly Observation[] {
-    // If the whole node has died, its finding already quotes the error.
+    // Drop the warning about a dead thread if its node has a finding. When the whole node has died, the finding already
+    // quotes the error.
     const warnings = ((this.#programs ?? this.#servers)?.nodeWarnings() ?? this.#rules?.warnings ?? []).filter(
       ({ kind, nodes }) => kind !== 'dead-thread' || !this.#findings.some(({ node }) => nodes.includes(node)),
     );
@@ -446,7 +450,8 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
       options: deployment.options,
       sync: deployment.bug?.sync ?? 'always',
       timeline: this.#timeline,
-      // A prepared server must not draw the same random ids as in its first start.
+      // A run from prepared data folders uses a different random stream. Otherwise a server would generate the same
+      // random ids as in the run that prepared the folders.
       random: random.fork(`${deployment.prepared ? 'prepared node' : 'node'} ${self}`),
       wallOffset: deployment.clockOffsets?.get(self),
       choices: deployment.choices,

@@ -19,7 +19,7 @@ import {
 } from './link-probes.ts';
 import type { FaultHandler, SimulatedParts } from './parts.ts';
 
-/** The faults at single messages have a handler of their own. */
+/** A packet fault that this file handles. Faults that target a single message are handled by `MessageFaults`. */
 type PacketFault = Extract<Fault, { kind: 'packets' }> & {
   readonly weather: { readonly type: Exclude<PacketInterference['type'], 'message'> };
 };

@@ -102,7 +102,8 @@ export class RunawayDetector {
     this.#before = { heap: heapBytes(), large: largeBytes() };
     const finding = this.#watchdog.run(task, () => this.#checkStep());
     setStepOwner(null);
-    // The garbage of a terminated step would hide the same growth when the run is repeated.
+    // Free the memory that the terminated step has allocated. Otherwise it would count toward the starting size when
+    // the run is repeated, and hide the same memory growth there.
     if (finding !== null) collectGarbage();
     this.#startBytes ??= usedBytes();
     return finding ?? (this.shouldReturn ? (this.#checkGrowth(this.#startBytes) ?? this.#checkWindow()) : null);

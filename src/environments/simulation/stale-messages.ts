@@ -26,8 +26,10 @@ export interface StaleSettings {
 }
 
 /**
- * The probability that a message is released when its recipient takes the role again, keeps it in a new term, or times
- * out as a follower. A candidate that merely tries again has rarely fallen behind yet, so a late vote would do no harm.
+ * The probabilities that a held message is released when its recipient regains the role that it had when the message
+ * was sent (`regained`), keeps that role in a new term (`kept`), or turns from follower to candidate (`timedOut`).
+ * `kept` is low, because a candidate that merely retries its election has rarely fallen behind yet, so a late vote
+ * would do no harm.
  */
 const releaseProbabilities = { regained: 0.8, kept: 0.2, timedOut: 0.4 };
 
@@ -38,8 +40,8 @@ const releaseProbabilities = { regained: 0.8, kept: 0.2, timedOut: 0.4 };
 const rare = { fraction: 0.005, weight: 2.5, loss: 0.3 };
 
 /**
- * If no role is known after this many messages, they are probably opaque, as with a binary payload. They are then told
- * apart by their length, and held for a random time.
+ * If no node's role is known after this many messages, the messages are probably unreadable, for example because their
+ * payload is binary. From then on, messages are classified by their length, and held for a random time.
  */
 const maxMessagesWithoutRoles = 100;
 
@@ -69,11 +71,13 @@ export class StaleMessages implements StepWatcher, MessageHolder {
   }
 
   /**
-   * Returns whether the message is held or lost. The probability falls with each message of a kind until the next
-   * leader is elected. So rejections are held more often than heartbeats, and a series of failed elections ends.
+   * Decides whether to hold or drop a message, and returns true if it does either. The probability falls with each
+   * message of the same kind, and is reset when a leader is elected. Rare messages such as rejections are therefore
+   * held more often than heartbeats, and a series of failed elections eventually ends.
    */
   hold(delivery: Delivery, frame: Encoded, revise: Transmission['revise']): boolean {
-    // A program may rely on the replies of Maelstrom's services, which have no role and no elections.
+    // Never hold messages to or from Maelstrom's services, such as `lin-kv`. A node program may rely on their replies,
+    // and they have no roles or elections.
     if (isService(delivery.from) || isService(delivery.to)) return false;
     const isOpaque = this.#roles.size === 0 && ++this.#withoutRoles > maxMessagesWithoutRoles;
     const role = isOpaque ? '' : this.#roles.get(delivery.to);

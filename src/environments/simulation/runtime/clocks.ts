@@ -80,7 +80,7 @@ export class SimulatedClocks {
   #arm(alarm: Alarm): void {
     alarm.cancel = this.#timeline.after(this.#until(alarm.due), () => {
       const passed = this.#passed();
-      // A fractional delay may leave a rounding error of less than a nanosecond.
+      // Allow the timer to fire 1 ns early, because a fractional delay may leave a rounding error below a nanosecond.
       assertSimulation(
         passed + 1 >= alarm.due,
         () => `a timer for ${alarm.due} fired at ${passed}, at the clock rate ${this.#rate}`,

@@ -149,7 +149,8 @@ export class SimulatedNetwork {
 
   /** Ends the profile's losses and unusual delays. Faults still apply. */
   stabilize(): void {
-    // A held message could end a stall that its loss would have caused.
+    // Drop the messages that are still held back, instead of delivering them. A late delivery could unblock a system
+    // that would have stalled without the message, and so hide a liveness bug.
     this.#hooks.holder?.dropAll();
     this.#hooks = { ...this.#hooks, holder: undefined };
     this.profile = {

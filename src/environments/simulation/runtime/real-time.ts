@@ -48,8 +48,8 @@ export class RealTime {
   }
 
   /**
-   * Reports if the timeline was suspended for long. The clocks of the processes keep running during that time, which can
-   * distort the run's measurements.
+   * Reports if the timeline was suspended for a long time. The clocks of the processes keep running during a
+   * suspension, which can distort the run's measurements.
    */
   finalObservations(): readonly Observation[] {
     const notable = Math.max(notableStall.duration, notableStall.fraction * this.#timeline.now());

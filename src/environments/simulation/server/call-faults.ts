@@ -29,7 +29,7 @@ const startId: FaultId = -1;
 
 interface Exit {
   readonly kind: Reaction;
-  /** Completes the sentence "n2 ...". */
+  /** How the node ended, as a phrase that follows the node's name, such as `crashed (SIGSEGV)`. */
   readonly text: string;
 }
 
@@ -170,7 +170,10 @@ export class CallFaults {
 /** The signs of an invalid memory access or an unhandled null, as opposed to a deliberate exit or panic. */
 const crashSigns = /\bSIG(?:SEGV|BUS|ILL|FPE)\b|runtime error: |NullPointerException/;
 
-/** Only the program's output and the name of its signal decide the kind. The text quotes a part of `message`. */
+/**
+ * Classifies a node's exit as a crash or a deliberate exit. `message` describes the exit, and it is a crash if the
+ * signal or the program's output in `message` matches `crashSigns`. The returned text quotes a part of `message`.
+ */
 function classifyExit(message: string): Exit {
   const sign = crashSigns.exec(message);
   if (sign === null) return { kind: 'exited', text: /^\S+ (.*?)(?:[.:]|$)/m.exec(message)?.[1] ?? 'exited' };

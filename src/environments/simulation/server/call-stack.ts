@@ -9,7 +9,10 @@ type Frame = Readonly<Record<'binary' | 'offset' | 'file' | 'symbol', string>>;
 const maxFunctions = 8;
 
 const runtimeFile = /^(ld|libc|libc\+\+|libstdc\+\+|libpthread|libuv)[-.]/;
-/** Python's `_sqlite3` only forwards to the library, so its frames would multiply the library's sites. */
+/**
+ * Matches the files of interpreters, at which a stack is cut off. Python's `_sqlite3` module counts as one, because it
+ * only forwards calls to SQLite. Its frames would make one call site in SQLite look like several.
+ */
 const interpreterFile = /^(lib(jvm|java|nio|ruby|perl)[-.]|beam\.|perl|php|_sqlite3\.cpython-)/;
 const pythonFile = /^(lib)?python\d/;
 const extensionFile = /\.cpython-/;
@@ -19,7 +22,10 @@ const interpreterSymbol = /^(_?PyEval_|_ZN2v8|_ZN4node2fs|uv__fs_work)/;
 const runtimeFunction =
   /^(__|_IO_|new_do_write$|_start$|start_thread$|clone3?$|(std|core|alloc|tokio)::|golang\.org\/x\/sys\/|(archive|bufio|bytes|compress|encoding|fmt|internal|io|log|net|os|path|reflect|runtime|strings|sync|syscall|time)[./])/;
 
-/** Returns the frames up to an interpreter, whose frames change as it optimizes the program. */
+/**
+ * Parses a stack, and returns the frames before the first frame of an interpreter. An interpreter's frames cannot
+ * identify a call site, because they change as the interpreter optimizes the program.
+ */
 function parseFrames(text: string): readonly Frame[] {
   const all = text.split('\n').flatMap((line) => {
     const [binary = '', offset, file = '', symbol = ''] = line.split('\t');
@@ -29,7 +35,10 @@ function parseFrames(text: string): readonly Frame[] {
   return takeUntil(all, (file) => interpreters.has(file) || interpreterFile.test(file));
 }
 
-/** Returns the frames outside the standard libraries, each with its offset in its file, for a reader. */
+/**
+ * Formats a stack for display, with one `function (file+0xoffset)` per frame. Frames of the standard libraries are left
+ * out.
+ */
 export const listFrames = (text: string): readonly string[] =>
   parseFrames(text)
     .filter(({ file, symbol }) => !runtimeFile.test(file) && !runtimeFunction.test(demangle(symbol)))
@@ -39,7 +48,8 @@ export function readStack(text: string): CallStack {
   const native = parseFrames(text);
   const below = takeUntil(native, (file) => extensionFile.test(file));
   const hasExtension = below.length < native.length;
-  // An extension's frames may fill the stack so far that no symbol marks the interpreter.
+  // A Python extension may have so many frames that the captured stack ends before any `interpreterSymbol`. In a stack
+  // with an extension, therefore, recognize the interpreter by its file name.
   const frames = hasExtension ? takeUntil(native, (file) => pythonFile.test(file)) : native;
   const names = frames
     .filter(({ file }) => !runtimeFile.test(file))

@@ -24,7 +24,7 @@ import { assignAddresses, describeServer } from './server-addresses.ts';
 export interface HostSettings {
   readonly system: string;
   readonly source: Deployment['source'];
-  /** The store's origin, if it has members. */
+  /** The Compose project or the pods that the store consists of. Undefined if the store is defined in another way. */
   readonly members: MemberOrigin | undefined;
   readonly options: SystemOptions;
   readonly seed: number;

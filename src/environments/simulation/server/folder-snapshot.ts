@@ -1,4 +1,4 @@
-/** A copy of a node's folder in memory. Unlike a copy in the temporary folder, it needs no cleanup after a kill. */
+/** An in-memory copy of a node's folder. A copy in the temporary folder would be left behind if harness were killed. */
 import * as fs from 'node:fs';
 import { withOwnerAccess } from '../../os/file-access.ts';
 import { isUnchangedCopy, markAsCopy } from './container/container-root.ts';
@@ -6,7 +6,7 @@ import { isUnchangedCopy, markAsCopy } from './container/container-root.ts';
 type Contents =
   | { readonly kind: 'directory' }
   | { readonly kind: 'symlink'; readonly target: Buffer }
-  /** Another name of the file at `path`. */
+  /** A hard link to the file at `path`, which is an earlier entry of the snapshot. */
   | { readonly kind: 'link'; readonly path: string }
   | { readonly kind: 'file'; readonly size: number; readonly chunks: Chunks; readonly isCopy: boolean };
 
@@ -14,7 +14,10 @@ type Contents =
 type Chunks = ReadonlyMap<number, Buffer>;
 
 interface Entry {
-  /** Empty for the folder itself, and otherwise starts with a slash. It is in Latin-1, because names need not be UTF-8. */
+  /**
+   * The path within the folder, such as `/wal/1.log`, or an empty string for the folder itself. Its bytes are decoded
+   * as Latin-1, because file names need not be valid UTF-8.
+   */
   readonly path: string;
   readonly mode: number;
   /** The virtual inode number and timestamps. */
@@ -22,17 +25,23 @@ interface Entry {
   readonly contents: Contents;
 }
 
-/** Each directory precedes its entries. */
+/** All entries of a folder, recursively. Each directory comes before the entries that it contains. */
 export type FolderSnapshot = readonly Entry[];
 
 const zeros = Buffer.alloc(2 ** 16);
-/** The size of the simulated disk. Only sparse files can exceed it, and reading them could take very long. */
+/**
+ * The limit on the total size of a snapshot's files, which equals the size of the simulated disk. Only sparse files can
+ * exceed it, and reading them could take very long.
+ */
 const maxBytes = 2 ** 30;
 
 const locate = (folder: string, path: string): Buffer =>
   Buffer.concat([Buffer.from(folder), Buffer.from(path, 'latin1')]);
 
-/** Leaves out sockets, which are useless without their server. Throws if the folder has a pipe, or is too large. */
+/**
+ * Copies a folder into memory. Sockets are left out, because they are useless without their server. Throws if the
+ * folder contains a pipe, or is too large.
+ */
 export function takeSnapshot(folder: string, statusOf: (inode: bigint) => Buffer | null): FolderSnapshot {
   const entries: Entry[] = [];
   const firstNames = new Map<bigint, string>();
@@ -65,7 +74,11 @@ export function takeSnapshot(folder: string, statusOf: (inode: bigint) => Buffer
   return entries;
 }
 
-/** Node cannot locate holes, so all zeros of a sparse file count as holes. On a full disk, a write into a hole fails. */
+/**
+ * Reads a file in chunks, and leaves out its holes. Node.js cannot locate holes, so every all-zero chunk of a sparse
+ * file counts as a hole. Other files keep their zero chunks, because on a full disk a write into a hole fails, whereas
+ * a write over allocated zeros succeeds.
+ */
 function readChunks(path: Buffer, isSparse: boolean): Chunks {
   const [bytes, chunks] = [fs.readFileSync(path), new Map<number, Buffer>()];
   for (let offset = 0; offset < bytes.length; offset += zeros.length) {
@@ -77,7 +90,10 @@ function readChunks(path: Buffer, isSparse: boolean): Chunks {
   return chunks;
 }
 
-/** Replaces the contents of the folder, and reports the new inode of each entry that has a status. */
+/**
+ * Replaces the contents of the folder with the snapshot. For each entry that has a `status`, calls `onStatus` with the
+ * real inode number of the restored entry.
+ */
 export function restoreSnapshot(
   snapshot: FolderSnapshot,
   folder: string,

@@ -21,7 +21,7 @@ export class MessageFaults implements FaultHandler<MessageFault> {
   readonly #timeline: Timeline;
   readonly #servers: Servers;
   readonly #nodes: NodeFaults;
-  /** Undoes each fault that has a lasting effect. */
+  /** The functions that heal the active kills and holds, by fault. A connection reset needs no healing. */
   readonly #healings = new Map<FaultId, (done: Done<string>) => void>();
   /** The first exit of each node after a fault. */
   readonly #exits = new Map<NodeId, Observation>();
@@ -55,7 +55,7 @@ export class MessageFaults implements FaultHandler<MessageFault> {
       stop();
       cancel();
       const [, node] = link as NonNullable<typeof link>;
-      // Defer the rest, because this is the middle of the sender's step.
+      // This callback runs in the middle of the sender's step, so apply and confirm the fault in a separate event.
       timeline.after(nanoseconds(0), () => {
         if (effect === 'kill') this.#kill(id, node);
         if (effect === 'hold') this.#hold(id, send);
@@ -71,7 +71,10 @@ export class MessageFaults implements FaultHandler<MessageFault> {
     healing(done);
   }
 
-  /** Must be called when a node has exited, before its restart is decided. */
+  /**
+   * Records a node's exit if a fault has already affected a message, so that the node gets restarted. Must be called
+   * whenever a node exits, before the simulation decides whether to restart it.
+   */
   exited(node: NodeId, exit: string): void {
     if (this.#last === null) return;
     this.#servers.expectRecovery(node);

@@ -7,9 +7,9 @@ import type { ReplyKind } from '../../../core/messages.ts';
 import { redact } from '../../../core/secrets.ts';
 
 export interface MessageNames {
-  /** Returns the requests that start in these bytes. */
+  /** Returns the names of the requests that start in these bytes. */
   requests(bytes: Buffer): readonly string[];
-  /** Returns null if the bytes only continue a reply. */
+  /** Returns the kind of the reply in these bytes, or null if they only continue an earlier reply. */
   reply(bytes: Buffer): ReplyKind | null;
 }
 
@@ -27,7 +27,7 @@ const hideData = (name: string): string =>
 
 const requestLine = /^([A-Z]{3,7}) ([^\s?]+)\S* HTTP\/1/;
 
-/** The operation of an API with a single path: those of AWS, GraphQL and JSON-RPC. */
+/** Captures the operation's name in an API that sends all requests to one path: AWS, GraphQL or JSON-RPC. */
 const rpcName = /(?:^x-amz-target: ?\w+\.|"operationName": ?"|"jsonrpc": ?"2\.0",[^{]{0,60}"method": ?")([\w.]+)/im;
 
 const http: MessageNames = {
@@ -42,7 +42,10 @@ const http: MessageNames = {
   },
 };
 
-/** Strings, quoted bodies, comments, numbers and parameters. */
+/**
+ * Matches the parts of an SQL statement that are left out of its name: string literals, dollar-quoted strings,
+ * comments, numbers, and parameters such as `$1`.
+ */
 const sqlData = /'(?:[^']|'')*'|\$([A-Za-z]*)\$.*?\$\1\$|--[^\n]*|\/\*.*?\*\/|(?<![\w"])\$?-?\d[\d.]*/gs;
 
 const normalizeSql = (sql: string): string =>
@@ -51,15 +54,15 @@ const normalizeSql = (sql: string): string =>
     .replaceAll(/\s+/g, ' ')
     .replaceAll(/\?(?:, ?\?)+/g, '?')
     .replaceAll(/\b(savepoint|deallocate) [^ ;]+/gi, '$1 ?')
-    // Settings at the start of a batch would fill its name.
+    // Remove the `SET LOCAL` statements of a batch. They come first, and would crowd the actual query out of the name.
     .replaceAll(/(?<=; ?)set local [^;]*; ?/gi, '')
     .replaceAll(/^ | ?;? ?$/g, '');
 
 /** Splits bytes into the messages of PostgreSQL's protocol: a type, a length that includes itself, and a body. */
 class Frames {
-  /** The bytes of the last frame that have yet to come. */
+  /** The number of bytes of the last frame that have not been written yet. */
   #missing = 0;
-  /** The start of a header that the last write has cut. */
+  /** The first bytes of a frame's header, if the last write ended in the middle of that header. */
   #partial = Buffer.alloc(0);
 
   split(written: Buffer): readonly (readonly [type: string, fields: readonly string[]])[] {
@@ -85,7 +88,8 @@ class Postgres implements MessageNames {
   #hasStarted = false;
 
   requests(bytes: Buffer): readonly string[] {
-    // The startup message has no type, and may follow a request for encryption.
+    // The first message of a connection is the startup message, which has no type byte, and is named `login`. An 8-byte
+    // request for encryption may come before it, and gets no name.
     if (!this.#hasStarted) return ((this.#hasStarted = bytes.length > 8), this.#hasStarted ? ['login'] : []);
     return this.#frames.requests.split(bytes).flatMap(([type, [first = '', second = '']]) => {
       if (type === 'P') this.#statements.set(first, normalizeSql(second));
@@ -102,7 +106,7 @@ class Postgres implements MessageNames {
   }
 }
 
-/** The commands whose first argument is no key, and may be a password. */
+/** The Redis commands that are named without their first argument, because it is not a key and may be a password. */
 const keyless = new Set(['AUTH', 'HELLO', 'ECHO', 'PING', 'SELECT']);
 
 function nameCommand([first = '', ...args]: readonly string[]): string {
@@ -110,7 +114,8 @@ function nameCommand([first = '', ...args]: readonly string[]): string {
   const [key = '', keyCount, scriptKey = ''] = args;
   if (command !== 'EVAL' && command !== 'EVALSHA')
     return keyless.has(command) ? command : `${command} ${hideData(key)}`.trim();
-  // Libraries send the text of a script once, and its hash from then on.
+  // Name a script by its SHA-1, so that EVAL and EVALSHA get the same name. Client libraries send a script's text once,
+  // and only its hash from then on.
   const hash = command === 'EVAL' ? createHash('sha1').update(key, 'latin1').digest('hex') : key;
   return `EVAL ${hash.slice(0, 6)} ${keyCount === '0' ? '' : hideData(scriptKey)}`.trim();
 }
@@ -134,10 +139,16 @@ const redis: MessageNames = {
 
 const maxWords = 4;
 
-/** Random bytes rarely form such a word. */
+/**
+ * Matches a readable word in a message of an unknown protocol. The pattern is strict, so that random bytes rarely
+ * match.
+ */
 const word = /(?<![A-Za-z\d])(?:[a-z_]{4,}(?:[A-Z][a-z]+)*|[A-Z_]{3,}|[A-Z][a-z]{3,})(?![A-Za-z\d])/g;
 
-/** The words of such a message may be a password. */
+/**
+ * Matches a message that looks like a login. The message is then named `login`, because its words may include a
+ * password.
+ */
 const loginSign = /\b(?:pass(?:word)?|auth_?token|(?:AMQ)?PLAIN|SASL)\b/i;
 
 const words: MessageNames = {
@@ -151,16 +162,25 @@ const words: MessageNames = {
 
 export const opaque: MessageNames = { requests: () => [opaqueRequest], reply: () => 'plain' };
 
-/** The major version of the protocol, and the prefix of the requests for encryption. */
+/**
+ * The values in bytes 4 and 5 of a PostgreSQL client's first message: 3 is the protocol's major version in a startup
+ * message, and 1234 marks a request for encryption.
+ */
 const postgresCodes = [3, 1234];
 
 /** Whether a request starts a TLS handshake. */
 export const startsTls = (bytes: Buffer): boolean => bytes[0] === 0x16 && bytes[1] === 3 && bytes[5] === 1;
 
-/** Whether a reply ends HTTP, usually for a WebSocket, whose client masks its frames. */
+/**
+ * Whether a reply switches the connection from HTTP to another protocol. That is usually WebSocket, whose requests are
+ * unreadable, because the client masks its frames.
+ */
 export const switchesProtocol = (bytes: Buffer): boolean => bytes.toString('latin1', 0, 12) === 'HTTP/1.1 101';
 
-/** Recognizes the protocol by the first request of a connection. The headers of HTTP/2 are compressed. */
+/**
+ * Recognizes the protocol by the first request of a connection. TLS is treated as unreadable, and so is HTTP/2, because
+ * its headers are compressed.
+ */
 export function recognize(first: Buffer): MessageNames {
   const text = textOf(first);
   if (startsTls(first) || text.startsWith('PRI * HTTP/2')) return opaque;

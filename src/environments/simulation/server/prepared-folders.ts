@@ -1,7 +1,8 @@
 /**
- * The data folders from which the nodes of a prepared run start, so that many runs share one installation. A separate
- * simulation starts the store, runs its setup, and stops the nodes gracefully. That simulation sees only the fields of
- * `FirstStart`, so a replay builds the same folders again.
+ * Prepares data folders in which the store is already installed. A "prepared run" starts its nodes from copies of these
+ * folders, so that many runs share one installation. To build the folders, a separate simulation starts the store, runs
+ * its setup, and stops the nodes gracefully. That simulation depends only on the fields of `FirstStart`, so a replay
+ * builds the same folders again.
  */
 import { Interruption, StartupError, UnsupportedError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
@@ -12,7 +13,7 @@ import type { Deployment } from '../../environment.ts';
 import type { SavedDisk } from './server-disk.ts';
 
 export interface PreparedFolders {
-  /** `incarnations` is how often the node has started. */
+  /** Each node's saved disk, and the number of times that the node started while the folders were prepared. */
   readonly nodes: ReadonlyMap<NodeId, { readonly disk: SavedDisk; readonly incarnations: number }>;
   /** When the last node stopped. A prepared run starts its nodes no earlier, or their clocks would go backward. */
   readonly stoppedAt: Instant;
@@ -20,13 +21,19 @@ export interface PreparedFolders {
   readonly executed: readonly string[];
 }
 
-/** The seed must be that of the run, because a definition may derive a password from it. */
+/**
+ * The settings of the simulation that prepares the folders. It uses the seed of the run that needs the folders, because
+ * a store's definition may derive a password from the seed.
+ */
 type FirstStart = Pick<
   Deployment,
   'system' | 'source' | 'options' | 'bug' | 'nodes' | 'seed' | 'upgradeFrom' | 'directory'
 >;
 
-/** The folders that this thread has used last, oldest first. A sweep and its shrinking use a few node counts. */
+/**
+ * The prepared folders that this thread has used most recently, oldest first. The cache has several entries, because a
+ * sweep and its shrinking run clusters of different sizes.
+ */
 const cache = new Map<string, PreparedFolders>();
 const maxCached = 4;
 
@@ -35,7 +42,8 @@ export async function provideFolders(
   { system, source, options, bug, nodes, seed, upgradeFrom }: Deployment,
   prepare: (first: FirstStart) => Promise<PreparedFolders>,
 ): Promise<PreparedFolders> {
-  // Such a service would have lost its own data, and a job would run a second time.
+  // Only the folders of nodes are saved. Any other Compose service would start without its data, and a one-off job
+  // would run a second time.
   const other = projectOf(system)?.services.find(({ node }) => node === null);
   if (other !== undefined)
     throw new UnsupportedError(`The data folders cannot be prepared, because the service ${other.name} is not a node.`);

@@ -108,7 +108,10 @@ export class ServerDisk {
   /** The first observation of each kind. */
   readonly #observed = new Map<Observation['kind'], Observation>();
   readonly #dropped: string[] = [];
-  /** An incarnation is `running` from its first disk event until it is detached. Its launch may fail before that. */
+  /**
+   * The state of the server's current incarnation. It is `launched` until its first disk event, and then `running`
+   * until it is detached from the disk. If the launch fails, it never reaches `running`.
+   */
   #incarnation: 'launched' | 'running' | 'down' = 'down';
   #hasFailed = false;
   #isServing = false;
@@ -208,7 +211,10 @@ export class ServerDisk {
     this.#maxInodeNumber = maxInodeNumber;
   }
 
-  /** Returns the files whose changes could not be tracked, at most one of each kind. */
+  /**
+   * Reports the files whose changes the simulated disk could not track: at most one file outside the disk, and one
+   * memory-mapped file.
+   */
   finalObservations(): readonly Observation[] {
     const { outsidePath } = this.use.workload;
     const isNew = this.use.hadFault && outsidePath !== null && !this.#observed.has('outside-file');
@@ -257,8 +263,8 @@ export class ServerDisk {
   }
 
   /**
-   * Makes the writes that need space fail with ENOSPC, or syncs with EIO. Calls `onFailure` whenever a call of the server
-   * has failed, possibly during its step.
+   * Makes writes that need space fail with ENOSPC, or syncs fail with EIO, depending on `call`. Calls `onFailure`
+   * whenever a call of the server has failed, possibly during the server's step.
    */
   fail(call: TimedCall, onFailure: () => void): Cancel {
     this.use.hadFault = true;
@@ -295,7 +301,10 @@ export class ServerDisk {
     return this.isFailing('write') ? ENOSPC : 0;
   }
 
-  /** Files that change under a running process would show it a state that no real disk can produce. */
+  /**
+   * Asserts that the server is down and the disk is idle, before `action` changes the files. A running server would
+   * otherwise see its files change in a way that no real disk can cause.
+   */
   #assertDown(action: string): void {
     const [{ node }, { size }] = [this.#options, this.#pending];
     assertSimulation(
@@ -339,7 +348,8 @@ export class ServerDisk {
     const mustFail = call === 'sync' && this.#calls.failsSync(thread);
     const cancel = this.#perform(call, this.#changes.isClean(inode), (isFailing) => {
       this.#pending.delete(cancel);
-      // Only the supervisor knows whether a write needs space.
+      // Always grant a write, even if the disk is full. The supervisor fails the write itself if necessary, because
+      // only the supervisor knows whether the write needs new space.
       if (call === 'write') return send(this.#grantWrites(thread, 0));
       const hasFailed = isFailing || mustFail;
       send(answer(thread, `${hasFailed ? EIO : 0}`));
@@ -366,7 +376,9 @@ export class ServerDisk {
   }
 }
 
-/** Reports that the faults of these disks tested nothing, if the store keeps its data outside its volumes. */
+/**
+ * Reports if the store seems to keep its data outside its volumes. The faults on these disks have then tested nothing.
+ */
 export function findUnusedVolumes(disks: readonly ServerDisk[]): readonly Observation[] {
   const [kind, uses] = ['unused-volumes' as const, disks.map(({ use }) => use)];
   if (!uses.some(({ hadFault }) => hadFault)) return [];

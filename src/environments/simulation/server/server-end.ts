@@ -4,7 +4,7 @@ import { ProgramError, describeEnd, explainEnd } from '../../program-error.ts';
 import { type ProgramEnd, maxOutputBytes } from '../../program-process.ts';
 import { type StartFailure, classifyExit, describeProblem } from '../../stores/start-failure.ts';
 
-/** Returns null if the simulation has stopped the server. */
+/** Describes the end of a server as a failure. Returns null if the simulation itself has stopped the server. */
 export function toFailure(node: NodeId, end: ProgramEnd, log: string, isInImage: boolean): StartFailure | null {
   if (end.kind === 'exit') return { node, problem: classifyExit({ code: end.code, how: describeEnd(end) }), log };
   if (end.kind !== 'exec') return null;

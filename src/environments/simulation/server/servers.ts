@@ -95,7 +95,7 @@ interface Server {
   role: Inspection;
   /** Why the last incarnation exited on its own. */
   exit: string | null;
-  /** The facts about that exit. */
+  /** The same exit as in `exit`, as structured data. */
   failure: StartFailure | null;
   /** Whether the restart policy has covered the last exit. */
   isRestarted: boolean;
@@ -357,7 +357,8 @@ export class Servers {
   }
 
   finalObservations(): readonly Observation[] {
-    // Observations of the same kind differ only in their example, so keep only the first node's.
+    // Keep one observation of each kind, because the others differ only in the file that they give as an example. The
+    // disks are reversed so that the first node's observation wins in the map.
     const untracked = this.#disks.toReversed().flatMap((disk) => disk.finalObservations());
     return [
       ...new Map(untracked.map((one) => [one.kind, one])).values(),
@@ -522,7 +523,10 @@ export class Servers {
     throw new StartupError(message, { cause: error });
   }
 
-  /** Returns lines on where a running server listens, and on what it waits for. */
+  /**
+   * Returns lines for an error message that say which addresses a running server listens on, and what it is waiting
+   * for.
+   */
   #diagnose(node: NodeId): readonly string[] {
     const { host, machine } = this.#server(node);
     return [`It listens on ${this.#streams.listeners(host).join(', ') || 'no port'}.`, ...(machine?.diagnose() ?? [])];

@@ -11,11 +11,14 @@ export interface StreamsOptions extends HostLinksOptions {
   readonly hosts: readonly StreamHost[];
   /** Called when data has been sent, and when it has been delivered. */
   readonly onData: (stage: 'sent' | 'delivered', from: StreamHost, to: StreamHost) => void;
-  /** Names a host in the site of a message. Without it, messages cannot be watched. */
+  /**
+   * Returns the name under which a host appears as the sender or receiver of a message, such as its Compose service. If
+   * this function is not given, `watch` sees no messages.
+   */
   readonly serviceOf?: ((host: StreamHost) => string) | undefined;
 }
 
-/** `send` transmits the message after a hold. */
+/** Decides what happens to a message. A watcher that returns `hold` can call `send` later to release the message. */
 type MessageWatcher = (message: SentMessage, send: () => void) => Fate;
 
 /** The sockets of one incarnation of a host. */

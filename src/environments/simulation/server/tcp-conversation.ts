@@ -1,4 +1,7 @@
-/** Follows the requests and replies of one TCP connection, and gives each message its site. */
+/**
+ * Follows the requests and replies of one TCP connection, and gives each message its site. A site is a kind of message
+ * that a fault can target, such as the `COMMIT` requests from the service `api` to the service `db`.
+ */
 import { createHash } from 'node:crypto';
 import type { MessageSite, ReplyKind } from '../../../core/messages.ts';
 import { redact } from '../../../core/secrets.ts';
@@ -7,8 +10,9 @@ import { type MessageNames, opaque, opaqueRequest, recognize, startsTls, switche
 const maxNameLength = 70;
 
 /**
- * These requests end many different transactions, so they are told apart by the request before them, and by whether that
- * found a row. Otherwise, most faults at the commit of a polling worker would come when it has no job.
+ * Matches the requests that commit a transaction. All commits look alike, so a commit's name includes the previous
+ * request, and whether the reply to that request was empty. Otherwise, for a worker that polls a table for jobs, most
+ * faults at its commit would hit a poll that found no job.
  */
 const commit = /^(?:commit|end|exec)$/i;
 
@@ -19,19 +23,29 @@ export class TcpConversation {
   #previous = '';
   /** Whether the previous request has had an empty reply. */
   #wasEmpty = false;
-  /** The requests of each write that has not arrived yet. */
+  /**
+   * The names of the requests that the caller has sent but the server has not received yet, with one entry per write.
+   */
   readonly #inFlight: (readonly string[])[] = [];
-  /** The requests that the server's next write answers. Without new ones, it still answers the last. */
+  /**
+   * The requests that the server's next write is taken to answer. They stay the same until new requests arrive, because
+   * a reply may take several writes.
+   */
   #asked: readonly string[] = [];
   #isAnswered = false;
 
-  /** `caller` has opened the connection. */
+  /**
+   * `caller` is the name of the service that opened the connection, and `server` the name of the service that accepted
+   * it.
+   */
   constructor(caller: string, server: string) {
     this.#caller = caller;
     this.#server = server;
   }
 
-  /** Returns several sites if the requests are pipelined. */
+  /**
+   * Records a write of the caller, and returns the site of each request in it. Pipelined requests give several sites.
+   */
   request(bytes: Buffer): readonly MessageSite[] {
     if (this.#names === undefined || startsTls(bytes)) this.#names = recognize(bytes);
     const requests = this.#names.requests(bytes).map((name) => {
@@ -44,7 +58,7 @@ export class TcpConversation {
     return requests.map((request) => toSite(this.#caller, this.#server, request));
   }
 
-  /** Must be called when a write of the caller arrives. */
+  /** Records that the caller's oldest write in flight has reached the server. Must be called for each write. */
   arrived(): void {
     const requests = this.#inFlight.shift() ?? [];
     if (requests.length === 0) return;

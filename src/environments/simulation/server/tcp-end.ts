@@ -29,7 +29,10 @@ export interface Connection {
   readonly isRunning: (host: StreamHost) => boolean;
   /** Gives the passive end a socket if there is a listener. */
   readonly accept: (end: TcpEnd) => void;
-  /** Decides what happens to the data that an end writes. `send` transmits it after a hold. */
+  /**
+   * Decides what happens to the data that an end writes. If it returns `hold`, it can call `send` later to transmit the
+   * data.
+   */
   readonly intercept: (end: TcpEnd, bytes: Buffer, send: () => void) => Fate;
   readonly onData: (stage: 'sent' | 'delivered', from: StreamHost, to: StreamHost) => void;
 }
@@ -91,7 +94,10 @@ export class TcpEnd {
   #stalledAt: number | null = null;
   #heardAt = 0;
   #cancelKeepalive: Cancel | undefined;
-  /** How many bytes were sent, how many of them the peer has received, acknowledged and read, and how many have left the buffer. */
+  /**
+   * Byte counts of the data that this end has sent: in total, delivered to the peer, acknowledged by the peer, read by
+   * the peer, and freed from the send buffer.
+   */
   readonly #bytes = { sent: 0, delivered: 0, acknowledged: 0, read: 0, freed: 0 };
 
   constructor(host: StreamHost, connection: Connection, peer: TcpEnd | StreamHost) {
@@ -222,7 +228,7 @@ export class TcpEnd {
     const transit = links.record(this.host, this.peer.host, { type, port, connection, bytes });
     const segment = { type, sequence: this.#sent++, bytes, transit };
     const fate = type === 'data' ? this.#connection.intercept(this, bytes, () => this.#transmit(segment)) : 'send';
-    // Later segments wait for a held one, because they are delivered in order.
+    // Holding this segment also holds back all later ones, because the peer delivers segments in order.
     if (fate === 'hold') return transit?.delayed();
     if (fate === 'reset') {
       transit?.dropped('lost');

@@ -220,7 +220,8 @@ export class UnsyncedChanges {
     for (const write of writes) this.#bytes -= memoryOf(write);
     const blocks = new Map([...(file.failedSync?.blocks ?? []), ...groupByBlock(writes)]);
     file.failedSync = { descriptor, blocks };
-    // Apply the changes that arrived during the sync, and the direct writes, which first write the blocks in their range.
+    // Some blocks of the failed sync may be dirty again, so replay the changes that are still pending. These are the
+    // changes that arrived during the sync, and the O_DIRECT writes, which first write back the blocks in their range.
     for (const { change } of [...file.writes, ...this.journal.filter((entry) => entry.file === file)])
       this.#redirty({ ...change, inode: file.inode });
   }

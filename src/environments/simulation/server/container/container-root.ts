@@ -155,7 +155,8 @@ export class ContainerRoot {
     this.#copied.bytes += status.size;
     if (++this.#copied.files > maxCopied.files || this.#copied.bytes > maxCopied.bytes)
       throw new Error(`its mounts hold more than 1 GiB or 100,000 files, such as ${from}`);
-    // Another container of this run may have locked its files. The modes of the user's own files must never change.
+    // Another container of this run may have made its files unreadable, so grant access to them during the copy. Do
+    // this only inside the run's folder, because the modes of the user's own files must never change.
     if (from.startsWith(`${dirname(this.folder)}/`))
       withOwnerAccess(from, () => this.#copyEntry(from, to, status, hash));
     else this.#copyEntry(from, to, status, hash);

@@ -90,7 +90,10 @@ export class Container {
     return new Container({ ...this.#options, folder });
   }
 
-  /** Sets up the mounts before the first start. Throws a StoreStartError if the container could not start. */
+  /**
+   * Sets up the container's mounts and files before its first start. Throws a StoreStartError if the container cannot
+   * be started with these settings.
+   */
   create(settings: ContainerSettings, findUse: (mount: ComposeMount) => MountUse = () => ({ isShared: false })): void {
     try {
       for (const mount of this.#listMounts(settings)) this.#mount(mount, findUse(mount));

@@ -126,7 +126,8 @@ export class SimulatedProject {
 
   #recordExit({ service: { name } }: Member, { problem, log }: StartFailure): void {
     const { loops, isStartDisturbed } = this.#options;
-    // After a fault, a failed start is a finding, so the store gets the whole start timeout.
+    // If a fault has hit the first start, stop detecting crash loops, which would end the start early. A failed start
+    // then counts as a finding, so the store must get its whole start timeout.
     if (isStartDisturbed()) loops[Symbol.dispose]();
     if (!isTimeout(problem) && loops.record(name, { ...problem, log: log ?? '' }))
       loops.judge(
@@ -137,7 +138,7 @@ export class SimulatedProject {
 
   #activityOf(member: Member): Activity {
     if (member.startedAt === null || this.#finished.includes(member)) return { kind: 'down' };
-    // A database may listen on loopback while it initializes.
+    // Ignore listeners on loopback addresses, because a database may listen there while it is still initializing.
     const isReachable = this.#options.streams.listeners(member.host).some((one) => !/^(?:127\.|\[::1\])/.test(one));
     if (isReachable) return { kind: 'listening' };
     const words = [...(member.service.entrypoint ?? []), ...(member.service.command ?? [])];

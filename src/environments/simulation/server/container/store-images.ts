@@ -52,8 +52,9 @@ export function listImageFiles(images: StoreImages, project: ComposeProject | un
 }
 
 /**
- * Omits this machine's paths, so that a project may move. Saved runs have the hash of this text, so its fields keep their
- * released names and order.
+ * Serializes the settings of a Compose project, so that a run can record their hash. Paths on this machine are left
+ * out, so that moving the project does not change the hash. Do not rename or reorder the fields, because the hash would
+ * then differ from the hash in runs that earlier releases saved.
  */
 const formatSettings = ({ services }: ComposeProject): string =>
   JSON.stringify(
