@@ -20,7 +20,10 @@ import { createLogReader } from '../../run/results/node-logs.ts';
 
 const maxCrashLines = 16;
 
-/** Returns null if the fault has affected no call. */
+/**
+ * Collects the facts for the bug report of a run. `all` has the disk calls of all nodes. Returns null if the fault
+ * affected no call.
+ */
 export async function collectBugFacts(
   test: Test,
   { report, history, folder }: FinishedRun,
@@ -41,7 +44,7 @@ export async function collectBugFacts(
     [logged],
     report.startedAt,
   )((line) => {
-    // Log times are rounded to microseconds.
+    // Skip the lines from before the fault. Allow 1,000 ns of slack, because log times are rounded to microseconds.
     if (line.at < hit.at - 1000 || line.text === teardownText) return;
     if (line.role?.role === 'down') logs.push([]);
     else if (!isLifecycleLine(line.text)) logs.at(-1)?.push(line.text);
@@ -85,8 +88,8 @@ function findTrigger(
   const served = since.find(({ type, completedAt }) => type === 'ok' && completedAt <= hit.at);
   const isAtSite = ({ site }: TimedCall): boolean => identifySite(site) === identifySite(hit.site);
   if (served === undefined && (restart !== undefined || since.length === 0)) return { kind: 'start', at: startedAt };
-  // An admin function may return while its work continues in the background. The latest one therefore counts as the
-  // trigger, unless the clients reached this site before any admin function ran.
+  // Treat the latest admin function as the trigger even if it has returned, because its work may continue in the
+  // background. The exception is a call site that the clients' operations had reached before any admin function ran.
   const admin = faults.filter(({ kind, begunAt }) => kind === 'admin' && begunAt >= startedAt && begunAt <= hit.at);
   const [first, last] = [admin[0], admin.at(-1)];
   const isRoutine = calls.some(
@@ -135,7 +138,8 @@ function listSources({ system }: Test, { versions: { binaries = [] }, faults }: 
   });
   const wasCalled = (name: string): boolean =>
     !name.startsWith('admin.') || faults.some(({ variant }) => name === `admin.${variant}`);
-  // Only the first line is compared, because the loader rewrites the uses of imports.
+  // To find a function in a file, search only for its first line. The rest of its source may differ from the file,
+  // because the module loader rewrites references to imports.
   const functions = Object.entries(store?.sources?.() ?? {}).filter(
     ([name, code]) => wasCalled(name) && !files.some(([, text]) => text.includes(code.split('\n', 1).join(''))),
   );

@@ -149,8 +149,7 @@ function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly
   const [latest] = latestFirst;
   if (nodes.length === 1) return [{ scope: 'alone', targets: [latest] }];
   const others = [...groupBy(latestFirst, ({ node }) => node).values()].slice(1).map(([call]) => call);
-  // If only one node makes this call, for example the leader, then that node is all of the nodes that can get the
-  // fault.
+  // If only one node makes this call, for example the leader, no other node can get the fault, so the scope is `all`.
   if (others.length === 0) return [{ scope: 'all', targets: [latest] }];
   const spare = Math.floor(nodes.length / 2);
   return [
@@ -184,8 +183,8 @@ function planCase(
   const nodes = targets.map(({ node }) => node).toSorted();
   // An error may hit an admin function, so leave that function the time to finish before the restart.
   const settling = pause + (isCrashEffect(effect.effect) ? 0 : pace.admin);
-  // A partial record may corrupt only the record after it. Restart early, before the clients overwrite that record's
-  // key and hide the loss.
+  // With `failsRetry`, the write leaves a partial record, which may corrupt only the next record. Restart early in that
+  // case, before the clients overwrite the next record's key and so hide the loss.
   const until = Math.max(pause, latest.at) + (effect.failsRetry === true ? pause / 4 : settling);
   const fault = schedule({ kind: 'disk', nodes, trouble: problem }, atStart ? 0 : from, until);
   const faults = [

@@ -11,7 +11,10 @@ import type { ListedCall } from './listing.ts';
 
 type States = { readonly [Effect in CallEffect]?: string };
 
-/** Returns, for each call and each kind of crash after it, a text that identifies the files and the acknowledged writes. */
+/**
+ * Predicts the state that each kind of crash would leave behind right after each call. A state is a key that is equal
+ * for two crashes if they leave the same files and the same acknowledged writes.
+ */
 export function predictCrashStates({
   calls,
   acknowledgedAt,
@@ -36,7 +39,9 @@ export function predictCrashStates({
 }
 
 class DiskModel {
-  /** The number of changes to names and sizes. */
+  /**
+   * The number of metadata changes so far: all calls other than writes and syncs, such as creating or renaming a file.
+   */
   names = 0;
   writes = 0;
   durableNames = 0;
@@ -60,7 +65,8 @@ class DiskModel {
       this.names++;
       if (call === 'create') return;
       this.#dirty.delete(path);
-      // Like ext4, flush a file's writes with the journal only if its rename replaces existing data.
+      // Model ext4: a renamed file's unsynced writes become durable with the next journal commit only if the rename
+      // replaces a file that has data. Otherwise they stay unsynced under the new name.
       if (call === 'rename' && size === 0) this.#dirty.set(target, dirty);
       else this.orderedWrites += dirty;
     }

@@ -23,8 +23,8 @@ export class SavedFindings implements AsyncDisposable {
   readonly #signal: AbortSignal;
   readonly #saved = new Map<string, SavedCase>();
   /**
-   * Saving a case means running it again. This chain runs them one at a time, while the sweep continues in its worker
-   * threads.
+   * The queue of pending saves, as a chain of promises. Saving a case means running it again, so the cases are saved
+   * one at a time, while the sweep continues in its worker threads.
    */
   #saving = Promise.resolve();
 

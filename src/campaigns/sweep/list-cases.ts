@@ -1,5 +1,7 @@
 /**
- * Lists the cases of a disk sweep. That may need more baselines: with a single node, and from prepared data folders.
+ * Lists the cases of a disk sweep. The cases are derived from a baseline, which is a run that records the disk calls.
+ * This module may run further baselines: one with a single node, and others that start from prepared data folders, in
+ * which the store is already installed.
  */
 import { pluralize } from '../../core/format.ts';
 import { survivalOf } from '../../run/plan/plan.ts';
@@ -9,7 +11,10 @@ import { type Baseline, runBaseline, runPrepared } from './baseline.ts';
 import { type SweepCase, planCases } from './cases.ts';
 import { canPlan, canPrepare, tryBaseline } from './listing.ts';
 
-/** `whole` is the baseline of the whole cluster, which must have passed. */
+/**
+ * Returns the cases for a one-node cluster, if any, and then those for the whole cluster. `whole` is the baseline of
+ * the whole cluster, and must have passed.
+ */
 export async function listCases(
   setup: Setup,
   whole: Baseline,

@@ -36,7 +36,10 @@ interface Listeners {
   readonly onMessage?: ((message: SentMessage) => void) | undefined;
 }
 
-/** Wraps an environment, so that each deployment reports its disk calls and TCP messages to the listeners for it. */
+/**
+ * Wraps an environment, so that each deployment reports its disk calls and TCP messages to the listeners that
+ * `listenersFor` returns for that deployment.
+ */
 export const listening = (
   environment: Environment,
   listenersFor: (deployment: Deployment) => Listeners,

@@ -1,6 +1,7 @@
 /**
- * The cases of a network sweep. A first run lists the messages between the services, and each case repeats that run with
- * one fault at one of them. The run resets all connections once, because recovery has messages of its own.
+ * The cases of a network sweep. A first run, the baseline, lists the messages between the services. Each case repeats
+ * the baseline with one fault at one message. The baseline resets all connections once, so that it also lists the
+ * messages that the services send only when they recover.
  */
 import { UsageError } from '../../core/errors.ts';
 import { groupBy } from '../../core/group-by.ts';
@@ -33,7 +34,7 @@ const times = {
    * Messages before this time are poor targets, because the first operations only open connections and find no data.
    */
   warmUp: seconds(1),
-  /** The default length of the workload before the reset. */
+  /** The default length of the workload before all connections are reset, in seconds. */
   steady: 10,
   recovery: seconds(3),
   /** How long the clients go on after a fault. */
@@ -57,7 +58,8 @@ const maxOccurrences = 3;
 export interface NetworkBaseline extends Listing {
   readonly hold: Duration;
   /**
-   * The fault that resets all connections. If a baseline with this fault did not pass, this baseline ran without it.
+   * The fault that resets all connections. It is set even if the baseline had to run without it, which happens when the
+   * run with the reset did not pass.
    */
   readonly reset: ScriptedFault;
 }
@@ -156,14 +158,20 @@ function listEffects({ site, to, link }: Occurrence, mayKill: boolean): readonly
   return site.reply !== undefined && to === link[1] && mayKill ? ['reset', 'kill', 'hold'] : ['reset', 'hold'];
 }
 
-/** Prefers early messages, because a case costs as much as the run up to its fault. */
+/**
+ * Chooses which of a site's messages get a fault. It prefers the earliest messages after the warm-up, because a case
+ * has to simulate the whole run up to its fault.
+ */
 function chooseOccurrences(all: readonly Occurrence[]): readonly Occurrence[] {
   const distinct = all.filter(({ at }, index) => at > (all[index - 1]?.at ?? 0) + 1);
   const cold = distinct.filter(({ at }) => at < times.warmUp);
   return [...distinct.slice(cold.length), ...cold.toReversed()].slice(0, maxOccurrences);
 }
 
-/** Whether the request changes no data, as in a handshake. The first stage tests only the loss of its reply. */
+/**
+ * Whether the message belongs to a request that changes no data, such as a login or a ping. For these requests, the
+ * first stage tests only the loss of the reply.
+ */
 const isRoutine = ({ site }: Occurrence): boolean =>
   /^(?:begin[^;]*$|rollback|login|auth|hello|ping|info|client|select \?$|select$)/i.test(site.request);
 
@@ -184,7 +192,8 @@ function planCase(
   effect: MessageEffect,
 ): Omit<MessageCase, 'stage'> {
   const earliest = Math.max(0, at - times.lead, all.findLast((one) => one.at < at)?.at ?? 0) + 1;
-  // A case is named after its last fault, so that fault must not be injected before the reset of all connections.
+  // If the message comes after the reset of all connections, arm its fault no earlier than the reset. A case's result
+  // describes the run's last fault, which must be the fault at the message.
   const from = at >= reset.at ? Math.max(earliest, reset.at) : earliest;
   const until = at + (effect === 'hold' ? hold : pause);
   const links = [...new Map(all.map(({ link }) => [link.join(), link])).values()];

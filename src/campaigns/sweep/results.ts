@@ -38,7 +38,7 @@ export const isMessageResult = (one: CaseResult): one is MessageResult => 'messa
 
 interface CommonResult {
   readonly siteId: string;
-  /** Missing in the results of older shards. */
+  /** The stage in which the case ran. Missing in results that an older version of harness wrote. */
   readonly stage?: Stage;
   readonly outcome: CaseOutcome;
   /** The kind of the run's verdict, such as `violated`. */
@@ -56,9 +56,12 @@ interface CommonResult {
 export interface StageResult {
   readonly stage: Stage;
   readonly planned: number;
-  /** `skipped` means that `--stages` left it out. */
+  /** The status is `skipped` if `--stages` excluded the stage. */
   readonly status: 'complete' | 'incomplete' | 'skipped';
-  /** The estimated time of the cases that were not run, if the stage is incomplete. Older shards lack it. */
+  /**
+   * The estimated time that the stage's remaining cases would take. Set only if the stage is incomplete, and missing in
+   * results that an older version of harness wrote.
+   */
   readonly secondsLeft?: number;
 }
 
@@ -69,9 +72,12 @@ export interface SweepResults {
   readonly planned: number;
   /** Whether `--for` has ended the sweep. */
   readonly isOutOfTime: boolean;
-  /** The stages that have cases. Missing in the results of older shards. */
+  /** The stages that have cases. Missing in results that an older version of harness wrote. */
   readonly stages?: readonly StageResult[] | undefined;
-  /** A hash of the planned cases of all shards, by which `merge` detects shards that disagree. Older shards lack it. */
+  /**
+   * A hash of the planned cases of all shards. `merge` compares it to detect shards that planned different cases.
+   * Missing in results that an older version of harness wrote.
+   */
   readonly listId?: string | undefined;
   /** Whether `--site` or `--skip-site` was given. */
   readonly selectsSites?: boolean | undefined;
@@ -222,8 +228,8 @@ function judgeCases(results: SweepResults, gap: string | undefined): RunOutcome 
       `Only ${formatPercentFloor(decided)} of the cases were conclusive; the minimum is ${formatPercentFloor(minConclusiveFraction)}.`,
       `Site ${open[0]?.siteId}: ${open[0]?.text}`,
     );
-  // A single network case without a verdict makes the sweep inconclusive, because it may hide a bug: an invariant may
-  // have been violated at the deadline while its value was still changing.
+  // One network case with the verdict `unknown` is enough to make the sweep inconclusive, because it may hide a bug.
+  // For example, an invariant may have been violated at the deadline, while the checked value was still changing.
   const unknown = cases.find((one) => isMessageResult(one) && one.outcome === 'undecided' && one.kind === 'unknown');
   if (unknown !== undefined && decided >= minConclusiveFraction)
     reasons.push(`Site ${unknown.siteId}: ${unknown.text}`);
@@ -263,7 +269,10 @@ interface ShardOfSweep {
   readonly neverWorked?: RunOutcome | undefined;
 }
 
-/** `shardCount` includes the shards whose results are missing. */
+/**
+ * Merges the results of a sweep's shards, and returns them with the overall verdict. `shardCount` is the total number
+ * of shards, including any whose results are missing.
+ */
 export function mergeSweeps(
   shards: readonly ShardOfSweep[],
   shardCount: number,

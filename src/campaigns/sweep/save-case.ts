@@ -1,4 +1,7 @@
-/** Saves the run of one case of a sweep. Simulated runs write nothing to disk, so the run is repeated. */
+/**
+ * Saves the run of one case of a sweep. A sweep runs its cases without writing any results, so a case is saved by
+ * running it again.
+ */
 import { join } from 'node:path';
 import type { CallProblem } from '../../core/disk-calls.ts';
 import { messageOf } from '../../core/errors.ts';
@@ -32,7 +35,7 @@ export interface SweepSetup extends Setup {
 export const saveOnlyPlan = (setup: Setup, request: PlanRequest): RunFolder =>
   savePlan(setup.store, { ...savingSettings(setup), test: planTest({ ...setup, request }, request.seed) });
 
-/** `folder` is the result of `saveOnlyPlan`. */
+/** Runs a case again, and writes its reports into `folder`, which must come from `saveOnlyPlan`. */
 export async function saveCase(
   setup: SweepSetup,
   request: PlanRequest,
@@ -45,7 +48,8 @@ export async function saveCase(
   using grace = new GracePeriod(signal, test.system);
   const calls: TimedCall[] = [];
   const hasProblem = listCallProblems(test.plan).length > 0;
-  // harness explains a failure by simulating the run again without a directory. Those calls must not be listed twice.
+  // To explain a failure, harness simulates the run a second time, in a deployment without a directory. Ignore that
+  // deployment, or each disk call would be listed twice.
   const environment = listening(grace.abandoning, ({ directory }) =>
     hasProblem && directory !== null ? { onCall: (call) => calls.push(call) } : {},
   );
@@ -75,7 +79,10 @@ export async function reportShrunkCase(setup: SweepSetup, shrunk: FinishedRun, s
   });
 }
 
-/** An error here only produces a warning, because the saved run is a valid result without its bug report. */
+/**
+ * Collects the facts for a run's bug report, and passes them to the observer. An error only produces a warning, because
+ * the saved run is a valid result without its bug report.
+ */
 async function writeBugReport(
   { observer }: SweepSetup,
   run: FinishedRun,

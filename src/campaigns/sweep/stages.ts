@@ -18,7 +18,10 @@ export interface StagedCase extends SweepCase {
   readonly stage: Stage;
 }
 
-/** A case of a network sweep. Stage 1 has one message of each site, and stage 2 the other cases. */
+/**
+ * A case of a network sweep. Stage 1 tests one message of each site (a kind of message between two services), and stage
+ * 2 has the remaining cases.
+ */
 export interface MessageCase extends Pick<StagedCase, 'siteId' | 'stage' | 'request' | 'seconds'> {
   readonly problem: MessageProblem;
 }
@@ -98,7 +101,10 @@ export interface StagePlan {
   readonly isSkipped: boolean;
 }
 
-/** Applies `--site`, `--skip-site`, `--shard` and `--stages`. Returns the stages that have cases in any shard, and a hash of the cases of all shards. */
+/**
+ * Applies `--site`, `--skip-site`, `--shard` and `--stages`. Returns the stages that have cases in any shard, and a
+ * hash of the cases of all shards.
+ */
 export function planStages(
   all: readonly AnyCase[],
   { site, skipSite = [], shard, stages = Infinity }: Pick<SweepOptions, 'site' | 'skipSite' | 'shard' | 'stages'>,

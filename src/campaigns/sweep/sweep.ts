@@ -28,7 +28,7 @@ import { type CaseResult, type StageResult, type SweepResults, countSites, toCas
 import { type BugFactsEvent, type SweepSetup, saveCase, saveOnlyPlan } from './save-case.ts';
 import { type Stage, type StagePlan, type PlannedCase, planStages } from './stages.ts';
 
-/** The times are estimates of the wall-clock time, in seconds. */
+/** The progress events of a sweep. Their `seconds` and `secondsLeft` are estimates of wall-clock time. */
 export type SweepEvent =
   | BugFactsEvent
   | { readonly type: 'planned'; readonly test: Test }
@@ -72,15 +72,15 @@ export async function sweep(
   const { setup, test } = planSweep(options, definitions, observer);
   observer.emit({ type: 'planned', test });
   const { whole, list } = await runFirst(setup, options, signal).catch(async (error: unknown) => {
-    // Repeat a failed start as a saved run, whose error points to the logs.
+    // If the store failed to start, run the test again as a saved run, so that the error can point to saved logs.
     if (error instanceof StartupError) await runTest(setup, test, signal);
     throw error;
   });
   if (whole.run.report.outcome.exitCode !== 0 || signal.aborted) {
     const { request } = whole;
     const again = signal.aborted ? whole.run : await saveCase(setup, request, saveOnlyPlan(setup, request), signal);
-    // The saved repetition may pass although the baseline did not, because a node program has a simulated disk only
-    // while its calls are listed. Report the run that did not pass.
+    // The saved run may pass although the baseline did not. A node program gets a simulated disk only in runs that list
+    // its disk calls, so the two runs can differ. In that case, report the original baseline.
     const baseline = again.report.outcome.exitCode === 0 ? whole.run : again;
     const results = { cases: [], planned: 0, isOutOfTime: false, stages: [] };
     const seconds = secondsSince(start);
@@ -216,7 +216,8 @@ async function runStage(
   const onError = (error: unknown): void => note(observer, `The remaining cases could not be run. ${messageOf(error)}`);
   const runners = pool.runners((index) => caseOf(index).request, undefined, { signal });
   await runInOrder({ first: 0, count: cases.length, isOutOfTime, onResult, onError }, runners, signal).catch(
-    // An error must not hide the findings so far.
+    // If the sweep already has findings, report the error as a note instead of throwing it, so that the findings are
+    // still shown.
     (error: unknown) => (findings.list().length > 0 ? onError(error) : Promise.reject(error)),
   );
   return results;

@@ -5,7 +5,7 @@ import { UsageError } from '../../core/errors.ts';
 import type { Optional } from '../../core/option-values.ts';
 import type { ExploreArguments, SweepArguments } from './run-flags.ts';
 
-/** The options with which `explore` runs a sweep. */
+/** The options that make `explore` run a sweep, as in earlier releases. */
 export type FormerSweepOptions = Pick<NetworkSweepOptions, 'stages' | 'failOn' | 'site' | 'skipSite' | 'hold'> &
   Optional<{
     /** @deprecated Call `sweep('disk', options)` or `sweep('network', options)`. */

@@ -64,7 +64,7 @@ export function formatCommand(command: string, workFlags: FlagValues, overrides:
 export const singleSeedCommand = (flags: FlagValues, seed: number): string =>
   formatCommand('explore', flags, { seed, seeds: 1, for: undefined, 'keep-going': undefined });
 
-/** Returns the command of a sweep. `workFlags` has the kind of sweep under `sweep`. */
+/** Returns the command line of a sweep. The value of `sweep` in the flags is the kind of sweep: `disk` or `network`. */
 export const sweepCommandLine = ({ sweep, ...workFlags }: FlagValues, overrides: FlagValues): string =>
   formatCommand(`sweep ${String(sweep)}`, workFlags, overrides);
 
