@@ -36,5 +36,8 @@ const traits: { readonly [name: string]: EnvironmentTraits } = {
   kubernetes: { ...defaults, startsCluster: false, restartsKilledNodes: true },
 } satisfies Record<EnvironmentName, EnvironmentTraits>;
 
-/** A report stores the name as any string. A name that this version does not know gets the default traits. */
+/**
+ * Returns the traits of the environment with this name. The name may come from a saved report, so it can be any string.
+ * An unknown name gets the default traits.
+ */
 export const traitsOf = (environment: string): EnvironmentTraits => traits[environment] ?? defaults;
