@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { noChoices } from '../frontend/options/flag.ts';
 import { commands, findCommand, joinKind } from './commands.ts';
@@ -58,5 +59,12 @@ test('--json prints, saves a file, or does both', async () => {
 
 test('every example in the help parses', async () => {
   const lines = Object.values(commands).flatMap(({ examples }) => examples.map(([line]) => line.replace(/ >>.*/, '')));
+  for (const line of lines) await expect(parse(line)).resolves.toBeDefined();
+});
+
+test('every command in the guide to sweeps parses', async () => {
+  const guide = readFileSync(new URL('../../docs/sweep.md', import.meta.url), 'utf8');
+  const lines = Array.from(guide.matchAll(/^ {4}\S.*?harness (.*)/gm), ([, line = '']) => line);
+  expect(lines).not.toEqual([]);
   for (const line of lines) await expect(parse(line)).resolves.toBeDefined();
 });
