@@ -364,7 +364,7 @@ export const diskSweepFlags = (choices: Choices): FlagsFor<DiskSweepArguments> =
     timeLimit: 'additional workload before the first admin call, in virtual time (default: none)',
     concurrency: '3n',
     rate: '40',
-    nodeCount: "the store's own number, or both 1 and 3",
+    nodeCount: "the store's own number or 3, and also a cluster of one",
   });
 
 export const networkSweepFlags = (choices: Choices): FlagsFor<NetworkSweepArguments> =>
