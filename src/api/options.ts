@@ -14,7 +14,7 @@ import type { Json } from '../core/json.ts';
 import type { Optional } from '../core/option-values.ts';
 import type { Settings } from '../core/settings.ts';
 import type { HistoryOptions } from '../frontend/check/check-options.ts';
-import type { FormerSweepOptions } from '../frontend/options/former-sweep.ts';
+import type { FormerSweepOptions } from '../frontend/options/former-flags.ts';
 import type { OutputOptions } from '../frontend/options/output-options.ts';
 import type { PublicSystem } from '../protocol/system.ts';
 import type { Shard } from '../report/run-summary.ts';

@@ -1,5 +1,5 @@
-/** The released flags that are now settings of `--network` and `--fault-pattern`. */
-import type { FaultPattern, RunOptions } from '../../campaigns/options.ts';
+/** The flags of earlier releases: those that are now settings of `--network` and `--fault-pattern`, and `--sweep`. */
+import type { FaultPattern, NetworkSweepOptions, RunOptions } from '../../campaigns/options.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { Optional } from '../../core/option-values.ts';
 import type { Settings } from '../../core/settings.ts';
@@ -14,6 +14,13 @@ export type FormerOptions = Optional<{
   quorumChurn: number;
   churnProfile: string;
 }>;
+
+/** The options that make `explore` run a sweep, as in earlier releases. */
+export type FormerSweepOptions = Pick<NetworkSweepOptions, 'stages' | 'failOn' | 'site' | 'skipSite' | 'hold'> &
+  Optional<{
+    /** @deprecated Call `sweep('disk', options)` or `sweep('network', options)`. */
+    sweep: boolean;
+  }>;
 
 /** The network setting of each distribution, given its mean in milliseconds. */
 const distributions = new Map<string, (mean: number) => Settings>([

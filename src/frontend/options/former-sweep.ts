@@ -1,16 +1,7 @@
 /** Converts `explore --sweep`, the spelling of earlier releases, into the options of `harness sweep`. */
-import type { NetworkSweepOptions } from '../../campaigns/options.ts';
 import { formerSweepKind } from '../../core/aliases.ts';
 import { UsageError } from '../../core/errors.ts';
-import type { Optional } from '../../core/option-values.ts';
 import type { ExploreArguments, SweepArguments } from './run-flags.ts';
-
-/** The options that make `explore` run a sweep, as in earlier releases. */
-export type FormerSweepOptions = Pick<NetworkSweepOptions, 'stages' | 'failOn' | 'site' | 'skipSite' | 'hold'> &
-  Optional<{
-    /** @deprecated Call `sweep('disk', options)` or `sweep('network', options)`. */
-    sweep: boolean;
-  }>;
 
 /** Returns the first flag that has a value. */
 const findGiven = (values: { readonly [flag: string]: unknown }): string | undefined =>

@@ -28,8 +28,7 @@ import {
   withReader,
   withValue,
 } from './flag.ts';
-import type { FormerOptions } from './former-flags.ts';
-import type { FormerSweepOptions } from './former-sweep.ts';
+import type { FormerOptions, FormerSweepOptions } from './former-flags.ts';
 import type { JsonOptions, OutputOptions } from './output-options.ts';
 import {
   asAvailability,
