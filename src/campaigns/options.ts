@@ -2,13 +2,12 @@
  * The options of the commands that run tests. Each has a flag in `src/frontend/options/`, and the API derives its
  * types from these. `harness COMMAND --help-all` shows the defaults.
  */
+import type { EnvironmentName } from '../core/environment-traits.ts';
 import type { NemesisList } from '../core/nemesis-list.ts';
 import type { Bytes, Optional, Path, Seconds } from '../core/option-values.ts';
 import type { Settings } from '../core/settings.ts';
 import type { Shard } from '../report/run-summary.ts';
 import type { Timing } from '../protocol/store-timing.ts';
-
-export const environmentNames = ['docker', 'local', 'attached', 'kubernetes', 'sim'] as const;
 
 export interface FaultPattern {
   readonly name: string | undefined;
@@ -109,7 +108,7 @@ export type EnvironmentOptions = PullOption &
   KubernetesOptions &
   Optional<{
     /** Where the nodes run. Default: `docker` if it is available, otherwise `local`. */
-    env: (typeof environmentNames)[number];
+    env: EnvironmentName;
     /** The client addresses of a running cluster, each as `host:port`. */
     nodes: readonly string[];
     /** The script that injects and heals the faults of a running cluster. */

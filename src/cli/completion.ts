@@ -99,7 +99,7 @@ const valueCompleters: { readonly [flag: string]: (context: CompletionContext) =
   },
   pull: async () => (await import('../environments/docker/images/pull-policy.ts')).pullPolicies,
   env: async ({ name }) => {
-    const { environmentNames } = await import('../campaigns/options.ts');
+    const { environmentNames } = await import('../core/environment-traits.ts');
     if (name === 'explore' || name === 'bugs' || name.startsWith('sweep ')) return ['sim'];
     if (name === 'maelstrom') return ['local', 'sim'];
     return environmentNames.filter((environment) => name !== 'doctor' || environment !== 'attached');

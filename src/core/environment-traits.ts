@@ -3,7 +3,10 @@
  * up by name, because a saved run is checked and reported without opening its environment.
  */
 
-export type EnvironmentName = 'sim' | 'local' | 'docker' | 'attached' | 'kubernetes';
+/** The values of `--env`, which stored plans have too. */
+export const environmentNames = ['docker', 'local', 'attached', 'kubernetes', 'sim'] as const;
+
+export type EnvironmentName = (typeof environmentNames)[number];
 
 /** The traits of an environment in which harness starts real nodes. Each environment lists only its differences. */
 const defaults = {

@@ -39,7 +39,7 @@ export interface PodsOrigin extends Pick<ComposeOrigin, 'listed'> {
   readonly target: KubernetesTarget;
 }
 
-/** The pods that `--env kubernetes` tests. `EnvironmentOptions` describes the fields. */
+/** The pods that `--env kubernetes` tests. `KubernetesOptions` describes the fields. */
 export interface KubernetesTarget {
   readonly context: string;
   readonly namespace: string;

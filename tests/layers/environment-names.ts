@@ -10,7 +10,7 @@ import {
   isRegularExpressionLiteral,
   isStringLiteral,
 } from 'typescript/unstable/ast';
-import { environmentNames } from '../../src/campaigns/options.ts';
+import { environmentNames } from '../../src/core/environment-traits.ts';
 import { type Source, lineNumberAt } from './program.ts';
 
 export interface NameUse {

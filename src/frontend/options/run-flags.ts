@@ -8,11 +8,11 @@ import {
   type SweepOptions,
   type TestOptions,
   maxSeeds,
-  environmentNames,
   sweepReactions,
 } from '../../campaigns/options.ts';
 import { stageNumbers } from '../../campaigns/sweep/stages.ts';
 import type { Selection, StoreSelection } from '../../catalogue/selection.ts';
+import { environmentNames } from '../../core/environment-traits.ts';
 import { topologyNames } from '../../protocol/maelstrom/topologies.ts';
 import { splitNetwork } from '../../run/plan/network.ts';
 import { parseShard } from '../../run/plan/shard.ts';

@@ -1,7 +1,8 @@
 /** The flags that several commands have. */
 import { programName } from '../../campaigns/installation.ts';
-import { type KubernetesOptions, environmentNames } from '../../campaigns/options.ts';
+import type { KubernetesOptions } from '../../campaigns/options.ts';
 import type { Selection } from '../../catalogue/selection.ts';
+import { environmentNames } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import { type Settings, splitSettings } from '../../core/settings.ts';
 import { unknownName } from '../../core/suggest.ts';

@@ -5,6 +5,7 @@
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import * as v from 'valibot';
+import { environmentNames } from '../../core/environment-traits.ts';
 import { ignoreErrors, UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Duration } from '../../core/time.ts';
@@ -131,7 +132,8 @@ const sourceSchema = v.object({
   args: v.optional(v.array(v.string())),
   startedIn: v.optional(v.string()),
   defaults: v.array(v.string()),
-});
+  // A field that is missing here would be dropped silently when a run is read.
+} satisfies Record<Exclude<keyof StoredSource, 'executable'>, unknown>);
 const nodeLimits = v.object({ memory: v.nullable(number), cpus: v.nullable(number) });
 const cluster = v.object({ nodes: v.string(), faults: v.nullable(v.string()) });
 
@@ -175,7 +177,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     workload: v.string(),
     workloadOptions: values,
     nemeses: v.array(v.string()),
-    environment: v.picklist(['sim', 'local', 'docker', 'attached', 'kubernetes']),
+    environment: v.picklist(environmentNames),
     environmentReason: v.string(),
     cluster: v.optional(cluster),
     nodes: v.pipe(v.array(node), v.minLength(1)),
