@@ -40,7 +40,7 @@ interface Sample {
 export interface Mistakes {
   /** A mistake that makes every verdict unreliable. */
   readonly always?: string | undefined;
-  /** Returns a mistake that may have caused a violation among these operations. */
+  /** Returns the mistake, if any, that may have caused a violation among `operations`. */
   readonly ofViolation?: (operations: readonly Operation[]) => string | undefined;
 }
 
@@ -80,8 +80,8 @@ const isRejected = (dataType: Custom, state: unknown, operation: Operation): boo
   tryStep(dataType, state, operation) instanceof Rejection;
 
 /**
- * Detects a `step` that modifies the state that it receives. The symptom is that, after a call of `step`, the initial
- * state has another `key` or allows other operations than before.
+ * Detects a `step` that modifies the state that it receives. After such a `step` has been called on the initial state,
+ * that state has a different `key` or allows different operations.
  */
 function findMutation(dataType: Custom, operations: readonly Operation[]): string | undefined {
   const { init } = dataType;
@@ -112,12 +112,12 @@ function findWrongForm(dataType: Custom, { operations, states }: Sample): string
   return isFactory ? 'init is a function, unlike the other states; give the initial state itself' : undefined;
 }
 
-/** The number of operations that `findRejectedInfo` replays, and of results that it tries for each. */
+/** The number of operations that `findRejectedInfo` replays, and the number of results that it tries for each one. */
 const [maxReplayed, maxResults] = [2_000, 20];
 
 /**
- * Detects a `step` that rejects an indeterminate update in a state in which that update can succeed. The states come
- * from applying the operations in the order of their calls, and skipping those that are illegal there.
+ * Detects a `step` that rejects an indeterminate update although the update could succeed in that state. To get states
+ * to test, this function applies the operations in call order and skips the illegal ones.
  */
 function findRejectedInfo(dataType: Custom, history: readonly Operation[]): string | undefined {
   const { operations } = interpretOperations(dataType, history);
@@ -138,8 +138,8 @@ function findRejectedInfo(dataType: Custom, history: readonly Operation[]): stri
 }
 
 /**
- * Returns plausible outputs for an update in this state: the state's elements or fields, as a dequeue would return, and
- * each such number plus one, as an increment would return.
+ * Returns plausible outputs for an update in this state. They include the state's elements or fields, which a dequeue
+ * would return. For a number n, they also include n + 1, which an increment would return.
  */
 function resultsFrom(state: unknown): readonly Value[] {
   const parts = typeof state === 'object' && state !== null ? Object.values(state) : [state];
@@ -202,7 +202,7 @@ function findMissingRejection(dataType: Custom, { operations: sample, states }: 
 
 const keyAdvice = 'key must differ for different states, and JSON.stringify omits the contents of a Map or a Set';
 
-/** Detects two states with the same key, of which only one allows an operation. */
+/** Detects two states that have the same `key`, although one allows an operation that the other rejects. */
 function findCollision(dataType: Custom, { operations, states }: Sample): string | undefined {
   for (const [key, [first, ...others]] of groupBy(states, (state) => dataType.key(state)))
     for (const other of others) {

@@ -6,9 +6,9 @@ import type { Operation } from '../history/operation.ts';
 import { Rejection, type DataType, type Lookahead } from '../data-types/data-type.ts';
 
 /**
- * The maximum number of operations for which an order is guessed. It bounds how long a check can overrun its time
- * limit. The limit is high because the search is no fallback for a long queue history: it would have to keep every
- * state of the queue in memory.
+ * The maximum number of operations for which an order is guessed. This maximum bounds how far a check can overrun its
+ * time limit. It is high because guessing is the only way to find a legal order for a long queue history. The search
+ * would have to keep every state of the queue in memory.
  */
 export const maxGuessedOperations = 1_000_000;
 

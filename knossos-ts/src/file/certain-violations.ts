@@ -125,9 +125,10 @@ async function findCertain(
 const isNilAcquire = ({ type, f, value }: HistoryEvent): boolean => type === 'ok' && f === 'acquire' && value === null;
 
 /**
- * Returns the violations that remain under two variants of a lock: a reentrant lock, and several reentrant locks that
- * the operations' arguments name. `lenient(false)` rewrites the history for the first variant, and `lenient(true)` for
- * the second.
+ * Returns the violations that remain under two more lenient interpretations of a lock's history:
+ * - The lock is reentrant. `lenient(false)` rewrites the history for this case.
+ * - There are several reentrant locks, and each operation's argument names its lock. `lenient(true)` rewrites the
+ *   history for this case.
  */
 async function findInLock(
   analysis: FileAnalysis,
@@ -146,8 +147,8 @@ async function findInLock(
 }
 
 /**
- * Returns the violations of an owned lock that remain whether a result of 0 is read as a fencing token or as a refusal.
- * Naming the model does not settle what 0 means, so this check also runs if the model was not detected automatically.
+ * Returns the violations of an owned lock that do not depend on what a result of 0 means: a fencing token or a refusal.
+ * This check runs even if the user chose the model, because the model does not settle the meaning of 0.
  */
 async function findInOwnedLock(
   analysis: FileAnalysis,

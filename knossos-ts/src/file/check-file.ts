@@ -79,8 +79,8 @@ async function checkPlain(path: string, options: CheckFileOptions, startedAt: nu
 }
 
 /**
- * If acquires return a fencing token in a field of their result, adds that field to `ignoredFields`. The exception is
- * the model `owned-lock`, which checks the tokens.
+ * Adds the result field that holds an acquire's fencing token to `ignoredFields`. Does nothing for the model
+ * `owned-lock`, which checks the tokens.
  */
 function withUncheckedToken(analysis: FileAnalysis, { lock }: Usages, options: CheckFileOptions): FileAnalysis {
   const name = `result.${lock.tokenField}`;

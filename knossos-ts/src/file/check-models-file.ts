@@ -68,7 +68,7 @@ async function checkPlain(path: string, options: ModelsFileOptions, startedAt: n
 
 type Verdicts<Name> = ReadonlyMap<Name, { readonly valid: boolean | 'unknown' }> | undefined;
 
-/** Whether every model or level that the first check violates holds in the second. */
+/** Whether every model or isolation level that is violated in `first` holds in `second`. */
 const isCleared = <Name>(first: Verdicts<Name>, second: Verdicts<Name>): boolean =>
   [...(first ?? [])].every(([name, { valid }]) => valid !== false || second?.get(name)?.valid === true);
 

@@ -51,7 +51,10 @@ export interface ReadingFacts {
   readonly disorder?: string;
   /** False if the file records no real-time order, only the order within each process. Otherwise absent. */
   readonly realTime?: false;
-  /** The fields that were ignored although they could change the verdict. `result.x` is a part of a result. */
+  /**
+   * The fields that were ignored although they could change the verdict. A name such as `result.x` means the field `x`
+   * inside a result.
+   */
   readonly ignoredFields?: readonly string[];
   /** Sentences that say where the reader ignored or reinterpreted other data. Absent if there are none. */
   readonly interpretations?: readonly string[];

@@ -1,4 +1,4 @@
-/** Collects the facts about a lock's history that decide its model, and the variants of that model. */
+/** Collects the facts about a lock's history that determine which model, and which variant of it, is checked. */
 import { withAliases } from '../data-types/function-names.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { tokenFieldOf, tokenIn } from '../history/results.ts';
@@ -11,8 +11,8 @@ export class LockUsage {
   /** The field that holds the fencing token, if acquires return records. */
   tokenField: string | undefined;
   /**
-   * Whether a release had an argument that no earlier acquire had. If so, the arguments may be something other than the
-   * lock's owners, such as request ids.
+   * Whether a release had an argument that no earlier acquire had. If so, the arguments may not name the lock's owners.
+   * They could be request ids, for example.
    */
   hasUnmatchedRelease = false;
   /** Whether a result was 0, which may be a refusal. */

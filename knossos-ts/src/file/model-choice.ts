@@ -152,9 +152,11 @@ const fitsText = ({ of }: View): boolean =>
   (of('append').inputs !== 0 || (of('get').results & ~of('put').inputs & kind.emptyText) !== 0);
 
 /**
- * Whether the history fits `owned-lock`: its acquires name an owner and return fencing tokens. If the token is a field
- * of a record, `mutex` can read the history too. `mutex` is then preferred if a release has an argument that no acquire
- * had, because the arguments may be request ids instead of owners, as in Jepsen's Hazelcast tests.
+ * Whether the history fits `owned-lock`: its acquires name an owner and return fencing tokens.
+ *
+ * If the token is a field of a record, the history fits `mutex` too. In that case, this function returns false if a
+ * release has an argument that no acquire had. The arguments may then be request ids instead of owners, as in Jepsen's
+ * Hazelcast tests.
  */
 const fitsOwnedLock = ({ of, lock }: View): boolean =>
   (of('acquire').inputs & kind.null) === 0 &&

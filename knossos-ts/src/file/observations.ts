@@ -31,9 +31,9 @@ export class ObservationTracker {
   #observed: boolean | undefined = false;
   readonly #successful = new Set<number>();
   readonly #open = new Map<number, HistoryEvent>();
-  /** The process that wrote each value, or `severalProcesses`. */
+  /** Maps each value to the process that wrote it, or to `severalProcesses` if more than one did. */
   readonly #writers = new Map<ValueKey, number>();
-  /** The process that read each value before anything wrote it, or `severalProcesses`. */
+  /** Maps each value that was read before any write of it to the reading process, or to `severalProcesses`. */
   readonly #earlyReaders = new Map<ValueKey, number>();
   /**
    * Whether a process read a value before another process invoked a write of that value. The read may have seen that

@@ -99,7 +99,7 @@ const statedFailures: readonly ((value: Value) => boolean)[] = [
   (value) => typeof value === 'number' && value >= 400 && value < 600,
 ];
 
-/** Whether the value could be an error code or message, which is true unless it is blank or means success. */
+/** Whether the value could be an error code or message. Any value could, unless it is blank or means success. */
 const mayBeError = (value: Value): boolean => !isBlank(value) && !meansSuccess(value);
 
 type Read = (operation: WrittenOperation) => Value;

@@ -9,7 +9,7 @@ import { readers, updates } from '../formats/names.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isPair, valueKey, type ValueKey } from '../history/value.ts';
 
-/** The number of written scalars, and of returned scalars, to examine. A wrong type shows up early in a history. */
+/** How many written scalars and how many returned scalars are examined. A wrong type shows up early in a history. */
 const maxScalars = 10_000;
 
 /**
@@ -23,7 +23,7 @@ type Scalar = string | number | bigint | boolean;
 
 export interface TypeMismatch {
   readonly returned: Value;
-  /** The written value that prints the same. Absent if the store computes its numbers, as a counter does. */
+  /** The written value that prints like `returned`. Absent if the store computes its numbers, as a counter does. */
   readonly written?: Value;
 }
 

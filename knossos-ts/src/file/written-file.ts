@@ -24,11 +24,11 @@ export interface WrittenEvent extends Pick<HistoryEvent, 'time' | 'process' | 't
 }
 
 export interface WrittenFile {
-  /** The events, ordered by index; without indices, by time; without either, by line. */
+  /** The events, sorted by index. If the file has no indices, they are sorted by time, or failing that by line. */
   readonly events: readonly WrittenEvent[];
-  /** The events in line order, if that contradicts their timestamps and may be the true order. */
+  /** The events in line order. Set only if that order contradicts the timestamps and could be the true order. */
   readonly byLine?: readonly WrittenEvent[];
-  /** Whether the last line was incomplete; it was dropped. */
+  /** Whether the last line was dropped because it was incomplete. */
   readonly torn: boolean;
 }
 

@@ -104,7 +104,8 @@ export class HistoryText implements EventReader {
       type,
       f,
       value: ednToValue(form),
-      // This text format omits the other fields of a Jepsen event, so tell a caller that wants all fields.
+      // This text format omits the other fields of a Jepsen event. If the caller wants all fields, mark the event as
+      // abridged.
       ...(this.#options.allFields === true && { 'abridged?': true }),
       ...(this.#isAfterError ? { error: parseError(rest.trim(), data) } : {}),
     });

@@ -30,8 +30,9 @@ const irrelevant = new RegExp(
 );
 
 /**
- * Matches the names of fields that the store assigns, such as `revision`, or that identify the caller, such as
- * `session`. They are never tried as a key or an outcome, because that would excuse almost any violation.
+ * Matches the names of fields that the store assigns, such as `revision`, and of fields that identify the caller, such
+ * as `session`. The checker never tries to explain a violation by reading these fields as a key or an outcome. Doing so
+ * would excuse almost any violation.
  */
 const details = new RegExp(
   `(?:^|-)${oneOf('version revision rev etag term epoch lsn zxid time timestamp ts at offset token fence owner holder session consumer producer lease attempt retry retries')}(?:-?id)?$`,

@@ -183,8 +183,9 @@ function toEvent(record: Fields, written: unknown, line: number, times: Times): 
   const exact = written === undefined ? undefined : times.at(written, typeof rawIndex === 'number' ? rawIndex : 0);
   const timed = exact === undefined || exact === record['time'] ? record : { ...record, time: exact };
   const value = isEvent(timed) ? timed : withDefaults(timed);
-  // Format detection cannot parse a line that is nested too deeply, so such a file may be in another format. Report the
-  // depth in that case, rather than the missing fields.
+  // A record that is nested too deeply may lack fields only because the file is in another format: format detection
+  // cannot parse such a record, so it may have chosen this reader by mistake. Report the depth, which is the real
+  // cause.
   if (!isEvent(value)) throw isTooDeep(record) ? tooDeep(line) : invalidEventError(value, line);
   const { index, time, process, type, f, key, value: data, error, node } = value;
   if (isTooDeep(data) || isTooDeep(key)) throw tooDeep(line);

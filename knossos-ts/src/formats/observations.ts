@@ -62,7 +62,7 @@ function impliedResult(error: Value, f: string, input: Value): Value | undefined
   const finding = classifyError(error);
   if (finding === 'empty') return f === 'dequeue' ? null : undefined;
   if (finding === 'present') return f === 'insert' ? { inserted: false } : undefined;
-  // S3 reports a failed `If-None-Match` like a failed `If-Match`.
+  // S3 reports the same error for a failed insert (`If-None-Match`) as for a failed cas (`If-Match`).
   if (finding === 'refused' && f === 'insert') return { inserted: false, ...currentIn(error) };
   if (finding === 'refused') return f === 'cas' ? { swapped: false, ...currentIn(error) } : undefined;
   if (finding !== 'absent') return undefined;
@@ -101,7 +101,7 @@ export function observed(
   const { f, type } = event;
   if (type === 'ok') {
     reportParts(f, invocation.value, event.value, line, options);
-    // `withoutErrorResult` needs the result as it was written.
+    // Do not normalize a result that holds an error: `withoutErrorResult` interprets it later, and needs it unchanged.
     if (errorIn(event.value) !== undefined) return event;
     return withValue(event, normalizeResult(f, event.value, invocation.value));
   }

@@ -82,7 +82,10 @@ export class FieldNames {
     return Object.keys(record).some((name) => roles.some((role) => role === this.#classify(name)?.role));
   }
 
-  /** Adds the fields that have no role, or whose role is taken by another field, to `unused`. */
+  /**
+   * Returns the record's fields by role. Adds a field to `unused` if it has no role, or if another field takes its
+   * role.
+   */
   extractFields(record: Written, unused: Unused): OperationFields {
     const fields: OperationFields = { exponents: { call: 0, return: 0 } };
     for (const name in record) {

@@ -114,8 +114,9 @@ export class OperationRecords {
     const f = hasParts(given ?? null) ? 'txn' : this.#functionOf(named ?? request.type ?? fields.type);
     if (f !== 'cas' && f !== 'transfer')
       for (const role of ['from', 'to'] as const)
-        // Only a cas and a transfer use `from` and `to`, so list them as unused. Skip a zero, which Go writes for unset
-        // fields, unless the history may be of a log, where a poll may start from offset 0.
+        // Only a cas and a transfer use `from` and `to`, so list these fields as unused here. A value of 0 is not
+        // listed, because Go writes 0 for an unset field. The exception is a possible log history, where 0 can be a
+        // poll's offset.
         if (this.#mayBeLog ? request[role] !== undefined : !isZero(request[role]))
           this.unused.push(...this.#names.withRole(isNested ? nested : record, role));
     const response = this.#responseOf(fields, f, named === undefined && request.type === fields.type);

@@ -50,8 +50,8 @@ export function tokenIn(result: Value): Token | undefined {
 }
 
 /**
- * Whether a field of an update's result needs no report as ignored, because the check uses it or because it adds no
- * information. `part` is the field's value, and `input` is the update's argument.
+ * Whether a field of an update's result can be left out of the list of ignored fields. It can if the check uses the
+ * field, or if the field adds no information. `part` is the field's value, and `input` is the update's argument.
  */
 export const isUsedPart = (name: string, part: Value, input: Value): boolean =>
   part === null ||

@@ -24,8 +24,8 @@ export class QuietPeriodFinder<Event extends Pick<HistoryEvent, 'process' | 'typ
   readonly #activeFaults = new Set<string>();
 
   /**
-   * Adds the next event of the history. Set `isAnnounced` for an invocation that is known to start final reads. It then
-   * needs no pause before it.
+   * Adds the next event of the history. The final phase is normally recognized by the pause that precedes it. Set
+   * `isAnnounced` for an invocation that is known to start the final reads, so that no pause is required.
    */
   add(event: Event, isUpdate: boolean, isAnnounced: boolean = false): void {
     const { process, type, time } = event;

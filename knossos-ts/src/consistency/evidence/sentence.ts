@@ -142,8 +142,8 @@ const formatKey = ({ key }: Operation, preposition: string): string =>
 const describe = (operation: Operation): string => `Process ${operation.process} ${phrase(operation, 'past')}`;
 
 /**
- * Returns a clause that explains why `write` precedes the reading operation in the first parameter. `write` is
- * undefined for the initial value.
+ * Returns a clause that explains why `write` precedes a read. The first parameter is the operation that reads. `write`
+ * is undefined for the initial value.
  */
 function explainPrecedence(
   { f }: Operation,

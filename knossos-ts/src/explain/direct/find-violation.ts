@@ -17,9 +17,11 @@ import { findSetViolation } from './set.ts';
 import { findStringViolation } from './append-string.ts';
 
 /**
- * The maximum length of a history that is scanned for a direct violation. Scanning a longer one would take more than
- * one time slice. Queues use the higher `maxGuessedOperations` instead, because this scan and the guessed order
- * together decide any queue history with unique values.
+ * The maximum length of a history that is scanned for a direct violation. The scan cannot be interrupted, so a longer
+ * history would block the event loop for too long.
+ *
+ * Queues use the higher limit `maxGuessedOperations`, because the scan is worth the delay for them. If a queue's values
+ * are unique, either this scan finds a violation or `DataType.guess` finds a legal order, so no search is needed.
  */
 const maxOperations = 200_000;
 
