@@ -120,13 +120,19 @@ export const storedOptions = (plan: OptionsOfPlan): Pick<OptionsOfPlan, 'systemO
 export const upgradeFlags = (flags: { readonly [flag: string]: unknown }): { readonly [flag: string]: unknown } =>
   renameKeys(flags, (flag) => renamedFlags.get(flag) ?? flag);
 
-/** The flags of `explore` that `harness sweep` lacks. With `--sweep`, they only chose its kind, or had no effect. */
+/**
+ * The flags of `explore` that `harness sweep` lacks. In `explore --sweep`, each of them either chose the kind of sweep
+ * or had no effect.
+ */
 const formerSweepFlags = new Set(['sweep', 'nemesis', 'liveness', 'no-liveness', 'keep-going', 'no-keep-going']);
 
-/** `explore --sweep` accepts no nemesis but `packets`, which selects the network sweep. */
+/**
+ * Returns the kind of sweep that an `explore --sweep` command runs. That command accepts only the nemesis `packets`, so
+ * any nemesis means the network sweep.
+ */
 export const formerSweepKind = (hasNemesis: boolean): 'disk' | 'network' => (hasNemesis ? 'network' : 'disk');
 
-/** Rewrites the flags of `explore --sweep` to those of `harness sweep`, with the kind of sweep under `sweep`. */
+/** Converts the flags of `explore --sweep` to those of `harness sweep`. The field `sweep` gets the kind of sweep. */
 export function upgradeSweepFlags(flags: { readonly [flag: string]: unknown }): { readonly [flag: string]: unknown } {
   if (flags['sweep'] !== true) return flags;
   const kept = Object.entries(flags).filter(([flag]) => !formerSweepFlags.has(flag));

@@ -18,8 +18,8 @@ export interface CallSite {
   /** The program's functions, innermost first. Empty without symbols, and for interpreters. */
   readonly functions: readonly string[];
   /**
-   * If a native Python extension is on the stack, the hashes of only the frames that the extension has called. Older
-   * fault scripts recorded these hashes as `stack` and `code`, and this field lets them still match.
+   * The hashes of the frames that a native Python extension has called. Set only if such an extension is on the stack.
+   * Older fault scripts recorded these hashes as `stack` and `code`, so this field is needed to match their call sites.
    */
   readonly belowExtension?: Pick<CallSite, 'stack' | 'code'>;
   /** The node's previous call, such as `sync wal/*.log`. It tells callers apart that the stack does not. */

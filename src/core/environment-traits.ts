@@ -3,7 +3,7 @@
  * up by name, because a saved run is checked and reported without opening its environment.
  */
 
-/** The values of `--env`, which stored plans have too. */
+/** The names of the environments, as they appear in `--env` and in stored plans. */
 export const environmentNames = ['docker', 'local', 'attached', 'kubernetes', 'sim'] as const;
 
 export type EnvironmentName = (typeof environmentNames)[number];

@@ -1,7 +1,7 @@
 /** The effects of a fault on a node, as data. An environment reports them along with the text that confirms a fault. */
 import { pluralize } from './format.ts';
 
-/** The unsynced data that a node lost with its power. */
+/** The unsynced data that a node lost in a power loss. */
 export interface DataLoss {
   readonly kind: 'lost-data';
   readonly node: string;
@@ -23,8 +23,8 @@ export interface DataLoss {
 export type Reaction = 'crashed' | 'exited';
 
 /**
- * One effect of a fault on a node. The kind `affected-call` means that a fault that targets a single disk call or
- * message has hit one.
+ * One effect of a fault on a node. Some faults wait for a single disk call or message. The kind `affected-call` means
+ * that such a fault has hit its target.
  */
 export type FaultEffect = DataLoss | { readonly kind: 'affected-call' | Reaction; readonly node: string };
 

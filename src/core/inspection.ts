@@ -81,8 +81,8 @@ export const roleInGroups = (groups: readonly Omit<GroupStatus, 'name'>[]): stri
   groups.every(({ leaderless }) => leaderless) ? 'node' : groups.some(({ leads }) => leads) ? 'leader' : 'follower';
 
 /**
- * Returns the inspection without the node's leader or follower role in the groups that `leaderless` names. In that set,
- * undefined stands for the whole cluster of a store that has no groups.
+ * Returns a copy of the inspection in which the node is neither leader nor follower in the `leaderless` groups. If the
+ * store has no groups, undefined in `leaderless` stands for the whole cluster.
  */
 export function withoutLeaders(inspection: Inspection, leaderless: ReadonlySet<string | undefined>): Inspection {
   if (leaderless.size === 0) return inspection;

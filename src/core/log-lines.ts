@@ -172,7 +172,7 @@ export const formatMissingProgram = (name: string): string => wording.missingPro
 
 export const findMissingProgram = (log: string): string | null => missingProgramLine.exec(log)?.[1] ?? null;
 
-/** Whether a line of a log, with its time and node, reports the start of an incarnation after the first. */
+/** Whether a log line reports that a node has restarted. `line` must include its prefix with the time and node. */
 export const isRestartLine = (line: string): boolean =>
   Number(startLine.exec(harnessLine.exec(line)?.[3] ?? '')?.[1]) > 1;
 

@@ -8,7 +8,7 @@
  * All replicas of a service share the same sites.
  */
 export interface MessageSite {
-  /** A hash that identifies the site. It covers `from`, `to`, `reply`, and the request before it was shortened. */
+  /** A hash that identifies the site. It covers `from`, `to`, `reply`, and the unshortened form of `request`. */
   readonly id: string;
   /** The sender and the receiver. Each is the name of a Compose service or of a role, or else `testClients`. */
   readonly from: string;

@@ -57,7 +57,7 @@ type NodeObservation =
       readonly node: NodeId;
       /** How often the node has exited since the crash or error. All exits while faults are active count as one. */
       readonly exits: number;
-      /** Whether the node is listening but has received no data from any client, so the client may be what is stuck. */
+      /** Whether the node is listening but has received no data from any client. If so, the client may be stuck. */
       readonly isClientStuck: boolean;
       /** A text that describes the node's last exit or, if it has not exited, why it is not ready. */
       readonly state: string;
@@ -112,7 +112,7 @@ type EnvironmentFailure =
   /** The log in which a node records its suspicions cannot be read. */
   | { readonly kind: 'unreadable-log'; readonly node: NodeId; readonly error: string };
 
-/** Observations that the test covered less than intended, because of its configuration or its machine. */
+/** Observations which show that the test covered less than intended, because of its configuration or the machine. */
 type SetupObservation =
   /** The run has fallen behind the real clock, because the machine is overloaded. */
   | { readonly kind: 'fell-behind'; readonly lag: number }
@@ -130,7 +130,7 @@ type SetupObservation =
       readonly wasSynced: boolean;
       readonly volumes: readonly string[] | null;
     }
-  /** A power loss has spared a memory-mapped file that is too large to track. */
+  /** A power loss has left a memory-mapped file intact, because the file is too large to track. */
   | { readonly kind: 'untracked-file'; readonly path: string }
   /** The volumes that got disk faults hold none of the store's data. `path` is a file that the nodes wrote instead. */
   | { readonly kind: 'unused-volumes'; readonly use: 'unwritten' }
@@ -158,7 +158,10 @@ type DriverObservation =
     }
   | { readonly kind: 'late-healing' }
   | { readonly kind: 'late-final-reads'; readonly limit?: number }
-  /** For `count` keys, such as `example`, every node answered the read of its local value with a redirect. */
+  /**
+   * No node claims to hold `count` of the keys: every node redirected the read of its local value. `example` is one of
+   * these keys.
+   */
   | { readonly kind: 'unowned-keys'; readonly count: number; readonly example: string }
   | { readonly kind: 'step-budget'; readonly steps: number }
   /** The healthy nodes have taken many steps without recovering. */

@@ -32,13 +32,16 @@ const listUserFrames = (trace: readonly string[]): readonly string[] =>
 export const findUserFrame = (trace: readonly string[]): string | null =>
   listUserFrames(trace).at(trace.some(startsTraceback) ? -1 : 0) ?? null;
 
-/** Returns the user's frames of the thread that was running when Go or Python got SIGABRT, innermost first. */
+/**
+ * Parses the dump that Go or Python prints on SIGABRT. Returns the running thread's frames in the user's code,
+ * innermost first.
+ */
 export function findAbortedFrames(output: string): readonly string[] {
   const [, ...dumps] = output.split(/SIGABRT: abort|Fatal Python error: Aborted/);
   const running = (dumps.at(-1) ?? '')
     .split('\n\n')
     .filter((text) => /^(?:Current thread|goroutine .*\[runn)/.test(text));
-  // Go's wrapper of a go statement has the same line as the statement itself.
+  // Remove duplicates: Go wraps a `go` statement in a function, whose frame has the same line as the statement.
   return running.map((text) => [...new Set(listUserFrames(text.split('\n')))]).find(({ length }) => length > 0) ?? [];
 }
 

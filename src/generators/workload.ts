@@ -66,7 +66,10 @@ export interface Workload {
    * events of the main phase before it starts.
    */
   final(plan: WorkloadPlan): Generator;
-  /** Returns how long the generator from `final` deliberately waits. The final phase gets that much more time. */
+  /**
+   * Returns the time that the generator returned by `final` spends waiting on purpose. The time limit of the final
+   * phase is extended by this amount.
+   */
   finalWait?(values: OptionValues): Duration;
   /** Returns a copy of the workload that is adapted to the system. Needed if the system defines its own operations. */
   forSystem?(system: PublicSystem): Workload;
@@ -91,9 +94,9 @@ export interface ProgramWorkload extends Workload {
      */
     readonly overrides?: Pick<ProgramWorkload, 'api' | 'functions' | 'property' | 'remarks'>;
     /**
-     * Classifies an invocation, which helps to find the final phase. That phase comes after the last invocation that is
-     * classified as `update`. An invocation that is classified as `start` may be its first. Default: `add` and
-     * `broadcast` are updates.
+     * Classifies an invocation, which helps to find the final phase. The final phase comes after the last `update`.
+     * `start` marks an invocation that could be the first of the final phase. Default: `add` and `broadcast` are
+     * updates.
      */
     readonly classify?: (invocation: Omit<RecordedEvent, 'process'>) => 'update' | 'start' | undefined;
     /**
@@ -186,7 +189,7 @@ export interface PropertyViolation {
   readonly others: readonly Operation[];
   /** Set if only the final phase can show this anomaly, so that shrinking must keep that phase. */
   readonly needsFinalPhase?: true;
-  /** Advice in full sentences that names a setting that would explain the anomaly, or a weaker claim that allows it. */
+  /** Advice in full sentences. It names a setting that would explain the anomaly, or a weaker claim that allows it. */
   readonly hint?: string;
   /** Set if the only anomaly is an update that had not arrived by the end of the run. More time might resolve it. */
   readonly isOverdue?: true;
