@@ -13,13 +13,13 @@ export const isStaleRead = ({ anomaly }: Violation): boolean => anomaly === 'sta
 export const isLoss = ({ anomaly = '' }: Violation): boolean =>
   ['lost write', 'lost update', 'incompatible orders'].includes(anomaly);
 
-/** Whether an operation missed a write that a power loss can have erased. */
+/** Whether an operation missed a write that a power loss could have erased. */
 export const followsPowerLoss = (violation: Violation): boolean =>
   violation.faults.includes('power') &&
   violation.writtenAfterPowerLoss !== true &&
   (isLoss(violation) || isStaleRead(violation));
 
-/** Whether two conditional writes replaced the same value, although no fault can have undone the first. */
+/** Whether two conditional writes replaced the same value, although no fault could have undone the first write. */
 export const isCasRace = ({ anomaly, functions, faults, failover }: Violation): boolean =>
   anomaly === 'lost update' && functions.includes('cas') && faults.length === 0 && !failover;
 

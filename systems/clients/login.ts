@@ -28,7 +28,7 @@ export interface Authentication<T> {
   find(settings: Settings): readonly Login[];
   /** The protocol's default login, which is tried last. */
   readonly fallback: Login;
-  /** `tls` is undefined if TLS is off. */
+  /** Opens a connection with the given login. `tls` is undefined if TLS is off. */
   open(login: Login, address: StoreAddress, tls: TlsSettings | undefined): Promise<T>;
   /** Whether the server has rejected the credentials. */
   isDenied(error: unknown): boolean;
@@ -47,8 +47,9 @@ export function authenticate<T>(method: Authentication<T>): (address: StoreAddre
     const logins = listLogins(method, address);
     const known = accepted.get(address.url);
     const tls = tlsSettings(address);
-    // Without `addresses`, the cluster was already running, so a rejection is a usage error and fails the run at once.
-    // A node that the harness has just started may not have its accounts and certificates yet.
+    // `addresses` is missing if the cluster was already running. A rejected login is then a usage error, which fails
+    // the run at once. If the harness started the cluster, a rejection is an ordinary error, because a new node may not
+    // have its accounts and certificates yet.
     const Rejection = address.addresses === undefined ? UsageError : Error;
     let denial: unknown;
     for (const login of logins.toSorted((one, other) => Number(other === known) - Number(one === known)))

@@ -3,9 +3,12 @@
  */
 
 /**
- * Returns a function that tries the `questions` in order, and returns the first answer, or null if the server declines
- * them all. `isDeclined` recognizes the error for an unsupported or forbidden question, which is never asked again. Any
- * other error is thrown. Otherwise, a replica that is too busy to report its role could be taken for a primary.
+ * Returns a function that tries the `questions` in order and returns the first answer. The function returns null if the
+ * server declines them all. `isDeclined` recognizes the error for an unsupported or forbidden question. A declined
+ * question is never asked again.
+ *
+ * Any other error is thrown. If it were ignored, a replica that is too busy to report its role could be taken for a
+ * primary.
  */
 export function firstAnswer<T>(
   isDeclined: (error: unknown) => boolean,

@@ -73,8 +73,9 @@ const queueOf = (key: string): string => `harness-${key}`;
 const parse = ({ content }: Message): Json => JSON.parse(content.toString()) as Json;
 
 /**
- * The body of the marker message, which a drain publishes and then reads up to. It is not JSON, so it differs from
- * every test message. It is not empty, because some brokers would wait forever for the body.
+ * The body of the marker message. A drain publishes the marker, and then reads until the marker arrives. The body is
+ * not JSON, so it differs from every test message. It must not be empty, because some brokers wait forever for an empty
+ * body.
  */
 const markerText = 'marker';
 const isMarker = ({ content }: Message): boolean => content.toString() === markerText;

@@ -56,8 +56,8 @@ interface GrpcCredentials {
 }
 
 /**
- * Applies the TLS settings by patching the internals of the etcd3 library. For the connection that logs in, the
- * library's public options can neither skip certificate verification nor change the server name.
+ * Applies the TLS settings by patching the internals of the etcd3 library. The library's public options are not enough:
+ * they cannot skip certificate verification or change the server name for the connection that logs in.
  */
 function applyTls(connection: Etcd3, tls: TlsSettings): Etcd3 {
   const { credentials } = (Reflect.get(connection, 'pool') as { authenticator: { credentials: GrpcCredentials } })

@@ -140,9 +140,9 @@ export const mongodb: ClientDefinition<MemberClient> = {
     if (myState === memberStates.startup || myState === memberStates.initialSync)
       throw new Error('the member has not loaded its data yet');
     if (myState !== undefined) {
-      // A newly elected member already reports the state primary while it catches up, but serves no requests, so also
-      // ask whether it is writable. Catching up lasts until a heartbeat to the old primary has timed out, by default
-      // for 10 s.
+      // Also ask whether the member is writable. A newly elected member reports itself as primary while it is still
+      // catching up and serves no requests. Catching up lasts until a heartbeat to the old primary times out, which
+      // takes 10 s by default.
       const leader = myState === memberStates.primary && (await own.hello())?.['isWritablePrimary'] !== false;
       return { leader, ...(term === undefined ? {} : { term: Number(term) }) };
     }

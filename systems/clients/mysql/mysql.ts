@@ -70,15 +70,18 @@ async function prepareSession(connection: Connection, address: StoreAddress): Pr
   return isGalera;
 }
 
-/** Whether a replica thread runs, according to status variables that need no privilege. MySQL 8 lacks them. */
+/**
+ * Whether a replica thread is running, according to status variables that any user can read. Returns null if the server
+ * lacks these variables, as MySQL 8 does.
+ */
 async function runsReplicaThreads(connection: Connection): Promise<boolean | null> {
   const values = [...(await show(connection, 'status', 'Slave_running', 'Slaves_running')).values()];
   return values.length === 0 ? null : values.some((value) => !['0', 'OFF'].includes(value));
 }
 
 /**
- * Returns a function that tells whether the node is a replica. `read_only` alone does not: many replicas do not set it,
- * and root ignores it.
+ * Returns a function that tells whether the node is a replica. Checking `read_only` is not enough: many replicas do not
+ * set that variable, and root can write in spite of it.
  */
 function replicaTest(connection: Connection): () => Promise<boolean> {
   const ask = (query: string): Promise<{ [column: string]: string | number | bigint }[]> => connection.query(query);
@@ -108,15 +111,15 @@ async function hidesReplication(connection: Connection): Promise<boolean> {
 }
 
 /**
- * Throws if several unrelated servers accept writes, and the user may not ask which of them are replicas. The test
- * would write to a replica, and blame the store for the stale reads that follow.
+ * Throws if several unrelated servers accept writes, and the account lacks the privilege to ask which of them are
+ * replicas. Without this check, the test would write to a replica and blame the store for the resulting stale reads.
  */
 async function requireKnownPrimary(first: MysqlClient, address: StoreAddress): Promise<void> {
   if (first.isGalera || !(await hidesReplication(first.connection))) return;
   const identify = async (own: MysqlClient): Promise<string | undefined> => {
     const variables = await show(own.connection, 'variables', 'group_replication_group_name', 'server_id');
-    // Identify a writable node by its replication group, because all members of one group may accept writes. Otherwise
-    // use its server id, because several proxies may lead to the same server.
+    // Count the members of a replication group as one writer, because all of them can accept writes. Identify any other
+    // node by its server id, because several proxies may lead to the same server.
     return (await own.isReplica())
       ? undefined
       : variables.get('group_replication_group_name') || variables.get('server_id');

@@ -69,8 +69,8 @@ export const connect: (address: StoreAddress) => Promise<Client> = authenticate(
         throw isFromServer(second) ? second : error;
       });
     }),
-  // SQLSTATE class 28 is invalid authorization, and 3D000 is an unknown database. Two cases show only in the message: a
-  // missing password, which the library itself reports, and the errors of PgBouncer, which all have the same code.
+  // SQLSTATE class 28 is invalid authorization, and 3D000 is an unknown database. Two cases need the message instead.
+  // The library itself reports a missing password, and PgBouncer uses the same code for all its errors.
   isDenied: (error) =>
     /^(?:28|3D000)/.test(codeOf(error)) ||
     /client password must be|authentication failed|no such (?:user|database)/.test(String(error)),

@@ -42,7 +42,9 @@ export interface PostgresClient extends Required<Pick<StoreClient, (typeof funct
   peek(key: string): Promise<Json>;
 }
 
-/** Returns the first value of a query's result, or null if it is empty or the server declines the query. */
+/**
+ * Returns the first value of a query's result. Returns null if the result is empty or the server declines the query.
+ */
 async function ask(
   connection: Client,
   query: string,

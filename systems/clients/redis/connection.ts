@@ -79,7 +79,7 @@ export const connect: (address: StoreAddress) => Promise<Connection> = authentic
         )()) ?? {};
       const mode = fields['redis_mode'] ?? fields['server_mode'] ?? fields['mode'];
       if (mode === 'sentinel') throw new Error('it is a Sentinel, which holds no data');
-      // In these stores, redis_version is the version that they imitate.
+      // Kvrocks and Dragonfly have their own version field. Their redis_version is the Redis version that they imitate.
       const product = ['kvrocks', 'dragonfly'].find((name) => `${name}_version` in fields);
       const version = product
         ? `${fields[`${product}_version`]} (${product})`

@@ -90,12 +90,12 @@ function roleQuestion({ server }: Connection, { run }: StoreAddress): RedisClien
 }
 
 /**
- * Matches the states of a replica's link to its primary before the replica has synced. The pattern lists these states
- * because Redis-compatible stores differ more in what they call the synced state.
+ * Matches the link states of a replica that has not yet synced with its primary. Matching the synced state instead
+ * would be less reliable, because its name varies more among Redis-compatible stores.
  */
 const unsynced = /^(?:none|unknown|down|connect|connecting|handshake|preparation|sync|full.sync)$/;
 
-/** Like `role`, but throws until a replica has synced. Before that, it could be promoted with no data. */
+/** Like `role`, but throws for a replica that has not synced yet. Such a replica could be promoted with no data. */
 async function syncedRole(own: RedisClient): Promise<Role | null> {
   const role = await own.role();
   if (unsynced.test(role?.link ?? '')) throw new Error(`the replica has no data yet: ${role?.link}`);

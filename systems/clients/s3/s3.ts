@@ -62,12 +62,15 @@ const isDeclined = (error: unknown): boolean => [403, 405, 501].includes(statusO
 
 const bucketOf = ({ run }: StoreAddress): string => `harness-${run}`;
 
-/** Rejects unless an S3 API accepts the login. A web console may answer any request with status 200. */
+/**
+ * Rejects unless the endpoint is an S3 API and accepts the login. Status 200 alone does not prove that, because a web
+ * console may answer every request with it.
+ */
 async function probe(api: S3, Bucket: string): Promise<true> {
   const limit = { abortSignal: AbortSignal.timeout(connectTimeoutMs) };
   const list = await optional(isDeclined, api.listBuckets({}, limit));
   if (list === null)
-    // The access key may be restricted to its own buckets, and so cannot list them. Test it with a read instead.
+    // An access key that is restricted to its own buckets cannot list buckets. Test the key with a read instead.
     await api.getObject({ Bucket, Key: 'absent' }, limit).catch((error: unknown) => {
       if (!nameOf(error).startsWith('NoSuch')) throw error;
     });
