@@ -43,7 +43,7 @@ export function readAtDeadline(calls: readonly Call[], values: OptionValues): Ge
 }
 
 /**
- * Calls `judge` with the first successful and the last final read of each replica, and returns the worst result.
+ * Calls `judge` with two final reads of each replica: the first that succeeded, and the last. Returns the worst result.
  * Replicas are judged separately because one of them may have a stale cache. A replica whose last read failed is
  * skipped. Returns undefined if all replicas are skipped.
  */

@@ -95,8 +95,8 @@ interface Assertion extends Error {
 }
 
 /**
- * Returns the message of a failed assertion without color codes. For two unequal numbers, it writes its own message,
- * because Node would show a diff, which is unreadable on one line.
+ * Returns the message of a failed assertion without color codes. For two unequal numbers, returns a short message
+ * instead of Node's diff, which is unreadable on one line.
  */
 function describeAssertion({ message, generatedMessage, operator, actual, expected }: Assertion): string {
   return generatedMessage === true &&

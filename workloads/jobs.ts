@@ -53,8 +53,9 @@ function checkListing(
   isOnce: boolean,
 ): PropertyResult {
   const runs = groupBy(executionsIn(last), (job) => job);
-  // Group the submits by job. A job may have several, because an idempotent call is recorded again if a retry may
-  // arrive after the service has forgotten its id. Each submit that did not fail allows one run of the job.
+  // Group the submits by job. Each submit that did not fail allows one run of the job. A job can have several submits:
+  // if a retry could arrive after the service has forgotten the call's id, the history records that retry as another
+  // call.
   const all = Array.from(
     groupBy(
       history.filter(({ f }) => f === 'submit'),

@@ -109,8 +109,8 @@ class RegisterCalls implements Generator {
   readonly #settings: Settings;
   readonly #keys: KeyRotation<Register>;
   /**
-   * The keys that were retired when `keyEpoch` last increased, and that still await one more read. That read can reveal
-   * a lost write before a restart repairs the damage.
+   * The keys that were retired when `keyEpoch` last increased. Each stays in this list until it is read once more. That
+   * read can reveal a lost write before a restart repairs the damage.
    */
   readonly #replaced: readonly string[];
 

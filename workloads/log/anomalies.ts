@@ -35,7 +35,7 @@ interface LogAnalysis {
   readonly isEmptied: boolean;
   /** Whether an undelivered message is followed by a delivered one. */
   readonly hasHole: boolean;
-  /** The number of delivered messages that the last poll from the start of the log no longer returned. */
+  /** The number of messages that were delivered once, but were missing from the last poll from the start of the log. */
   readonly deleted: number;
   /** The number of delivered messages whose place in the log is unknown, because a poll lacked offsets. */
   readonly unordered: number;
@@ -80,7 +80,7 @@ interface Entry extends SeenMessage {
 interface Log extends LogHistory, LogRules {
   /** One entry for each known offset, sorted by offset. */
   readonly entries: readonly Entry[];
-  /** The entries of the acknowledged sends whose offsets are known and that were not retries, sorted by invocation. */
+  /** The entries of the acknowledged sends, sorted by invocation. Omits retries and sends with an unknown offset. */
   readonly acknowledged: readonly Entry[];
   /**
    * The first poll that returned each offset, including polls that are not judged. If the log retains its messages, only
@@ -362,8 +362,8 @@ function findLastEmptyPolls({ polls }: Log, final: FinalPhase): readonly Poll[] 
 }
 
 /**
- * Finds delivered messages that the final polls no longer return, although they return older ones. Retention cannot
- * explain that.
+ * Finds delivered messages that the final polls no longer return, although those polls return older messages. Retention
+ * cannot explain such a loss, because it deletes the oldest messages first.
  */
 function findTruncated(log: Log, final: FinalPhase): readonly PropertyViolation[] {
   const lastByNode = findLastEmptyPolls(log, final);

@@ -42,12 +42,12 @@ export interface LogHistory {
   /** The sends by message, whatever their outcome. */
   readonly sends: Map<MessageId, Operation>;
   /**
-   * For each message that was sent again after a timeout, its first send. For such a message, `sends` holds the
+   * Maps each message that was sent again after a timeout to its first send. For such a message, `sends` holds the
    * acknowledged retry if there is one.
    */
   readonly retried: Map<MessageId, Operation>;
   readonly polls: Poll[];
-  /** The messages of the polls that lack an offset. `polls` omits those polls. */
+  /** The messages of each poll whose result lacks at least one offset. `polls` omits those polls. */
   readonly withoutOffsets: SeenMessage[];
   /** The offset commits. Failed commits are included, because they may have been applied to some of their keys. */
   readonly commits: OffsetOperation[];
@@ -113,8 +113,8 @@ class LogBuilder {
   }
 
   /**
-   * Records a send. A client may send a message again after a definite failure and, in a recorded history, after a
-   * timeout. Any other repeated send that does not fail sets `regularUntil`.
+   * Records a send. A client is allowed to send a message again after a definite failure. In a history from another
+   * tool, it is also allowed to do so after a timeout. Any other repeated send sets `regularUntil`, unless it fails.
    */
   addSend(operation: Operation): void {
     const id = valueKey(operation.input);

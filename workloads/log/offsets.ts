@@ -5,7 +5,8 @@
 import type { Json } from '../../src/core/json.ts';
 
 /**
- * A safe integer, or else the text of a larger integer or of a stream id. `(5-0` is the position after the id `5-0`.
+ * An offset in a log. A safe integer is a number. A larger integer or a Redis stream id is a string. A leading `(`
+ * means the position after an id, as in `(5-0`.
  */
 export type Offset = number | string;
 

@@ -110,7 +110,8 @@ interface Place {
 const placeOf = (key: Json): Place => ({ key, partition: null });
 
 /**
- * Applies the topic and the partition that a record names. A negative partition means that the producer chooses one.
+ * Returns `place`, updated with the topic and the partition that a record names. A negative partition is ignored,
+ * because it only means that the producer chooses the partition.
  */
 function narrow(place: Place, { topic = null, partition = null }: Roles): Place {
   const number = readOffset(partition);
@@ -169,8 +170,8 @@ export const hasSend = ({ f, value }: Recorded): boolean =>
 const ignored = /^(crash|debug-topic-partitions|commit([_-]offsets)?|list[_-]committed[_-]offsets)$/;
 
 /**
- * Matches the fields which show that an assign may also seek. `abridged?` marks an event from a format such as
- * history.txt, which omits those fields, so a seek cannot be ruled out.
+ * Matches the names of fields which show that an assign may also have done a seek. The field `abridged?` counts too. It
+ * marks an event from a format that omits extra fields, such as history.txt, so a seek cannot be ruled out.
  */
 const seeks = /seek|offset|^abridged\?$/i;
 
@@ -247,8 +248,8 @@ export class LogConverter implements RecordedConverter {
   }
 
   /**
-   * Reads the log, the input and the start offset of an invocation. The log's key may be in a field of the event, in
-   * the first half of a `[key value]` pair, or missing.
+   * Reads the log, the input and the start offset of an invocation. The log's key comes from a field of the event or
+   * from the first half of a `[key value]` pair. The key can also be missing.
    */
   #readRequest(f: string, { value, fields }: Recorded): Request {
     const unread = hasParts(f)
@@ -290,7 +291,10 @@ export class LogConverter implements RecordedConverter {
   }
 
   /**
-   * Reads one offset in the log at `place`, a record such as `{topic, partition, offset}`, or a map of keys to offsets.
+   * Reads positions in any of these forms:
+   * - a single offset, which belongs to the log at `place`
+   * - a record such as `{topic, partition, offset}`
+   * - a map of keys to offsets
    */
   #readPositions(place: Place, value: Json): Positions | null {
     if (value === null) return {};
@@ -378,7 +382,13 @@ export class LogConverter implements RecordedConverter {
     return offset === undefined ? null : [{ ...known, offset }];
   }
 
-  /** Reads the result of a send: `[offset message]`, the message, a record, or an offset if `isBare` allows that. */
+  /**
+   * Reads the result of a send, which has one of these forms:
+   * - an `[offset message]` pair
+   * - the message itself
+   * - a record
+   * - a bare offset, if `isBare` is set
+   */
   #completeSend(send: Send, result: Json, isBare: boolean): Completed<Send> {
     const isInput = sameJson(result, send.message);
     if (isInput && !(isBare && typeof result === 'number')) return send;
@@ -417,8 +427,8 @@ export class LogConverter implements RecordedConverter {
   }
 
   /**
-   * Passes each record of a poll's result to `add`, and returns undefined. The result is a record, a batch of records,
-   * a list of either, or a map of keys to lists.
+   * Passes each record of a poll's result to `add`, and returns undefined on success. The poll's result is a record, a
+   * batch of records, a list of records or batches, or a map of keys to lists.
    */
   #readRecords(place: Place, result: Json, add: AddRecord): Completed<undefined> {
     if (result === null) return undefined;
@@ -433,7 +443,13 @@ export class LogConverter implements RecordedConverter {
     });
   }
 
-  /** Reads `[offset message]`, a record with an offset and a message, a batch, or the `[stream entries]` of XREAD. */
+  /**
+   * Reads one item of a poll's result, which has one of these forms:
+   * - an `[offset message]` pair
+   * - a `[stream entries]` pair, as Redis's XREAD returns it
+   * - a record with an offset and a message
+   * - a batch of records
+   */
   #readItem(place: Place, item: Json, add: AddRecord): Completed<undefined> {
     if (isPair(item)) {
       const offset = readOffset(item[0]);
@@ -464,8 +480,8 @@ function findProblem<T>(items: readonly T[], read: (item: T) => Completed<undefi
 }
 
 /**
- * Whether the field shows that its record describes one position, like `{topic: "a", offset: 3}`. The record could
- * otherwise be a map from logs to offsets, in which a log happens to be called `topic` or `offset`.
+ * Whether the field shows that its object describes one position, like `{topic: "a", offset: 3}`. The field's name
+ * alone does not show that: the object could be a map from logs to offsets, with a log called `topic` or `offset`.
  */
 function isPositionField(name: string, value: Json, { key }: Place): boolean {
   const role = roleOf(name);

@@ -22,7 +22,7 @@ import {
   isRewind,
 } from './recorded-forms.ts';
 
-/** The position at which a consumer starts a newly assigned log. Null is a committed offset, which is unknown. */
+/** The offset at which a consumer starts a newly assigned log. Null means the committed offset, which is unknown. */
 type Start = 0 | null;
 
 /** Maps each log to a start offset, as a number from `OffsetScale`. Null is an unknown offset. */
@@ -93,9 +93,9 @@ function collectContents(operations: readonly Operation[]): Contents {
 }
 
 /**
- * Returns a function that finds the partitions of a send that names only its topic, as after a timeout. The function
- * returns one copy of the send for each partition from which polls returned its message. If `mayRepeat` is false and
- * the message was sent only once, the send can explain only one of those partitions, and gets the first.
+ * Returns a function that finds the partition of a send that names only its topic, such as a send that timed out. The
+ * function returns one copy of the send for each partition in which polls found the message. If `mayRepeat` is false
+ * and the message was sent only once, the function returns a copy for only the first of those partitions.
  */
 function findPartitions(contents: Contents): (send: Send, mayRepeat: boolean) => readonly Send[] {
   const { topics } = contents;
@@ -177,7 +177,8 @@ const mayBeBase64 = (value: Json): boolean =>
   typeof value === 'string' && value.length % 4 === 0 && /^[a-z\d+/]+={0,2}$/i.test(value);
 
 /**
- * Returns why the polls cannot be compared with the sends, if they name their logs or write their messages differently.
+ * Detects polls that name their logs or encode their messages differently from the sends, so that the two cannot be
+ * compared. Returns a description of the mismatch, or undefined if there is none.
  */
 function findMismatch({ sends, batches, topics }: Contents): string | undefined {
   if (batches.length === 0) return undefined;

@@ -87,12 +87,13 @@ const violation = (name: string, watch: Operation, text: string, change?: Change
 function checkOrder(watch: Operation, changes: ReadonlyMap<number, Change>): PropertyViolation | undefined {
   const { from } = watch.input as WatchRequest;
   const received: WatchEvent[] = [];
-  /** The highest revision of an event. */
+  /** The highest revision among the events so far. */
   let latest = -Infinity;
   for (const response of responsesOf(watch)) {
     if ('progress' in response) {
       const notice = `a progress notice for revision ${response.progress}`;
-      // A client that resumed from a notice before its start revision would get events that it did not request.
+      // A notice must not precede the watch's start revision. A client that resumed from such a notice would get events
+      // that it did not request.
       if (response.progress < from - 1)
         return violation('progress notice before the start', watch, `${notice}, which is before its start`);
     }
