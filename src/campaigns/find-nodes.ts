@@ -1,8 +1,9 @@
 /**
  * Determines the nodes of the stores that a command is about to test. A store in a Compose project or a Kubernetes
- * namespace consists of members (containers or pods), and only some members may be nodes. If the store's definition and
+ * namespace consists of members (containers or pods), and not every member is a node. If the store's definition and
  * `--services` do not identify the nodes and their client ports, discovery finds them by trying the client on the
- * running members. `findEntries` does this for both Compose and Kubernetes, and a `Finder` holds what differs.
+ * running members. `findEntries` runs discovery, and a `Finder` holds the parts that are specific to Compose or
+ * Kubernetes.
  */
 import { join } from 'node:path';
 import { type Definitions, type LoadedDefinitions, withResolved } from '../catalogue/configuration.ts';
@@ -55,7 +56,7 @@ interface Finder {
 }
 
 /**
- * Returns the definitions in which the stores in `names` have their nodes. The nodes are also recorded in
+ * Determines the nodes of the stores in `names`, and returns the updated definitions. The nodes are also recorded in
  * `source.services`, so that worker threads and saved runs need not repeat discovery. A store whose Compose files are
  * rejected is listed in `catalogue.unusable`, and the other stores still run.
  */

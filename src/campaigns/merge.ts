@@ -82,14 +82,14 @@ function whyLeft(cell: number, group: ShardGroup): string {
 
 export interface JudgedSweep extends ReturnType<typeof mergeSweeps>, Pick<ShardResult, 'asked'> {
   readonly kind: 'sweep';
-  /** The row of the shard that decides the verdict. */
+  /** The summary row of the first shard that failed, or else of the first shard. */
   readonly row: RunSummary;
 }
 
 export interface JudgedExploration extends MergedResults, Pick<ShardResult, 'asked' | 'checksDeterminism' | 'wanted'> {
   readonly kind: 'exploration';
   readonly exploration: Exploration;
-  /** The row of the shard that decides the verdict. */
+  /** The summary row of the shard that determines the verdict. */
   readonly row: RunSummary;
   /** Whether `row` describes a saved run. */
   readonly hasRun: boolean;
@@ -100,8 +100,8 @@ export interface JudgedExploration extends MergedResults, Pick<ShardResult, 'ask
 }
 
 /**
- * Judges the shards of `explore` or `sweep` together. Returns null if no shard has a result. For each source folder,
- * `moved` maps the old name to the new name of each run that the merge had to rename.
+ * Judges the shards of `explore` or `sweep` together. Returns null if no shard has a result. `moved` lists the runs
+ * that the merge had to rename: for each source folder, it maps their old names to their new names.
  */
 export function judgeExploreShards(
   group: ShardGroup,

@@ -87,7 +87,7 @@ export type RunOptions = StoreOption &
   }>;
 
 export type KubernetesOptions = Optional<{
-  /** The context of kubectl. The current one is never assumed. */
+  /** The kubectl context to use. harness never falls back to the current context. */
   context: string;
   /** The namespace of the store's pods. It needs a label that allows faults. */
   namespace: string;
@@ -99,7 +99,7 @@ export type KubernetesOptions = Optional<{
   agentImage: string;
   /** The image that relays the clients' connections. */
   relayImage: string;
-  /** Whether to inject faults after which a pod has lost its data, or does not return. */
+  /** Whether to allow faults that would destroy a pod's data, or after which the pod would not come back. */
   allowDataLoss: boolean;
 }>;
 
@@ -179,7 +179,7 @@ export type DiskSweepOptions = Omit<RunOptions, NotInSweeps> &
      * place in the store that changes the disk, or each kind of message.
      */
     stages: number;
-    /** The reactions to a fault that fail the sweep too: a node crashes, or refuses to start again. */
+    /** The reactions to a fault that also count as failures: a node crashes, or it refuses to start again. */
     failOn: readonly SweepReaction[];
     /**
      * Restricts the sweep to these sites. Each entry is a site's id from the table that a sweep prints, or a part of

@@ -74,8 +74,8 @@ interface Method {
   /** How long to wait for a new leader. */
   readonly maxWait: Duration;
   /**
-   * Whether the system is a store. Its wait for a leader starts only once the cluster is up, and the run ends early if
-   * the store turns out to be leaderless.
+   * Whether the system is a store. For a store, the wait for a leader starts only once the cluster is up, and the run
+   * ends early if the store turns out to be leaderless.
    */
   readonly isStore?: boolean;
   /** If given, it collects the messages of the run. */
@@ -212,9 +212,9 @@ class LeaderIsolator {
   }
 
   /**
-   * Whether the store may have several writers and no leader, like MySQL in multi-primary mode. That is possible if a
-   * node reports itself as leader but reports no term. The run's setup phase detects such stores, so no node is
-   * isolated before that phase is over.
+   * Whether the store might have several writers and no leader, like MySQL in multi-primary mode. The sign of this is a
+   * node that reports itself as leader but reports no term. In that case, no node is isolated until the end of the
+   * run's setup phase, which detects stores with several writers.
    */
   get #mayHaveWriters(): boolean {
     return (
@@ -230,8 +230,8 @@ class LeaderIsolator {
       const time = now - failover.since;
       this.failovers.push(time);
       this.#failover = null;
-      // Stop measuring if no leader has a higher term, because the deposed leader could then be mistaken for a new one.
-      // Also stop after a slow failover, because simulating another would cost too much CPU time.
+      // Stop measuring unless some leader has a higher term than the deposed leader, which could otherwise be mistaken
+      // for a new leader. Also stop after a slow failover, because simulating another would cost too much CPU time.
       const term = failover.lost.find(({ name }) => name === '')?.term ?? Infinity;
       const hasNewTerm = [...this.#seen.values()].some((one) => isLeading(one) && (one.term ?? term) > term);
       if (!hasNewTerm || isSlow(time) || this.failovers.length === isolations) return this.#end();

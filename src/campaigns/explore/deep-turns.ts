@@ -42,7 +42,10 @@ const programTurns: readonly (DeepTurn | null)[] = [
   { profile: 'double-votes', changes: 24, nemeses: withKills },
 ];
 
-/** Returns the kind of quorum churn for this seed of a node program. Null means fault bursts or long faults instead. */
+/**
+ * Returns the kind of quorum churn that this seed uses to test a node program. Returns null if the seed uses fault
+ * bursts or long faults instead.
+ */
 export const programTurn = (seed: number): DeepTurn | null => programTurns[seed % programTurns.length] ?? null;
 
 /** Stores keep their usual runs, except for one heavy run in this many seeds. */

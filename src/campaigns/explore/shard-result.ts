@@ -15,7 +15,10 @@ import type { SweepResults } from '../sweep/results.ts';
 
 export interface ShardResult {
   readonly schema: 1;
-  /** The flags that determine which runs are executed, by name. For a sweep, the key `sweep` is `disk` or `network`. */
+  /**
+   * The flags that determine which runs are executed, keyed by flag name. A sweep adds the key `sweep`, with the value
+   * `disk` or `network`.
+   */
   readonly asked: { readonly [flag: string]: unknown };
   /** The number of seeds over all shards. */
   readonly wanted: number;

@@ -6,7 +6,7 @@ import { type Exploration, judgeExploration } from './exploration.ts';
 /** The size of each machine's seed range if `--seeds` is not given. Running that many seeds would take months. */
 export const seedsPerMachine = 1e9;
 
-/** Returns a function that says whether the time is up, or has been up for `extraMs`. */
+/** Starts the clock. The returned function says whether the time budget, extended by `extraMs`, is used up. */
 export function startClock({ seconds }: TimeBudget): (extraMs?: number) => boolean {
   const end = performance.now() + 1000 * seconds;
   return (extraMs = 0) => performance.now() >= end + extraMs;

@@ -61,8 +61,8 @@ export async function checkNeverWorked(
     ...(saved.folder === null ? [] : [`The logs and the report are in ${saved.folder.path}`]),
   ];
   const reasons = [
-    // Keep the first reason of an inconclusive run, because it may show that the simulation is at fault, not the
-    // program.
+    // If the run was inconclusive, keep its first reason. That reason may show that the problem lies in the simulation
+    // rather than in the program.
     ...(report.outcome.exitCode === 2 ? (report.reasonData?.slice(0, 1) ?? []) : []),
     ...remarks.map((text) => ({ kind: 'remark', text }) as const),
   ];

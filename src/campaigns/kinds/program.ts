@@ -86,8 +86,8 @@ async function measure(setup: Setup, test: Test, signal: AbortSignal): Promise<C
     const short = { ...test, plan: { ...test.plan, timeLimit: faultFreeTime } };
     const more = seemsSlow && !signal.aborted ? [await run({ ...unsavedRun, test: short, environment, signal })] : [];
     const period = findTimerPeriod(messages, test.plan.nodes);
-    // A lin-kv program probably elects a leader, even if none was recognized. `period` may then be its heartbeat
-    // interval, which is too short, so also measure its first election timeout.
+    // A lin-kv program probably elects a leader, even if none was recognized. `period` might then be the heartbeat
+    // interval, which is too short as an estimate of the timeout. So also measure the first election timeout.
     const first = test.workload.name === 'lin-kv' ? findFirstTimeout(messages, test.plan.nodes) : null;
     const fallback = firstElection ?? (period === null ? null : Math.max(period, first ?? 0));
     return estimate(

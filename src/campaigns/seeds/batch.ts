@@ -90,8 +90,8 @@ function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
     const headline = `${refused.seeds} of ${pluralize(count, 'seed')} failed after a refused system call.`;
     return { kind: 'inconclusive', exitCode: 2, headline, reasons: [`Seed ${refused.first}: ${refused.reason}`] };
   }
-  // A spinning node does not fail its seed, but only makes it inconclusive. A batch tolerates a few inconclusive seeds,
-  // so report the spin here, or the batch could pass.
+  // A node that spins makes its seed inconclusive, not failed. A batch can pass with a few inconclusive seeds, so the
+  // spin must be reported here.
   for (const doubt of doubts)
     for (const { node } of ofKind(observationsOf(doubt), 'spin')) {
       const headline = `Seed ${doubt.first}: ${node} spins, in an endless loop or a busy wait.`;

@@ -124,7 +124,8 @@ async function runSimulated(
     if (first !== null && campaign.seeds.isOutOfTime?.(maxOvertimeMs) === true) overdue.abort();
   }, overtimePollMs);
   const onFailure = (result: SeedResult): void => {
-    // Stop abandoning overdue seeds, because this failure is reported only after its rerun and all lower seeds finish.
+    // Cancel the timer that abandons overdue seeds. This failure can be reported only after its rerun and all lower
+    // seeds have finished, so they must not be abandoned.
     clearInterval(timer);
     found.add(result);
   };

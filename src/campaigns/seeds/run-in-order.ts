@@ -6,14 +6,14 @@ export interface OrderedRuns {
   readonly count: number;
   /** Whether the time budget is used up. No further run starts then, but the first run always starts. */
   readonly isOutOfTime?: (() => boolean) | undefined;
-  /** Whether the runs after this result are not needed. */
+  /** Whether this result makes all later runs unnecessary. */
   readonly isLast?: (result: SeedResult) => boolean;
   /** Whether the results reported so far are enough. */
   readonly isComplete?: () => boolean;
   readonly onResult: (result: SeedResult, number: number) => void;
   /**
-   * Receives the error that a run has thrown, if a failing result has also been reported. Without a failing result,
-   * `runInOrder` rethrows the error instead. In both cases, no further run starts.
+   * Receives the error that a run has thrown, but only if a failing result has been reported too. Otherwise
+   * `runInOrder` rethrows the error. In both cases, no further run starts.
    */
   readonly onError?: ((error: unknown) => void) | undefined;
 }

@@ -47,8 +47,8 @@ export class SeedPool implements AsyncDisposable {
 
   /**
    * Returns one runner for each slot of the pool. A runner takes a number, usually a seed, and runs the request that
-   * `requestFor` returns for it. A run that `check` selects is executed twice, in two threads one after the other, and
-   * the two traces are compared.
+   * `requestFor` returns for that number. If `check` selects a run, the run is executed in one thread and then again in
+   * another, and the two traces are compared.
    */
   runners(
     requestFor: (seed: number) => PlanRequest,

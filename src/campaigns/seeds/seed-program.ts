@@ -60,7 +60,7 @@ const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
 const builtIn: Catalogue = { ...own, systems: { ...own.systems, ...stores } };
 const catalogues = new Map<string, Promise<Catalogue>>();
 
-/** Returns the catalogue, extended by the user's configuration file if there is one. Each system is loaded only once. */
+/** Returns the catalogue, extended by the user's configuration file, if any. Each system is loaded only once. */
 function loadCatalogue({ source, system }: Pick<PlanRequest, 'source' | 'system'>): Catalogue | Promise<Catalogue> {
   if (source === undefined) return builtIn;
   const key = JSON.stringify([source.path, system]);

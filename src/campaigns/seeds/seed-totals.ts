@@ -164,12 +164,13 @@ function mergeCoverage(one: SeedTotals['coverage'], later: SeedTotals['coverage'
   return all;
 }
 
-/** Returns a key that is equal for the reasons that are counted together, such as those of one unmet coverage goal. */
+/** Returns the key by which a reason is counted. Reasons with the same key are merged into one. */
 function identifyReason({ cause, reason }: InconclusiveReason): string {
   if (cause === undefined) return identifyOldReason(reason);
   if (cause.kind === 'refused-calls') return [cause.kind, ...cause.calls].join();
   if (cause.kind !== 'coverage') return cause.kind;
-  // The verdict on a batch looks for certain observations, so a reason that has one must not hide behind another.
+  // Include the kinds of observations, because the verdict on a batch looks for some of them, such as `spin`. If
+  // reasons with different observations were merged, those of only one reason would be kept.
   return [cause.kind, cause.name, ...new Set(cause.observations?.map(({ kind }) => kind))].join();
 }
 

@@ -34,7 +34,10 @@ export interface ShrinkSettings extends Pick<Setup, 'catalogue' | 'store' | 'kee
 export type ShrinkRunResult =
   /** Shrinking succeeded. The reports of the shrunk run have not been written yet. */
   | { readonly kind: 'shrunk'; readonly run: FinishedRun }
-  /** The shrunk run could not be rerun, because of an interruption, the time limit or `error`. Its folder contains only the script. */
+  /**
+   * An interruption, the time limit or `error` prevented the rerun of the shrunk run. The folder contains only the
+   * script.
+   */
   | {
       readonly kind: 'script';
       readonly folder: RunFolder;
@@ -137,12 +140,11 @@ const maxSecondsPerWork = 10;
 
 const tickMs = 100;
 const checkpointMs = 2_000;
-/** How long running trials may continue before they are abandoned: after an abort, and after their time is up. */
+/** How long running trials get to finish after an abort, and after the time limit. They are then abandoned. */
 const graceMs = { abort: 500, timeLimit: 1_500 };
 /**
- * The time that the search leaves unused at the end of the time limit, as a number of runs. This reserve is at most
- * half of the time limit. Its first half is for the trials that verify the result, and its second half for saving the
- * result.
+ * The search stops early enough to leave time for this many runs, but reserves at most half of the time limit. The
+ * first half of the reserve is for the trials that verify the result. The second half is for saving the result.
  */
 const reservedRuns = 8;
 

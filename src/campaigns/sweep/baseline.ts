@@ -28,7 +28,7 @@ export interface Baseline extends Listing {
 export interface Pace {
   /** The time that the schedule allows for one call of an admin function. */
   readonly admin: Duration;
-  /** The time that the schedule allows a started or restarted node before it must serve clients. */
+  /** The time that the schedule allows for a node to start or restart, until it serves clients. */
   readonly recovery: Duration;
 }
 

@@ -89,7 +89,8 @@ function findTrigger(
   const isAtSite = ({ site }: TimedCall): boolean => identifySite(site) === identifySite(hit.site);
   if (served === undefined && (restart !== undefined || since.length === 0)) return { kind: 'start', at: startedAt };
   // Treat the latest admin function as the trigger even if it has returned, because its work may continue in the
-  // background. The exception is a call site that the clients' operations had reached before any admin function ran.
+  // background. But if the clients' operations had already reached this call site before any admin function ran, treat
+  // the clients as the trigger.
   const admin = faults.filter(({ kind, begunAt }) => kind === 'admin' && begunAt >= startedAt && begunAt <= hit.at);
   const [first, last] = [admin[0], admin.at(-1)];
   const isRoutine = calls.some(

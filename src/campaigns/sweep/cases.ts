@@ -18,8 +18,8 @@ import { predictCrashStates } from './crash-states.ts';
 import type { ListedCall } from './listing.ts';
 
 /**
- * The nodes that get a fault. `alone` is the only node of a one-node cluster. `one`, `majority` and `all` are that many
- * nodes of the full-size cluster.
+ * The nodes that get a fault. `alone` means the only node of a one-node cluster. `one`, `majority` and `all` refer to
+ * the nodes of the full-size cluster.
  */
 export type Scope = 'alone' | 'all' | 'one' | 'majority';
 
@@ -37,8 +37,8 @@ export interface SweepCase {
    */
   readonly isOtherContext: boolean;
   /**
-   * Identifies the files and the acknowledged writes that a crash probably leaves behind, so that equivalent crashes
-   * can be postponed. It is null if the fault is an error.
+   * A key for the state that the crash probably leaves behind: the files and the acknowledged writes. Crashes with the
+   * same key are duplicates, which can be postponed. Null if the fault is an error rather than a crash.
    */
   readonly crashState: string | null;
   /**
@@ -116,8 +116,9 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
         // No store can be expected to complete its first start while an error persists.
         if (phase === 'start' && effect.persists === true) return [];
         const isRepeated = phase !== 'workload' && byPhase.has('workload');
-        // A stack without function names, as in an interpreter, cannot tell the callers apart. Each context then
-        // probably stands for another place in the program, so none is postponed.
+        // If the stack has no function names, as in an interpreter, calls from different places in the program share
+        // one site. Each context then probably stands for a different place, so no context is postponed as a mere
+        // variant.
         const isNamed = ofSite[0].site.functions.length > 0;
         // Target the latest call of each context, because the node then has the most data to lose.
         const contexts = [...groupBy(calls.toReversed(), ({ site }) => site.previous).values()].slice(0, maxContexts);
@@ -144,7 +145,7 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
 
 type Targets = readonly [latest: ListedCall, ...earlier: ListedCall[]];
 
-/** Returns the scopes in which the site can get a fault, each with the last call of every node that it targets. */
+/** Returns the scopes in which the site can get a fault. A scope's `targets` are the last call of each of its nodes. */
 function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly { scope: Scope; targets: Targets }[] {
   const [latest] = latestFirst;
   if (nodes.length === 1) return [{ scope: 'alone', targets: [latest] }];
@@ -161,8 +162,11 @@ function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly
 
 /**
  * Plans a run that follows the baseline up to the fault, and then restarts the affected nodes. `all` has every call of
- * the site. If the fault may leave a partial record, the clients write again and the nodes are killed a second time. A
- * store that appends after a partial record loses the new data only in its next recovery.
+ * the site.
+ *
+ * If the fault might leave a partial record, the clients write again after the restart, and the nodes are then killed a
+ * second time. A store that appends new data after a partial record loses that data only in its next recovery, so one
+ * restart would not reveal the bug.
  */
 function planCase(
   { request, pace }: Baseline,
@@ -183,8 +187,8 @@ function planCase(
   const nodes = targets.map(({ node }) => node).toSorted();
   // An error may hit an admin function, so leave that function the time to finish before the restart.
   const settling = pause + (isCrashEffect(effect.effect) ? 0 : pace.admin);
-  // With `failsRetry`, the write leaves a partial record, which may corrupt only the next record. Restart early in that
-  // case, before the clients overwrite the next record's key and so hide the loss.
+  // With `failsRetry`, the write leaves a partial record, and the damage might be limited to the next record. Restart
+  // early in that case. Otherwise the clients would overwrite that record's key, and so hide the loss.
   const until = Math.max(pause, latest.at) + (effect.failsRetry === true ? pause / 4 : settling);
   const fault = schedule({ kind: 'disk', nodes, trouble: problem }, atStart ? 0 : from, until);
   const faults = [

@@ -34,8 +34,9 @@ export class SavedFindings implements AsyncDisposable {
   }
 
   /**
-   * If the case is the first of its finding, starts saving it and returns it with its folder. Otherwise returns it
-   * unchanged. The plan is written at once, so that an interrupted sweep can still replay the case.
+   * If the case is the first to show its finding, starts saving the case, and returns it with `folder` set. Any other
+   * case is returned unchanged. The plan is written at once, so that the case can be replayed even if the sweep is
+   * interrupted.
    */
   add({ request }: PlannedCase, one: CaseResult, result: SeedResult): CaseResult {
     if (!isFinding(one) || this.#saved.has(identifyFinding(one))) return one;

@@ -40,8 +40,8 @@ async function listOwn(setup: Setup, empty: Baseline, signal: AbortSignal): Prom
   if (prepared === null) return cases;
   const fast = planCases(prepared, keepsUnsynced).filter(({ problem }) => problem.atStart !== true);
   const covered = new Set(fast.map(identifyFault));
-  // A freshly installed node may behave differently at the same site, so the cases from empty folders are kept for the
-  // last stage.
+  // Keep the cases that start from empty folders too, because a freshly installed node may behave differently at the
+  // same site. If such a case has a faster copy, it runs in the last stage.
   return [...fast, ...cases.map((one) => ({ ...one, hasPreparedCopy: covered.has(identifyFault(one)) }))];
 }
 

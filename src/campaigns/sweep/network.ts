@@ -150,8 +150,8 @@ export function planMessageCases(setup: Setup, baseline: NetworkBaseline): reado
 
 /**
  * Returns the faults that apply to a message. A kill applies only to a reply that a node receives, because the test's
- * clients and the other services cannot be killed. A message to a client is only reset, since delaying it changes
- * nothing.
+ * clients and the other services cannot be killed. For a message to a client, the only fault is a connection reset,
+ * because a delay would change nothing.
  */
 function listEffects({ site, to, link }: Occurrence, mayKill: boolean): readonly MessageEffect[] {
   if (site.to === testClients) return ['reset'];

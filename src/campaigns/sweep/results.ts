@@ -68,7 +68,7 @@ export interface StageResult {
 export interface SweepResults {
   /** The results of the cases that have run, in their planned order. */
   readonly cases: readonly CaseResult[];
-  /** The number of cases that were to run, without the skipped stages. */
+  /** The number of planned cases, excluding those of skipped stages. */
   readonly planned: number;
   /** Whether `--for` has ended the sweep. */
   readonly isOutOfTime: boolean;
@@ -247,7 +247,10 @@ function judgeCases(results: SweepResults, gap: string | undefined): RunOutcome 
   return { kind: 'valid', exitCode: 0, headline: `No failure in ${ran} at ${sites}${but}.${rest}`, reasons };
 }
 
-/** Says how much of the first stage `--for` has cut off. Returns undefined if that stage is complete. */
+/**
+ * Says how far the first stage got before the time of `--for` was up. Returns undefined if that stage is complete and
+ * at least one case has run.
+ */
 function describeCut({ cases, planned, stages: [first] = [] }: SweepResults): string | undefined {
   if (first?.status === 'complete')
     return cases.length > 0 ? undefined : 'The time of --for was up before the first case. Raise it.';

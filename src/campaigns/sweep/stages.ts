@@ -6,9 +6,9 @@ import type { SweepOptions } from '../options.ts';
 import type { SweepCase } from './cases.ts';
 
 /**
- * The stages of a disk sweep. Stage 1 covers every call site that is reached after the nodes' first start, and stage 2
- * has the remaining variants of those cases. Stage 3 injects faults into the first start. If the earlier stages started
- * from prepared data folders, it also repeats their cases from empty ones.
+ * The stages of a disk sweep. Stage 1 covers every call site that is reached after the nodes' first start. Stage 2 has
+ * the remaining variants of those cases. Stage 3 injects faults into the first start. If stages 1 and 2 started from
+ * prepared data folders, stage 3 also repeats their cases from empty folders.
  */
 export const stageNumbers = [1, 2, 3] as const;
 
@@ -65,8 +65,8 @@ export function assignStages(cases: readonly SweepCase[]): readonly StagedCase[]
 }
 
 /**
- * Reorders the cases so that different files and kinds of call take turns. Cases with the same stack count as similar
- * too, because temporary files differ in their names.
+ * Reorders the cases so that different files and kinds of call take turns. Cases with the same stack are spread out
+ * too, because one place in the code may write many temporary files with different names.
  */
 function interleave(ranked: readonly StagedCase[]): readonly StagedCase[] {
   const counts = new Map<string, number>();
@@ -84,7 +84,7 @@ function interleave(ranked: readonly StagedCase[]): readonly StagedCase[] {
   return delayed.toSorted(byRank);
 }
 
-/** Returns the texts in which `--site` searches. The first one also goes into the hash that shards compare. */
+/** Returns the texts that `--site` is matched against. The first text is also part of the hash of the planned cases. */
 const listNames = ({ problem }: AnyCase): readonly string[] =>
   problem.type === 'message'
     ? [describeSite(problem.site)]

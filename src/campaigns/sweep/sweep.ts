@@ -1,6 +1,7 @@
 /**
- * `harness sweep`. A first simulated run, the baseline, lists the disk calls or the messages of a system, and they are
- * grouped into sites. Each case then repeats that run with one fault at one site, as SQLite's I/O error tests do.
+ * Implements `harness sweep`. A first simulated run, the baseline, lists the disk calls or the messages of a system.
+ * The sweep groups them into sites: places in the code that make a disk call, or kinds of message. Each case then
+ * repeats the baseline with one fault at one site, as SQLite's I/O error tests do.
  */
 import { availableParallelism } from 'node:os';
 import { type Definitions, listReadySystems } from '../../catalogue/configuration.ts';
@@ -84,8 +85,8 @@ export async function sweep(
     const baseline = again.report.outcome.exitCode === 0 ? whole.run : again;
     const results = { cases: [], planned: 0, isOutOfTime: false, stages: [] };
     const seconds = secondsSince(start);
-    // The baseline of a network sweep can expose a bug by itself, as when its clients repeat a request, so it is worth
-    // shrinking.
+    // The baseline of a network sweep can expose a bug by itself, for example when its clients repeat a request. A
+    // failed baseline is therefore worth shrinking.
     const shrinks = options.kind === 'network' && options.shrink !== false;
     const shrunk = shrinks ? await shrinkBaseline(setup, whole, baseline, signal) : null;
     return { setup, results, baseline, saved: [], shrunk, seconds };
