@@ -46,8 +46,9 @@ export interface Definitions extends LoadedDefinitions {
 }
 
 /**
- * Returns the definitions with the stores in `resolved`, whose nodes are known. The command does not test the other
- * stores, so each of them gets its `standalone` form, which has no containers or pods.
+ * Returns the loaded definitions, with each store replaced by its version in `resolved`, whose nodes are known. A store
+ * that is missing from `resolved` is not tested by the command. It is replaced by its `standalone` form, which has no
+ * containers or pods.
  */
 export function withResolved(loaded: LoadedDefinitions, resolved: Catalogue['systems'] = {}): Definitions {
   const systems = Object.entries(loaded.catalogue.systems).map(
@@ -160,8 +161,8 @@ export const isFile = (system: string): boolean => /^\.{0,2}\/|\.[cm]?[jt]s$/.te
 export type SavedSelection = Pick<RunPlan, 'system' | 'source' | 'cluster'>;
 
 /**
- * Loads the user's definitions that a plan refers to, and gives its store the nodes that the plan has recorded. Used for
- * saved runs and worker threads. `config` is the value of `--config`, which overrides a saved path.
+ * Loads the user's definitions that a plan refers to, and gives its store the nodes that the plan has recorded. Used
+ * for saved runs and worker threads. `config` is the value of `--config`, which overrides a saved path.
  */
 export async function loadSavedDefinitions(
   { system: name, source, cluster }: SavedSelection,

@@ -46,9 +46,9 @@ export async function readComposeOrigin(
 }
 
 /**
- * Builds a draft from the entries of `--services` for Kubernetes pods, or for the members that a saved run has
- * recorded. `found` lists all members, and `listed` has the entries of the definition. By default, the members are
- * those that `entries` names.
+ * Builds a draft from the entries of `--services`. The members are either Kubernetes pods, or those that a saved run
+ * has recorded. `found` lists all members, and defaults to the members that `entries` names. `listed` has the entries
+ * in the store's definition.
  */
 export function draftFromMembers(
   defined: DefinedStore,
@@ -85,16 +85,16 @@ export async function resolveStore(
 }
 
 /**
- * Returns a variant of `resolveStore` that also works if the Compose files cannot be read. The store is then good only for
- * checking a history, which needs just the names and uses of the nodes. `names` are the members that were n1, n2, and so
- * on, or empty if the run did not record them.
+ * Returns a variant of `resolveStore` that also works if the Compose files cannot be read. The store can then be used
+ * only to check a history, for which it is enough to know the nodes' names and how the test used each node. `names` are
+ * the names of the members that were n1, n2, and so on. The list is empty if the run did not record them.
  */
 export const resolveToCheck =
   (names: readonly string[]): typeof resolveStore =>
   (defined, origin, entries) =>
     resolveStore(defined, origin, entries).catch((error: unknown) => {
       if (origin.kind !== 'compose' || !isUsageError(error)) throw error;
-      // An entry may be a pattern, or may name a service with the replicas api-1 and api-2.
+      // Derive each member's service from its name (`api` from `api-1`), because an entry may name the whole service.
       const found = names.map((name) => ({ ...namedMember(name), service: name.replace(/-\d+$/, '') }));
       const members = names.length === 0 ? undefined : { found, listed: withoutJobs(origin.listed) };
       const recorded = ignoreErrors(() => draftFromMembers(defined, 'recorded', withoutJobs(entries ?? []), members));

@@ -19,9 +19,15 @@ export type Selection = FileOptions &
     system: Path;
     /** The Compose file of the store to test, or several files to merge. */
     compose: readonly Path[];
-    /** With `compose`, `nodes` or Kubernetes: the name of a built-in client, or a module that exports a client and a claim. */
+    /**
+     * The client for a store that is given with `compose`, with `nodes` or as Kubernetes pods. It is either the name of
+     * a built-in client, or a module that exports a client and a claim.
+     */
     client: Path;
-    /** The Compose services or pods that are nodes, such as `['db1:5432', 'etcd1:faults']`. Default: harness finds them. */
+    /**
+     * The Compose services or pods that are nodes, such as `['db1:5432', 'etcd1:faults']`.
+     * Default: harness finds them.
+     */
     services: readonly string[];
     /** The course whose Raft labs `solution` implements. */
     lab: '6.5840';
