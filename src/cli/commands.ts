@@ -349,7 +349,7 @@ export const firstWords: readonly string[] = [...new Set(Object.keys(commands).m
 export const listKinds = (word: string | undefined): readonly string[] =>
   Object.keys(commands).flatMap((name) => (name.startsWith(`${word} `) ? name.replace(/.* /, '') : []));
 
-/** If the word at `index` is followed by one of its kinds, joins the two into the name of that command. */
+/** Joins the word at `index` with the next word if that is one of its kinds, as in `sweep` and `disk`. */
 export const joinKind = (words: readonly string[], index: number): readonly string[] =>
   listKinds(words[index]).includes(words[index + 1] ?? '')
     ? words.toSpliced(index, 2, `${words[index]} ${words[index + 1]}`)

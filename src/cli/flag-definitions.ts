@@ -69,8 +69,8 @@ export const imagesFlags: Flags = {
 };
 
 /**
- * The flags that tell `clean` which store's client to use to remove a run's data from a Kubernetes namespace. A
- * built-in client needs no flag, because the run's record names it.
+ * The flags that select the client with which `clean` removes a run's data from a Kubernetes namespace. A built-in
+ * client needs no flag, because the run's record names it.
  */
 export const cleanedStoreFlags: FlagsFor<Pick<TestArguments, 'system' | 'client' | 'config' | 'set'>> = inGroup(
   'Kubernetes',

@@ -1,4 +1,7 @@
-/** The result of `test`, `explore`, `sweep`, `replay` and `check`. The command line takes its exit code from the same value. */
+/**
+ * The result of `test`, `explore`, `sweep`, `replay` and `check`. The command line takes its exit code from this
+ * result.
+ */
 import type { Incident } from '../report/incident.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 

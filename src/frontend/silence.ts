@@ -1,4 +1,4 @@
-/** Says what a command is waiting for whenever it has printed nothing for a while, and when a problem appears. */
+/** Prints what a command is waiting for. This happens after a period without output, or when a problem appears. */
 import { type Wait, listWaits } from '../core/waits.ts';
 
 /**

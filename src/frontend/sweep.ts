@@ -97,8 +97,8 @@ async function runSweep(view: View, signal: AbortSignal): Promise<Result> {
 }
 
 /**
- * Returns the summary row for a whole sweep. It is `row`, the summary of one of the sweep's runs, with the sweep's
- * verdict and with the folders of its other saved runs.
+ * Returns the summary row for a whole sweep. It starts from `row`, which summarizes one run of the sweep, and adds the
+ * sweep's verdict and the folders of the other saved runs.
  */
 export function sweepRow(row: RunSummary, { cases }: SweepResults, outcome: RunOutcome): RunSummary {
   const { kind, exitCode, headline, reasons } = outcome;

@@ -19,7 +19,8 @@ import { loadMatrix } from './matrix-flags.ts';
 
 export async function matrixCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   const { options, definitions: loaded } = await loadMatrix(flags);
-  // Leave out the options that are validated for each cell later, so that discovery does not reject them for all cells.
+  // Hide from discovery the options that are validated later for each cell. Otherwise a value that is invalid for one
+  // cell would make discovery reject the whole matrix.
   const { workload: _workloads, nemesis: _nemeses, claim: _claim, upgradeFrom: _version, ...others } = options;
   const shared = { ...others, set: options.set?.find((one) => one !== 'all') };
   const definitions = await withNodes(

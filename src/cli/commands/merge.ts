@@ -100,9 +100,9 @@ function copyAll(stores: readonly string[], target: string): ReadonlyMap<string,
 }
 
 /**
- * Prints and saves the result of one command's shards as if that command had run on one machine. For each source
- * folder, `moved` maps the old name to the new name of each run that the merge had to rename. Resolves to the exit
- * code.
+ * Prints and saves the result of one command's shards as if that command had run on one machine. Resolves to the exit
+ * code. `moved` lists the runs that the merge had to rename: for each source folder, it maps their old names to their
+ * new names.
  */
 async function showShards(
   original: ShardGroup,

@@ -26,7 +26,10 @@ export type HistoryOptions = Optional<{
   allowNegativeBalances: boolean;
   /** Treats the reads after the last update of a set, counter or queue as final. */
   finalReads: boolean;
-  /** The fields that are irrelevant to the verdict. They are not reported, and cannot make a violation `unknown`. */
+  /**
+   * The fields of the history that are irrelevant to the verdict. By default, a field that the check does not use is
+   * reported, and can turn a violation into the verdict `unknown`. Neither happens for these fields.
+   */
   ignoreFields: readonly string[];
   /** The Maelstrom workload that recorded the history, or `log`. */
   workload: string;

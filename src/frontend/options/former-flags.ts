@@ -1,4 +1,7 @@
-/** The flags of earlier releases: those that are now settings of `--network` and `--fault-pattern`, and `--sweep`. */
+/**
+ * The flags of earlier releases. They are `--sweep`, and the flags that have become settings of `--network` or
+ * `--fault-pattern`.
+ */
 import type { FaultPattern, NetworkSweepOptions, RunOptions } from '../../campaigns/options.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { Optional } from '../../core/option-values.ts';

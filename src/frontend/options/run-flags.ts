@@ -313,8 +313,8 @@ const hideAll = <Some extends Flags>(flags: Some): Some =>
 const formerSweepFlags = hideAll({ sweep: toggle(''), ...sweptCases, hold });
 
 /**
- * Returns the flags of `sweep disk` or `sweep network`. `own` holds the flags that only this kind of sweep has, and
- * `help` holds its help texts for the shared flags that the two kinds describe differently.
+ * Returns the flags of `sweep disk` or `sweep network`. `own` holds the flags that only this kind of sweep has. Some
+ * shared flags are described differently for the two kinds, and `help` holds the texts for this kind.
  */
 const sweepFlags = <Own extends Flags>(
   { stores, workloads }: Choices,

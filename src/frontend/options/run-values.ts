@@ -29,8 +29,8 @@ export function asPlanTime(given: unknown, flag: string): number {
 }
 
 /**
- * The maximum of `--hold`, in seconds. The clients' timeouts must be a little longer than the time for which a message
- * is held, and they are limited to an hour.
+ * The maximum of `--hold`, in seconds. It stays below an hour, which is the maximum client timeout, because that
+ * timeout must be a little longer than the time for which a message is held.
  */
 const maxHold = 3_000;
 
