@@ -70,7 +70,7 @@ export interface ClientEffects {
      * until it calls `complete`, and the outcome that it passes to `complete` is ignored.
      */
     acknowledge(outcome: Outcome, node: NodeId): void;
-    /** States that no attempt can take effect anymore. */
+    /** Declares that no attempt of the call can take effect anymore. */
     settle(): void;
   };
 }

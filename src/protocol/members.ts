@@ -8,7 +8,9 @@ import type { MemberEntry } from './member-entries.ts';
 import type { AddressMap, Endpoint } from './store-node.ts';
 
 export interface Member {
-  /** The name of the pod, or of the Compose service followed by `-1`, `-2`, ... if that has several replicas. */
+  /**
+   * The name of the pod or Compose service. If a service has several replicas, they are `NAME-1`, `NAME-2`, and so on.
+   */
   readonly name: string;
   /** The name of the Compose service, which its replicas share. For a pod, it equals `name`. */
   readonly service: string;
@@ -26,7 +28,7 @@ export interface Member {
   readonly ports: readonly number[];
   /** Maps each port that is published on the host to the container's port. */
   readonly published: { readonly [port: string]: number };
-  /** Replaces the image's ENTRYPOINT and discards its CMD, unless it is null. */
+  /** Replaces the image's ENTRYPOINT and discards its CMD. Null keeps the image's ENTRYPOINT. */
   readonly entrypoint: readonly string[] | null;
   /** Replaces the image's CMD, unless it is null. */
   readonly command: readonly string[] | null;
@@ -120,9 +122,9 @@ const unreachable: Endpoint = { host: '127.0.0.1', port: noPort };
 
 /**
  * Maps each `name:port` of the members, and each published port on localhost, to the endpoint that clients must use.
- * `locate` returns null for a port that clients cannot reach. Such ports, and the ports of `skipped` members, map to an
- * endpoint on which nothing listens. Otherwise a client could connect to another copy of the store, which the user is
- * running on the same ports.
+ * `locate` returns null for a port that clients cannot reach. Unreachable ports, and the ports of `skipped` members,
+ * map to an endpoint on which nothing listens. If they were left unmapped, a client could connect to another copy of
+ * the store that the user happens to run on the same ports.
  */
 export function memberAddresses<M extends Member>(
   { services, skipped }: { readonly services: readonly M[]; readonly skipped: readonly M[] },

@@ -67,7 +67,7 @@ export interface PodCredentials {
   readonly tls?: {
     /** Whether the port has answered a TLS handshake. */
     readonly isUsed: boolean;
-    /** The names of the pod and of its Services. Its certificate should have one of them. */
+    /** The host names of the pod and of its Services. The pod's certificate should match one of them. */
     readonly names: readonly string[];
     /** The CAs, as PEM. */
     readonly ca?: string;

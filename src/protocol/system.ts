@@ -85,7 +85,7 @@ export const isLogModel = (model: string): model is LogModel => logModels.some((
 
 const logFunctions = ['send', 'poll', 'commit_offsets', 'list_committed_offsets'];
 
-/** The properties that a job queue may claim: every accepted job runs, and perhaps only once. */
+/** The properties that a job queue can claim: every accepted job runs exactly once, or at least once. */
 export const jobModels = ['exactly-once-jobs', 'at-least-once-jobs'] as const;
 
 export type JobModel = (typeof jobModels)[number];
@@ -293,7 +293,7 @@ interface SystemBase {
   readonly nodeCount?: number;
   /** The workload to run if the user names none. Default: the first workload that the system supports. */
   readonly workload?: string;
-  /** Like `workload`, for a choice that depends on the system's options. */
+  /** Returns the default workload, if it depends on the system's options. See `workload`. */
   workloadFor?(values: SystemOptions['values']): string | undefined;
   client(context: ClientContext): ClientMachine;
   /**
@@ -431,8 +431,8 @@ interface StoreLayout {
   /** How long a node may take to start. Default 30 s. */
   readonly startWithin?: Duration;
   /**
-   * The definition's own `startWithin`, or undefined if it has none. This value also extends the time for which a crash
-   * loop is tolerated while the store starts. The default of `startWithin` does not extend that time.
+   * The `startWithin` that the definition sets explicitly, or undefined if it sets none. Unlike the default value, an
+   * explicit value also extends the time for which a crash loop is tolerated while the store starts.
    */
   readonly declaredStartWithin?: Duration;
   /** Nodes that start first, one after the other, before all others start together. Default: none. */
@@ -617,9 +617,11 @@ export interface Violation {
 
 /**
  * Returns a claim that `model` holds under any faults, with no liveness guarantee. The claim covers the `operations`
- * that fit the model. Log operations fit only log models, and job operations only job models. Of the remaining
- * operations, all fit a transactional model, the queue operations fit a queue model, and all except `txn` fit any other
- * model.
+ * that fit the model:
+ * - A log model covers the log operations, and a job model covers the job operations. No other model covers either.
+ * - A queue model covers the queue operations.
+ * - A transactional model covers all operations on data other than logs and jobs.
+ * - Any other model covers the same operations as a transactional model, except `txn`.
  */
 export const plainClaim = (model: Guarantee, operations: readonly string[]): Claim => ({
   model,
