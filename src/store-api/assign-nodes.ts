@@ -25,7 +25,7 @@ export interface Selection extends Pick<StoreDefinition, 'roles' | 'ports'> {
    * older release, which did not record them.
    */
   readonly entries: readonly string[] | null;
-  /** The entries in the definition, which apply unless `entries` lists nodes. */
+  /** The entries of the definition's field `services`. If `entries` lists any nodes, it takes precedence. */
   readonly listed: readonly string[];
   /** The names of the members that are not started. */
   readonly skipped: readonly string[];

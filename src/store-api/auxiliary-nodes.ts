@@ -13,9 +13,12 @@ import { reach } from './reach.ts';
 const maxStatusAttempts = 10;
 
 /**
- * An auxiliary node is ready once its port is open, and belongs to no replication group. If the definition gives the
- * node a role with `serves: false`, the store's hooks may work on it, as on the shards behind a router. The other hooks
- * are then still called for that node, unless `status` never succeeds on it.
+ * Answers the requests that harness sends to auxiliary nodes. An auxiliary node is ready once its port is open, and
+ * belongs to no replication group.
+ *
+ * If the definition gives the node a role with `serves: false`, the store's hooks might work on it, as they do on the
+ * shards behind a router. For such a node, the requests other than the readiness check still go to the hooks. That
+ * stops if `status` has not succeeded on the node after `maxStatusAttempts` calls.
  */
 export class AuxiliaryNodes {
   readonly #nodes: readonly MemberNode[];

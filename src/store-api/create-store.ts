@@ -1,4 +1,4 @@
-/** Builds the system that the engine tests from a definition's client and checks, and from a resolved origin. */
+/** Builds the system that the engine tests. The inputs are a store's definition and its resolved origin. */
 import { UsageError, messageOf } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
@@ -38,7 +38,10 @@ interface MemberFields {
   readonly memberNodes?: readonly MemberNode[];
 }
 
-/** The default startup timeouts in seconds. A member gets longer, because a replica may first have to copy its primary. */
+/**
+ * The default startup timeouts in seconds. A member (a container or pod) gets more time than a node that harness
+ * launches, because a replica may first have to copy the data of its primary.
+ */
 const startTimeouts = { launched: 30, member: 300 };
 
 /** Builds the store from a definition. Its nodes come from `origin`, whatever the definition says about them. */
@@ -51,8 +54,8 @@ export function createStore<C extends StoreClient>(
   const store: StoreDefinition<C> & MemberFields =
     memberNodes === undefined ? definition : { ...definition, allMembers: listMembers(origin), memberNodes };
   const auxiliary = new AuxiliaryNodes(memberNodes ?? [], store);
-  // If the definition does not list the client's functions, assume all of them until a client has connected to a
-  // running node and they can be detected.
+  // If the definition does not list the client's functions, assume at first that the client has all of them. The actual
+  // functions are detected once a client has connected to a running node.
   let operations = listOperations(store, () => store.functions ?? functionNames);
   const detect = (client: StoreClient): void =>
     void (operations = listOperations(store, () => requireFunctions(store.name, store.functions, client)));
@@ -136,12 +139,14 @@ function adaptInvariants<C extends StoreClient>(store: StoreDefinition<C>): Pick
 }
 
 /**
- * Guesses whether the nodes that serve clients are stateless, so that a run need not wait for failovers. That requires:
+ * Guesses whether the nodes that serve clients are stateless, so that a run need not wait for failovers. All of these
+ * conditions must hold:
  * - The definition has no `status` hook.
- * - These nodes are replicas of one Compose service. Replicas share one configuration and have no names of their own,
- *   so they are unlikely to form a cluster.
- * - Other nodes listen on known ports, and so may hold the data. No two of them use the same port, because two that do
- *   may be a replicated database, which has failovers.
+ * - The serving nodes are replicas of one Compose service. Replicas share one configuration and have no names of their
+ *   own, so they are unlikely to form a cluster.
+ * - Some other node listens on a known port, and so might hold the data.
+ * - No two of the other nodes use the same port. Two nodes with the same port might be a replicated database, which has
+ *   failovers.
  */
 function hasStatelessReplicas({
   status,
@@ -282,8 +287,8 @@ function adaptMembership<C extends StoreClient>(store: StoreDefinition<C>): Pick
 }
 
 /**
- * Rethrows an error from the `setup` hook, with a hint if it suggests wrong parameters. A common mistake is to expect
- * the list of nodes as an argument, as in `command`.
+ * Rethrows an error from the `setup` hook. Adds a hint if the error suggests that the hook declares the wrong
+ * parameters. A common mistake is to expect the list of nodes as an argument, as in `command`.
  */
 function explainSetupArguments(error: unknown): never {
   if (!(error instanceof TypeError) || !/is not (?:a function|iterable)|of undefined/i.test(error.message)) throw error;

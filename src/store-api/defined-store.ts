@@ -1,6 +1,6 @@
 /**
- * A store whose origin is not resolved yet, and the conversions between it and the form that users see. A run cannot be
- * planned for it: src/catalogue/resolve-store.ts first turns it into a `StoreSystem`.
+ * Defines `DefinedStore`, a store whose origin is not resolved yet, and converts it to and from the form that users
+ * see. Before a run can be planned, src/catalogue/resolve-store.ts must turn the store into a `StoreSystem`.
  */
 import type { Origin, ResolvedOrigin } from '../protocol/origin.ts';
 import { type ServiceSystem, type StoreSystem, toServiceSystem, withFields } from '../protocol/system.ts';
@@ -15,14 +15,17 @@ export interface DefinedStore {
   /** The client and the checks. Undefined if the user has implemented `ServiceSystem` without `defineStore`. */
   readonly definition: StoreDefinition | undefined;
   /**
-   * The store in a form that needs no containers or pods to be looked up. If harness launches the nodes itself, this
-   * form is ready to run. Otherwise it has only the client, which is enough to list the store and to connect to an
-   * address.
+   * A form of the store that is available without looking up any containers or pods. If harness launches the nodes
+   * itself, this form is ready to run. Otherwise it has only the client, which is enough to list the store and to
+   * connect to an address.
    */
   readonly standalone: StoreSystem;
 }
 
-/** `Symbol.for` gives the same key in a second copy of harness, which a dependency of the user's may have loaded. */
+/**
+ * The key under which the result of `defineStore` keeps its definition. It uses `Symbol.for`, so that the key is the
+ * same in a second copy of harness, which one of the user's dependencies may have loaded.
+ */
 const definedKey: unique symbol = Symbol.for('harness-ts defined store');
 
 type Published = ServiceSystem & { readonly [definedKey]?: DefinedStore & Pick<ServiceSystem, 'launch'> };

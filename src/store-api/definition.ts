@@ -242,14 +242,17 @@ export interface OwnOperation<C> {
 
 export interface OwnInvariant<C> {
   /**
-   * Set this if `read` returns an atomic snapshot, and the invariant must hold at every instant. The invariant is then
+   * Set this if `read` returns an atomic snapshot and the invariant must hold at every instant. The invariant is then
    * checked throughout the run. Otherwise it is checked only after the faults have healed and the workload's `deadline`
    * has passed. Default: false.
    */
   readonly atomic?: boolean;
-  /** Returns JSON for `check`. An error means that the service could not be reached. */
+  /** Reads the data that `check` receives, as JSON. An error means that the service could not be reached. */
   read(client: C): Promise<unknown>;
-  /** Fails by an assertion, or by returning false or a message. Any other error is a bug in this function. */
+  /**
+   * Checks the result of `read`. To report a violation, fail an assertion, return false, or return a message. Any other
+   * error is treated as a bug in this function.
+   */
   check(value: never, operations: PastOperations<never>): unknown;
 }
 
@@ -407,7 +410,10 @@ export interface ClientFields<C extends StoreClient> {
 
 /** The fields that say what the store guarantees. */
 export interface CheckFields<C extends StoreClient> {
-  /** The consistency model that the store claims. Required without `invariants`. Use a function if it depends on the options. */
+  /**
+   * The consistency model that the store claims. It is required unless the definition has `invariants`. Use a function
+   * if the model depends on the options.
+   */
   readonly claim?: ClaimedModels | ((options: Options) => ClaimedModels);
   /** @deprecated Use `claim`. */
   readonly promise?: ClaimedModels | ((options: Options) => ClaimedModels);
@@ -444,8 +450,8 @@ export interface CheckFields<C extends StoreClient> {
   /** The models to suggest if a built-in client is used without a claim. */
   readonly usualClaims?: readonly string[];
   /**
-   * Returns the settings that the guarantee depends on, such as a read concern, for the report of a pass. `functions` are
-   * those that the workload calls. Default: the options that have `choices`.
+   * Returns the settings that the guarantee depends on, such as a read concern. The report of a passing run shows them.
+   * `functions` are the functions that the workload calls. Default: the options that have `choices`.
    */
   settings?(run: {
     readonly options: Options;

@@ -26,8 +26,8 @@ PATH="$0:$PATH"; exec "$@"`;
 }
 
 /**
- * Returns how to start a node. `old` holds the fields that differ in the old version of an upgrade test. They take
- * precedence over the fields of the node's role, which take precedence over the store's.
+ * Returns how to start a node. `old` holds the fields that differ in the old version of an upgrade test. A field is
+ * taken from `old` first, then from the node's role, and then from the store.
  */
 function buildLaunch(store: Launched, place: LaunchContext, old: StoreRole = {}): NodeLaunch {
   const { self, nodes, clientOf, peerOf, directory: folder, life, joins, options } = place;

@@ -4,7 +4,7 @@ import type { KubernetesTarget, Origin } from '../protocol/origin.ts';
 import type { OriginFields } from './definition.ts';
 import { launchVersion } from './launch.ts';
 
-/** Returns the origin that a definition names. If it names none, it needs the addresses of a running cluster. */
+/** Returns the origin that a definition specifies. The default is a running cluster, whose addresses must be given. */
 export function readOrigin(fields: OriginFields & { readonly name: string }): Origin {
   const { compose, services = [], skipServices = [], roles = {}, packages } = fields;
   if (compose !== undefined)

@@ -29,8 +29,9 @@ export async function callOwnFunction<C extends StoreClient>(
 }
 
 /**
- * Converts a value to JSON. With `isExact`, it rejects a bigint, Map or Set, which the conversion would alter. An
- * invariant's `check` would otherwise receive another value than `read` returned, and report a false positive.
+ * Converts a value to JSON. With `isExact`, it rejects a bigint, Map or Set, because the conversion would alter them.
+ * An invariant's `check` would then receive a different value from the one that `read` returned, and could report a
+ * false positive.
  */
 function toJson(value: unknown, isExact: boolean): Json {
   const replace = (_: string, part: unknown): unknown => {

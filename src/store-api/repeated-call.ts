@@ -1,7 +1,7 @@
 /**
- * One call of an idempotent function, which may be sent several times with the same id. All attempts are one operation:
- * it is acknowledged with the first reply, and fails only if every attempt definitely failed. The client stays busy until
- * the last attempt has ended, so the final reads come after all of them.
+ * One call of an idempotent function, which may be sent several times with the same id. All attempts count as one
+ * operation. The first reply acknowledges the operation, and it fails only if every attempt definitely failed. The
+ * client stays busy until the last attempt has ended, so that the final reads come after all attempts.
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Repetition } from '../core/observations.ts';

@@ -6,7 +6,9 @@ import type { StoreSystem } from '../protocol/system.ts';
 import type { StoreDefinition, StoreNode, StoreRole } from './definition.ts';
 
 export interface Roles extends Pick<StoreDefinition, 'name' | 'roles' | 'ports' | 'nodeCount'> {
-  /** The containers or pods that are n1, n2, and so on, if the store has members. They then determine the roles. */
+  /**
+   * The containers or pods that are the nodes n1, n2, and so on. If this field is set, it determines the nodes' roles.
+   */
   readonly memberNodes?: readonly MemberNode[] | undefined;
 }
 

@@ -213,7 +213,10 @@ function validateAdmin(admin: object, title: string): void {
 
 type OwnFields = Pick<StoreDefinition, 'operations' | 'invariants' | 'idempotent'>;
 
-/** Names that a user's operation must not have, besides `functionNames`. They already have a meaning in a history. */
+/**
+ * The names that a user's operation must not have, because they already have a meaning in a history. The names in
+ * `functionNames` are reserved too.
+ */
 const reservedNames = ['append', 'broadcast', 'echo', 'commit_offsets', 'list_committed_offsets', readInvariant];
 
 function validateOwnFunctions({ operations, invariants }: OwnFields, store: string): void {
