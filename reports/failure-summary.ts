@@ -14,7 +14,8 @@ export const describeContext = ({ circumstances }: Incident): string | undefined
 
 /**
  * Describes the extent of an incident: how long a split brain lasted, or else how many reads were stale. Returns
- * undefined for a shrunk run or an incident without several stale reads, because the evidence then shows everything.
+ * undefined if the run was shrunk, or if the incident has fewer than two stale reads. In both cases the incident's
+ * evidence already shows the whole failure.
  */
 export function describeExtent(incident: Incident, run: RunReport): string | undefined {
   const { extent, splitBrain } = incident;

@@ -318,8 +318,8 @@ function describeLogs({ logs, report, hit }: BugFacts): readonly string[] {
 const maxFunctionLines = 30;
 
 /**
- * Shortens the source of a `client` function to the methods with these names. A method's end is found by its
- * indentation.
+ * Extracts the methods listed in `names` from the source code of a `client` function. Indentation shows where each
+ * method ends.
  */
 function excerptClient(code: string, names: ReadonlySet<string>): string {
   const members = [...code.matchAll(/^([ \t]+)(?:async )?(\w+)[(:].*(?:\n\1[\s)}].*)*/gm)];

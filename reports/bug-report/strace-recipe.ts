@@ -31,8 +31,9 @@ function listPaths({ hit: { path, site, systemCall }, calls, trigger }: Input, f
 }
 
 /**
- * Returns the number for strace's `when=`, which counts the matching calls of each thread. A synchronous write is
- * listed as a write and a sync, but strace sees only one system call.
+ * Returns the number for strace's `when=`: the position of the affected call among the matching calls of its thread.
+ * `calls` lists a synchronous write twice, as a write and as a sync. It counts once here, because strace sees only one
+ * system call.
  */
 const countCalls = ({ hit, calls, trigger }: Input, isByPath: boolean): number =>
   calls
@@ -42,9 +43,11 @@ const countCalls = ({ hit, calls, trigger }: Input, isByPath: boolean): number =
     .length;
 
 /**
- * Whether the recipe makes strace pause the thread after the call. For a kill, the pause lets the shell kill the node
- * after the call, whereas a signal from strace would arrive before it. For a single error, the pause lets the shell
- * detach strace, which would otherwise inject the error again on another thread.
+ * Whether the recipe makes strace pause the thread after the call. The pause is needed in two cases:
+ *
+ * - For a kill, the shell kills the node during the pause. A signal sent by strace would arrive before the call.
+ * - For a single error, the shell detaches strace during the pause. Otherwise strace would inject the error again on
+ *   another thread.
  */
 const holdsThread = ({ problem, trigger }: Input): boolean =>
   problem.effect === 'kill' || (problem.persists !== true && trigger.kind !== 'start');

@@ -12,8 +12,8 @@ import { type Content, type Markup, html } from './markup.ts';
 const maxRows = 100;
 
 /**
- * Renders the faults of a store as a section of the page, because they show its recovery time and data loss. The faults
- * of other systems are rendered by `faultsFolds`.
+ * Renders the faults of a store. They get their own section of the page, because they show the store's recovery time
+ * and data loss. For systems that are not stores, `faultsFolds` renders the faults.
  */
 export const faultsSection = (run: RunReport): Content =>
   run.versions.store !== undefined &&
@@ -110,8 +110,9 @@ function row(fault: FaultReport, columns: readonly ImpactColumn[], run: RunRepor
 }
 
 /**
- * Renders how many reads and writes succeeded during a fault. An operation that blocked until the fault healed counts
- * as not served. Older reports lack `served`, so the operations that started during the fault are counted instead.
+ * Renders how many reads and writes succeeded during a fault. An operation that blocked until the fault healed does not
+ * count as a success. Older reports lack `served`, so for them this function counts the operations that started during
+ * the fault.
  */
 function availability({ served, during }: FaultReport): Content {
   const lines = (

@@ -9,8 +9,8 @@ export const escapeMarkdown = (text: string): string =>
   printable(text).replace(special, (mark) => `&#${mark.charCodeAt(0)};${/[@#:]/.test(mark) ? wordJoiner : ''}`);
 
 /**
- * An invisible character that prevents autolinking. Escaping is not enough, because GitHub also looks for links in the
- * rendered page.
+ * An invisible character that keeps GitHub from turning text into a link. Backslash escapes are not enough, because
+ * GitHub looks for links again after it has rendered the Markdown.
  */
 const wordJoiner = '&#8288;';
 

@@ -60,8 +60,8 @@ export interface BugFacts {
   readonly binaries: readonly Binary[];
   readonly operations: readonly (Operation & { readonly error?: string })[];
   /**
-   * One node's output since the fault, with one entry per incarnation. The node is the first that refused to start, or
-   * else `hit.node`.
+   * The output of one node since the fault, with one entry per incarnation. It comes from the first node that refused
+   * to start, or from `hit.node` if no node refused.
    */
   readonly logs: readonly IncarnationLog[];
   /** The source code of the test: its scripts by file name, and the functions of the store's definition by name. */

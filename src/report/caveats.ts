@@ -6,8 +6,8 @@ import { formatCount, pluralize } from '../core/format.ts';
 
 export type Caveat =
   /**
-   * `count` faults took out a leader, and no operation succeeded during any of them, although `successor` took over.
-   * `fault` is the nemesis of the first fault during which a successor took over.
+   * The leader was unavailable during `count` faults, and no operation succeeded during any of them, even though a new
+   * leader took over. `successor` is the first new leader, and `fault` is the nemesis that caused this takeover.
    */
   | {
       readonly kind: 'unserved-failover';
@@ -29,8 +29,9 @@ export type Caveat =
   | { readonly kind: 'invisible-loss' }
   | { readonly kind: 'invisible-stale-read' }
   /**
-   * Most increments could have been applied twice without being noticed. Of the `acknowledged` increments, only
-   * `visible` would have pushed a later read above its largest allowed value if they had been applied twice.
+   * For most increments, the checker would not have noticed if the increment had been applied twice. A duplicate is
+   * noticed only if it pushes a later read above its largest allowed value. `visible` is the number of `acknowledged`
+   * increments whose duplicate would have done so.
    */
   | {
       readonly kind: 'invisible-duplicate';

@@ -56,8 +56,8 @@ export interface Incident {
   /** The acknowledged writes that the evidence shows to be lost: their number, and the first 20. */
   readonly lostWrites?: { readonly count: number; readonly operations: readonly Operation[] };
   /**
-   * A summary of the stale reads between the start of the last fault before the incident and the start of the next
-   * fault. Set only if there are at least two stale reads.
+   * A summary of the stale reads in the incident's period. That period runs from the start of the last fault before the
+   * incident to the start of the next fault. Set only if there are at least two stale reads.
    */
   readonly extent?: Extent;
   readonly splitBrain?: SplitBrain;
@@ -76,9 +76,9 @@ export interface Incident {
    */
   readonly clockOffsets?: readonly ClockOffset[];
   /**
-   * The faults related to the failure; the ids refer to `RunReport.faults`. The `needed` faults come first, and only
-   * they may be called causes. The others started before `onset`, and were active in the window or had just ended.
-   * If there are none, the list has the last fault before the incident.
+   * The faults related to the failure. The ids refer to `RunReport.faults`. The `needed` faults come first, and only
+   * they may be called causes. The others started before `onset`, and were active in the window or had just ended. If
+   * no fault is of either kind, the list holds the last fault that ended before `onset`.
    */
   readonly faults: readonly { readonly id: number; readonly state: 'active' | 'ended'; readonly needed?: true }[];
   /**
@@ -100,8 +100,8 @@ export interface Extent extends Interval {
   readonly absent: number;
   readonly keyCount: number;
   /**
-   * The nodes that returned the stale reads. `otherNodes` served reads of the same keys in the interval, and none of
-   * those reads was stale.
+   * The nodes that returned the stale reads. `otherNodes` lists the nodes that served reads of the same keys in the
+   * interval without returning a stale one.
    */
   readonly nodes: readonly string[];
   readonly otherNodes: readonly string[];

@@ -8,7 +8,10 @@ import { modelNoun } from './labels.ts';
 export interface Advice {
   /** A whole sentence. */
   readonly text: string;
-  /** The flag that the advice suggests changing, without its dashes. Set only for flags that control load or timing. */
+  /**
+   * The flag that the advice suggests changing, without the leading `--`. Set only for flags that control load or
+   * timing.
+   */
   readonly flag?: 'time-limit' | 'rate' | 'nemesis-interval' | 'attempt-timeout' | 'fault-pattern';
 }
 
@@ -40,8 +43,9 @@ export interface UnservingNodes {
   /** When the node last served a call. Null if it never did. */
   readonly servedAt: number | null;
   /**
-   * The fault that probably stopped the node: its first kill after it last served a call, or else its first other fault
-   * after that call. For a silent node that never served a call, it is the node's last kill.
+   * The fault that probably stopped the node, chosen from the faults that hit it after it last served a call. It is the
+   * first kill among them, or the first fault if none is a kill. If the node is silent and never served a call, the
+   * last kill of the node is used.
    */
   readonly fault: { readonly kind: string; readonly at: number } | null;
   readonly error: CommonError | null;
@@ -68,15 +72,15 @@ export type VerdictReason =
   /** A remark that does not affect the verdict. */
   | ({ readonly kind: 'remark' } & Statement)
   /**
-   * The system failed after the simulation had refused `calls`, which it does not support. `environment` is the
-   * environment that can test the system in real time instead.
+   * The system failed after the simulation had refused the unsupported system calls in `calls`. `environment` names a
+   * real-time environment in which the system can be tested instead.
    */
   | { readonly kind: 'refused-calls'; readonly calls: readonly string[]; readonly environment: 'local' | 'docker' }
   /** The system claims nothing with the run's options. */
   | { readonly kind: 'no-claim' }
   /**
-   * No claim of the system applies to the run. `functions` lists the workload's functions that the claims do not cover.
-   * If it is empty, the claims do not cover the run's faults.
+   * None of the system's claims applies to the run. `functions` lists the workload's functions that no claim covers. An
+   * empty list means that the run's faults are the reason: no claim covers them.
    */
   | { readonly kind: 'unclaimed'; readonly subject: string; readonly functions: readonly string[] }
   /** The checker gave up on a model, or no checker can decide it on this workload. */

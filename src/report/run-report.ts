@@ -429,9 +429,9 @@ export interface FaultReport {
 }
 
 /**
- * Measurements for the period that starts with a fault, and ends when the next fault starts after this one has ended.
- * The fault need not have caused what was measured, and an event counts for each of several overlapping faults. A field
- * is null if the run cannot measure it.
+ * Measurements taken during and after one fault. The measured period starts with the fault, and continues past its end
+ * until another fault starts. If faults overlap, an event counts for each of them. The fault is not necessarily the
+ * cause of what was measured. A field is null if the run cannot measure it.
  */
 export interface FaultImpact {
   /** The nodes that took over as leader, in order. */

@@ -71,7 +71,7 @@ const rolesIn = (roles: readonly RoleChange[], { from, to }: Interval): readonly
     return at < to && (next?.at ?? Infinity) > from;
   });
 
-/** The longest time, in nanoseconds, that polling is assumed to need to notice that a node has become leader. */
+/** The longest expected delay, in nanoseconds, between a node becoming leader and a poll showing its new role. */
 const maxPollDelay = 2e9;
 
 function roleItems(
@@ -86,8 +86,8 @@ function roleItems(
   );
   return own.map((change, index) => {
     const { at, role, leads } = change;
-    // A store's roles are polled, so a node may serve as leader before a poll shows it. If a node without a known role
-    // is seen to lead shortly after the drawn interval, label it as "leader by" the time of that poll.
+    // A store's roles are polled, so a node may already be leader before a poll shows it. If the node's role is
+    // unknown, and a poll shortly after the drawn interval shows it as leader, use a label such as "leader by 5 s".
     const later = roles.find((one) => one.node === node && one.at > at);
     const isPromoted =
       role === 'up' && later?.leads === true && later.at >= drawn.to && later.at - drawn.to < maxPollDelay;
