@@ -61,7 +61,7 @@ export async function finish(
       folder.write(path, content);
     } catch (error) {
       warnings.push(`${path} could not be written: ${messageOf(error)}`);
-      // If the machine is at fault, as with a full disk, the remaining files would fail too, so skip them.
+      // After a problem with the machine, such as a full disk, writing the remaining files would fail too. Skip them.
       if (error instanceof MachineError) saveError = error.message;
     }
   };
@@ -137,7 +137,7 @@ export async function writeReports(
       });
     } catch (error) {
       print(`The ${reporter.name} report failed: ${messageOf(error)}`);
-      // If the machine is at fault, as with a full disk, the other reporters could not write files either, so run them
+      // After a problem with the machine, such as a full disk, the other reporters cannot write files either. Run them
       // without a folder.
       if (error instanceof MachineError) folder = null;
     }

@@ -56,8 +56,8 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
     prepared: plan.prepared,
     clockOffsets: boundedClocks(planned)?.offsets,
     watchesSuspicions: assumesNoFalseSuspicion(planned),
-    // The checks of protocol rules only help to explain a failure, so a search skips them until it saves or shrinks a
-    // seed.
+    // Checking the protocol's rules only helps to explain a failure. A search over many seeds therefore skips these
+    // checks, except when it saves or shrinks a run.
     checksRules: directory !== null || choices !== undefined,
     directory,
     quickChecks: hasShortFaults(plan),

@@ -115,7 +115,7 @@ class Driver {
   readonly #versions: VersionWatch;
   /** Undefined unless the system is a store. */
   readonly #timing: TimingWatch | undefined;
-  /** Detects a store that has several writers and no leader. Undefined unless the system is a store. */
+  /** Detects whether the store has several writers and no leader. Undefined if the system is not a store. */
   readonly #writers: WriterWatch | undefined;
   /** The member ids that the nodes of a store have reported, by node and id. */
   readonly #members = new Map<string, Mark>();

@@ -1,6 +1,6 @@
 /**
- * Measures a failover: the time from a fault that cuts off a leader until one of the remaining nodes leads. `test`
- * measures it at the first such fault of a run, and `explore` in its calibration run.
+ * Measures a failover: the time from a fault that cuts off a leader until one of the remaining nodes leads. The `test`
+ * command measures the first failover of a run. The `explore` command measures one in its calibration run.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { type GroupStatus, type Inspection, hasLeadership, isLeading } from '../../core/inspection.ts';

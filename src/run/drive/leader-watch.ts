@@ -33,8 +33,8 @@ type Readiness = { readonly ready: true } | ({ readonly ready: false; readonly u
 
 export class LeaderWatch {
   /**
-   * The groups that need no leader, because they have several writers. The element `undefined` stands for the whole
-   * cluster if it has no groups.
+   * The groups that need no leader, because they have several writers. In a cluster without groups, the element
+   * `undefined` stands for the whole cluster.
    */
   readonly leaderless: Set<string | undefined> = new Set();
   readonly #nodes: readonly NodeId[];

@@ -1,7 +1,7 @@
 /**
- * Tracks idempotent calls that a client sends more than once with the same id. A service deduplicates an id only for a
- * stated time. If an attempt may still be in flight when that time expires, the call may take effect again, so the
- * history records it a second time, as indeterminate.
+ * Tracks idempotent calls that a client sends more than once with the same id. A service remembers an id only for a
+ * stated time, so an attempt that arrives later can take effect again. If an attempt may still be in flight when that
+ * time expires, the history therefore records the call a second time, as indeterminate.
  */
 import { type Cancel, type Duration, nanoseconds } from '../../core/time.ts';
 import type { World } from '../../environments/environment.ts';

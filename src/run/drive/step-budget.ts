@@ -7,14 +7,14 @@ import type { Phase } from './phases.ts';
 import type { Progress } from './progress.ts';
 
 /**
- * The step budget of a run with quorum churn. For comparison, a typical run takes about 100 steps per quorum change for
- * every three nodes, including operations.
+ * The step budget of a run with quorum churn. `perTransition` and `perOperation` apply per node. For comparison, a
+ * typical run with three nodes takes about 100 steps per quorum change, including its operations.
  */
 const steps = { base: 100_000, perTransition: 1000, perOperation: 50 };
 
 /**
- * Once the liveness phase has taken this many steps, its total number of steps is extrapolated and compared with the
- * budget. A recovery usually takes only a few hundred steps.
+ * The number of steps after which the liveness phase is suspected of stalling. From then on, the steps of the whole
+ * phase are extrapolated and compared with the budget. A recovery usually takes only a few hundred steps.
  */
 const minStalledSteps = 25_000;
 
@@ -27,11 +27,13 @@ export interface LivenessProgress {
 /**
  * Returns the reason to end a run with quorum churn that has exceeded its step budget, or null.
  *
- * Such runs have a fast network, so nodes that bounce a message back and forth forever would take minutes of CPU time
- * to reach a deadline, while staying below the limit for a message storm. A high step count violates no claim, so the
- * history is checked as recorded and no finding is added. Seeds with a slower network do reach the deadline.
+ * These runs have a fast network, so simulated time advances little with each message. If nodes bounce a message back
+ * and forth forever, the run needs minutes of CPU time to reach a deadline, yet it stays below the limit for a message
+ * storm. A high step count violates no claim, so the history is checked as recorded and no finding is added. Seeds with
+ * a slower network do reach the deadline.
  *
- * Steps of programs and stores are slow, so their liveness phase ends as soon as it is bound to exceed the budget.
+ * Node programs and stores need more CPU time per step. Their liveness phase therefore ends as soon as the extrapolated
+ * number of steps exceeds the budget.
  */
 export function checkStepBudget(
   { pattern, nodes, recoveryTime }: RunPlan,

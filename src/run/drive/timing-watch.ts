@@ -1,7 +1,10 @@
 /**
- * Measures a store's latency, failover and restart during its run, so that the history covers the measurement and a fast
- * store needs no extra time. Where the user has left the times of the run open, faults also wait for the measurements:
- * the first fault waits for a write, lasts until clients have used the new leader, and is followed by a full recovery.
+ * Measures a store's latency, failover time and restart time. The measurements are part of the run, so the history
+ * covers them and a fast store needs no extra time.
+ *
+ * Unless the user has set the nemesis interval, long faults also wait for the measurements. The first fault starts only
+ * after a write has succeeded, and lasts until clients have used the new leader. The next fault waits until the store
+ * has fully recovered.
  */
 import { effectsOf } from 'knossos-ts';
 import { traitsOf } from '../../core/environment-traits.ts';
@@ -25,8 +28,8 @@ import { finalLimit, tick } from './phases.ts';
 /** The number of calls of each kind from which the latency is estimated. */
 const samples = { min: 3, max: 100 };
 /**
- * How long a fault continues after the failover that it caused, so that the old and the new leader both get calls:
- * `fraction` of the failover time, but at least `min`.
+ * How long a fault continues after the failover that it caused: `fraction` of the failover time, but at least `min`.
+ * During this time, both the old and the new leader get calls.
  */
 const afterFailover = { fraction: 0.5, min: seconds(1) };
 /** The first fault that takes out a leader lasts until the remaining nodes have acknowledged this many writes. */
@@ -110,8 +113,8 @@ export class TimingWatch implements Pacing {
   }
 
   /**
-   * Whether the failover time is still unknown, and a partition or another fault that is not a kill could measure it.
-   * Kills cannot measure it in an environment that restarts killed nodes by itself.
+   * Whether a fault other than a kill is still needed to measure the failover time, and the run has a nemesis for one.
+   * This applies only if the environment restarts killed nodes by itself, because a kill then cannot show a failover.
    */
   get #lacksFailover(): boolean {
     const { plan, selections } = this.#test;
@@ -189,7 +192,7 @@ export class TimingWatch implements Pacing {
 
   /**
    * Returns the length of the main phase, as far as it is known now. The phase is extended while a measurement is in
-   * progress. Measurements delay faults, so it is also extended until every nemesis has injected a fault.
+   * progress. It is also extended until every nemesis has injected a fault, because measurements delay the faults.
    */
   mainLength(now: Instant): Duration {
     const isMeasuring = this.#failover !== null || (this.#isDown && this.#awaitsRestart(now));
@@ -243,7 +246,8 @@ export class TimingWatch implements Pacing {
     const nodes = largestConnectedGroup(faults, all);
     const hasMajorities = !isStateless(this.#test.system) && keepsMajorities(faults, all, nodesByRole(this.#test));
     const isPossible = hasMajorities && nodes.length < all.length && known !== null && this.#lost === 0;
-    // A node that is restarted at once may still lead, so only a partition or a pause shows the failover.
+    // If the environment restarts a killed leader at once, the node may remain leader. Only a partition or a pause then
+    // causes a failover that can be measured.
     const isBrief =
       traitsOf(this.#test.plan.environment).restartsKilledNodes && faults.some(({ kind }) => kind === 'kill');
     const failover = isPossible && !isBrief ? this.#leaders.expect(since, nodes) : null;

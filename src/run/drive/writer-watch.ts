@@ -1,8 +1,8 @@
 /**
  * Detects a store that has several writers and no leader, such as MySQL in multi-primary mode, or one database behind
- * several proxies. In such a store, every writer reports that it leads. Nodes that never formed a cluster and the
- * leaders of undeclared shards report the same, so the watch also checks that each writer can read the writes of the
- * others. Each replication group is considered separately.
+ * several proxies. In such a store, every writer reports that it leads. However, several nodes also report this if they
+ * never formed a cluster, or if they lead shards that the test did not declare. To rule out these cases, the watch
+ * checks that each writer can read the writes of the others. Each replication group is considered separately.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { type Inspection, findRivalLeaders } from '../../core/inspection.ts';
@@ -146,8 +146,8 @@ class SharingCheck {
     const pairs = writers.flatMap((writer) =>
       writers.flatMap((reader) => (reader === writer ? [] : { writer, reader })),
     );
-    // Only the first node gets writes until all other nodes have read one of them. A write to a node that has not
-    // joined its cluster yet could keep it from joining.
+    // Write only to the first node until every other node has read one of those writes. The other nodes may not have
+    // joined the cluster yet, and a write to them could keep them from joining.
     const [first, others] = [pairs.slice(0, writers.length - 1), pairs.slice(writers.length - 1)];
     this.#steps = [...first, ...first, ...others, ...others];
     this.#connection = world.connect(`harness-${name}` as ClientId, {

@@ -93,7 +93,7 @@ const commonFields: ReadonlySet<string> = new Set(
   'index time process type f value result error final? final abridged?'.split(' '),
 );
 
-/** The updates whose replies only acknowledge them, so that no converter reads their results. */
+/** The updates whose reply is a plain acknowledgment. No converter reads the result of these updates. */
 const acknowledgedUpdates: ReadonlySet<string> = new Set(['add', 'broadcast', 'write', 'cas']);
 
 /** The maximum number of unused fields to collect. It bounds the memory for files whose field names contain data. */
@@ -185,11 +185,14 @@ class ConvertedHistory {
     for (const name in value) if (value[name] !== null && !/^err(or)?$/i.test(name)) this.#report(`${field}.${name}`);
   }
 
-  /** Reconstructs the node's reply from a completion, and records the fields that the reply leaves out as unused. */
+  /**
+   * Reconstructs the node's reply from a completion event. Any field that does not end up in the reply is recorded as
+   * unused.
+   */
   #readReply(entry: ClientEntry, call: Call): ReturnType<RecordedConverter['reply']> {
     const { f, value, fields } = entry;
-    // Do not report the error of a read: Jepsen's Kafka client records a poll as ok, with an error, if only its commit
-    // failed.
+    // Do not report the `error` field of a read as unused. If a poll succeeds but its commit fails, Jepsen's Kafka
+    // client records the poll as ok and adds an error.
     if (fields['error'] && !this.#workload.api.isReadOnly(call)) this.#report('error');
     const result = withoutKey(value);
     if (acknowledgedUpdates.has(f) && !sameJson(result, call.value) && !sameJson(value, call.value)) {

@@ -1,7 +1,7 @@
 /**
- * Handles the fields of an imported history that the workload ignores. Such a field may explain a violation, for
- * example if it is part of the key. This file checks the history again with the meaning that knossos-ts suggests for
- * the field, and words the verdict.
+ * Handles the fields of an imported history that the workload ignores. Ignoring a field can cause a false violation,
+ * for example if the field is part of the key. knossos-ts suggests what such a field may mean. This file checks the
+ * history again with that meaning, and writes the text of the verdict.
  */
 import { type Rereading, type WrittenEvent, describeFields, ignoredFieldsWarning, valueKey } from 'knossos-ts';
 import type { ProgramWorkload } from '../../generators/workload.ts';
@@ -12,9 +12,9 @@ import { type Converted, convertHistory } from './convert-history.ts';
 const maxKeyValues = 1_000;
 
 /**
- * Whether the history passes if ignored fields are read as part of the key, or as a sign of an unknown outcome. Most
- * workloads have no keys, so in the first case the history is split by the fields' value, and each part is checked
- * separately.
+ * Whether the history passes once the ignored fields are given a meaning: they are either part of the key, or a sign
+ * that the outcome is unknown. Most workloads have no keys. To treat the fields as a key, this function therefore
+ * splits the history by their value, and checks each part separately.
  */
 export async function passesWhenReread(
   written: readonly WrittenEvent[],

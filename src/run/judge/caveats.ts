@@ -1,7 +1,7 @@
 /**
- * Finds the caveats of a passing run: whether its history could have revealed a lost write, a stale read or a
- * duplicate. The checks tell only whether an anomaly would have been visible, and not whether the faults could have
- * caused one. A good result therefore proves little, and only bad results are reported.
+ * Finds the caveats of a passing run, by checking whether its history could have revealed a lost write, a stale read or
+ * a duplicate. The checks tell only whether an anomaly would have been visible, and not whether the faults could have
+ * caused one. Passing a check therefore proves little, so only failed checks are reported.
  */
 import { type Operation, type Value, effectsOf } from 'knossos-ts';
 import { findFirstIndex } from '../../core/binary-search.ts';
@@ -112,7 +112,7 @@ function findUnservedFailover({ operations, faults, marks }: Run, { nodes, role 
     const isDuring = withinAnyFault(some);
     return operations.some((operation) => operation.type === 'ok' && isDuring(operation));
   };
-  // Add no caveat if no operation succeeded during any fault at all, because the fault coverage already reports that.
+  // If no operation succeeded during any fault of the run, the fault coverage already says so. Add no caveat then.
   if (first?.successor === undefined || isServedDuring(hits.map(({ fault }) => fault)) || !isServedDuring(faults))
     return [];
   const fault = first.fault.begin.nemesis;
@@ -157,9 +157,9 @@ function couldShowLoss(faults: readonly LoggedFault[], operations: readonly Oper
 }
 
 /**
- * Whether a client asked a cut-off node for a key that had been written since the partition started. A correct store
- * refuses such a read, so the read counts whatever its outcome, and also if the cut-off node was only the first node
- * that the client tried.
+ * Whether a client asked a cut-off node for a key that had been written since the partition started. The outcome of the
+ * read does not matter, because a correct store refuses it. The read also counts if the client tried the cut-off node
+ * first and then moved on to another node.
  */
 function couldShowStaleRead(
   { confirmed, healRequested }: LoggedFault,
@@ -185,8 +185,8 @@ function couldShowStaleRead(
 }
 
 /**
- * Returns a caveat if a duplicate of most acknowledged increments would have gone unnoticed. Each indeterminate
- * increment raises the highest value that later reads may return, and so can hide a duplicate.
+ * Returns a caveat if, for most acknowledged increments, applying the increment twice would have gone unnoticed. Each
+ * indeterminate increment raises the highest value that later reads may return, and so can hide a duplicate.
  */
 function findInvisibleDuplicates(operations: readonly Operation[]): readonly Caveat[] {
   const relevant = operations.filter(({ f, type }) =>
@@ -199,8 +199,8 @@ function findInvisibleDuplicates(operations: readonly Operation[]): readonly Cav
     const totals = [0, ...increments.map(({ input }) => (sum += Number(input)))];
     const reads = own.filter(({ f }) => f === 'count');
     /**
-     * A read's margin is how far its result is below the sum of the increments invoked so far. The loop below lowers
-     * each entry to the smallest margin of that read and all later reads.
+     * A read's margin is the sum of the increments invoked so far, minus the value that the read returned. The loop
+     * below replaces each margin with the smallest margin among that read and all later reads.
      */
     const margins = reads.map(({ returned, output }) => {
       const attempted = findFirstIndex(

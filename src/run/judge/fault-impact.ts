@@ -15,16 +15,16 @@ export interface ImpactInput {
 }
 
 /**
- * Returns the impact of each fault. It is measured from the start of the fault until the next fault that starts after
- * this one has ended.
+ * Returns the impact of each fault. The measured period starts with the fault, and continues past its end until another
+ * fault starts.
  */
 export function measureImpacts({ faults, operations, marks, missed }: ImpactInput): readonly FaultImpact[] {
   const final = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final') ?? marks.at(-1);
   const updates = operations.filter((one) => one.called < (final?.index ?? Infinity) && !effectsOf(one).readOnly);
   const succeeded = updates.filter((one) => one.type === 'ok' && !effectsOf(one).refused);
   const written = Float64Array.from(succeeded, ({ completedAt }) => completedAt).toSorted();
-  // Measure gaps between writes up to the end of the last attempted write, and not up to its invocation, because
-  // blocked clients make no further calls during an outage.
+  // Measure gaps between writes until the last attempted write ended. Stopping at its invocation would cut an outage
+  // short, because blocked clients make no further calls.
   const lastTry = updates.reduce((last, { completedAt }) => Math.max(last, Math.min(completedAt, final?.at ?? 0)), 0);
   const takeovers = findTakeovers(marks);
   const takeoverTimes = takeovers?.map(({ at }) => at) ?? [];

@@ -74,8 +74,9 @@ export function listWarnings(marks: readonly MarkEvent[], report: RunReport, pla
 }
 
 /**
- * Whether to warn of a node that did not respond. Such a node may explain an undecided run, a failed restart or a
- * stall. A stall does not count in a run with a liveness phase, which may keep nodes down on purpose.
+ * Whether to warn about a node that did not respond. The warning may explain an inconclusive run, a failed restart or a
+ * stall. In a run with a liveness phase, a stall is no reason to warn, because that phase may keep nodes down on
+ * purpose.
  */
 const isSilenceRelevant = ({ outcome, findings }: RunReport, plan: RunPlan): boolean =>
   outcome.exitCode === 2 ||

@@ -22,7 +22,10 @@ export interface Recording {
   readonly customResultsFolder?: string | undefined;
   /** The duration of the setup in seconds. */
   readonly setup: number;
-  /** The messages that the hosts of a protocol system counted. A node program has its counts in the history. */
+  /**
+   * The message counts of a protocol system, as collected by its hosts. For a node program, the counts are in the
+   * history instead.
+   */
   readonly messages?: MessageCounters | undefined;
   readonly events: readonly HistoryEvent[];
   /** Whether the last line of the history was incomplete and ignored. */
@@ -44,7 +47,8 @@ export type InjectedRun = FaultCoverageInput & { readonly damaged: readonly stri
 export type Ending = { readonly isComplete: boolean; readonly finalFrom: number; readonly refusal: string | null };
 
 /**
- * Whether the run ended because a program or a store did not recover. Advice on how to test more would then mislead.
+ * Whether the run ended because a node program or a store did not recover. Advice such as "run longer" would then be
+ * misleading.
  */
 export const endedAtStall = ({ recoveryTime }: RunPlan, findings: readonly FindingReport[]): boolean =>
   findings.some(({ kind }) => (recoveryTime !== undefined && kind === 'liveness') || isDurabilityKind(kind));

@@ -1,7 +1,10 @@
 /**
- * Excuses a node that does not start again, so that this does not count as a failure of the store. A node is excused if
- * it had a disk error, if its first start was killed, if the store may need a manual repair, or if its data need not
- * survive the crash.
+ * Decides when a node's failure to restart does not count against the store. The node is excused in these cases:
+ *
+ * - It had a disk error.
+ * - It was killed during its first start.
+ * - The store may need a manual repair after a crash.
+ * - The store does not guarantee that its data survives this kind of crash.
  */
 import { type Fault, affectedNodes, crashOf, failsDiskCalls, isGraceful } from '../../environments/faults.ts';
 import { explainExcess } from '../../nemesis/bounds.ts';
@@ -60,7 +63,8 @@ export function excuseRefusedStarts(
     const healed = faults.filter(({ active }) => active.to <= at);
     const why = (one: string, early = startFaults, later = healed): Excuse | null =>
       whyMayStayDown(test, [...early, ...later.map(({ begin }) => begin.fault)], one);
-    // A fault during a node's first start excuses a stall only if that node has a finding. Otherwise it has recovered.
+    // A fault during a node's first start excuses a stall only if that node also has a finding, such as an exit. A node
+    // without a finding has recovered from the fault.
     const explainsStall = (one: string): boolean =>
       why(one) !== 'first-start' || recorded.some((it) => it.node === one);
     if (kind === 'liveness') return test.plan.nodes.filter(explainsStall).flatMap((one) => why(one) ?? [])[0] ?? null;

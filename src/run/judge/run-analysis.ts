@@ -171,8 +171,8 @@ async function runChecks(
 }
 
 /**
- * Finds all stale reads and lost writes. Returns null if the workload's reads cannot be traced to writes, or if only
- * the claims are checked and none is violated, because no report would show the result.
+ * Finds all stale reads and lost writes. Returns null if the workload's reads cannot be traced to writes. Also returns
+ * null if `onlyClaims` is set and no claim is violated, because no report would then show the result.
  */
 function measureMissedWrites(
   { workload }: Test,

@@ -141,9 +141,9 @@ function describeEarlyStop({ at }: MarkEvent, marks: readonly MarkEvent[], plann
 }
 
 /**
- * Returns remarks on the system's assumptions that the run exceeded. Normally there is one remark for each finding that
- * was excused for this reason. `--claim` ignores the assumptions, so with that flag the remark describes a false
- * suspicion instead, if there was one.
+ * Returns remarks on the system's assumptions that the run exceeded. Normally there is one remark for each finding in
+ * `excused`. With `--claim`, the assumptions are ignored. If such a run had a false suspicion, a single remark
+ * describes that suspicion instead.
  */
 export function assumptionNotes(
   { plan, system }: Test,

@@ -59,7 +59,7 @@ interface Inconclusive {
 export function adviseMoreTime(outcome: Verdict, run: Inconclusive): Verdict {
   const { test, program, customResultsFolder, coverage, marks } = run;
   const unmet = coverage.filter(({ met }) => !met);
-  // More time helps neither a run that was cut short nor a fault without effect.
+  // More time would not help if the run was cut short, or if a fault had no effect.
   const hasOtherCause = unmet.some(({ name }) => name === 'whole run' || name === 'faults proven');
   if (outcome.exitCode !== 2 || hasOtherCause || findMark(marks) === undefined || test.plan.pattern.kind === 'script')
     return outcome;
@@ -80,8 +80,8 @@ export function adviseMoreTime(outcome: Verdict, run: Inconclusive): Verdict {
 }
 
 /**
- * Whether a node still did not serve at the end of the run, although more time had passed since the last fault than
- * `plan` allows for recovery. A rerun with `plan` would then not help.
+ * Whether a node was still not serving at the end of the run, even though it had already had more time to recover than
+ * `plan` allows. A rerun with `plan` would then not help.
  */
 function staysDown({ reasons }: Verdict, { timing = {} }: RunPlan, marks: readonly MarkEvent[]): boolean {
   const healedAt = marks.findLast(({ mark }) => mark.mark === 'ended')?.at ?? Infinity;

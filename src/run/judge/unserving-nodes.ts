@@ -18,8 +18,8 @@ import { findCommonError } from './operation-errors.ts';
 import type { InjectedRun, Recording } from './recording.ts';
 
 /**
- * Returns the nodes that did not report their status after the last fault, or else the nodes whose final reads all
- * failed. Returns null unless the coverage lacks a node's status or final reads.
+ * Returns the nodes that did not report their status after the last fault. If all nodes did, returns the nodes whose
+ * final reads all failed. Returns null unless a coverage check has failed for one of these two reasons.
  */
 export async function findUnservingNodes(
   { test: { plan, system }, events }: Pick<Recording, 'test' | 'events'>,
@@ -34,8 +34,9 @@ export async function findUnservingNodes(
   if (lacks('whole run') || (silent.length === 0 && !lacks('served after healing'))) return null;
   const home = ({ process }: Operation): string => homeOf(processId(process), plan.nodes);
   const lastServed = (node: string): Operation | undefined => {
-    // A call that the node redirected to another node counts as served by it. The exception is a call in the final
-    // phase if the node did not respond to inspections, because the client has then bypassed the node.
+    // A call counts as served by this node even if the node redirected it to another node. There is one exception: if
+    // the node did not respond to inspections, the client must have bypassed it in the final phase. Only the calls that
+    // the node answered itself then count.
     const last = operations.findLast((one) => one.type === 'ok' && (one.node === node || home(one) === node));
     const isBypassed = silent.includes(nodeId(node)) && (last?.called ?? -1) > finalFrom;
     return isBypassed ? operations.findLast((one) => one.type === 'ok' && one.node === node) : last;
@@ -86,13 +87,14 @@ const isKill = ({ begin }: LoggedFault): boolean => begin.fault.kind === 'kill';
 
 /** The number of lines at the end of a log that count as recent. */
 const recentLines = 20;
-/** How often a line must occur to count as repeated. With fewer occurrences, the node may log it once per restart. */
+/** How often a line must occur to count as repeated. A rarer line may just be one that the node logs at each start. */
 const minRepeats = 5;
 const maxQuoteLength = 240;
 
 /**
- * Returns the recent line that the node's log repeats most often, or the last line if none is repeated. If there are
- * recent error lines, only they are considered, because a retry loop also repeats harmless lines.
+ * Chooses a line to quote from the end of the node's log. It is the recent line that occurs most often in the whole
+ * log, or the last line if none is repeated. Error lines take precedence, because a retry loop also repeats harmless
+ * lines.
  */
 async function findLogLine(readLogs: ReadLogs, node: string): Promise<UnservingNodes['log']> {
   const counts = new Map<string, number>();

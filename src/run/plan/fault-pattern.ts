@@ -85,8 +85,9 @@ const hasTimeForChurn = (test: Test): boolean =>
   test.plan.timeLimit >= Math.max(seconds(60), 10 * test.plan.nemesisInterval, 30 * estimatePace(test));
 
 /**
- * Estimates the pace, the time unit of short faults, as the system's longest timeout. Assumes that a failover takes
- * about two timeouts and a long fault lasts about five.
+ * Estimates the pace, which is the time unit of short faults and stands for the system's longest timeout. The estimate
+ * is the largest of three values: the longest timeout among the system's options, half the failover time, and a fifth
+ * of the nemesis interval. This assumes that a failover takes about two timeouts, and a long fault about five.
  */
 export function estimatePace({ plan, system }: Test): Duration {
   const timeout = milliseconds(longestTimeout(system.options, plan.systemOptions));

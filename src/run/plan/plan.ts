@@ -128,8 +128,9 @@ export type PlannedPattern =
   /** Simulation only: short faults in quick succession. */
   | { readonly kind: 'bursts'; readonly pace: Duration }
   /**
-   * Simulation only: short faults leave a bare majority running and keep changing its members. The main phase ends
-   * after `changes` changes, or at its time limit. Without a `profile`, the seed chooses one.
+   * Simulation only: short faults leave only a bare majority running, and keep changing which nodes form it. The main
+   * phase ends when the majority has changed `changes` times, or at the time limit. If `profile` is not set, the seed
+   * determines the profile.
    */
   | {
       readonly kind: 'churn';

@@ -1,6 +1,6 @@
 /**
- * Derives typed facts from the wording of runs that were stored without them. The patterns describe what released
- * versions wrote, so they stay the same when a message is reworded.
+ * Recovers typed data from the messages of older runs, which stored only text. The patterns here match what released
+ * versions wrote, so do not change them when you reword a message.
  */
 import type { DataLoss, FaultEffect } from '../../core/fault-effects.ts';
 import type { VerdictReason } from '../../report/reasons.ts';
@@ -12,7 +12,7 @@ interface Confirmation {
   readonly effects?: readonly FaultEffect[];
 }
 
-/** Adds the effects of a fault that only the text of its confirmation states. */
+/** Fills in the `effects` of an older fault confirmation by parsing its text. */
 export function withOldEffects<T extends Confirmation>(mark: T): T {
   if (mark.effects !== undefined || !mark.held || (mark.kind !== 'kill' && mark.kind !== 'disk')) return mark;
   const effects = mark.text.split('; ').flatMap((clause): readonly FaultEffect[] => {
@@ -73,7 +73,7 @@ export function readSeedReason(text: string): VerdictReason | undefined {
   };
 }
 
-/** Returns a key that is equal for the reasons of a stored shard that differ only in their numbers. */
+/** Returns a key for grouping the reasons in a stored shard. Reasons that differ only in their numbers get one key. */
 export const identifyOldReason = (text: string): string => text.replaceAll(/\d+/g, '#');
 
 const refusedCalls = /^The failure may be due to the simulation, which does not support (.*)\. .* --env (\w+)\.$/;

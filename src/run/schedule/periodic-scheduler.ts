@@ -162,8 +162,8 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
   }
 
   /**
-   * Whether a network fault would hit only nodes that are killed or paused. Always false unless the system is a store,
-   * whose runs have too few faults to waste one.
+   * Whether a network fault would be wasted, because it would hit only nodes that are killed or paused. This is checked
+   * only for stores, because their runs have few faults.
    */
   #isWasted({ fault, nodes }: PlannedFault, view: NemesisView): boolean {
     if (this.context.pacing === undefined || (fault.kind !== 'partition' && fault.kind !== 'packets')) return false;

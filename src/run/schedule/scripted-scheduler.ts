@@ -30,8 +30,8 @@ interface Stage {
 export const openEnd: Instant = instant(Number.MAX_SAFE_INTEGER);
 
 /**
- * While a fault holds back a message, the clients are paused until this long before the fault ends. Leases expire even
- * if the clients are idle, and calls are costly.
+ * How long before the end of a `hold` fault the clients resume. They are paused for the earlier part of the hold,
+ * because their calls are costly, and leases expire even if the clients are idle.
  */
 const activeEndOfHold = seconds(3);
 

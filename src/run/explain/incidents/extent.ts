@@ -51,8 +51,8 @@ export class Aftermaths {
       latest.set(shard, found);
       this.#known.set(`${found.since} ${shard}`, found);
     }
-    // If a lost write was acknowledged during a split brain, date the loss to the acknowledgment, so that it counts
-    // toward the split brain even if a read reveals it much later.
+    // If a lost write was acknowledged during a split brain, use the acknowledgment as the time of the loss. The loss
+    // then counts toward the split brain, even if a read reveals it much later.
     const dated = lost.map((one) => {
       const at = one.write.completedAt;
       return at <= (locate(at, one).splitBrain?.to ?? -1) ? { ...one, at } : one;
@@ -115,8 +115,9 @@ const nodesOf = (operations: readonly Operation[]): readonly string[] =>
   [...new Set(operations.flatMap(({ node }) => node ?? []))].toSorted();
 
 /**
- * Returns the first lost write of an aftermath, or else its first stale read, as a violation of linearizability with
- * just two operations. The checker reports only the first violation of each key, which may be milder or harder to read.
+ * Builds a symptom from the first lost write of an aftermath, or else from its first stale read. The symptom is a
+ * violation of linearizability with just two operations. The checker's own result is not enough: it has only the first
+ * violation of each key, which may be less severe or harder to read.
  */
 export function toSymptom({ stale, lost, shard }: Aftermath): Symptom | null {
   const { read, write } = lost[0] ?? stale[0] ?? {};

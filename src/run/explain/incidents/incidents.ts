@@ -383,7 +383,10 @@ const findLastFault = (faults: readonly LoggedFault[], time: number): readonly L
     .toSorted((one, other) => (one.endedAt ?? 0) - (other.endedAt ?? 0))
     .slice(-1);
 
-/** Extends a window back to the earliest end of one of `faults`, as the drawing of an incident does. */
+/**
+ * Moves the start of a window back to the earliest time at which one of `faults` ended. The drawing of an incident
+ * extends its window in the same way.
+ */
 const sinceFaults = ({ from, to }: Interval, faults: readonly LoggedFault[]): Interval => ({
   from: Math.min(from, ...faults.map(({ endedAt }) => endedAt ?? Infinity)),
   to,

@@ -66,8 +66,8 @@ function findLosses(
   const finals = new Set(history.finalValues.map(valueId));
   const seenAt = (write: Operation): number =>
     Math.max(write.completedAt, lastReads.get(valueWritten(write))?.invokedAt ?? 0);
-  // Check only the last stale read of each register value, because it has missed the most writes. For a list or a set,
-  // check only the last stale read of all, because each read returns all elements.
+  // Among the stale reads that returned the same register value, check only the last, because it has missed the most
+  // writes. For a list or a set, check only the very last stale read, because each read returns all elements.
   const byValue = groupBy(stale, ({ read }) => (Array.isArray(read.output) ? '' : valuesRead(read).join()));
   const witnesses = [...byValue].flatMap(([value, same]) => {
     const last = same.at(-1) as MissedWrite;
@@ -113,9 +113,12 @@ function findSuccessorReads(
 }
 
 /**
- * Whether a restart has lost the write, even if a later write to the key hides the loss from the final reads. The
- * write's node and the read's node must both have restarted between the two operations. The read's node must also have
- * acknowledged a new write before the read, because until then it may still be replaying its log.
+ * Whether a restart has lost the write. This detects the loss even if a later write to the key hides it from the final
+ * reads. Two conditions must hold:
+ *
+ * - The nodes that served the write and the read have both restarted between the two operations.
+ * - The node that served the read had acknowledged a new write before the read. Until it does so, it may still be
+ *   replaying its log.
  */
 function hasForgotten({ read, write }: MissedWrite, faults: readonly LoggedFault[], writes: WritesByNode): boolean {
   const findCrash = (node = ''): LoggedFault | undefined =>

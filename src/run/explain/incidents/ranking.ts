@@ -8,9 +8,11 @@ const harms = ['changed data', 'no recovery', 'wrong result', 'other finding', '
 
 /**
  * Returns a comparator that puts the most harmful symptom first. Violations of equal harm are ordered by the start of
- * the preceding fault, and violations after the same fault by how easy their evidence is to read. `hasNoRecovery` means
- * that the run did not recover. All findings then rank as `no recovery`, because an earlier crash may explain the
- * stall.
+ * the preceding fault. Among those after the same fault, changed data comes first, and then the evidence that is
+ * easiest to read.
+ *
+ * `hasNoRecovery` means that the system did not recover. All findings then rank as `no recovery`, because an earlier
+ * finding, such as a crash, may be the reason.
  */
 export function compareByHarm(
   aftermaths: Aftermaths,

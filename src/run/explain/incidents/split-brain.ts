@@ -1,8 +1,10 @@
 /**
  * Recognizes a split brain: two nodes of one group both report that they lead, and each keeps acknowledging writes that
- * reads on the other node miss. This definition excludes three harmless cases. A node that forwards requests returns
- * the other node's writes. The leaders of two shards serve different keys, so neither misses a write. In a handover,
- * the old leader's last write precedes the new leader's first.
+ * reads on the other node miss. This definition excludes three harmless cases:
+ *
+ * - One node forwards requests to the other. Its reads then return the other node's writes.
+ * - The nodes lead two different shards. They serve different keys, so neither misses a write.
+ * - One node hands leadership over to the other. The old leader's last write then precedes the new leader's first.
  */
 import type { Operation } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
@@ -42,8 +44,8 @@ export function findSplitBrain(stale: readonly MissedWrite[], input: SplitBrainI
 }
 
 /**
- * Returns the period in which both nodes acknowledged writes that the other missed, or null if either has too few in
- * it. `sides` holds the times of these writes for each node.
+ * Returns the period in which both nodes acknowledged writes that the other missed. `sides` holds the times of these
+ * writes for each node. Returns null if either node has fewer than `minMissedWrites` of them in the period.
  */
 function findOverlap(sides: readonly (readonly number[])[]): Interval | null {
   const sorted = sides.map((times) => times.toSorted((one, other) => one - other));

@@ -36,7 +36,7 @@ export function findMissed(evidence: Evidence): Operation | undefined {
   return findLast('writes') ?? findLast('elementsRead');
 }
 
-/** Whether even the brief sentence of a proof needs more than two operations. */
+/** Whether a proof cannot be stated in a sentence that mentions at most two operations. */
 function isLong(proof: Counterexample | Refutation): boolean {
   if ('key' in proof) return proof.kind === 'no-order' || (proof.kind === 'cycle' && proof.brief === undefined);
   if (proof.anomaly === undefined) return proof.kind === 'cycle';

@@ -84,8 +84,8 @@ const suspicionEvent = (suspicion: FalseSuspicion): StoryEvent => ({
 });
 
 /**
- * Describes a fault that hit a single disk call or message by quoting the fault's confirmation, which names that call
- * or message. Returns null for other faults.
+ * Describes a fault that hit a single disk call or message. The description quotes the fault's confirmation, because
+ * the confirmation names that call or message. Returns null for other faults.
  */
 function affectedCall(fault: LoggedFault, sources: StorySources): readonly StoryEvent[] | null {
   if (!affectsCall(fault)) return null;

@@ -16,8 +16,9 @@ export const findResponse = (operation: Operation, messages: readonly TracedMess
 const maxCallTime = 5e9;
 
 /**
- * Returns the forwarded request and the leader's reply, or null if the client's node answered by itself. A node forwards
- * if it does not lead, sends the operation's key to the leader, and hears from the leader before it responds.
+ * Returns the forwarded request and the leader's reply, or null if the client's node answered by itself. A request
+ * counts as forwarded if the node is not the leader, sends the operation's key to the leader, and gets a message from
+ * the leader before responding to the client.
  */
 export function followForwarding(
   operation: Operation,

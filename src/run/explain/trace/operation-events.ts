@@ -70,12 +70,13 @@ export function operationEvents(
   ];
 }
 
-/** A fault is not blamed for the failure of a call that was invoked more than this many nanoseconds before it. */
+/** The maximum age of a pending call, in nanoseconds, for a fault to be blamed for the call's failure. */
 const maxPendingTime = 1e9;
 
 /**
- * Returns for each fault the last write that was in progress when the fault took effect, and did not succeed. It must be
- * on a key of the failure, unless the fault hit a single disk call, which may damage any key.
+ * Returns, for each fault, the last unsuccessful write that was in progress when the fault took effect. Only writes to
+ * the keys involved in the failure count. The exception is a fault that hit a single disk call, because it may damage
+ * any key.
  */
 function findFailedAtFaults({ faults, keys }: Focus, operations: readonly Operation[]): readonly Operation[] {
   const found = faults.flatMap((fault) => {

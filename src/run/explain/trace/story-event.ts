@@ -82,8 +82,8 @@ export interface StoryEvent extends Partial<Omit<StorySentence, 'text' | 'at' | 
   /** Replaces `action` if the sentence has just described the start of the same fault. */
   readonly sequel?: string;
   /**
-   * The node's role, if `action` mentions it, and a version of `action` that omits it. The second form keeps a sentence
-   * from stating the same role twice.
+   * Set if `action` mentions the node's role. `name` is that role, and `actionWithout` is `action` with the role left
+   * out, for a sentence that has already stated it.
    */
   readonly role?: { readonly name: string; readonly actionWithout: string };
   /** Lines that the subject logged. */

@@ -51,8 +51,8 @@ function findServer(operation: Operation, sources: StorySources): Server {
 }
 
 /**
- * Returns the role in which the node of `operation` responded, and a clause if it had lost its leadership by then. The
- * node received the request at time `receivedAt`, and responded at time `at`.
+ * Returns the role in which the node of `operation` responded. If the node had lost its leadership by then, also
+ * returns a clause that says so. The node received the request at time `receivedAt`, and responded at time `at`.
  */
 function findRole(
   operation: Operation,

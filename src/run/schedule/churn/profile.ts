@@ -103,8 +103,8 @@ export interface ChurnProfile {
    */
   readonly oneWay: number;
   /**
-   * Probability that a complete partition keeps one already sidelined candidate among the nodes that it sidelines.
-   * Applies only if it sidelines several nodes.
+   * Probability that a candidate that is already sidelined stays sidelined in the next complete partition. Applies only
+   * if that partition sidelines several nodes.
    */
   readonly keepCandidate: number;
   /** Probability that the next transition happens when a node has handled a rare message, such as a snapshot. */
@@ -374,7 +374,7 @@ const presets: { readonly [name in ChurnPreset]: Partial<Choices> } = {
   },
   /** Reelected leaders that get their first write just as they are cut off. */
   'idle-leaders': { ...cleanFailovers, isolateIdleLeader: [1], readAfterWrite: [1] },
-  /** Leaders that replicate many writes to a minority, lose them, and soon lead again with a shorter log. */
+  /** Leaders replicate many writes to a minority, lose those writes, and soon lead again with a shorter log. */
   'shrinking-logs': { ...cleanFailovers, maxMinorityWrites: [20], readAfterWrite: [0.5] },
   /** Leaders that regain leadership after they have accepted many writes in a minority. */
   reelection: {

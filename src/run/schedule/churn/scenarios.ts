@@ -39,8 +39,8 @@ export const regainLeadership: Scenario = [
 ];
 
 /**
- * Like `regainLeadership`, but the reelected leader has time to replicate its old writes, and gets its first new write
- * when it is cut off. It then loses those writes, and may lead once more.
+ * Like `regainLeadership`, but the reelected leader has time to replicate its old writes. It gets no new write until it
+ * is cut off. It then loses the new writes, and may become leader once more.
  */
 export const isolateIdleLeader: Scenario = [
   { ...sidelineOnly, onNewLeader: 1, immediate: 1, writeToNewLeader: 0 },
