@@ -53,7 +53,8 @@ const connectTimeoutMs = 30_000;
 /** How long to wait for the pods of an earlier run to exit. They exit 30 s after that run's last heartbeat. */
 const expiryMs = 45_000;
 /**
- * The maximum time between creating a run's record and its first pod. A younger record without pods counts as active.
+ * How long a run may take to create its first pod after it has created its record. Until then, the run counts as active
+ * even though it has no pods.
  */
 const firstPodMs = 20_000;
 /** A pod that runs for a day is stopped, whatever its program does. */
@@ -311,7 +312,7 @@ const programEntry = (text: string): object => ({ name: programVariable, value: 
 /** Whether an agent or relay pod has exited or cannot start, so that no active run can be using it. */
 const isIdle = (pod: Pod): boolean => hasEnded(pod) || explainFailure(pod) !== null;
 
-/** Returns why the pod will not run, or null if it may. */
+/** Returns why the pod will not run, or null if it is running or may still start. */
 function explainFailure(pod: Pod | undefined): string | null {
   if (pod !== undefined && hasEnded(pod)) return pod.status.message ?? 'it has exited';
   const { reason = 'ContainerCreating', message = reason } = statusesOf(pod)[0]?.state?.waiting ?? {};

@@ -2,22 +2,27 @@
 # The fault agent. It runs in a privileged pod that sees the processes of its machine, and acts only on the pods and
 # containers whose ids it is given. It never enters the machine's own network namespace to change a rule.
 #
-#   agent.sh watch    the pod's main process. It undoes the faults if `serve` has died, and exits without harness.
+#   agent.sh watch    is the pod's main process. When the heartbeats from harness stop, it undoes the faults, in case
+#                     `serve` has died. It exits if the heartbeats do not resume.
 #   agent.sh serve    reads lines of `ID COMMAND ARGUMENT...`, and answers each with `ID STATUS BASE64`.
 #
-# The status 3 means that the pod or container has no process. The active faults are files in /state, which survives
-# a restart of this container.
+# The status 3 means that the pod or container has no process. Each active fault is recorded as a file in /state, a
+# folder that survives a restart of this container.
 set -u
 export TZ=UTC LC_ALL=C
 state=/state cgroups=/machine/cgroup
 gone=3
-# In seconds: how long faults last without a heartbeat, how long the kernel keeps applying rules that are not renewed,
-# and how long the pod waits for the next heartbeat and for the first one.
+# Timeouts, in seconds:
+#   max_silence      how long faults last without a heartbeat
+#   rule_lifetime    how long the kernel keeps applying rules that are not renewed
+#   expiry           how long this pod waits for the next heartbeat before it exits
+#   first_expiry     how long this pod waits for the first heartbeat
 max_silence=10 rule_lifetime=20 expiry=30 first_expiry=300
 
 now() { printf '%(%s)T' -1; }
 
-# pids_matching PATTERN: prints the processes in a matching cgroup. CRI-O's conmon belongs to the machine.
+# pids_matching PATTERN: prints the pids of the processes whose cgroup matches. It skips conmon, CRI-O's container
+# monitor, which is part of the runtime and not of the pod.
 pids_matching() {
   local file status zombie=$'\nState:\tZ.*\nThreads:\t1\n'
   for file in $(grep -lsE "$1" /proc/[0-9]*/cgroup); do
@@ -31,7 +36,8 @@ pids_matching() {
 
 # The systemd driver writes a pod's uid with underscores.
 pod_pids() { [[ $1 =~ ^[0-9a-f-]{36}$ ]] && pids_matching "pod${1//-/[-_]}"; }
-# The id ends the name of a container's cgroup. It also occurs within the names of systemd's mount units.
+# Prints a pattern that matches a container's cgroup. The id must be at the end of the cgroup's name, because it also
+# occurs in the middle of the names of systemd's mount units.
 container_pattern() { [[ $1 =~ ^[0-9a-f]{32,}$ ]] && echo "[/:-]$1(\\.scope)?(/|$)"; }
 container_pids() { local pattern && pattern=$(container_pattern "$1") && pids_matching "$pattern"; }
 
@@ -73,7 +79,7 @@ remove_rules() {
   done
 }
 
-# A refusal also shows that packets get through.
+# try_connect HOST PORT: prints `open` if packets get through. A refused connection counts as open too.
 try_connect() {
   local error
   error=$(timeout 1 bash -c 'exec 3<>"/dev/tcp/$1/$2"' - "$1" "$2" 2>&1) || [[ $error == *refused* ]] && echo open
@@ -81,7 +87,7 @@ try_connect() {
 }
 export -f find_iptables load_rules remove_rules try_connect
 
-# Prints the cgroup of a container that has a freezer, for version 1 or 2.
+# Prints the path of the cgroup through which a container can be frozen. Works with cgroup v1 and v2.
 freezer_of() {
   local root=$cgroups pattern
   [ -d $cgroups/freezer ] && root=$cgroups/freezer/
@@ -103,7 +109,8 @@ do_block() {
   [[ $rules != *' -6 '* ]] || in_pod "$1" load_rules ip6tables "$until" "$rules"
 }
 
-# With CRI-O, a pod keeps its rules while it has no process, so the file stays for another attempt.
+# Removes a pod's rules. If the pod has no process, its file in /state is kept so that the removal is tried again,
+# because with CRI-O the rules outlive the pod's processes.
 do_unblock() { in_pod "$1" remove_rules && rm -f "$state/blocked/$1"; }
 
 do_freeze() {
@@ -111,7 +118,7 @@ do_freeze() {
   group=$(freezer_of "$1") || return $gone
   touch "$state/frozen/$1"
   for _ in $(seq 50); do
-    # With version 1, a process that is in a system call may need another attempt.
+    # With cgroup v1, a process that is in a system call may not freeze at the first attempt.
     set_frozen "$group" FROZEN 1 || [ ! -d "$group" ] || return
     frozen=$(do_frozen "$1") || return
     [ -n "$frozen" ] && return
@@ -135,7 +142,7 @@ do_thaw() {
   rm -f "$state/frozen/$1"
 }
 
-# Prints the number of processes.
+# Kills the container's processes, and prints how many there were.
 do_kill() {
   local pids
   mapfile -t pids < <(container_pids "$1")
@@ -169,14 +176,15 @@ do_listener() {
 do_written() {
   local pid link
   for pid in $(container_pids "$1"); do
-    # The mode of such a link is that of its descriptor.
+    # A link in /proc/PID/fd has write permission if its descriptor is open for writing.
     for link in $(find "/proc/$pid/fd" -type l -perm -200 2>/dev/null); do
       if [ -f "$link" ]; then echo "$(stat -Lc %s "$link") $(readlink "$link")"; fi
     done
   done
 }
 
-# Tries rules without a target in the agent's own pod. If one fails, prints what is missing, and then the error.
+# Checks that iptables works, by adding and deleting rules that have no effect in the agent's own pod. On failure,
+# prints the name of the missing component, followed by the error.
 do_firewall() {
   local program error
   program=$(find_iptables iptables)
@@ -208,7 +216,8 @@ answer() {
 
 serve() {
   local words
-  # A session that has lost its connection may still run. It undoes its faults before this one starts.
+  # An earlier `serve` may still be running after it has lost its connection. Wait for its lock, so that it has undone
+  # its faults before this session starts.
   exec 8>$state/session
   flock 8
   trap 'wait; undo_all' EXIT

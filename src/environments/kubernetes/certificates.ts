@@ -14,9 +14,9 @@ const handshakeTimeoutMs = 2_000;
 const rejectionTimeoutMs = 500;
 
 /**
- * Detects whether a port uses TLS, by trying a handshake first without a client certificate and then with each of the
- * pod's. `pems` are the pod's certificates and keys, and `open` connects to the port. Returns undefined if `pems` has
- * no certificate.
+ * Detects whether a port uses TLS. It tries a handshake without a client certificate first, and then with each of the
+ * pod's certificates. `pems` are the pod's certificates and keys, and `open` connects to the port. Returns undefined if
+ * `pems` has no certificate.
  */
 export async function detectTls(pems: readonly string[], open: () => Promise<Duplex>): Promise<PortTls | undefined> {
   const blocks = (label: string): readonly string[] => [

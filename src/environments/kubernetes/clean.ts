@@ -16,7 +16,8 @@ export interface Cleanup {
 }
 
 /**
- * Returns the definition of the recorded run's store, whose client removes the run's data, or null if it is not found.
+ * Looks up the definition of the store that a recorded run tested. Returns null if the definition is not found. The
+ * cleanup needs the store's client to remove the run's data.
  */
 export type FindStore = (
   record: RunRecord,
@@ -67,9 +68,9 @@ export async function cleanNamespace(
 }
 
 /**
- * Returns the client ports through which the run's data can be removed. `services` are entries of `--services`. If it
- * is empty, as during discovery, returns the likely ports of all pods, because discovery may have written through any
- * of them.
+ * Returns the client ports through which the run's data can be removed. `services` lists the nodes in the format of
+ * `--services`. The list is empty during discovery. In that case, the result has the likely ports of all pods, because
+ * discovery may have written through any of them.
  */
 export function listClientPorts(
   { namespace: { members } }: Session,

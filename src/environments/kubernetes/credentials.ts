@@ -1,4 +1,4 @@
-/** Reads the variables of pods, and the logins and certificates in the Secrets that they name or mount. */
+/** Reads a pod's environment variables, and the logins and certificates in the Secrets that the pod uses. */
 import { posix } from 'node:path';
 import { UsageError } from '../../core/errors.ts';
 import { addSecrets, isSecretName } from '../../core/secrets.ts';

@@ -1,4 +1,7 @@
-/** The public images that run in the cluster. harness sends them their programs, so it needs no image of its own. */
+/**
+ * The public images for the agents and the relay. The harness passes its programs to these pods when it creates them,
+ * so it needs no image of its own.
+ */
 export const defaultImages: { readonly agent: string; readonly relay: string } = {
   /** Needs bash, nsenter, flock, iptables, ip and ss. */
   agent: 'nicolaka/netshoot:v0.14',

@@ -65,7 +65,8 @@ function reachPods(session: Session, system: StoreSystem): RunningMembers {
   const memberOf = (node: NodeId): string => memberNameOf(system, node) ?? '';
   return {
     run: record.run,
-    // A pod that does not run counts as silent, so that it cannot hold up the discovery forever.
+    // Report every pod as running. A pod that is down then counts as a service that does not answer, for which
+    // discovery waits only a limited time.
     stateOf: () => 'running',
     restartsAlways: () => false,
     listProcesses: ({ name }) => listProcesses(session, name),

@@ -1,7 +1,9 @@
 /**
  * Forwards a local port to each port of a pod or Service, through the relay. The local port stays the same when the pod
- * is replaced. A local port accepts connections even if the pod is down, so the gateway connects to the pod first, and
- * lets a client connect only if that succeeds.
+ * is replaced.
+ *
+ * A local port would accept a connection even while its pod is down. The gateway therefore connects to the pod first,
+ * and lets the client connect only if that succeeds.
  */
 import { once } from 'node:events';
 import { type AddressInfo, type Server, type Socket, createServer } from 'node:net';
@@ -71,7 +73,10 @@ interface PodPort {
   readonly port: number;
   readonly local: LocalPort;
   tls?: PortTls | undefined;
-  /** The current or finished TLS detection. Until a client has connected once, each failed connection resets it. */
+  /**
+   * The TLS detection, in progress or finished. Until a client has connected successfully, the detection is repeated
+   * after each failed connection.
+   */
   detecting?: Promise<unknown> | undefined;
   hasWorked?: true;
 }
@@ -82,7 +87,7 @@ export class Gateway {
   readonly #namespace: StoreNamespace;
   readonly #relay: Relay;
   readonly #settings: ReadonlyMap<string, PodSettings>;
-  /** Keyed by the name and the port in the cluster. */
+  /** The local ports, keyed by the `name:port` in the cluster to which they forward. */
   readonly #locals = new Map<string, LocalPort>();
   /** Keyed by the local port. */
   readonly #podPorts = new Map<number, PodPort>();
@@ -116,7 +121,7 @@ export class Gateway {
     return endpoint;
   }
 
-  /** Returns the system with clients that get the pods' addresses and credentials. */
+  /** Returns a copy of the system whose clients receive the pods' addresses and credentials when they connect. */
   adapt(system: StoreSystem): StoreSystem {
     const context = { addresses: this.addresses, settingsOf: this.#settingsOf.bind(this) };
     const connect: StoreSystem['connect'] = async (host, port, given) => {

@@ -8,7 +8,7 @@ export class KubectlError extends UsageError {
   readonly reason: string | undefined;
 
   constructor(stderr: string) {
-    // Earlier lines are retries and warnings.
+    // Use only the last error line, because the earlier lines are retries and warnings.
     const lines = stderr.trim().split('\n');
     const text = lines.findLast((line) => /^error/i.test(line)) ?? lines.at(-1) ?? '';
     super(`kubectl failed: ${text.replace(/^error: /i, '') || 'the API server did not answer in time'}`);
@@ -20,7 +20,7 @@ export class KubectlError extends UsageError {
 export interface KubectlStream {
   readonly input: Writable;
   readonly output: Readable;
-  /** Resolves to the cause when the process has exited. */
+  /** Resolves when the process has exited, to an error that describes why. */
   readonly ended: Promise<KubectlError>;
   stop(): void;
 }
@@ -68,7 +68,7 @@ export class Kubectl {
   readonly #prefix: string;
 
   private constructor(context: string, { server, 'tls-server-name': name = '' }: ClusterEntry) {
-    // --server resets the TLS name of the kubeconfig.
+    // Pass the kubeconfig's TLS server name explicitly, because kubectl ignores it when `--server` is given.
     this.#flags = [`--context=${context}`, `--tls-server-name=${name}`];
     const [, origin = '', prefix = ''] = /^((?:\w+:\/\/)?[^/]*)(.*?)\/*$/.exec(server) ?? [];
     [this.#origin, this.#prefix] = [origin, prefix];

@@ -19,8 +19,9 @@ import { Session } from './session.ts';
 import { selectPods } from './store-namespace.ts';
 
 /**
- * `services` are the nodes, as entries of `--services`, or empty before discovery. `client` names a built-in client.
- * @throws UsageError if harness may not test the namespace. The cluster is not changed until a run or the discovery.
+ * Opens the Kubernetes environment. Nothing in the cluster changes until a run or a discovery starts. `services` lists
+ * the nodes in the format of `--services`, and is empty before discovery. `client` names a built-in client.
+ * @throws UsageError if harness is not allowed to test the namespace.
  */
 export async function kubernetes(
   target: KubernetesTarget,

@@ -1,4 +1,4 @@
-/** Names the pods of a store, and follows each when it is replaced. */
+/** Gives each pod of a store a stable member name, which passes to the new pod when Kubernetes replaces it. */
 import { groupBy } from '../../core/group-by.ts';
 import { type Pod, controllerOf, hasEnded } from './objects.ts';
 

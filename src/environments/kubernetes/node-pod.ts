@@ -92,7 +92,7 @@ export class NodePod {
   async kill(): Promise<string> {
     const [reached, id] = [await this.#prepare('kill'), this.#id];
     if (reached === null || id === undefined) return 'was already down';
-    // The freezer of cgroup v1 would hold back the signal.
+    // Thaw the container first, because with cgroup v1 a frozen process does not receive SIGKILL.
     if (this.#frozen.size > 0) await reached.agent.call('thaw', id);
     this.#ended.add(id);
     const count = await reached.agent.call('kill', id);
@@ -146,7 +146,7 @@ export class NodePod {
     for (const one of frozen.values()) await reached.agent.call('thaw', one);
     this.#frozen = new Map();
     if (state === 'frozen') return 'was thawed';
-    // The runtime thaws a container in order to kill it.
+    // The container runtime thaws a container before killing it, so a thawed container may be about to restart.
     const isGone = state === null || (await poll(3_000, () => this.#id !== id || null)) === true;
     if (isGone) return 'was restarted by Kubernetes during the pause';
     throw new HarnessError('the pause did not last, because the agent or the container runtime thawed the pod');
@@ -161,7 +161,10 @@ export class NodePod {
     this.#isClosed = true;
   }
 
-  /** @throws HarnessError if the fault would destroy the node's data. */
+  /**
+   * Checks that the fault is safe, and returns the node's pod and its agent.
+   * @throws HarnessError if the fault would destroy the node's data.
+   */
   async #prepare(fault: Disruption): ReturnType<Session['reach']> {
     const [reached, id] = [await this.reach(), this.#id];
     const container = reached?.pod.spec.containers.find(({ name }) => name === this.#container);

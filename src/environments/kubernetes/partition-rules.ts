@@ -55,8 +55,8 @@ export function listRules({ peers, services, controlPlane }: Cut): readonly stri
       ]),
     ),
     ...apiServers.flatMap(({ host, port }) => blockPort(host, port)),
-    // These rules apply to both directions. `allowed` includes the pod's own address, so outgoing packets return here,
-    // and the port rules below drop only incoming packets.
+    // The following rules see both incoming and outgoing packets. `allowed` includes the pod's own address, so every
+    // outgoing packet matches a RETURN rule. The port rules therefore drop only incoming packets.
     ...allowed.map((address) => rule(address, `-s ${address}`, 'RETURN')),
     ...ports.map((port) => rule(null, `-p tcp --dport ${port}`)),
   ];

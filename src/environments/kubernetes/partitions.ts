@@ -39,7 +39,7 @@ interface Partition {
   /** The probes that got through before the partition. A NetworkPolicy may block the others. */
   wereOpen: ReadonlySet<string>;
   sockets: ReadonlyMap<NodePod, readonly SocketCounters[]>;
-  /** Why the rules were not in place all the time. */
+  /** Set if the rules were missing for part of the partition. The text explains why. */
   lapse?: string;
 }
 
@@ -101,9 +101,11 @@ export class Partitions {
 
   /**
    * Chooses the nodes that this partition also cuts off from the control plane (the API server and any operator), and
-   * returns them with their ports. Only a fully isolated minority qualifies, and only in every second such partition,
-   * starting with the first. The control plane often decides which node leads, in which case a partition causes a
-   * failover only if it includes the control plane.
+   * returns them with their ports. The control plane often decides which node leads. Such a store fails over only if
+   * its leader also loses the control plane.
+   *
+   * Only a minority that is cut off from all other nodes is chosen. Of the partitions that have such a minority, only
+   * every second one includes the control plane, starting with the first.
    */
   async #chooseIsolated(pairs: Partition['pairs']): Promise<Partition['isolated']> {
     const all = [...this.#nodes.values()];
@@ -180,15 +182,16 @@ export class Partitions {
       );
     const addresses = this.#machineAddresses.get(machine) ?? (await read());
     this.#machineAddresses.set(machine, addresses);
-    // IPVS gives every machine the addresses of all Services, but sends nothing from them.
+    // Leave out the addresses of Services. IPVS assigns them to every machine, but no packet is sent from them.
     const services = this.#session.namespace.services.flatMap(serviceAddresses);
     return addresses.filter((address) => !services.includes(address) && !/^fe80:/i.test(address));
   }
 
   #listProbes({ pairs, isolated }: Partition): readonly Probe[] {
     const { namespace } = this.#session;
-    // Probe a Service only if all of its nodes are on the other side of the partition. An eBPF network plugin may
-    // translate the Service's address before iptables sees the packet, and so reach a pod on the sender's own side.
+    // Probe a Service only if all of its nodes are on the other side of the partition. Otherwise the probe could reach
+    // a pod on the sender's own side, because an eBPF network plugin may translate the Service's address before
+    // iptables sees the packet.
     const leadsOnlyAcross = (from: NodePod, service: Service): boolean =>
       [...this.#nodes.values()].every(
         (node) =>
@@ -253,7 +256,8 @@ export class Partitions {
   /** Throws unless new connections fail, and no established one has carried data since the rules were installed. */
   async #confirm(partition: Partition): Promise<void> {
     if (partition.lapse !== undefined) throw new HarnessError(partition.lapse);
-    // A pod that is being replaced has no rules for a moment, so a probe must get through twice.
+    // A pod that is being replaced has no rules for a moment. If a probe gets through, therefore, update the rules and
+    // probe again before reporting a failure.
     const isOpen = async () => (await this.#apply(false), await this.#probe(this.#listProbes(partition)));
     const [open] = (await isOpen()).length === 0 ? [] : await isOpen();
     if (open !== undefined) throw new HarnessError(`${open.from.node} can still connect to ${open.title}`);

@@ -33,7 +33,7 @@ export function watchCrashLoops(
     counts.set(member, status.restartCount);
     const { exitCode: code = null, reason } = lastExitOf(status) ?? {};
     const pod = namespace.members.lastPodOf(member).metadata.name;
-    // While a container waits for its restart, its log is that of its last run.
+    // While a container waits for its restart, `kubectl logs` returns the output of the run that has just ended.
     const log = await kubectl
       .run(['logs', `--namespace=${namespace.name}`, `--container=${status.name}`, `--tail=${maxLogLines}`, pod])
       .catch(() => '');

@@ -41,8 +41,9 @@ export class PodFaults implements RunningFaults {
   /** The promise of each fault's injection. `heal` awaits it, so that a fault is never healed while being injected. */
   readonly #injections = new Map<FaultId, Promise<unknown>>();
   /**
-   * For each fault, the outage counters of the agents involved, with their values when the fault was injected. An agent
-   * undoes its faults when it loses its connection, so a higher count at healing means that the fault did not last.
+   * For each fault, maps the outage counter of each agent involved to its value at injection. An agent undoes its
+   * faults when it loses its connection. If a counter has grown by the time of healing, the fault therefore ended
+   * early.
    */
   readonly #outages = new Map<FaultId, ReadonlyMap<{ readonly count: number }, number>>();
   /** The nodes of each active kill that has been injected. */

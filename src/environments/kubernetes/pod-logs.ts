@@ -88,7 +88,7 @@ export class PodLogs {
       });
       await stream.ended;
       this.#streams.delete(stream);
-      // The pod's status may not show the exit yet.
+      // If the container has exited, give the pod's status time to show that before `isRunning` checks it.
       await sleep(2_000, null, { ref: false });
     } while (isRunning());
   }

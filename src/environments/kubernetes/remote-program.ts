@@ -6,8 +6,8 @@ import { poll } from '../os/timeouts.ts';
 import type { Kubectl, KubectlStream } from './kubectl.ts';
 
 /**
- * The variable of the pod that holds the program's text. The command of `kubectl exec` is part of a URL, which a proxy
- * may limit: nginx accepts 8 kB by default.
+ * The environment variable that holds the program's source code in the pod. The code cannot be an argument of `kubectl
+ * exec`, because arguments are sent in a URL, and a proxy may limit its length. nginx accepts 8 kB by default.
  */
 export const programVariable = 'HARNESS_PROGRAM';
 
@@ -24,7 +24,7 @@ export interface RemoteProgramOptions<C extends ProgramConnection> {
   readonly namespace: string;
   readonly pod: string;
   readonly command: readonly string[];
-  /** What messages call the program, such as `the relay`. */
+  /** The program's name in messages, such as `the relay`. */
   readonly title: string;
   open(from: Readable, to: Writable): C;
 }
@@ -35,7 +35,7 @@ const maxSilenceMs = 10_000;
 const retryMs = 1_000;
 
 export class RemoteProgram<C extends ProgramConnection> {
-  /** The number of connections that have broken, and the time in milliseconds until they were replaced. */
+  /** The number of times that the connection has broken, and the total time in milliseconds spent reconnecting. */
   readonly outages: { count: number; totalMs: number } = { count: 0, totalMs: 0 };
   readonly #options: RemoteProgramOptions<C>;
   #stream: KubectlStream | null = null;
@@ -58,7 +58,10 @@ export class RemoteProgram<C extends ProgramConnection> {
     return `harness has no connection to ${this.#options.title}: ${this.#error}`;
   }
 
-  /** Rejects unless the program has answered on its current connection within that time. */
+  /**
+   * Waits until the program has answered on its current connection, and returns that connection. Rejects after
+   * `withinMs`.
+   */
   async connected(withinMs: number): Promise<C> {
     await poll(withinMs, () => this.#conversation ?? (this.#isClosed || null));
     if (this.#conversation === null) throw new HarnessError(this.problem);

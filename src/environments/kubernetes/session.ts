@@ -91,7 +91,7 @@ export class Session {
     const locate = async (name: (typeof names)[number], index: number) => {
       const { name: member, port } = entries[index] as (typeof entries)[number];
       const pod = this.namespace.members.lastPodOf(member);
-      // A pod's own name resolves only under a headless Service.
+      // A pod has a DNS name only if it belongs to a headless Service. Otherwise, use its IP address.
       const host = pod.spec.subdomain === undefined ? pod.status.podIP : this.namespace.hostsOfPod(pod)[0];
       return {
         name,

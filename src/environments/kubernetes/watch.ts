@@ -5,7 +5,7 @@ import { ignoreErrors } from '../../core/errors.ts';
 import type { Kubectl, KubectlStream } from './kubectl.ts';
 import type { List, Resource } from './objects.ts';
 
-/** A watch is renewed this often, because a broken connection may merely be silent. */
+/** How often a watch is restarted. A broken connection may give no error, and then looks like a lack of changes. */
 const watchSeconds = 60;
 const retryMs = 1_000;
 
