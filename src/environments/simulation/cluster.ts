@@ -238,8 +238,8 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
   }
 
   finalObservations(): readonly Observation[] {
-    // Drop the warning about a dead thread if its node has a finding. When the whole node has died, the finding already
-    // quotes the error.
+    // Drop the warning about a dead thread if its node has a finding. If the whole node has died, that finding already
+    // quotes the thread's error.
     const warnings = ((this.#programs ?? this.#servers)?.nodeWarnings() ?? this.#rules?.warnings ?? []).filter(
       ({ kind, nodes }) => kind !== 'dead-thread' || !this.#findings.some(({ node }) => nodes.includes(node)),
     );

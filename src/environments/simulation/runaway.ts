@@ -102,8 +102,8 @@ export class RunawayDetector {
     this.#before = { heap: heapBytes(), large: largeBytes() };
     const finding = this.#watchdog.run(task, () => this.#checkStep());
     setStepOwner(null);
-    // Free the memory that the terminated step has allocated. Otherwise it would count toward the starting size when
-    // the run is repeated, and hide the same memory growth there.
+    // Free the memory that the terminated step has allocated. Otherwise a repeat of the run would start from a higher
+    // baseline, and the same memory growth would go undetected.
     if (finding !== null) collectGarbage();
     this.#startBytes ??= usedBytes();
     return finding ?? (this.shouldReturn ? (this.#checkGrowth(this.#startBytes) ?? this.#checkWindow()) : null);

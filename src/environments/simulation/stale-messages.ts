@@ -1,8 +1,11 @@
 /**
- * Holds messages across terms: a held message arrives when its recipient has the same role again, in a later term or
- * incarnation. Votes from one election thus arrive during another, and replies to a leader after its reelection. Some
- * rare messages are lost instead, and so are all that are still held when the recovery time starts.
- * Unlike echoes.ts, this duplicates nothing, so node programs must tolerate it. A script records ordinary delays.
+ * Holds messages across terms. A held message arrives when its recipient has the same role again, in a later term or
+ * incarnation. For example, a vote from one election arrives during another, or a reply reaches a leader after its
+ * reelection.
+ *
+ * Some messages of rare kinds are dropped instead of held. Messages that are still held when the recovery time starts
+ * are dropped too. Unlike echoes.ts, this file duplicates no messages, so every node program must tolerate its effects.
+ * In a recorded script of the run, a held message appears as an ordinary delayed message.
  */
 import type { Transmission } from '../../core/choices.ts';
 import { increment } from '../../core/increment.ts';
@@ -26,10 +29,12 @@ export interface StaleSettings {
 }
 
 /**
- * The probabilities that a held message is released when its recipient regains the role that it had when the message
- * was sent (`regained`), keeps that role in a new term (`kept`), or turns from follower to candidate (`timedOut`).
- * `kept` is low, because a candidate that merely retries its election has rarely fallen behind yet, so a late vote
- * would do no harm.
+ * The probability that a held message is released, by the change in its recipient:
+ *
+ * - `regained`: the recipient returns to the role that it had when the message was sent.
+ * - `kept`: the recipient keeps that role in a new term. This probability is low, because a candidate that merely
+ *   retries its election has rarely fallen behind yet, so a late vote would do no harm.
+ * - `timedOut`: the recipient was a follower, and becomes a candidate.
  */
 const releaseProbabilities = { regained: 0.8, kept: 0.2, timedOut: 0.4 };
 

@@ -126,7 +126,7 @@ export class Programs implements NodeDisks {
     return this.#ready.size;
   }
 
-  /** Reports the first node that has ignored all its requests, unless any node has answered a request. */
+  /** If no node has answered any request, reports the first node that has ignored all of its requests. */
   finalObservations(): readonly Observation[] {
     const ignoring = [...this.#machines.values()].flatMap((machine) => machine.findIgnoredRequests() ?? []);
     return this.#requests.hasAnswer ? [] : ignoring.slice(0, 1);

@@ -171,8 +171,9 @@ export class CallFaults {
 const crashSigns = /\bSIG(?:SEGV|BUS|ILL|FPE)\b|runtime error: |NullPointerException/;
 
 /**
- * Classifies a node's exit as a crash or a deliberate exit. `message` describes the exit, and it is a crash if the
- * signal or the program's output in `message` matches `crashSigns`. The returned text quotes a part of `message`.
+ * Classifies a node's exit as a crash or a deliberate exit. `message` describes the exit, including the signal and the
+ * program's output. The exit is a crash if `message` matches `crashSigns`. The returned text quotes a part of
+ * `message`.
  */
 function classifyExit(message: string): Exit {
   const sign = crashSigns.exec(message);

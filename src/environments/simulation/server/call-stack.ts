@@ -10,8 +10,9 @@ const maxFunctions = 8;
 
 const runtimeFile = /^(ld|libc|libc\+\+|libstdc\+\+|libpthread|libuv)[-.]/;
 /**
- * Matches the files of interpreters, at which a stack is cut off. Python's `_sqlite3` module counts as one, because it
- * only forwards calls to SQLite. Its frames would make one call site in SQLite look like several.
+ * Matches the binaries of interpreters. A stack is cut off at the first frame in one of them. Python's `_sqlite3`
+ * module is included, because it only forwards calls to SQLite, and its frames would make one call site in SQLite look
+ * like several.
  */
 const interpreterFile = /^(lib(jvm|java|nio|ruby|perl)[-.]|beam\.|perl|php|_sqlite3\.cpython-)/;
 const pythonFile = /^(lib)?python\d/;
@@ -48,8 +49,8 @@ export function readStack(text: string): CallStack {
   const native = parseFrames(text);
   const below = takeUntil(native, (file) => extensionFile.test(file));
   const hasExtension = below.length < native.length;
-  // A Python extension may have so many frames that the captured stack ends before any `interpreterSymbol`. In a stack
-  // with an extension, therefore, recognize the interpreter by its file name.
+  // If the stack passes through a Python extension, recognize the interpreter by its file name. An extension can have
+  // so many frames that the captured stack ends before any frame matches `interpreterSymbol`.
   const frames = hasExtension ? takeUntil(native, (file) => pythonFile.test(file)) : native;
   const names = frames
     .filter(({ file }) => !runtimeFile.test(file))

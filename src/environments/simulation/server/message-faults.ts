@@ -1,6 +1,6 @@
 /**
- * Faults at single messages between the services of a store. Such a fault is confirmed when it has affected a message.
- * A node that exits afterward is restarted, so that the run can still check the data.
+ * Injects faults that target a single message between the services of a store. Such a fault is confirmed once it has
+ * affected a message. A node that exits afterward is restarted, so that the run can still check the data.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { allConnections, describeMessageProblem } from '../../../core/messages.ts';

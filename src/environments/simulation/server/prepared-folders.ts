@@ -31,8 +31,8 @@ type FirstStart = Pick<
 >;
 
 /**
- * The prepared folders that this thread has used most recently, oldest first. The cache has several entries, because a
- * sweep and its shrinking run clusters of different sizes.
+ * The prepared folders that this thread has used most recently, oldest first. The cache has several entries, because
+ * shrinking a failed run tries clusters of different sizes, and each size needs its own folders.
  */
 const cache = new Map<string, PreparedFolders>();
 const maxCached = 4;

@@ -292,7 +292,10 @@ export class ServerDisk {
     return () => void this.#writeWatchers.delete(watcher);
   }
 
-  /** Simulates a write or sync without a file. It has the same latency and outcome as a call that needs space. */
+  /**
+   * Simulates a write or a sync that touches no file. It takes as long as a real call, and fails whenever a real call
+   * that needs disk space would fail.
+   */
   probe(call: TimedCall, done: (hasFailed: boolean) => void): void {
     this.#perform(call, false, done);
   }
@@ -377,7 +380,8 @@ export class ServerDisk {
 }
 
 /**
- * Reports if the store seems to keep its data outside its volumes. The faults on these disks have then tested nothing.
+ * Returns an observation if the store seems to keep its data outside its volumes. In that case, the disk faults never
+ * touched the data, and so tested nothing.
  */
 export function findUnusedVolumes(disks: readonly ServerDisk[]): readonly Observation[] {
   const [kind, uses] = ['unused-volumes' as const, disks.map(({ use }) => use)];

@@ -10,9 +10,11 @@ import { type MessageNames, opaque, opaqueRequest, recognize, startsTls, switche
 const maxNameLength = 70;
 
 /**
- * Matches the requests that commit a transaction. All commits look alike, so a commit's name includes the previous
- * request, and whether the reply to that request was empty. Otherwise, for a worker that polls a table for jobs, most
- * faults at its commit would hit a poll that found no job.
+ * Matches the requests that commit a transaction. Faults target messages by name, but all commits look alike. The name
+ * of a commit therefore includes the previous request, and whether the reply to that request was empty.
+ *
+ * For example, a worker that polls a table for jobs commits after every poll, and most polls find nothing. The longer
+ * name lets a fault target the rare commit that follows real work.
  */
 const commit = /^(?:commit|end|exec)$/i;
 
@@ -28,7 +30,7 @@ export class TcpConversation {
    */
   readonly #inFlight: (readonly string[])[] = [];
   /**
-   * The requests that the server's next write is taken to answer. They stay the same until new requests arrive, because
+   * The requests that the server is assumed to be answering. The list stays the same until new requests arrive, because
    * a reply may take several writes.
    */
   #asked: readonly string[] = [];

@@ -1,22 +1,27 @@
 /**
- * The changes to a server's folder that a power loss can undo. The model is ext4 with its default options (see Pillai et
- * al., "All File Systems Are Not Created Equal", OSDI 2014, section 2.2, and `mpage_map_and_submit_extent` in Linux). In case of doubt it loses less.
+ * The changes to a server's folder that a power loss can undo. The model is ext4 with its default options (see Pillai
+ * et al., "All File Systems Are Not Created Equal", OSDI 2014, section 2.2, and `mpage_map_and_submit_extent` in
+ * Linux). Where the real behavior is unclear, the model keeps the data.
  *
- * - Changes to names, explicit changes to sizes and new holes go through a journal, of which a prefix survives. Any sync
- *   commits the earlier entries, and so do 5 s. The writes and the changes to times after a lost entry are lost too.
- * - A write is durable after a sync of its file that started later, or after 30 s. Files are independent of each other.
- * - A file's earlier writes are durable before these entries: a change of its size, a rename that makes it replace
- *   another file, and its close after a truncation to nothing (`auto_da_alloc`).
- * - Of the other writes, appended data survives as a prefix that ends at a write or at a block of 4,096 bytes, because a
- *   new block becomes part of the file only after it has been written. For the same reason, a block of a hole or of
- *   preallocated space is never torn. Any block of zeros counts as such, since real file systems differ in their holes.
+ * - Changes to names, explicit changes to sizes, and new holes go through a journal. A prefix of the journal survives.
+ *   An entry is committed by any later sync, or after 5 s. If an entry is lost, all later writes and timestamp changes
+ *   are lost too.
+ * - A write becomes durable when a later sync of its file completes, or after 30 s. Files are independent of each
+ *   other.
+ * - Three kinds of journal entry make a file's earlier writes durable when they are committed: a change of the file's
+ *   size, a rename of the file over another file, and closing the file after truncating it to zero (`auto_da_alloc`).
+ * - Of the appended data that is not yet durable, a prefix survives. The prefix ends at the boundary of a write or of a
+ *   4,096-byte block, because a new block becomes part of the file only after it has been written.
+ * - For the same reason, a block that is written into a hole or into preallocated space is never torn. Every block of
+ *   zeros is treated as a hole, because real file systems differ in where they keep holes.
  * - Each overwritten sector of 512 bytes survives in any state that it has had since it was last durable.
- * - Writes through a shared mapping are treated alike. If the file is too large for the supervisor to track them, no
- *   write to it is lost, and its name and size are durable at once. Changes to permissions are never lost either.
- * - A failed sync marks the file's dirty blocks as clean without writing them (Rebello et al., "Can Applications Recover
- *   from fsync Failures?", ATC 2020). They get their old contents back once the page cache is dropped, unless they are
- *   written again. The file keeps its size. After a failed sync of a mapped file, of all files or through AIO,
- *   the blocks stay dirty.
+ * - Writes through a shared mapping are treated like other writes. The exception is a mapped file that is too large for
+ *   the supervisor to track. Such a file loses no writes, and its name and size are durable at once.
+ * - Changes to permissions are never lost.
+ * - A failed sync marks the file's dirty blocks as clean without writing them (Rebello et al., "Can Applications
+ *   Recover from fsync Failures?", ATC 2020). Unless these blocks are written again, they get their old contents back
+ *   once the page cache is dropped. The file keeps its size.
+ * - The blocks stay dirty instead if the file is mapped, if the failed sync covered all files, or if it used AIO.
  * - A write with O_DIRECT leaves no dirty block (see open(2)), so it just stays unsynced after a failed sync.
  */
 import { assertSimulation } from '../../../core/errors.ts';
@@ -220,8 +225,9 @@ export class UnsyncedChanges {
     for (const write of writes) this.#bytes -= memoryOf(write);
     const blocks = new Map([...(file.failedSync?.blocks ?? []), ...groupByBlock(writes)]);
     file.failedSync = { descriptor, blocks };
-    // Some blocks of the failed sync may be dirty again, so replay the changes that are still pending. These are the
-    // changes that arrived during the sync, and the O_DIRECT writes, which first write back the blocks in their range.
+    // Some blocks of the failed sync may be dirty again, so replay the changes that are still pending. Two kinds are
+    // pending: changes that arrived during the sync, and O_DIRECT writes. An O_DIRECT write matters here because it
+    // first writes back the cached blocks in its range.
     for (const { change } of [...file.writes, ...this.journal.filter((entry) => entry.file === file)])
       this.#redirty({ ...change, inode: file.inode });
   }

@@ -126,8 +126,8 @@ export class SimulatedProject {
 
   #recordExit({ service: { name } }: Member, { problem, log }: StartFailure): void {
     const { loops, isStartDisturbed } = this.#options;
-    // If a fault has hit the first start, stop detecting crash loops, which would end the start early. A failed start
-    // then counts as a finding, so the store must get its whole start timeout.
+    // If a fault has hit the first start, stop detecting crash loops. After such a fault, a failed start counts as a
+    // finding, so the store must get its whole start timeout. A detected crash loop would cut that time short.
     if (isStartDisturbed()) loops[Symbol.dispose]();
     if (!isTimeout(problem) && loops.record(name, { ...problem, log: log ?? '' }))
       loops.judge(

@@ -86,9 +86,9 @@ bool disk_handle(Thread *thread) {
   return is_handled;
 }
 
-// Handles a disk event from harness. The event's text is "ERRNO" or "ERRNO QUICK_WRITES QUICK_WRITE_NANOSECONDS". Its
-// number identifies the thread or the asynchronous request that it answers. An event with the number 0 instead sets
-// whether the disk is full, which it is if ERRNO is not 0.
+// Handles a disk event from harness. The event's text is "ERRNO" or "ERRNO QUICK_WRITES QUICK_WRITE_NANOSECONDS". The
+// event's number identifies the thread or the asynchronous request that is being answered. The number 0 is special:
+// such an event marks the disk as full if ERRNO is nonzero, and as not full otherwise.
 void disk_receive(const Event *event) {
   char text[64];
   snprintf(text, sizeof text, "%.*s", (int)event->length, event->bytes);

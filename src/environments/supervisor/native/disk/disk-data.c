@@ -24,8 +24,8 @@ static void await_sync(Thread *thread, ino_t inode) {
 // Performs a write, and returns the result of the call.
 typedef long Writer(Thread *thread, int file);
 
-// If the sync of a write fails, Linux keeps the data but does not advance the file position. A position that another
-// thread has moved in the meantime stays.
+// Moves the file position back after the sync of a write has failed. In that case, Linux keeps the data but does not
+// advance the position. Does nothing if another thread has moved the position in the meantime.
 static void restore_position(const Thread *thread, int file) {
   if (file >= 0 && lseek(file, 0, SEEK_CUR) == thread->position_after) lseek(file, thread->position_before, SEEK_SET);
 }

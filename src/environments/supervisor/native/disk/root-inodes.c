@@ -1,9 +1,10 @@
 // The virtual inode numbers and timestamps of the files in an image's root that are not on the simulated disk.
 //
-// An overlay has no stable inode numbers, so a file's number is a hash of its path. A file's virtual modification time
-// is stored as its real modification time, in whole milliseconds. If the kernel's clock set that time instead, the
-// program sees WALL_START. The status change time (ctime) cannot be set on a real file, so the virtual ctimes of
-// recently changed files are kept in memory.
+// - An overlay file system has no stable inode numbers, so a file's number is a hash of its path.
+// - A file's virtual modification time is stored as its real modification time, in whole milliseconds. If the real time
+//   comes from the kernel's clock instead, the program sees WALL_START, the start of the virtual wall clock.
+// - The status change time (ctime) cannot be set on a real file, so the virtual ctimes of recently changed files are
+//   kept in memory.
 #include "disk.h"
 
 #include <fcntl.h>

@@ -38,7 +38,8 @@ void io_wait(Thread *thread, Descriptor descriptor, short events, uint64_t flags
       call_return(thread, -EINTR);
   } else if (thread->wake == WAKE_NONE && thread_throttle(thread, WAITS_FOR_DESCRIPTORS)) {
     polling_wait_for(thread, (int)argument(thread, 0), events);
-    // In a node program, which runs without the simulated network, the watchdog counts this forced wait as polling.
+    // Make the watchdog count this forced wait as polling, but only in a node program. Node programs are the programs
+    // that run without the simulated network.
     thread->is_throttled = !network_is_enabled();
   } else {
     call_return(thread, -EAGAIN);

@@ -26,8 +26,8 @@
 // has doubled. One single step is allowed per STEP_ALLOWANCE of it.
 #define MIN_SPIN_TIME (10 * MILLISECOND)
 #define STEP_ALLOWANCE (100 * MICROSECOND)
-// A node program is stopped once it has polled for this much virtual time in total. Idle time, divided by IDLE_DIVISOR,
-// is subtracted from the total. Servers have no such limit, because some poll by design.
+// A node program is stopped once it has polled for this much virtual time in total. Each idle period reduces the total
+// by its length divided by IDLE_DIVISOR. Servers have no such limit, because some poll by design.
 #define MAX_POLLING_TIME SECOND
 #define IDLE_DIVISOR 4
 // A program counts as polling only after it has run for this much virtual time without a wait, because ordinary work
@@ -91,8 +91,8 @@ void watchdog_count_step(bool is_idle) {
   static Time last_step;
   static bool was_idle = true;
   if (is_idle) watchdog_idle();
-  // Servers may poll. So may a program that has written no output yet, because a starting JVM reads the clock for each
-  // class that it loads, which looks like polling.
+  // Servers, which use the simulated network, are exempt from this check. A program that has written no output yet is
+  // exempt too, because a starting JVM reads the clock for each class that it loads, which looks like polling.
   if (network_is_enabled() || !streams_have_output()) return;
   const Time elapsed = clock_now() - last_step;
   const Time step_time = elapsed < MAX_STEP_TIME ? elapsed : MAX_STEP_TIME;
