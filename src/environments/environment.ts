@@ -73,14 +73,17 @@ export interface Discovery {
 
 export interface SentMessage {
   readonly at: number;
-  /** The kinds of message that this message counts as. Pipelined requests, and their replies, have several sites. */
+  /**
+   * The message's sites. A site is a kind of message that a fault can target. A message has several sites if it
+   * contains pipelined requests, or the replies to them.
+   */
   readonly sites: readonly MessageSite[];
   /** The name of the sending host. `to` is the name of the receiving host. */
   readonly from: string;
   readonly to: string;
   /**
-   * The link that a fault must name to target this message. If only one of the hosts is a node, it is the link from
-   * that node to itself. Null if neither host is a node.
+   * The link that a fault must name to target this message. If only one of the two hosts is a node, such as n1, the
+   * link is `[n1, n1]`. Null if neither host is a node.
    */
   readonly link: Link | null;
 }
@@ -308,7 +311,7 @@ export interface Diagnostics {
 export interface Simulation {
   /** Whether one of the `startFaults` has kept the cluster from starting. `run` then handles no events. */
   readonly hasFailedStart: boolean;
-  /** From now on, the network profile neither loses messages nor delays them more than normally. */
+  /** Stops the message loss and the extra delays of the network profile for the rest of the run. */
   stabilizeNetwork(): void;
   /**
    * Whether the node program restores its state from its files after a restart. This is tested by restarting a copy of

@@ -6,7 +6,8 @@ import { type CrashExcerpt, findCrash } from './crash-excerpt.ts';
 import { type ProgramEnd, maxOutputBytes } from './program-process.ts';
 
 /**
- * Ends a node. The first line of the message is a sentence, and any further lines quote the program's standard error.
+ * An error that ends a node's program. The first line of the message is a sentence, and any further lines quote the
+ * program's standard error. `kind` gives the cause:
  *
  * - `protocol`: the program violated Maelstrom's protocol or exceeded a limit.
  * - `exit`: the program ended, or could not be started.

@@ -13,10 +13,10 @@ export interface ObservedMember {
   readonly service: string;
   /** Identifies the image, so that services with the same image can be recognized. */
   readonly software: string;
-  /** The entry point and command in the file. */
+  /** The service's entry point and command, as written in the Compose file. */
   readonly command: string;
   readonly dependsOn: readonly string[];
-  /** Undefined for a service that cannot be a node. */
+  /** The entry that describes the service as a possible node. Undefined if the service cannot be a node. */
   readonly candidate: Candidate | undefined;
   readonly declaresPorts: boolean;
   /** Whether the service is restarted even after it has exited with code 0, which shows that it is not a job. */
@@ -24,7 +24,7 @@ export interface ObservedMember {
   readonly state: 'waiting' | 'running' | 'finished' | 'failed';
   /** Whether the service is in a crash loop. Once the loop has lasted too long, `state` becomes `failed`. */
   readonly isLooping?: boolean;
-  /** Describes its last exit. Completes the sentence "api ...". */
+  /** The service's last exit, as a phrase that follows its name, such as `exited with code 1`. */
   readonly exit?: string | undefined;
   /** The command lines of its processes. */
   readonly processes: readonly string[];
@@ -32,11 +32,14 @@ export interface ObservedMember {
   readonly listening: readonly number[];
   /** The services to which it has opened a connection. */
   readonly connectsTo: readonly string[];
-  /** The port on which the client works. */
+  /** The port on which the store's client works. A service that has such a port is said to answer. */
   readonly port: number | undefined;
-  /** Whether the client has yet to be tried on a listening port. */
+  /** Whether the service listens on a port on which the client has not been tried yet. */
   readonly hasUntriedPorts: boolean;
-  /** Why it does not answer, or shows no marker. */
+  /**
+   * Why the service does not answer, or does not return a marker. A marker is a value that discovery writes through one
+   * service and looks for at the others.
+   */
   readonly problem: string | undefined;
   /** The errors on its ports that waiting does not fix. */
   readonly permanent: readonly { readonly port: number; readonly error: PermanentError }[];
@@ -48,9 +51,12 @@ export interface Survey {
   readonly isListed: boolean;
   /** The disjoint groups of services that hold the same data. Null until markers have been tried. */
   readonly groups: readonly (readonly string[])[] | null;
-  /** The seconds from the start until a service last started, exited or answered for the first time. */
+  /**
+   * The time of the last change, in seconds since discovery started. A change is a service reaching a state for the
+   * first time, for example when it starts, listens, answers or exits.
+   */
   readonly changedAt: number;
-  /** The seconds since then. */
+  /** The number of seconds since the last change. */
   readonly quietFor: number;
   readonly startWithin: number;
   /** Whether messages may suggest adding a Compose job that forms the cluster. Default: true. */
@@ -113,10 +119,10 @@ function isFatal(one: ObservedMember, answering: readonly ObservedMember[], surv
   if (isListed && one.candidate !== undefined) return true;
   if (answering.length > 0)
     return answering.some((other) => areAlike(one, other, 'image') || other.dependsOn.includes(one.name));
-  // No service answers yet. A service in a crash loop may be unrelated to the store, such as an exporter next to nodes
-  // that are slow to answer, so the loop is not fatal while another candidate may still answer. More often, the looping
-  // service is the user's application and the other candidates are its databases, on which the client never works. A
-  // candidate that already listens therefore gets only a limited time to answer.
+  // No service answers yet. A crash loop is not fatal while another candidate may still answer, because the looping
+  // service may be unrelated to the store, such as a metrics exporter. However, a candidate that already listens gets
+  // only a limited time to answer. It is often just the database of the looping application, and the client will never
+  // work on that database.
   if (one.isLooping === true)
     return candidates.every(
       (other) =>
@@ -153,8 +159,8 @@ function awaitFirstAnswer(survey: Survey): Decision {
 /**
  * Returns an error message if waiting longer cannot make the client work, and null otherwise. A rejected login on one
  * service is enough to give up. A wrong protocol is enough only if every running service speaks the protocol of a
- * different store, because a node may open an HTTP port, or its coordination server may start, long before the node's
- * client port opens.
+ * different store. The reason is that a node's client port may open late, long after its HTTP port or the port of its
+ * coordination server.
  */
 function explainPermanent(running: readonly ObservedMember[]): string | null {
   const errors = running.flatMap(({ name, permanent }) => permanent.map((one) => ({ name, ...one })));
@@ -196,7 +202,7 @@ function areAlike(one: ObservedMember, other: ObservedMember, ...traits: readonl
   return traits.every((trait) => common[trait]);
 }
 
-/** Whether the service must be a node, although it is not among `members`. */
+/** Whether a service outside `members` appears to be another replica, and so should be a node too. */
 function isReplica(one: ObservedMember, members: readonly ObservedMember[], isListed = false): boolean {
   if (one.state !== 'running' || one.candidate?.isOpen !== true) return false;
   if (one.listening.length === 0)
@@ -248,7 +254,7 @@ const asFaultsOnly = ({ name, listening }: ObservedMember): MemberEntry => ({
   port: listening[0],
 });
 
-/** Returns a line about the services, or none if there are none. */
+/** Returns the line `NAMES: text.` for the services, or no line if `services` is empty. */
 const explain = (services: readonly { readonly name: string }[], text: string): readonly string[] =>
   services.length === 0 ? [] : [`${names(services)}: ${text}.`];
 
@@ -288,7 +294,7 @@ function chooseGroup(answering: readonly ObservedMember[], survey: Survey): Deci
     );
   const [members = [], ...others] = groups;
   const outside = answering.filter((one) => !members.includes(one));
-  // A project that starts slowly may also join its nodes slowly.
+  // If the project was slow to start, its nodes may also be slow to form a cluster, so wait longer.
   const longTimeout = Math.min(startWithin, Math.max(timeouts.strong, changedAt));
   const stuck = outside.filter((one) => !groups.flat().includes(one));
   const late = members.length === 0 ? stuck : stuck.filter((one) => isReplica(one, members));
@@ -319,15 +325,22 @@ function chooseGroup(answering: readonly ObservedMember[], survey: Survey): Deci
   return unclear.length > 0 ? awaitMarkers(unclear.map(describe).join('; ')) : classify(members, survey);
 }
 
-/** A proxy connects to other members, none of which connects to it or runs the same program. */
+/**
+ * Whether the service is a proxy for the group. A proxy connects to members of the group, but those members neither
+ * connect back to it nor run its program.
+ */
 function isProxy(one: ObservedMember, group: readonly ObservedMember[]): boolean {
   const targets = group.filter((other) => uses(one, other));
   return targets.length > 0 && targets.every((other) => !areAlike(one, other, 'program') && !uses(other, one));
 }
 
 /**
- * Returns the servers that the nodes depend on, directly or not, and the managers: servers that connect to the nodes
- * and either to each other, or run the nodes' program.
+ * Returns the servers that the nodes need: their managers, their direct and indirect dependencies, and the peers of
+ * those servers. A manager, such as Redis Sentinel, is a server that connects to a node and meets at least one of two
+ * conditions:
+ *
+ * - It has a connection with another server that runs the same program.
+ * - It has the same image and program as a node.
  */
 function findNeeded(nodes: readonly ObservedMember[], services: readonly ObservedMember[]): readonly ObservedMember[] {
   const servers = services.filter((one) => one.state === 'running' && one.listening.length > 0 && !nodes.includes(one));
@@ -372,7 +385,10 @@ function findBackgroundServices(
   );
 }
 
-/** Gives services that run the same program the same role, which is named after them. */
+/**
+ * Assigns one role to each group of services that run the same program. The role is named after the common prefix of
+ * their names.
+ */
 function assignRoles(services: readonly ObservedMember[]): readonly MemberEntry[] {
   const kinds = groupBy(services, (one) => services.find((other) => areAlike(one, other, ...roleTraits)) ?? one);
   const taken = new Set<string>();

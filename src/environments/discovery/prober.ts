@@ -39,7 +39,7 @@ export interface RunningMembers {
   addressOf(node: NodeId): string;
   /** Returns the endpoint at which clients reach the port. */
   openPort(node: NodeId, port: number): Promise<Endpoint>;
-  /** Returns the address mappings that exist without a call of `openPort`, from a `host:port` to its endpoint. */
+  /** Returns the endpoints that clients can use without calling `openPort`, keyed by `host:port`. */
   aliases(): AddressMap;
   /** Whether a job or a health check is pending. */
   isStarting(): Promise<boolean>;

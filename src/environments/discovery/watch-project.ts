@@ -17,7 +17,10 @@ export interface WatchOptions extends Pick<Survey, 'isListed' | 'startWithin' | 
 
 const roundIntervalMs = 300;
 
-/** @throws UsageError if the nodes are unclear. */
+/**
+ * Polls the services until it is clear which of them are nodes.
+ * @throws UsageError if the nodes cannot be determined.
+ */
 export async function watchProject(prober: Prober, options: WatchOptions, signal: AbortSignal): Promise<Discovery> {
   const { loops } = options;
   const startedAt = performance.now();
@@ -60,9 +63,9 @@ export async function watchProject(prober: Prober, options: WatchOptions, signal
 }
 
 /**
- * Returns the error for a crash loop that ends discovery. If the client works nowhere, the error also lists the other
- * listening services, because the looping service may be unrelated to the test. The list omits the dependencies of the
- * looping service, because the client is expected to fail on the database of an application.
+ * Returns the error for a crash loop that ends discovery. If the client works on no service, the error also lists the
+ * other listening services, because the looping service may be unrelated to the test. The list omits the dependencies
+ * of the looping service. These are typically an application's databases, on which the client is expected to fail.
  */
 function explainLoops(loops: CrashLoops, services: readonly ObservedMember[]): Error {
   const looping = services.filter(({ name }) => loops.isLooping(name));

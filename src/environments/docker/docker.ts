@@ -27,8 +27,8 @@ export interface DockerOptions extends Omit<ImageOptions, 'program'> {
   readonly limits?: Partial<NodeLimits>;
   readonly reach?: Reach;
   /**
-   * Whether to detect which packet faults the kernel supports. Detection takes a second. If unset, packet faults may
-   * not be offered.
+   * Whether to detect which packet faults the kernel supports, which takes a second. Without this detection, the
+   * environment offers no packet faults. On a rootless engine, the detection always runs.
    */
   readonly tryPackets?: boolean;
 }

@@ -164,7 +164,7 @@ export async function whyNoLimit({ docker, facts }: Engine, resource: 'memory' |
     : null;
 }
 
-/** Explains in whole sentences what an engine that cannot pause containers needs. */
+/** Returns advice, in whole sentences, on how to enable the engine to pause containers. */
 export function pauseAdvice({ rootless, cgroup }: EngineFacts): string {
   if (!rootless)
     return "Pausing needs the cgroup freezer. Check that it exists in /sys/fs/cgroup on the engine's host.";

@@ -97,9 +97,9 @@ export class IoGroup {
       if (this.#controller === v2) {
         // The controller stays enabled in the root afterward, because other cgroups may have started to use it.
         enableIo(root);
-        // systemd disables `io` in the root when the last of its own units that uses it stops, which would drop the
-        // limits. It cannot do so while a child of the root has `io` enabled too. Such a child cannot hold processes,
-        // so it is a separate, empty cgroup.
+        // Keep systemd from disabling `io` in the root, which would drop the limits. systemd does that once none of its
+        // own units uses `io`, but the kernel refuses while a child of the root has `io` enabled too. A child with `io`
+        // enabled cannot hold processes, so create a separate, empty cgroup for this purpose.
         enableIo(this.#create(`${this.path}-pin`));
       }
       this.#create(this.path);

@@ -28,7 +28,7 @@ let cachedReason: string | null | undefined;
 
 /**
  * Explains in whole sentences why network namespaces are unavailable, and what to do. Returns null if they work.
- * `alternative` is an environment that supports the fault for which the namespaces are needed.
+ * `alternative` is the environment that the advice suggests instead. It must support the requested fault.
  */
 export function whyNoNamespaces(alternative: 'docker' | 'sim' = 'docker'): string | null {
   if (cachedReason === undefined) cachedReason = checkPrerequisites();

@@ -219,7 +219,8 @@ export class ClockFaults implements FaultHandler {
     if (own === null) return { ahead: await clock.ahead(), uncertainty: 0, from, to: performance.now() };
     const machine = await fastestReading(() => clock.clock());
     // The node's clock and the machine's clock were read at different times, so compare each with the harness's
-    // monotonic clock. Each was read at most half of its round trip away from the middle of that round trip.
+    // monotonic clock. Assume that each was read in the middle of its round trip. That assumption is off by at most
+    // half of the round trip.
     const ahead = own.wall - (own.from + own.to) / 2 - (machine.wall - (machine.from + machine.to) / 2);
     return { ahead, uncertainty: (roundTrip(own) + roundTrip(machine)) / 2, from: own.from, to: own.to };
   }

@@ -69,7 +69,7 @@ export interface NodePlatform {
   readonly members?: StoreRoster | undefined;
   /** Cuts and restores the power of the nodes' disks. Set only if the disks support that. */
   readonly power?: RealParts['power'];
-  /** Damages a file of a store's node that is down, and returns the evidence. */
+  /** Damages one of the store's files on a node, and returns the evidence. The node must be down. */
   corrupt?(node: NodeId, corruption: Corruption): Promise<string>;
   /** Called before any node is started. */
   prepare(signal: AbortSignal): Promise<void>;
@@ -111,7 +111,7 @@ export class RealCluster implements Cluster {
   readonly #nodes: ReadonlyMap<NodeId, RealNode>;
   readonly #findings: Finding[] = [];
   readonly #observations: Observation[] = [];
-  /** The observations of the platform that `#observations` already has, as JSON. */
+  /** The platform's observations that have already been copied to `#observations`, as JSON. */
   readonly #copied = new Set<string>();
   readonly #suspicions: SuspicionWatch | null;
   /**

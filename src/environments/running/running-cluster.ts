@@ -88,7 +88,10 @@ class RunningCluster implements Cluster {
   readonly #restoreProxy: () => void;
   /** A mistake in the store's definition that the user must fix before any request can succeed. */
   #usageError: UsageError | null = null;
-  /** The nodes that have become ready. If a node that the setup waits for never did, there is no data to tear down. */
+  /**
+   * The nodes that have become ready. The teardown uses them to tell whether the setup can have run. If the setup never
+   * ran, there is no data to remove.
+   */
   readonly #ready = new Set<NodeId>();
 
   constructor({ nodes, options, directory, timing }: Deployment, attachment: Attachment) {

@@ -67,7 +67,10 @@ export class Restarts {
     return !this.isCrashLoop && !this.hasRecovered(now) && this.#unexplained.length > 1;
   }
 
-  /** Returns an observation that counts the policy's restarts at or after `since`, or nothing if there were none. */
+  /**
+   * Returns an observation that counts how often the restart policy restarted the service at or after `since`. Returns
+   * an empty list if there was no such restart.
+   */
   observe(service: string, since: number): readonly Observation[] {
     const exits = this.#exits.filter(({ at }) => at >= since);
     return exits.slice(0, 1).map(({ text }) => ({ kind: 'policy-restarts', service, count: exits.length, exit: text }));

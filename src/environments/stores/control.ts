@@ -123,7 +123,7 @@ export class Control {
     return remarks as readonly string[];
   }
 
-  /** Returns the cluster's members as this store's node sees them. */
+  /** Asks a node of a store which nodes are members of the cluster. */
   async members(node: NodeId, all: readonly NodeAddresses[]): Promise<readonly NodeId[]> {
     const { members } = await this.#request(node, { type: 'harness/members', nodes: all as unknown as Json });
     return members as readonly NodeId[];

@@ -79,8 +79,8 @@ export class CrashLoops implements Disposable {
   /** The services that a crash loop may be waiting for. */
   #awaited: readonly string[] = [];
   /**
-   * When the time limit for crash loops started to run, and which services were listening then. The limit starts once
-   * no service is awaited, and starts again if another service starts to listen.
+   * The start of the time limit for crash loops, and the services that were listening at that time. The limit starts
+   * once `#awaited` is empty, and restarts whenever another service starts to listen.
    */
   #settled: { readonly listening: readonly string[]; readonly since: number } | null = null;
 
@@ -91,7 +91,10 @@ export class CrashLoops implements Disposable {
     this.#limit = Math.max(minLimit, options.start ?? 0, system.declaredStartWithin ?? 0) as Duration;
   }
 
-  /** Must be called at each exit. Returns true if the service is in a crash loop, and `judge` must be called next. */
+  /**
+   * Records an exit, and must be called for each one. Returns true if the service is in a crash loop, in which case the
+   * caller must call `judge` next.
+   */
   record(name: string, exit: StartExit): boolean {
     if (this.isClosed) return false;
     const [at, last] = [this.#options.now(), this.#loops.get(name)];
@@ -148,8 +151,8 @@ export class CrashLoops implements Disposable {
   }
 
   /**
-   * Whether the service is in a crash loop, and all current crash loops have exceeded the time limit. All of them must,
-   * because a service that is still within its limit may recover and unblock the others.
+   * Whether the service is in a crash loop, and all current crash loops have exceeded the time limit. The other loops
+   * matter because a service that is still within its limit may recover and unblock this one.
    */
   isOverdue(name: string): boolean {
     return (
@@ -157,7 +160,7 @@ export class CrashLoops implements Disposable {
     );
   }
 
-  /** @throws CrashLoopError if the start cannot succeed without a service whose crash loop has lasted too long. */
+  /** @throws CrashLoopError if a service that the start needs has been in a crash loop for too long. */
   requireNoneOverdue(): void {
     if (this.#services.some((one) => this.isOverdue(one.name) && this.#isNeeded(one))) throw this.toError();
   }

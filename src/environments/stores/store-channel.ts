@@ -91,9 +91,9 @@ class StoreChannel implements Channel {
         (answer) => (this.#closed ? undefined : receiver.reply(attempt, answer)),
         (error: unknown) => (this.#closed ? undefined : receiver.undeliverable(attempt, 'before', messageOf(error))),
       );
-    // A request that is still pending normally means that the connection is stuck, so a new one is opened. However,
-    // control requests overlap on purpose, and so do the attempts of an idempotent call that is sent twice at the same
-    // time. For these, `allowed` is how many milliseconds an earlier request may have been pending.
+    // If an earlier request is still pending, the connection is normally stuck, so a new one is opened. However, two
+    // kinds of request overlap on purpose: control requests, and the two concurrent attempts of an idempotent call. For
+    // these, the connection is reused unless an earlier request has been pending for over `allowed` milliseconds.
     const allowed =
       body.type.startsWith('harness/') || body['overlaps'] === true
         ? Number(body['within'] ?? inMilliseconds(minCallTimeout))

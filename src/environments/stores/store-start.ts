@@ -24,7 +24,7 @@ import type { Control } from './control.ts';
 import { requireTcp } from './store-channel.ts';
 import { NodeStartError, type StartFailure, describeLikelyCause, describeProblem, isTimeout } from './start-failure.ts';
 
-/** How often the version and the remarks are requested at most. A busy node may miss the deadline of one request. */
+/** The maximum number of attempts to query a node's version and remarks. A busy node may miss one deadline. */
 const queryAttempts = 3;
 
 const minSetUpTimeoutMs = 30_000;
@@ -58,7 +58,7 @@ export class SetupError extends UsageError {
   }
 }
 
-/** The container of the Compose service `service` did not start, or did not meet the condition of a dependency. */
+/** The container of a Compose service did not start, or did not reach the state that a dependent service waits for. */
 export class StoreStartError extends UsageError {
   readonly service: string;
 
@@ -187,8 +187,8 @@ export interface StuckService {
 }
 
 /**
- * Adds the stuck services to the error of a failed start. They are listed first if a node did not respond or the setup
- * failed, because a healthy node may be waiting for them.
+ * Adds the stuck services to the error of a failed start. If a node did not respond or the setup failed, the message
+ * starts with the stuck services, because the node may be healthy and merely waiting for them.
  */
 export function addStuckServices(error: Error, stuck: readonly StuckService[]): void {
   // An error about the service itself already quotes its log.

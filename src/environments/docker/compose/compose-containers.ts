@@ -199,7 +199,7 @@ export class ComposeContainers implements NodeContainers {
     await Promise.race([this.#order.startNode(this.#service(node), start), this.#failedStart]).catch(
       (error: unknown) => {
         if (error instanceof CrashLoopError) throw error;
-        // A failed dependency is a better explanation than the node that waited for it.
+        // If a dependency has failed, throw its error instead. It explains more than the error of the waiting node.
         for (const service of this.#others) if (this.#isNeeded(service)) this.container(service).requireNoFailure();
         throw error;
       },

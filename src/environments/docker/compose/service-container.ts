@@ -81,7 +81,10 @@ export class ServiceContainer implements NodeLauncher {
     return this.#exit === null ? 'running' : 'failed';
   }
 
-  /** Whether the container waits for a dependency or for the result of its health check, or is an unfinished job. */
+  /**
+   * Whether the container is still waiting for a dependency or for the result of its health check. A job is pending
+   * until it exits.
+   */
   async isPending(isJob: boolean): Promise<boolean> {
     if (this.state !== 'running' || isJob) return this.state === 'waiting' || this.state === 'running';
     const details = await this.#options
