@@ -23,7 +23,10 @@ export const deadlineOption = (fallback: number, goal: string): OptionDefinition
 
 export const deadlineOf = (values: OptionValues): Duration => seconds(Number(values['deadline']));
 
-/** The fraction of the deadline between the early read and the last read. A change in that time counts as progress. */
+/**
+ * The fraction of the deadline between the early read and the last read. If the two reads return different values, the
+ * service is still making progress.
+ */
 const lastPart = 1 / 3;
 const retries = 2;
 

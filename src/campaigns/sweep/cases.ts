@@ -145,7 +145,10 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
 
 type Targets = readonly [latest: ListedCall, ...earlier: ListedCall[]];
 
-/** Returns the scopes in which the site can get a fault. A scope's `targets` are the last call of each of its nodes. */
+/**
+ * Returns the scopes in which the site can get a fault. A scope is a set of nodes. Its `targets` have one entry per node:
+ * the last call that the node made at this site.
+ */
 function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly { scope: Scope; targets: Targets }[] {
   const [latest] = latestFirst;
   if (nodes.length === 1) return [{ scope: 'alone', targets: [latest] }];

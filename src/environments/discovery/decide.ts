@@ -370,9 +370,9 @@ const findWorkers = (
   findBackgroundServices(nodes, services).filter(({ restartsAlways }) => restartsAlways === true);
 
 /**
- * Returns the background services of the user's application: services that listen on no port, but connect to a server
- * that the nodes need, such as their database. The nodes count as an application only if they are all replicas of one
- * service.
+ * If all nodes are replicas of one service, they are taken to be the user's application. This function then returns the
+ * application's background services: those that listen on no port, but connect to a server that the nodes need, such as
+ * their database.
  */
 function findBackgroundServices(
   nodes: readonly ObservedMember[],

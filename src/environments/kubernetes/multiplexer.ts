@@ -1,6 +1,6 @@
 /**
- * Carries many byte streams over one pair of pipes. The relay gets the text of `multiplex` as its program, so that
- * function may use nothing outside itself.
+ * Carries many byte streams over one pair of pipes. The relay gets the text of `multiplex` as its program. That
+ * function must therefore use nothing outside itself.
  *
  * `node:http2` has streams and flow control too, but does not suit a fault test. Its server closes the whole session
  * after a burst of about 1,000 stream resets, as a defense against the Rapid Reset attack (CVE-2023-44487). It also

@@ -11,7 +11,7 @@ import { RemoteProgram, programVariable } from './remote-program.ts';
 
 const podHeartbeatFile = '/state/heartbeat';
 
-/** Returns the program that serves one session. It exits after 10 s without a heartbeat, which it passes on to a file. */
+/** Returns the program that serves one session. It touches a file at each heartbeat, and exits after 10 s without one. */
 export const relayProgram = (heartbeatFile: string = podHeartbeatFile): string => `
 const silence = setTimeout(() => process.exit(), 10000);
 process.stdin.on('end', () => process.exit());
