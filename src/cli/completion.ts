@@ -84,14 +84,14 @@ const valueCompleters: { readonly [flag: string]: (context: CompletionContext) =
     return [...new Set((chosen.length === 0 ? all : chosen).flatMap(({ bugs }) => bugs.map(({ name }) => name)))];
   },
   'fault-pattern': async ({ name, value }) => {
-    const { faultPatterns } = await import('../run/schedule/real/pattern.ts');
+    const { patternNames } = await import('../run/schedule/real/pattern.ts');
     if (name === 'explore') return ['timeout='];
     return value.includes(',')
       ? completeList(
           value,
           [...faultPatternSettings.values()].map((key) => `${key}=`),
         )
-      : faultPatterns;
+      : patternNames;
   },
   claim: async () => {
     const { anyConsistencyModels, jobModels, logModels } = await import('../protocol/system.ts');

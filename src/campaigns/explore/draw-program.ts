@@ -15,6 +15,7 @@ import { type Test, claimsOf, survivalOf } from '../../run/plan/plan.ts';
 import { groupSelections } from '../../run/plan/selection-groups.ts';
 import { type DeepTurn, programTurn, storeTurn } from './deep-turns.ts';
 import { drawBurstNemeses } from './draw-fault-bursts.ts';
+import { drawFailovers } from './draw-failovers.ts';
 import { drawWorkload, logUniform, rounded, userSettings } from './draw-options.ts';
 import { drawChurnKeys, drawChurnNemeses } from './draw-quorum-churn.ts';
 import { type Search, type SearchPolicy, searches } from './searches.ts';
@@ -108,7 +109,7 @@ type Faults = Pick<
 >;
 
 /**
- * Returns the request for one seed. See `drawSwarm`. `storeTimeout` is a store's timeout in milliseconds. It is not
+ * Returns the request for one seed. See `drawSwarm`. `measured` is the result of a store's calibration. It is not
  * used for a node program, whose timeout is one of its options.
  */
 export function drawProgramRun(
@@ -116,11 +117,11 @@ export function drawProgramRun(
   widest: Test,
   seed: number,
   search: Search,
-  storeTimeout: number = defaultTimeout,
+  measured: { readonly timeout: number; readonly failsOver: boolean } = { timeout: defaultTimeout, failsOver: false },
 ): PlanRequest {
   const random = seeded(seed).fork('program');
   const style = styleOf(widest);
-  const timeout = style === store ? storeTimeout : longestTimeout(widest.system.options, widest.plan.systemOptions);
+  const timeout = style === store ? measured.timeout : longestTimeout(widest.system.options, widest.plan.systemOptions);
   const pace = base.faultBursts ?? Math.min(style.maxPace, Math.max(minPace, (timeout || defaultTimeout) / 1000));
   const { corruption, membership } = groupSelections(widest.selections);
   // A corrupted node must stay a minority while another node is removed.
@@ -129,7 +130,11 @@ export function drawProgramRun(
   const size = turn ? (turn.nodeCount ?? 3) : random.fork('nodes').pick(style.nodeCounts);
   const nodeCount = base.nodeCount ?? (needsSpare ? 5 : size);
   const drawing = { base, widest, style, nodeCount, pace, turn };
-  const faults = drawFaults(drawing, searches[search], random.fork('faults'));
+  const mayFailOver = style === store && measured.failsOver && searches[search].isDeep === true;
+  const failovers = mayFailOver
+    ? drawFailovers(base, widest, { seed, nodeCount, pace }, random.fork('failovers'))
+    : null;
+  const faults: Faults = failovers ?? drawFaults(drawing, searches[search], random.fork('faults'));
   // Without churn, calls go to random nodes, and too few would succeed in a program whose followers refuse them.
   const load = turn === null && style !== store ? 2 : 1;
   const rate = rounded((load * logUniform(6, 15, random.fork('rate'))) / Math.min(pace, 2));
@@ -150,6 +155,7 @@ export function drawProgramRun(
     nodeCount,
     rate: base.rate ?? (style === store ? Math.min(maxStoreRate, rate) : rate),
     concurrency: base.concurrency ?? (isPatient ? '24n' : turn ? '8n' : '3n'),
+    ...failovers,
     attemptTimeout: base.attemptTimeout ?? Math.min(attemptTimeout, operationTimeout),
     operationTimeout,
     // Neither a program nor a store claims a recovery time, so a liveness phase needs `drawLiveness`.

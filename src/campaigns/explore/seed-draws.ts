@@ -41,7 +41,7 @@ export function createSwarm(
   const base = { ...request, workload, nodeCount, nemesisInterval };
   if (capabilitiesOf(widest.system).isSupervised)
     return (seed) => {
-      const drawn = drawProgramRun(base, widest, seed, search, measured?.timeout);
+      const drawn = drawProgramRun(base, widest, seed, search, measured);
       return measured === undefined ? drawn : drawLiveness(base, drawn, widest, searches[search], measured);
     };
   // An alternative is expanded on its own, because its claims determine the faults and node counts.

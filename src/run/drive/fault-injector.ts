@@ -13,6 +13,7 @@ import { since, type Cancel, type Instant, nanoseconds } from '../../core/time.t
 import type { World } from '../../environments/environment.ts';
 import type { Result, FaultKind, Faults } from '../../environments/faults.ts';
 import type { ChurnOptions } from '../schedule/churn/scheduler.ts';
+import { failoverRoundPaces } from '../schedule/failover-scheduler.ts';
 import type { FaultChange, FaultRecord, ScheduleEffects } from '../schedule/fault-record.ts';
 import { RoundSchedule } from '../schedule/real/round-schedule.ts';
 import {
@@ -266,6 +267,11 @@ function shortFaultOptions({ plan, system, workload, selections }: Test): ShortF
       within: timeLimit,
       churn: { transitions: pattern.changes, preset: pattern.profile, ...churn },
     };
+  if (pattern.kind === 'failovers') {
+    const failovers = { clientsPerNode: Math.ceil(plan.concurrency / plan.nodes.length) };
+    // A round that has started needs time to finish.
+    return { pace, style, failovers, within: nanoseconds(Math.max(pace, timeLimit - failoverRoundPaces * pace)) };
+  }
   const quiet = style.quietPaces * pace;
   const followsBroadcasts =
     canFollowBroadcasts({ system, selections }) && seeded(plan.seed).fork('follows').chance(0.8);

@@ -114,6 +114,7 @@ function describePattern({ pattern }: Test['plan']): string {
   if (pattern.kind === 'long' || pattern.kind === 'schedule') return 'long';
   if (pattern.pace === undefined) return pattern.kind === 'rounds' ? pattern.name : 'long';
   const timeout = inSeconds(pattern.pace);
+  if (pattern.kind === 'failovers') return formatFaultPattern(pattern.kind, { timeout });
   if (pattern.kind !== 'churn')
     return formatFaultPattern(pattern.kind === 'rounds' ? pattern.name : 'bursts', { timeout });
   return formatFaultPattern('churn', { timeout, changes: pattern.changes, profile: pattern.profile });

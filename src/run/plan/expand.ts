@@ -7,7 +7,7 @@ import { unknownName } from '../../core/suggest.ts';
 import { seconds } from '../../core/time.ts';
 import { listProperties } from '../../generators/workload.ts';
 import { churnPresets } from '../schedule/churn/profile.ts';
-import { faultPatterns } from '../schedule/real/pattern.ts';
+import { patternNames } from '../schedule/real/pattern.ts';
 import { forStore, listNemeses, parseSelection, readSelection, withRoles } from '../schedule/selection.ts';
 import {
   type Bug,
@@ -227,7 +227,7 @@ function readPattern({ faultPattern, faultBursts, quorumChurn, churnProfile }: P
     profile: findName('churn profile', churnProfile, churnPresets),
     pace: faultBursts === undefined ? undefined : seconds(checkDuration('fault-pattern timeout', faultBursts)),
     changes: quorumChurn === undefined ? undefined : checkInteger('--fault-pattern changes', quorumChurn, 1, 100_000),
-    name: findName('fault pattern', faultPattern, faultPatterns),
+    name: findName('fault pattern', faultPattern, patternNames),
   };
 }
 

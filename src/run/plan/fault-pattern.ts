@@ -3,7 +3,7 @@ import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import type { ChurnPreset } from '../schedule/churn/profile.ts';
-import { type FaultPattern, canChurn, hasRealShortFaults } from '../schedule/real/pattern.ts';
+import { type FaultPattern, type PatternName, canChurn, hasRealShortFaults } from '../schedule/real/pattern.ts';
 import { longestTimeout } from './options.ts';
 import { type PlannedPattern, type Test, isFaulty } from './plan.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
@@ -18,7 +18,7 @@ function supportsPatterns({ plan, system }: Test): boolean {
 
 /** The settings of `--fault-pattern`. */
 export interface PatternRequest {
-  readonly name: FaultPattern | undefined;
+  readonly name: PatternName | undefined;
   readonly pace: Duration | undefined;
   readonly changes: number | undefined;
   readonly profile: ChurnPreset | undefined;
@@ -54,6 +54,8 @@ export function choosePattern(test: Test, request: PatternRequest, isAll: boolea
       '--schedule cannot be combined with --fault-pattern, because it lists every fault. Remove --fault-pattern.',
     );
   if (!isSimulated) {
+    if (name === 'failovers')
+      throw new UsageError('--fault-pattern failovers works only in simulation. Add --env sim, or use churn.');
     if (test.selections.some(hasRealShortFaults)) return { kind: 'rounds', name, pace };
     throw new UsageError(
       `--fault-pattern ${name} needs partition, kill, pause or power, within the assumptions of the system's claims. Add one of them to --nemesis, or use --fault-pattern long.`,
@@ -64,7 +66,9 @@ export function choosePattern(test: Test, request: PatternRequest, isAll: boolea
       '--fault-pattern mixed is for real nodes. In simulation, use bursts, churn or harness explore.',
     );
   const bursts = { kind: 'bursts', pace: pace ?? estimatePace(test) } as const;
-  return name === 'bursts' ? bursts : { ...bursts, kind: name, changes: changes ?? defaultQuorumChanges, profile };
+  return name !== 'churn'
+    ? { ...bursts, kind: name }
+    : { ...bursts, kind: name, changes: changes ?? defaultQuorumChanges, profile };
 }
 
 /** Prefers quorum churn, which found the most violations in `npm run bench:patterns`. */

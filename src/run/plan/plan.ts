@@ -127,6 +127,8 @@ export type PlannedPattern =
   | { readonly kind: 'long' }
   /** Simulation only: short faults in quick succession. */
   | { readonly kind: 'bursts'; readonly pace: Duration }
+  /** Simulation only: one leader after another is cut off and flooded with writes. */
+  | { readonly kind: 'failovers'; readonly pace: Duration }
   /**
    * Simulation only: short faults leave only a bare majority running, and keep changing which nodes form it. The main
    * phase ends when the majority has changed `changes` times, or at the time limit. If `profile` is not set, the seed

@@ -93,6 +93,8 @@ function validateFaultBursts({ plan, selections }: Test): void {
     throw new UsageError(
       'No selected nemesis supports short faults. Select partition, pause, kill or packets, for example.',
     );
+  if (pattern === 'failovers' && (plan.nodes.length < 3 || !capable.includes('partition')))
+    throw new UsageError('--fault-pattern failovers needs at least 3 nodes and --nemesis partition.');
   const hasChurn = pattern === 'churn';
   if (hasChurn && plan.nodes.length < 3)
     throw new UsageError(

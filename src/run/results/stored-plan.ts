@@ -10,7 +10,7 @@ import { ignoreErrors, UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Duration } from '../../core/time.ts';
 import { type ChurnPreset, churnPresets } from '../schedule/churn/profile.ts';
-import { type FaultPattern, faultPatterns } from '../schedule/real/pattern.ts';
+import { type PatternName, patternNames } from '../schedule/real/pattern.ts';
 import { anyConsistencyModels, workloadProperties } from '../../protocol/system.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
@@ -43,14 +43,14 @@ export interface StoredPlan {
 /** The name of the file in a run's folder that holds the script, if the run follows one. */
 export const scriptFile = 'script.json';
 
-/** The stored form of a fault pattern. A simulated plan has no `faultPattern`: `strikes` and `shifts` imply it. */
+/** The stored form of a fault pattern. Simulated bursts and churn have no `faultPattern`: `strikes` and `shifts` imply them. */
 interface StoredPattern {
   /** The pace: the system's longest timeout, from which the timing of short faults is derived. */
   readonly strikes?: Duration | undefined;
   /** The number of quorum changes. */
   readonly shifts?: number | undefined;
   readonly churnProfile?: ChurnPreset | undefined;
-  readonly faultPattern?: FaultPattern | undefined;
+  readonly faultPattern?: PatternName | undefined;
   readonly schedule?: PlannedSchedule | undefined;
 }
 
@@ -188,7 +188,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     strikes: v.optional(duration),
     churnProfile: v.optional(v.picklist(churnPresets)),
     assertions: v.optional(v.literal(false)),
-    faultPattern: v.optional(v.picklist(faultPatterns)),
+    faultPattern: v.optional(v.picklist(patternNames)),
     shifts: v.optional(count(1)),
     schedule: v.optional(plannedSchedule),
     seed: count(0),
@@ -248,6 +248,7 @@ function toStoredPattern(pattern: PlannedPattern): StoredPattern {
   if (pattern.kind === 'schedule') return { schedule: pattern.schedule };
   if (pattern.kind === 'churn')
     return { churnProfile: pattern.profile, strikes: pattern.pace, shifts: pattern.changes };
+  if (pattern.kind === 'failovers') return { faultPattern: pattern.kind, strikes: pattern.pace };
   return { faultPattern: pattern.kind === 'rounds' ? pattern.name : undefined, strikes: pattern.pace };
 }
 
@@ -324,6 +325,7 @@ function fromPlanFile({ plan, script, ...rest }: PlanFile, folder: string): Stor
   const readPattern = (): PlannedPattern => {
     if (script !== undefined) return { kind: 'script', script, pace };
     if (schedule !== undefined) return { kind: 'schedule', schedule };
+    if (faultPattern === 'failovers') return pace === undefined ? { kind: 'long' } : { kind: faultPattern, pace };
     if (plan.environment !== 'sim' && faultPattern !== 'long') return { kind: 'rounds', name: faultPattern, pace };
     if (pace === undefined) return { kind: 'long' };
     return shifts === undefined

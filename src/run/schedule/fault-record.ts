@@ -22,7 +22,7 @@ export interface ScheduleEffects {
    * that node's clients are busy. The operation matches `purpose` and `key` if the workload can generate such a call.
    */
   sendRequest(home: NodeId, purpose: 'write' | 'read', key?: string): void;
-  /** Reports that quorum churn has finished its last transition, so the main phase may end before its time limit. */
+  /** Reports that quorum churn or a series of failovers is complete, so the main phase may end before its time limit. */
   finished(): void;
   /** Requests a tick at that instant. Replaces the previous request. */
   wakeAt(at: Instant): void;

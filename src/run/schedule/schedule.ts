@@ -21,6 +21,7 @@ import { BroadcastScheduler } from './broadcast-scheduler.ts';
 import { BurstScheduler } from './burst-scheduler.ts';
 import { ChurnScheduler, type ChurnOptions } from './churn/scheduler.ts';
 import { CorruptionScheduler } from './corruption-scheduler.ts';
+import { FailoverScheduler } from './failover-scheduler.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import type { Assumptions, BoundedClocks } from '../../nemesis/nemesis.ts';
 import { PeriodicScheduler } from './periodic-scheduler.ts';
@@ -85,6 +86,8 @@ export interface ShortFaultOptions {
   readonly style?: ShortFaultStyle;
   /** Whether the bursts kill nodes just after their broadcasts. `kill` must be the only nemesis with short faults. */
   readonly followsBroadcasts?: boolean;
+  /** If set, `FailoverScheduler` injects all partitions and admin calls, and the other nemeses have periodic faults. */
+  readonly failovers?: { readonly clientsPerNode: number };
   /** If set, short faults are injected as quorum churn. Otherwise they come in bursts. */
   readonly churn?: ChurnOptions;
 }
@@ -166,7 +169,7 @@ export class Schedule {
     return (
       selections.some(corruptsData) ||
       this.#quiet !== undefined ||
-      shortFaults?.churn !== undefined ||
+      (shortFaults?.churn ?? shortFaults?.failovers) !== undefined ||
       shortFaults?.style?.pollsRoles === true
     );
   }
@@ -199,7 +202,11 @@ export class Schedule {
     const { selections, interval, random, shortFaults, script, matchesRoles, nodes, roles = [nodes] } = this.#plan;
     if (script !== undefined) return [new ScriptedScheduler(script(now), this.#context, random, matchesRoles)];
     const withShortFaults =
-      shortFaults === undefined ? [] : selections.filter(({ nemesis }) => nemesis.shortFault !== undefined);
+      shortFaults === undefined
+        ? []
+        : selections.filter(
+            shortFaults.failovers ? servesFailovers : ({ nemesis }) => nemesis.shortFault !== undefined,
+          );
     const periodic = selections.filter(
       (selection) => selection.variants.length > 0 && !withShortFaults.includes(selection),
     );
@@ -221,7 +228,7 @@ export class Schedule {
       return new PeriodicScheduler(selection, this.#context, random.fork(selection.nemesis.name), plus(now, first));
     });
     if (shortFaults === undefined || withShortFaults.length === 0) return schedulers;
-    const { pace, within, style = shortFaultStyles.protocol, followsBroadcasts, churn } = shortFaults;
+    const { pace, within, style = shortFaultStyles.protocol, followsBroadcasts, churn, failovers } = shortFaults;
     const plan = {
       selections: withShortFaults,
       pace,
@@ -229,6 +236,10 @@ export class Schedule {
       first: plus(now, nanoseconds(Math.ceil(pace / 2))),
       until: plus(now, within),
     };
+    if (failovers !== undefined) {
+      const own = { ...plan, ...failovers, admin: selections.find(callsAdmin) };
+      return [...schedulers, new FailoverScheduler(own, this.#context, random.fork('failovers'))];
+    }
     if (churn !== undefined)
       return [...schedulers, new ChurnScheduler({ ...plan, ...churn }, this.#context, random.fork('shifts'))];
     const Bursts = style.pollsRoles
@@ -251,6 +262,9 @@ export class Schedule {
     effects.done();
   }
 }
+
+const servesFailovers = (selection: NemesisSelection): boolean =>
+  selection.nemesis.name === 'partition' || callsAdmin(selection);
 
 /**
  * Extends the active faults that share targets with the new fault `id`, so that they last until the new fault ends.

@@ -6,6 +6,11 @@ export const faultPatterns = ['long', 'bursts', 'churn', 'mixed'] as const;
 
 export type FaultPattern = (typeof faultPatterns)[number];
 
+/** The names that `--fault-pattern` accepts. `failovers` works only in simulation. */
+export const patternNames: readonly PatternName[] = [...faultPatterns, 'failovers'];
+
+export type PatternName = FaultPattern | 'failovers';
+
 /**
  * The fault kinds that can be confirmed quickly on real nodes. Confirming other kinds takes seconds, during which nodes
  * must be running and links must be open.

@@ -1,0 +1,60 @@
+/**
+ * Draws the seeds of a store that have `--fault-pattern failovers`. The bugs of consensus libraries hide in the moments
+ * around a change of leader, and many need more load or an admin call than the other seeds have.
+ */
+import { type NemesisList, includesAll, namesVariant } from '../../core/nemesis-list.ts';
+import type { Random } from '../../core/random.ts';
+import { adminFunctions, isStateless } from '../../protocol/system.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import type { Test } from '../../run/plan/plan.ts';
+import { failoverRoundPaces } from '../../run/schedule/failover-scheduler.ts';
+import { rounded } from './draw-options.ts';
+
+interface FailoverTurn {
+  /** The nemeses to add to `partition`. The turn is skipped unless the search may use them all. */
+  readonly nemeses: readonly string[];
+  /** The choices for the number of clients per node, which limits the writes that a cut-off leader gets. */
+  readonly clients: readonly number[];
+  /** For how long new rounds start, in multiples of the time of a failover. */
+  readonly paces: number;
+}
+
+const turns: readonly FailoverTurn[] = [
+  { nemeses: [], clients: [100, 200, 300], paces: 2 },
+  { nemeses: ['admin'], clients: [4, 8], paces: 12 },
+];
+
+/** One in this many seeds gets the next turn. */
+const period = 3;
+
+/**
+ * Returns the nemeses that these seeds add to `--nemesis all`. For `test`, `all` leaves them out, because they are of
+ * little use at random times.
+ */
+export const listAddedNemeses = (request: PlanRequest, { system }: Test): NemesisList =>
+  includesAll(request.nemesis) && adminFunctions(system).length > 0 ? ['admin'] : [];
+
+/**
+ * Returns the fields that replace those of an ordinary seed, or null if this seed stays ordinary. `base` is the user's
+ * request, and `pace` is the time of a failover in seconds.
+ */
+export function drawFailovers(
+  base: PlanRequest,
+  widest: Test,
+  { seed, nodeCount, pace }: { readonly seed: number; readonly nodeCount: number; readonly pace: number },
+  random: Random,
+): Partial<PlanRequest> | null {
+  const usable = [...widest.plan.nemeses, ...listAddedNemeses(base, widest)];
+  const turn = turns[Math.floor(seed / period) % turns.length] as FailoverTurn;
+  const nemesis = ['partition', ...turn.nemeses];
+  if (seed % period !== 1 || nodeCount < 3 || isStateless(widest.system) || namesVariant(base.nemesis)) return null;
+  if (!nemesis.every((name) => usable.includes(name))) return null;
+  return {
+    nemesis,
+    faultPattern: 'failovers',
+    faultBursts: pace,
+    timeLimit: base.timeLimit ?? rounded((turn.paces + failoverRoundPaces) * pace),
+    nemesisInterval: base.nemesisInterval ?? rounded(2 * pace),
+    concurrency: base.concurrency ?? `${random.pick(turn.clients)}n`,
+  };
+}

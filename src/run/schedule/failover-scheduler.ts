@@ -1,0 +1,175 @@
+/**
+ * Causes one change of leader after another (`--fault-pattern failovers`). At most one node is cut off at a time, so the
+ * others can always serve. A round has up to four steps:
+ *
+ * 1. If admin calls are selected, a follower is cut off, and admin functions are called in quick succession. A call that
+ *    times out is repeated, as an operator would do, because the store may not have cleaned up after the first one.
+ * 2. The leader is cut off, and at once gets a write from most of its clients. It appends them to its log, but cannot
+ *    commit them.
+ * 3. The other nodes get fewer writes than that, and time to compact their logs.
+ * 4. The partition heals. With many clients, the old leader now needs a snapshot that ends before its own log does.
+ *
+ * All times are multiples of `pace`, the time that the store takes to fail over.
+ */
+import type { NodeId } from '../../core/ids.ts';
+import type { Random } from '../../core/random.ts';
+import { type Instant, microseconds, plus } from '../../core/time.ts';
+import type { FaultId } from '../../environments/faults.ts';
+import { between, others } from '../../nemesis/grudge.ts';
+import { anyPrimary } from '../../nemesis/targets.ts';
+import { type FaultRecord, type ScheduleEffects, shortFaultVariant } from './fault-record.ts';
+import { type ShortFaultPlan, afterPaces } from './fault-rotation.ts';
+import { type CompletedOperation, FaultScheduler } from './scheduler.ts';
+import type { SchedulerContext } from './scheduler-context.ts';
+import type { NemesisSelection } from './selection.ts';
+
+export interface FailoverPlan extends ShortFaultPlan {
+  /** The number of clients that send their calls to each node. It limits the writes that a cut-off leader gets. */
+  readonly clientsPerNode: number;
+  readonly admin: NemesisSelection | undefined;
+}
+
+/** `until` is the end of the stage. The scheduler has no stage while it waits for an admin call to return. */
+type Stage = { readonly until: Instant } & (
+  | { readonly kind: 'resting' | 'inspecting' | 'compacting' }
+  | { readonly kind: 'calling'; readonly series: CallSeries }
+  /** The nodes other than `deposed` must acknowledge `left` more writes, unless `deadline` comes first. */
+  | { readonly kind: 'writing'; readonly deposed: NodeId; readonly left: number; readonly deadline: Instant }
+);
+
+/** The admin calls of one round. `node` and `name` describe the next call. */
+interface CallSeries {
+  /** The follower that is cut off. */
+  readonly absent: NodeId;
+  readonly node: NodeId;
+  readonly name: string;
+  readonly left: number;
+  /** How many calls in a row have timed out. */
+  readonly timeouts: number;
+}
+
+const maxCalls = 24;
+/** After this many timeouts in a row, the node is deposed with that work unfinished. */
+const maxTimeouts = 2;
+/** After this many acknowledgments, the majority gets one more concurrent write. */
+const writesPerStep = 8;
+
+/** In multiples of the pace. An admin call that fails after more than `slowCall` is taken to have timed out. */
+const times = { slowCall: 0.2, retry: 0.25, writing: 6, rest: 0.3, maxCut: 100 };
+
+/** The time that a slow round takes, in multiples of the pace. */
+export const failoverRoundPaces = 8;
+
+export class FailoverScheduler extends FaultScheduler<Stage> {
+  readonly #plan: FailoverPlan;
+  /** The active partition, if any. */
+  #cut: FaultId | null = null;
+  #pendingCall: { readonly id: FaultId; readonly series: CallSeries } | null = null;
+  #rounds = 0;
+
+  constructor(plan: FailoverPlan, context: SchedulerContext, random: Random) {
+    super(context, random);
+    this.#plan = plan;
+    this.stage = { kind: 'resting', until: plan.first };
+  }
+
+  protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
+    switch (stage.kind) {
+      case 'resting':
+        // End the main phase right after the last round, because further writes could repair a replica that is stuck.
+        if (now >= this.#plan.until) return (this.stop(now, effects), effects.finished());
+        this.stage = { kind: 'inspecting', until: plus(now, microseconds(1)) };
+        return this.round.open(effects);
+      case 'inspecting':
+        return this.#startRound(now, effects);
+      case 'calling':
+        return this.#call(now, stage.series, effects);
+      case 'writing':
+        return this.#write(now, stage, 1, effects);
+      case 'compacting':
+        this.#cutOff(now, null, effects);
+        this.stage = { kind: 'resting', until: this.#after(now, times.rest + 0.5 * this.random.unit()) };
+    }
+  }
+
+  #startRound(now: Instant, effects: ScheduleEffects): void {
+    const { random, context } = this;
+    const leader = anyPrimary(this.closeRound()) ?? random.pick(context.nodes);
+    const { admin } = this.#plan;
+    if (admin === undefined || (this.#rounds++ > 0 && random.chance(0.3))) return this.#depose(now, leader, effects);
+    const absent = random.pick(others(context.nodes, [leader]));
+    this.#cutOff(now, absent, effects);
+    const series = { absent, node: leader, name: random.pick(admin.variants).name, left: maxCalls, timeouts: 0 };
+    this.stage = { kind: 'calling', series, until: this.#after(now, 0.3 * random.unit()) };
+  }
+
+  #call(now: Instant, series: CallSeries, effects: ScheduleEffects): void {
+    const { node, name, left, timeouts } = series;
+    if (timeouts >= maxTimeouts || left === 0) return this.#depose(now, node, effects);
+    const nodes = [node];
+    const planned = { fault: { kind: 'admin', nodes, name }, targets: `${name} on ${node}`, nodes } as const;
+    this.stage = null;
+    const id = this.tracker.start(now, { nemesis: 'admin', variant: name, ...planned }, (at) => at, effects);
+    this.#pendingCall = { id, series };
+  }
+
+  protected override onEnded(now: Instant, { id, confirmation, startAt }: FaultRecord): void {
+    if (this.#pendingCall?.id !== id || this.isStopped) return;
+    const { random, context } = this;
+    const last = this.#pendingCall.series;
+    const hasTimedOut = confirmation?.ok === false && now > this.#after(startAt, times.slowCall);
+    // The next call goes to another node, because a successful one may have moved the leadership there.
+    const next = hasTimedOut
+      ? { timeouts: last.timeouts + 1 }
+      : {
+          timeouts: 0,
+          node: random.pick(others(context.nodes, [last.absent, last.node])),
+          name: random.chance(0.2) ? random.pick(this.#plan.admin?.variants ?? []).name : last.name,
+        };
+    const series = { ...last, ...next, left: last.left - 1 };
+    this.stage = { kind: 'calling', series, until: this.#after(now, 0.02 + 0.06 * random.unit()) };
+  }
+
+  #depose(now: Instant, deposed: NodeId, effects: ScheduleEffects): void {
+    this.#cutOff(now, deposed, effects);
+    const flood = Math.ceil(this.#plan.clientsPerNode * (0.6 + 0.4 * this.random.unit()));
+    for (let sent = 0; sent < flood; sent++) effects.sendRequest(deposed, 'write');
+    const left = Math.ceil(flood * (0.2 + 0.4 * this.random.unit()));
+    const deadline = this.#after(now, times.writing);
+    this.stage = { kind: 'writing', deposed, left, deadline, until: this.#after(now, 1) };
+  }
+
+  /** Sends `count` writes to the majority, or ends the stage. Each acknowledgment causes further writes. */
+  #write(now: Instant, stage: Stage & { kind: 'writing' }, count: number, effects: ScheduleEffects): void {
+    if (stage.left <= 0 || now >= stage.deadline) {
+      this.stage = { kind: 'compacting', until: this.#after(now, 0.2 + this.random.unit()) };
+      return;
+    }
+    this.stage = { ...stage, until: this.#after(now, times.retry) };
+    for (let sent = 0; sent < count; sent++)
+      effects.sendRequest(this.random.pick(others(this.context.nodes, [stage.deposed])), 'write');
+  }
+
+  override onOperation(now: Instant, { result, isRefused }: CompletedOperation, effects: ScheduleEffects): void {
+    // A refused cas is usually an entry of the log too.
+    if (this.stage?.kind !== 'writing' || (result !== 'write-ok' && isRefused !== true)) return;
+    const left = this.stage.left - 1;
+    this.#write(now, { ...this.stage, left }, left % writesPerStep === 0 ? 2 : 1, effects);
+  }
+
+  /** Heals the active partition, and cuts off `node` unless it is null. */
+  #cutOff(now: Instant, node: NodeId | null, effects: ScheduleEffects): void {
+    if (this.#cut !== null) this.tracker.release(now, this.#cut, effects);
+    this.#cut = null;
+    if (node === null) return;
+    const rest = others(this.context.nodes, [node]);
+    const fault = { kind: 'partition', cut: between([[node], rest]) } as const;
+    const planned = { nemesis: 'partition', variant: shortFaultVariant, fault, nodes: [node] };
+    const targets = `${node} | ${rest.join(' ')}`;
+    this.#cut = this.tracker.start(now, { ...planned, targets }, (at) => this.#after(at, times.maxCut), effects);
+  }
+
+  #after(now: Instant, paces: number): Instant {
+    return afterPaces(now, paces, this.#plan);
+  }
+}
