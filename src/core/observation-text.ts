@@ -65,6 +65,10 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
   'late-final-reads': ({ limit }) => `The final reads did not finish in time${describeLimit(limit)}.`,
   'unowned-keys': ({ count, example }) =>
     `peek threw Redirect on every node for ${pluralize(count, 'key')}, such as ${example}, so convergence is undecided. On the nodes that own a key, return its value, or null if it is absent.`,
+  'differing-replicas': ({ keys, nodes, waited }) =>
+    `${nodes.join(', ')} still differed on ${pluralize(keys.length, 'key')}, such as ${keys[0]}, ${formatElapsed(waited)} after the last operation.`,
+  'unserving-majority': ({ leader, waited }) =>
+    `The other nodes did not serve within ${formatElapsed(waited)} after the leader ${leader} was cut off. If any majority must serve, declare anyMajorityServes: true.`,
   'step-budget': ({ steps }) =>
     `The run was stopped after more than ${formatCount(steps)} steps, far more than its quorum changes and operations should need.`,
   'message-loop': ({ steps, elapsed }) =>

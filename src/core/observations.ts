@@ -163,6 +163,18 @@ type DriverObservation =
    * these keys.
    */
   | { readonly kind: 'unowned-keys'; readonly count: number; readonly example: string }
+  /**
+   * The replicas of a store still differed on `keys` at the end of the run, `waited` after the last operation. `nodes`
+   * disagree with the most common value of some key.
+   */
+  | {
+      readonly kind: 'differing-replicas';
+      readonly keys: readonly string[];
+      readonly nodes: readonly string[];
+      readonly waited: number;
+    }
+  /** A store without `anyMajorityServes` did not serve for the time `waited` after its leader was cut off. */
+  | { readonly kind: 'unserving-majority'; readonly leader: NodeId; readonly waited: number }
   | { readonly kind: 'step-budget'; readonly steps: number }
   /** The healthy nodes have taken many steps without recovering. */
   | { readonly kind: 'message-loop'; readonly steps: number; readonly elapsed: number }

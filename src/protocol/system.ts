@@ -419,6 +419,10 @@ interface StoreChecks {
   survives?(options: SystemOptions): Survival;
   /** Whether a node may need a manual repair before it starts again after a crash. Default: false. */
   readonly mayNeedRepair?: boolean;
+  /** Whether all replicas must end with the same values once the faults have healed. Default: false. */
+  readonly converges?: boolean;
+  /** Whether the other nodes must serve, whichever leader is cut off. Default: false. */
+  readonly anyMajorityServes?: boolean;
   /** Whether the nodes that serve clients are stateless replicas, which elect no leader and need no majority. */
   readonly isStateless?: boolean;
 }

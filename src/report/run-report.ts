@@ -126,6 +126,11 @@ export interface RunReport {
   /** Whether and when the replicas converged. Missing if the final values of the nodes were not read. */
   readonly convergence?: ConvergenceReport;
   /**
+   * Set if the replicas of a simulated store with a recovery time still differed at the end, whether or not that fails
+   * the run. `nodes` disagree with the most common value of one of the `keys`.
+   */
+  readonly differingReplicas?: { readonly keys: readonly string[]; readonly nodes: readonly string[] };
+  /**
    * The fields of an imported history that the check ignored, although they could change the verdict. Missing if there
    * are none.
    */
@@ -462,7 +467,7 @@ export interface FindingReport {
   /** Nanoseconds since the start of the run. */
   readonly at: number;
   readonly text: string;
-  /** For a stall, the nodes that made no progress. Missing in older reports. */
+  /** For a stall or a store's diverged replicas, the nodes that made no progress. Missing in older reports. */
   readonly nodes?: readonly string[];
   /**
    * Set if the run missed its required availability: the calls that did not succeed, one line per function, node and

@@ -79,6 +79,8 @@ export function createStore<C extends StoreClient>(
     startFirst: store.order ?? [],
     survives: ({ values }) => claimedSurvival(store, values),
     mayNeedRepair: store.mayNeedRepair === true,
+    converges: store.converges === true,
+    anyMajorityServes: store.anyMajorityServes === true,
     ...(store.status === undefined ? { leadership: 'unreported' } : {}),
     setOperations: (found) => void (operations = found),
     load: () => explainMissingPackage(store.name, Promise.resolve(store.load?.())),

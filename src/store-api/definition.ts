@@ -447,6 +447,17 @@ export interface CheckFields<C extends StoreClient> {
    * crash. A node that does not start again is then no finding. Default: false.
    */
   readonly mayNeedRepair?: boolean;
+  /**
+   * Set this if every replica catches up by itself once the faults have healed. In simulation, replicas that still differ
+   * after the recovery time then fail the run. Requires `peek`. Default: false, and a difference is only a note.
+   */
+  readonly converges?: boolean;
+  /**
+   * Set this if any majority of the nodes elects a leader and serves. In simulation, each leader is cut off in turn, and
+   * the run fails unless the others serve within the recovery time. Requires `status`. Default: false, and an outage is
+   * only a note.
+   */
+  readonly anyMajorityServes?: boolean;
   /** The models to suggest if a built-in client is used without a claim. */
   readonly usualClaims?: readonly string[];
   /**

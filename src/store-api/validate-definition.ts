@@ -61,6 +61,8 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   isolation: 'string|function',
   survives: 'string|function',
   mayNeedRepair: 'boolean',
+  converges: 'boolean',
+  anyMajorityServes: 'boolean',
   settings: 'function',
   likelyCause: 'function',
   vocabulary: 'object',
@@ -125,6 +127,14 @@ export function validateDefinition(given: object): void {
   claimedSurvival({ name, ...store }, options);
   if (fields['command'] !== undefined && ports === undefined && store.roles === undefined)
     throw new UsageError(`The field ports of ${title} is missing.`);
+  for (const [declaration, hook] of [
+    ['converges', 'peek'],
+    ['anyMajorityServes', 'status'],
+  ] as const)
+    if (fields[declaration] === true && fields[hook] === undefined)
+      throw new UsageError(
+        `The field ${declaration} of ${title} cannot be checked without ${hook}. Add ${hook}, or remove the field.`,
+      );
   if ((fields['members'] === undefined) !== (fields['setMembers'] === undefined))
     throw new UsageError(
       `The fields members and setMembers of ${title} must be defined together. Add the missing one.`,

@@ -26,7 +26,7 @@ export function selectExamples(failures: readonly SeedResult[], count: number): 
  * The kinds of findings whose error text is ignored when failures are grouped. Their text lists nodes, keys or faults,
  * which differ in every seed.
  */
-const varyingFindings = new Set(['liveness', 'unreadable', 'unsettled', 'availability']);
+const varyingFindings = new Set(['liveness', 'divergence', 'unreadable', 'unsettled', 'availability']);
 
 /** Returns a key that is equal for failures with the same anomaly or error, and the same broken rule. */
 export function identifySymptom(failure: SeedResult): string {

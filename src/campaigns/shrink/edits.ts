@@ -260,7 +260,7 @@ function renameScript(script: Script, rename: Renaming): Script {
 export function renameEnding(ending: Script['ending'], rename: Renaming): Script['ending'] {
   if (ending.kind !== 'liveness') return ending;
   return {
-    kind: 'liveness',
+    ...ending,
     healthy: renameNodes(ending.healthy, rename),
     required: ending.required.flatMap(({ node, f }) =>
       (node === null ? [null] : renameNodes([node], rename)).map((renamed) => ({ node: renamed, f })),

@@ -81,7 +81,8 @@ const someDisturbances: typeof disturbances = {
 
 /**
  * Tries the liveness phase with all nodes healthy. Then reduces it to one function: its first call, which shows when
- * the stall started, and its last few calls on each healthy node.
+ * the stall started, and its last few calls on each healthy node. A tour also needs calls for the rounds that succeed,
+ * so it keeps those of the phase's start.
  */
 async function reduceLivenessPhase(search: Search): Promise<void> {
   const original = search.best.script.ending;
@@ -90,17 +91,21 @@ async function reduceLivenessPhase(search: Search): Promise<void> {
   const { best } = search;
   const { ending, end, actions } = best.script;
   if (ending.kind !== 'liveness') return;
-  const candidates = ending.required.map((required) => {
+  const length = (actions.at(-1)?.at ?? end.at) - end.at;
+  const starts = ending.tour === true ? [1 / 32, 1 / 8].map((fraction) => end.at + fraction * length) : [end.at];
+  const choices = starts.flatMap((until) => ending.required.map((required) => ({ until, required })));
+  const candidates = choices.map(({ until, required }) => {
     const tries = callsIn(best.script).filter(({ f }) => f === required.f);
     const kept = new Set<Action>(
-      ending.healthy.flatMap((node) =>
+      (ending.tour === true ? best.nodes : ending.healthy).flatMap((node) =>
         // Keep a spare call, because the last one may not have completed within the phase.
         tries.filter(({ client }) => best.nodes[client % best.nodes.length] === node).slice(-minTries - 1),
       ),
     );
     const first = tries.find(({ at }) => at > end.at);
+    for (const call of tries) if (call === first || call.at <= until) kept.add(call);
     return withScript(best, {
-      actions: actions.filter((one) => one.at <= end.at || one === first || kept.has(one)),
+      actions: actions.filter((one) => one.at <= end.at || kept.has(one)),
       ending: { ...ending, required: [required] },
     });
   });

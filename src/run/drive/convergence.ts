@@ -1,10 +1,12 @@
 /**
  * The last phase of a run: checks that the replicas converge. It compares every key that was ever used across all
  * nodes, until they agree or the deadline passes. Divergence is a finding if a claim guarantees agreement; otherwise it
- * is only a statistic in the report.
+ * is only a statistic in the report. A store's definition guarantees agreement with `converges`, within the time of
+ * `--recovery-time`.
  */
-import type { Observation } from '../../core/observations.ts';
+import type { Observation, ObservationOf } from '../../core/observations.ts';
 import { CatchingUp } from 'knossos-ts';
+import { groupBy } from '../../core/group-by.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Json, sameJson } from '../../core/json.ts';
 import {
@@ -18,6 +20,10 @@ import {
 } from '../../core/time.ts';
 import type { World } from '../../environments/environment.ts';
 import type { Faults } from '../../environments/faults.ts';
+import { formatElapsed } from '../../core/time-format.ts';
+import { pluralize } from '../../core/format.ts';
+import { joinNames } from '../explain/incidents/circumstances.ts';
+import { dissentingNodes } from '../judge/replicas.ts';
 import type { Test } from '../plan/plan.ts';
 import type { Mark, MarkOf } from '../results/marks.ts';
 import { agreesWithin, maxWait } from './recovery.ts';
@@ -40,27 +46,67 @@ export interface ConvergenceCheckOptions extends Pick<PollOptions, 'kept'> {
 export class ConvergenceCheck {
   readonly #options: ConvergenceCheckOptions;
   readonly #poller: ReplicaPoller;
+  readonly #startedAt: Instant;
+  /** The time for which the replicas of a store may differ on a key. Null if they need not converge. */
+  readonly #recoveryTime: Duration | null;
+  /**
+   * The keys that differed in the last round. `lasted` is the time for which a key has differed in every round. A write
+   * of unknown outcome may take effect at any time, so only a lasting difference shows that a replica is stuck.
+   */
+  #differences: readonly (Difference & { readonly since: Instant; readonly lasted: number })[] = [];
 
   constructor(options: ConvergenceCheckOptions) {
     this.#options = options;
     const { test, world } = options;
     const until = plus(world.now(), maxWait);
     const needsOwner = capabilitiesOf(test.system).mayHideShards;
-    this.#poller = pollReplicas({ ...options, needsOwner, backoff: test.workload.peeks !== true, until });
+    const isDeclared = options.mustAgree && test.system.kind === 'store' && test.system.converges === true;
+    this.#recoveryTime = isDeclared ? (test.plan.recoveryTime ?? null) : null;
+    this.#startedAt = world.now();
+    const onRound = (answers: ReadonlyMap<NodeId, Values>): void => {
+      const earlier = new Map(this.#differences.map(({ key, since }) => [key, since]));
+      this.#differences = findDifferences(answers).map((one) => {
+        const since = earlier.get(one.key) ?? world.now();
+        return { ...one, since, lasted: world.now() - since };
+      });
+    };
+    this.#poller = pollReplicas({ ...options, needsOwner, backoff: test.workload.peeks !== true, until, onRound });
   }
 
   /** Whether to wait beyond `agreementLimit`, because a replica is still catching up. */
   get isCatchingUp(): boolean {
-    return this.#poller.isCatchingUp(this.#options.world.now());
+    const now = this.#options.world.now();
+    const mayBeStuck = this.#differences.length > 0 && now - this.#startedAt < 2 * (this.#recoveryTime ?? 0);
+    return (mayBeStuck && this.#stuck.length === 0) || this.#poller.isCatchingUp(now);
+  }
+
+  get #stuck(): readonly Difference[] {
+    return this.#differences.filter(({ lasted }) => lasted >= (this.#recoveryTime ?? Infinity));
+  }
+
+  /** Returns the difference that the last round found between the replicas of a store under `--recovery-time`. */
+  get difference(): ObservationOf<'differing-replicas'> | null {
+    if (this.#options.test.plan.recoveryTime === undefined || this.#differences.length === 0) return null;
+    const [keys, nodes] = [this.#differences.map(({ key }) => key), listDissenters(this.#differences)];
+    return { kind: 'differing-replicas', keys, nodes, waited: this.#options.world.now() - this.#startedAt };
   }
 
   /** Describes the divergence. Null if the nodes agree, agreement is not guaranteed, or a node did not respond. */
-  get divergence(): string | null {
+  get divergence(): { readonly text: string; readonly nodes?: readonly string[] } | null {
+    const [first] = this.#stuck;
+    if (first !== undefined) {
+      const [nodes, time] = [listDissenters(this.#stuck), formatElapsed(this.#recoveryTime ?? 0)];
+      const held = first.held.map(({ replica, value }) => `${replica} holds ${abbreviate(value)}`);
+      const keys = pluralize(this.#stuck.length, 'key');
+      const text = `${joinNames(nodes)} still differed on ${keys} ${time} after the last operation: for ${first.key}, ${joinNames(held)}.`;
+      return { text, nodes };
+    }
     const { test, keys, mustAgree } = this.#options;
     const within = mustAgree ? agreesWithin(test, keys.length) : null;
     const difference = this.#poller.difference();
     if (within === null || difference === null) return null;
-    return `${Number(inSeconds(within).toPrecision(3))} s after the last operation, the nodes still differ: ${difference}.`;
+    const time = Number(inSeconds(within).toPrecision(3));
+    return { text: `${time} s after the last operation, the nodes still differ: ${difference}.` };
   }
 
   /**
@@ -110,6 +156,8 @@ export interface PollOptions {
   readonly until: Instant;
   /** Appends a mark to the history and returns its time. */
   readonly mark: (mark: Mark) => Instant;
+  /** Called after each round, with the values of the nodes that answered. */
+  readonly onRound?: (answers: ReadonlyMap<NodeId, Values>) => void;
   /** Called when all nodes agree in two consecutive rounds. That may never happen, so the caller needs a deadline. */
   readonly done: () => void;
 }
@@ -148,6 +196,7 @@ export function pollReplicas(options: PollOptions): ReplicaPoller {
     readReplicas(options, (answers) => {
       if (stopped) return;
       latest = answers;
+      options.onRound?.(answers);
       for (const [node, values] of answers) {
         const time = mark({ mark: 'peek', round, node, values });
         for (const [key, value] of Object.entries(values)) catchingUp.note({ replica: node, key, value, time });
@@ -174,6 +223,32 @@ export function pollReplicas(options: PollOptions): ReplicaPoller {
   };
 }
 
+export interface Difference {
+  readonly key: string;
+  readonly held: readonly { readonly replica: NodeId; readonly value: Json }[];
+}
+
+/** Returns the keys for which the nodes hold different values. */
+export function findDifferences(answers: ReadonlyMap<NodeId, Values>): readonly Difference[] {
+  const all = [...answers].flatMap(([replica, values]) =>
+    Object.entries(values).map(([key, value]) => ({ replica, key, value })),
+  );
+  return [...groupBy(all, ({ key }) => key)].flatMap(([key, held]) =>
+    held.every(({ value }) => sameJson(value, held[0]?.value ?? null)) ? [] : { key, held },
+  );
+}
+
+/** Returns the nodes that disagree with the most common value of some key. */
+export const listDissenters = (differences: readonly Difference[]): readonly string[] =>
+  [...new Set(differences.flatMap(({ held }) => dissentingNodes(held)))].toSorted();
+
+const maxValueLength = 60;
+
+function abbreviate(value: Json): string {
+  const text = JSON.stringify(value);
+  return text.length > maxValueLength ? `${text.slice(0, maxValueLength)}…` : text;
+}
+
 function describeDifference(answers: ReadonlyMap<NodeId, Values>): string | null {
   const firstHolders = new Map<string, readonly [NodeId, Json]>();
   for (const [other, values] of answers)
@@ -191,7 +266,10 @@ function describeDifference(answers: ReadonlyMap<NodeId, Values>): string | null
  * order. A node's values omit the keys for which it abstains. Without `needsOwner`, a key that no node holds is null on
  * all nodes.
  */
-function readReplicas(options: PollOptions, answered: (answers: ReadonlyMap<NodeId, Values>) => void): void {
+export function readReplicas(
+  options: Pick<PollOptions, 'nodes' | 'keys' | 'faults' | 'needsOwner'>,
+  answered: (answers: ReadonlyMap<NodeId, Values>) => void,
+): void {
   const { nodes, keys, faults, needsOwner = false } = options;
   const found = new Map(nodes.map((node) => [node, new Map<string, Json | undefined>()]));
   const completeReplicas = (): ReadonlyMap<NodeId, Values> => {

@@ -43,7 +43,7 @@ import { checkFailovers } from '../script/recorded-failure.ts';
 import type { ScriptRecorder } from '../script/recorder.ts';
 import { type Position, faultsIn } from '../script/script.ts';
 import { ConvergenceCheck } from './convergence.ts';
-import { DurabilityCheck } from './durability.ts';
+import { DurabilityCheck, owesFullRecovery } from './durability.ts';
 import { EventRecorder } from './event-recorder.ts';
 import { FaultInjector, createSchedule } from './fault-injector.ts';
 import { FinalPhase } from './final-phase.ts';
@@ -61,6 +61,7 @@ import { type PlayerTargets, ScriptPlayer } from './script-player.ts';
 import { checkStepBudget } from './step-budget.ts';
 import { TermWatch } from './term-watch.ts';
 import { TimingWatch } from './timing-watch.ts';
+import { Tour } from './tour.ts';
 import { VersionWatch } from './version-watch.ts';
 import { WriterWatch } from './writer-watch.ts';
 
@@ -127,7 +128,9 @@ class Driver {
   readonly #recorder: ScriptRecorder | undefined;
   /** Null unless the run follows a script. */
   readonly #player: ScriptPlayer | null;
+  /** The current round of the liveness phase. */
   #liveness: Liveness | null = null;
+  #tour: Tour | null = null;
   readonly #finish: () => void;
   #phase: Phase = 'setup';
   #enteredAt: Instant;
@@ -519,15 +522,24 @@ class Driver {
     const [test, faults, injector, world] = [this.#test, this.#faults, this.#injector, this.#world];
     const [cluster, clients, { events }] = [this.#cluster, this.#operations, this.#journal];
     const parts = { test, nodes: cluster.nodes, faults, injector, world, cluster, clients, events };
-    this.#liveness = Liveness.create({ ...parts, mark: (mark) => this.#mark(mark) }, this.#recorder?.adapter?.ending);
-    if (this.#liveness === null) return this.#heal();
-    this.#recorder?.liveness(this.#liveness.plan);
+    const options = { ...parts, mark: (mark: Mark) => void this.#mark(mark) };
+    const [ending, player] = [this.#recorder?.adapter?.ending ?? scriptIn(test.plan)?.ending, this.#player];
+    const first = (this.#liveness = Liveness.create(options, ending));
+    if (first === null) return this.#heal();
+    const onRound = (round: Liveness): void => {
+      this.#liveness = round;
+      this.#recorder?.liveness({ ...first.plan, tour: true });
+    };
+    const script = ending === undefined || player === null ? null : { ending, player };
+    const failover = this.#timing?.failover;
+    this.#tour = Tour.create({ ...options, watch: this.#watch, failover, script, onRound }, first);
+    this.#recorder?.liveness(first.plan);
     this.#enter('liveness', seconds(0));
-    this.#liveness.start();
+    first.start();
   }
 
   #checkLiveness(): void {
-    const state = this.#liveness?.state(this.#interrupted);
+    const state = (this.#tour ?? this.#liveness)?.state(this.#interrupted);
     if (state === 'done') this.#heal();
     if (state === 'stuck') this.#giveUp({ kind: 'late-healing' });
   }
@@ -612,18 +624,29 @@ class Driver {
     this.#enter('converge', agreementLimit(test, keys.length));
     const [nodes, mustAgree] = [
       honestNodes(test).filter((node) => !this.#injector.corrupted.has(node)),
-      this.#mustRecover,
+      this.#mustRecover || this.#owesConvergence,
     ];
     const kept = keepsKeys(test) ? findKeptKeys(operationsIn(this.#journal.events)) : [];
     const [mark, done] = [(entry: Mark) => this.#mark(entry), () => this.#end()];
     this.#convergence = new ConvergenceCheck({ test, nodes, keys, kept, world, faults, mustAgree, mark, done });
   }
 
+  /** Whether the run leaves a store no excuse for replicas that differ. */
+  get #owesConvergence(): boolean {
+    const [test, cluster, { events }] = [this.#test, this.#cluster, this.#journal];
+    // Only the liveness phase stabilizes the network. A script lists its own disturbances.
+    const isStable = this.#liveness === null ? this.#player !== null : this.#liveness.unhealed === 0;
+    const areAllUp = this.#injector.isHealed && cluster.store?.recoveringNodes().length === 0;
+    return test.plan.recoveryTime !== undefined && isStable && areAllUp && owesFullRecovery({ test, cluster, events });
+  }
+
   #stopConvergence(): void {
     const abstention = this.#convergence?.abstention ?? null;
     if (abstention !== null) this.#observe(abstention);
-    const divergence = this.#convergence?.divergence ?? null;
-    if (divergence !== null) this.#addFinding('divergence', '', this.#world.now(), divergence);
+    const { difference = null, divergence = null } = this.#convergence ?? {};
+    if (difference !== null) this.#observe(difference);
+    if (divergence !== null)
+      this.#mark({ mark: 'finding', kind: 'divergence', node: '', at: this.#world.now(), ...divergence });
     this.#end();
   }
 

@@ -19,9 +19,10 @@ import { findKeptKeys } from '../judge/replicas.ts';
 import type { Test } from '../plan/plan.ts';
 import type { Journal } from '../results/journal.ts';
 import type { FaultInjector } from './fault-injector.ts';
-import { pastFaults } from './liveness.ts';
+import { type LivenessOptions, pastFaults } from './liveness.ts';
 import type { Operations } from './operations.ts';
 import { isUnobstructed } from './recovery.ts';
+import { hasLastingEffect } from './supervised-liveness.ts';
 
 export interface DurabilityOptions {
   readonly test: Test;
@@ -42,6 +43,24 @@ const refusal = { exits: 3, time: seconds(2) };
 const maxRetriedKeys = 3;
 /** After these faults, a correct store may stay unavailable: a timer may be set far ahead, or a quorum may be gone. */
 const lastingKinds: readonly Fault['kind'][] = ['clock', 'corrupt', 'membership'];
+
+/**
+ * Whether every node of a simulated store must recover once the faults have healed. A correct store may lack a node or
+ * its data after a fault with a lasting effect, or after a crash that it does not claim to survive without a repair.
+ */
+export function owesFullRecovery({
+  test,
+  cluster,
+  events,
+}: Pick<LivenessOptions, 'test' | 'cluster' | 'events'>): boolean {
+  const faults = pastFaults({ events });
+  return (
+    cluster.findings().length === 0 &&
+    isUnobstructed(test) &&
+    !faults.some((fault) => hasLastingEffect(fault) || lastingKinds.includes(fault.kind)) &&
+    test.plan.nodes.every((node) => whyMayStayDown(test, faults, node) === null)
+  );
+}
 
 export class DurabilityCheck {
   readonly #options: DurabilityOptions;

@@ -36,7 +36,7 @@ import type { Outcome } from '../../protocol/outcomes.ts';
 import type { Claim } from '../../protocol/system.ts';
 import { byzantineNodes } from '../plan/byzantine.ts';
 import { type RunPlan, type Test, claimsOf, paceIn, scriptIn } from '../plan/plan.ts';
-import { type Mark, marksOf } from '../results/marks.ts';
+import { type Mark, marksOf, tourVariant } from '../results/marks.ts';
 import type { Ending, LivenessPlan } from '../script/script.ts';
 import { isLivenessClaimed } from '../script/script-progress.ts';
 import { toMark } from './event-recorder.ts';
@@ -64,7 +64,12 @@ export interface LivenessOptions {
   /** The history before the phase. */
   readonly events: readonly HistoryEvent[];
   readonly mark: (mark: Mark) => void;
+  /** The number of a round of the tour (see tour.ts), from 1. Undefined for the ordinary round that precedes them. */
+  readonly round?: number;
 }
+
+/** `stuck` means that the earlier faults did not heal in time. */
+export type LivenessState = 'running' | 'done' | 'stuck';
 
 /** A function that must succeed at least once during the phase. */
 interface Requirement {
@@ -126,6 +131,8 @@ export class Liveness {
   readonly #isSupervised: boolean;
   /** When the faults of this phase became the only active faults. Null until then. */
   #settledAt: Instant | null = null;
+  /** The number of this phase's faults whose healing has failed. */
+  unhealed = 0;
 
   /** Returns null if the plan has no liveness phase, or if no claim guarantees progress. */
   static create(
@@ -156,7 +163,7 @@ export class Liveness {
     });
   }
 
-  private constructor(options: LivenessOptions, { healthy, required, faults }: LivenessPlan) {
+  constructor(options: LivenessOptions, { healthy, required, faults }: LivenessPlan) {
     const { test, nodes } = options;
     const { operationTimeout } = test.plan;
     const script = scriptIn(test.plan);
@@ -174,7 +181,8 @@ export class Liveness {
     this.#limit = livenessLimit(this.#recovery, operationTimeout);
     this.#deadline = plus(options.world.now(), prepareLimit);
     this.#requirements = required.map(({ node, f }) => ({ node, f, met: false, failedOn: [], lastError: '' }));
-    this.#faults = faults.map((one, index) => ({ ...one, id: firstFaultId + index }));
+    const firstId = firstFaultId + (options.round ?? 0) * faultKinds.length;
+    this.#faults = faults.map((one, index) => ({ ...one, id: firstId + index }));
   }
 
   /**
@@ -218,6 +226,19 @@ export class Liveness {
     }
   }
 
+  get isSettled(): boolean {
+    return this.#settledAt !== null;
+  }
+
+  get hasServed(): boolean {
+    return this.#options.injector.unhealed === 0 && this.#requirements.every(({ met }) => met);
+  }
+
+  /** Whether enough calls have failed for a finding, unless one succeeds before the deadline. */
+  get hasFailed(): boolean {
+    return this.#requirements.some((one) => !one.met && this.#countTries(one) >= minTries);
+  }
+
   get progress(): LivenessProgress {
     return { elapsed: since(this.#startedAt, this.#options.world.now()), stepsBefore: this.#stepsBefore };
   }
@@ -228,14 +249,14 @@ export class Liveness {
   }
 
   /**
-   * Polls the state of the phase. `stuck` means that the earlier faults did not heal in time. If the system made no
-   * progress, that is written to the journal before this returns `done`.
+   * Polls the state of the phase. If the system made no progress, that is written to the journal before this returns
+   * `done`.
    */
-  state(interrupted: boolean): 'running' | 'done' | 'stuck' {
+  state(interrupted: boolean): LivenessState {
     const late = this.#options.world.now() >= this.#deadline;
     if (this.#settledAt === null) return late ? 'stuck' : 'running';
     if (this.#options.injector.unhealed > 0) return this.#skip();
-    if (interrupted || this.#requirements.every(({ met }) => met)) return 'done';
+    if (interrupted || this.hasServed) return 'done';
     if (this.#isSupervised) this.#relieve(this.#settledAt);
     if (!late) return 'running';
     // The failed restart is reported instead.
@@ -265,6 +286,7 @@ export class Liveness {
     for (const { id, fault } of this.#faults) {
       mark({ mark: 'end', id, kind: fault.kind });
       faults.heal(id, (answer) => {
+        if (!answer.ok) this.unhealed++;
         mark({ mark: 'ended', id, kind: fault.kind, held: answer.ok, text: answer.ok ? answer.value : answer.error });
         answered();
       });
@@ -272,11 +294,14 @@ export class Liveness {
   }
 
   #inject(done: () => void): void {
-    const { faults, mark } = this.#options;
+    const { faults, mark, round } = this.#options;
     const answered = countdown(this.#faults.length, done);
     for (const { id, fault, nodes } of this.#faults) {
-      const targets = `${nodes.join(' ')} for good`;
-      mark({ mark: 'begin', id, nemesis: 'liveness', variant: fault.kind, targets, nodes, fault });
+      const [variant, targets] =
+        round === undefined
+          ? [fault.kind, `${nodes.join(' ')} for good`]
+          : [tourVariant, `${nodes.join(' ')} (primary) | ${this.#healthy.join(' ')}`];
+      mark({ mark: 'begin', id, nemesis: 'liveness', variant, targets, nodes, fault });
       faults.inject(id, fault, (answer) => {
         mark({ mark: 'begun', id, kind: fault.kind, held: answer.ok, text: answer.ok ? answer.value : answer.error });
         answered();
@@ -483,5 +508,5 @@ export function pickFaults(
   });
 }
 
-const cutOff = (nodes: readonly NodeId[], targets: readonly NodeId[], together: boolean): readonly Link[] =>
+export const cutOff = (nodes: readonly NodeId[], targets: readonly NodeId[], together: boolean): readonly Link[] =>
   between([...(together ? [targets] : targets.map((node) => [node])), others(nodes, targets)]);

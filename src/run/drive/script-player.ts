@@ -31,6 +31,7 @@ export class ScriptPlayer implements Generator {
   readonly #due = new Map<number, { calls: { readonly index: number; readonly call: CallAction }[]; next: number }>();
   readonly #end: Position;
   #stopped = false;
+  #performed = 0;
   #cancel: Cancel = () => {};
 
   constructor(
@@ -47,6 +48,11 @@ export class ScriptPlayer implements Generator {
     this.#sequencer = sequencer;
     this.#targets = targets;
     this.#adapter = adapter;
+  }
+
+  /** Whether every call of the script has been invoked. */
+  get isExhausted(): boolean {
+    return this.#performed === this.#entries.length && this.#due.size === 0;
   }
 
   start(): void {
@@ -103,6 +109,7 @@ export class ScriptPlayer implements Generator {
   #perform(entry: Entry, index: number): void {
     const { poll, order, startMain, endMain } = this.#targets;
     startMain();
+    this.#performed++;
     switch (entry.type) {
       case 'call': {
         const queue = this.#due.get(entry.client) ?? { calls: [], next: 0 };

@@ -323,6 +323,11 @@ export class TimingWatch implements Pacing {
   }
 
   /** Returns the record of the measurements, for the end of the history. */
+  /** The store's failover time, if it is known. */
+  get failover(): Duration | undefined {
+    return this.#timing.current.failover ?? undefined;
+  }
+
   toMark(): Mark {
     return { mark: 'timing', ...this.#timing.current, timeLimit: this.#timeLimit };
   }

@@ -40,6 +40,7 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'exit-after-message': 'remark',
   'pod-restarts': 'remark',
   'relay-outages': 'remark',
+  'unserving-majority': 'remark',
 
   'late-start': 'console-only',
   'ignored-requests': 'console-only',
@@ -60,6 +61,7 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   unstarted: 'evidence',
   'pending-restart': 'evidence',
   'silent-node': 'evidence',
+  'differing-replicas': 'evidence',
 };
 
 export const effectOf = ({ kind }: Observation): Effect => effects[kind];

@@ -60,6 +60,7 @@ import {
   readCounters,
 } from './run-description.ts';
 import { assumptionNotes, collectNotes } from './run-remarks.ts';
+import { quoteStuckNodes, reportDifference } from './stuck-nodes.ts';
 import { adviseMoreTime, reportTiming } from './timing-report.ts';
 import { findDecider } from './transactions.ts';
 import { findFailedRestarts, findUnservingNodes } from './unserving-nodes.ts';
@@ -87,11 +88,9 @@ export async function analyze(
   const limits = { ...given, milliseconds: Math.max(given.milliseconds, operations.length * timePerOperation) };
   const checks = await runChecks(recording, operations, limits, readLogs);
   const { injected, conditions, clocks, end, ending, excuses, replicas, figures, counted, coverage } = checks;
-  const [{ marks, faults }, { isComplete, finalFrom }, { models, findings, refusedCalls }] = [
-    injected,
-    ending,
-    counted,
-  ];
+  const [{ marks, faults }, { isComplete, finalFrom }, { models, refusedCalls }] = [injected, ending, counted];
+  const findings = await quoteStuckNodes(test, counted.findings, injected, readLogs);
+  const { notes: differences, ...differing } = reportDifference(test, marks, counted);
   const remarks = endedAtStall(plan, findings) ? [] : collectNotes(recording, injected, ending);
   const shrunk = findShrinkage(plan, end?.trace?.hash);
   const found = { ...conditions, models, findings, operations, marks, shrunk, readLogs };
@@ -99,7 +98,13 @@ export async function analyze(
   const failures = { ...found, ...divergence, missed: measureMissedWrites(test, injected, models, limits) };
   const { incidents, roles, missed } = await explainFailures(test, failures, clocks);
   const excused = [...excuses.notes, ...assumptionNotes(test, conditions, incidents, excuses.excused)];
-  const notes = [...new Set(models.flatMap(({ note }) => note ?? [])), ...counted.notes, ...excused, ...remarks];
+  const notes = [
+    ...new Set(models.flatMap(({ note }) => note ?? [])),
+    ...counted.notes,
+    ...excused,
+    ...differences,
+    ...remarks,
+  ];
   const subject = describeTest(test, operations, replicas !== null, isComplete || findings.length > 0);
   const facts = { ...subject, models, ...describeWorst(incidents), findings, coverage, notes, refusedCalls };
   const unserving = await findUnservingNodes(recording, injected, { coverage, finalFrom }, readLogs);
@@ -120,6 +125,7 @@ export async function analyze(
     ...(limits.onlyClaims === true ? {} : measureConsistency(recording, models, operations, limits)),
     ...(limits.onlyClaims !== true && toOutcome(verdict).exitCode === 0 && describePass(test, injected)),
     ...(replicas === null ? {} : { convergence: replicas.report }),
+    ...differing,
     ...readCounters(recording, marks, operations),
     ...reportTiming(test, marks),
     ...figures,

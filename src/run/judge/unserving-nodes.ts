@@ -96,7 +96,7 @@ const maxQuoteLength = 240;
  * log, or the last line if none is repeated. Error lines take precedence, because a retry loop also repeats harmless
  * lines.
  */
-async function findLogLine(readLogs: ReadLogs, node: string): Promise<UnservingNodes['log']> {
+export async function findLogLine(readLogs: ReadLogs, node: string): Promise<UnservingNodes['log']> {
   const counts = new Map<string, number>();
   const recent: string[] = [];
   await readLogs((line) => {

@@ -90,7 +90,7 @@ export type Mark =
       readonly node: string;
       readonly at: number;
       readonly text: string;
-      /** For a stall, the nodes that made no progress. */
+      /** For a stall or a store's diverged replicas, the nodes that made no progress. */
       readonly nodes?: readonly string[];
     }
   | {
@@ -125,6 +125,9 @@ interface Worded {
   readonly text: string;
   readonly observations?: readonly Observation[];
 }
+
+/** The variant of the liveness phase's faults that cut off one leader after another. */
+export const tourVariant = 'tour';
 
 export type MarkOf<M extends Mark['mark']> = Extract<Mark, { mark: M }>;
 

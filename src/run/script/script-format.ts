@@ -79,6 +79,7 @@ export const scriptSchema: v.GenericSchema<unknown, Script> = v.strictObject({
       healthy: v.array(node),
       required: v.array(v.strictObject({ node: v.nullable(node), f: v.string() })),
       faults: v.array(v.strictObject({ fault, nodes: v.array(node) })),
+      tour: v.optional(v.literal(true)),
     }),
   ]),
   disturbances: v.array(disturbanceSchema),

@@ -29,6 +29,8 @@ export const etcd: ServiceSystem = defineStore({
   options: etcdOptions,
   claim: ({ reads }) => (reads === 'serializable' ? 'sequential' : 'linearizable'),
   isolation: 'strict-serializable',
+  converges: true,
+  anyMajorityServes: true,
   async members({ connection: { cluster } }, all) {
     const { members } = await cluster.memberList({});
     return all.flatMap(({ name, peer }) => (members.some(({ peerURLs }) => isAt(peer, peerURLs)) ? name : []));

@@ -7,7 +7,7 @@ import { formatTime } from '../../../core/time-format.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { type Incident, keyEvidence } from '../../../report/incident.ts';
 import type { ModelReport, Refutation, FindingReport } from '../../../report/run-report.ts';
-import type { MarkEvent } from '../../results/marks.ts';
+import { type MarkEvent, tourVariant } from '../../results/marks.ts';
 import {
   type Repeats,
   failedNodes,
@@ -16,6 +16,7 @@ import {
   groupFindings,
   isDurabilityKind,
 } from '../../judge/findings.ts';
+import { dissentingNodes } from '../../judge/replicas.ts';
 import { valueId } from '../../judge/value-id.ts';
 import { type KeyHistory, nameKeyAnomaly, nameTransactionAnomaly } from './anomalies.ts';
 import { explainCycle } from './cycle-reasons.ts';
@@ -229,19 +230,6 @@ export function replicaSymptom({ models, divergence, findings, peeks, operations
   };
 }
 
-/** Returns the nodes that disagree with the most common value, or all nodes if there is a tie. */
-function dissentingNodes(peeks: readonly Peek[]): readonly string[] {
-  const groups = new Map<string, string[]>();
-  for (const { replica, value } of peeks) {
-    const group = groups.get(valueId(value));
-    if (group === undefined) groups.set(valueId(value), [replica]);
-    else group.push(replica);
-  }
-  const [largest = [], second = []] = [...groups.values()].toSorted((one, other) => other.length - one.length);
-  const few = peeks.map(({ replica }) => replica).filter((node) => !largest.includes(node));
-  return largest.length === second.length ? peeks.map(({ replica }) => replica) : few;
-}
-
 /** How long before a crash its window starts, in nanoseconds. */
 const leadTime = 1e9;
 
@@ -340,5 +328,10 @@ function describeFinding({ kind, node, text }: FindingReport): string {
 }
 
 /** Returns the start time of the last phase that started before `time`. */
-const phaseStartBefore = (marks: readonly MarkEvent[], time: number): number =>
-  marks.findLast(({ at, mark }) => mark.mark === 'phase' && at < time)?.at ?? 0;
+/** Each round of a tour counts as a phase. It starts once its partition is confirmed. */
+function phaseStartBefore(marks: readonly MarkEvent[], time: number): number {
+  const rounds = marks.flatMap(({ mark }) => (mark.mark === 'begin' && mark.variant === tourVariant ? mark.id : []));
+  const isStart = ({ mark }: MarkEvent): boolean =>
+    mark.mark === 'phase' || (mark.mark === 'begun' && rounds.includes(mark.id));
+  return marks.findLast((one) => one.at < time && isStart(one))?.at ?? 0;
+}

@@ -1,0 +1,66 @@
+/** Reports the nodes of a simulated store that did not recover with the others. */
+import { formatCount } from '../../core/format.ts';
+import { describeObservation } from '../../core/observation-text.ts';
+import { ofKind } from '../../core/observations.ts';
+import type { FindingReport, RunReport } from '../../report/run-report.ts';
+import { wordsOf } from '../explain/incidents/line-topics.ts';
+import { withoutTeardown } from '../explain/incidents/teardown.ts';
+import { withNodeNames } from '../explain/names.ts';
+import type { Test } from '../plan/plan.ts';
+import type { MarkEvent } from '../results/marks.ts';
+import type { ReadLogs } from '../results/node-logs.ts';
+import type { InjectedRun } from './recording.ts';
+import { findLogLine } from './unserving-nodes.ts';
+
+/** Adds to each finding that names stuck nodes the line that one of them repeated during the recovery time. */
+export async function quoteStuckNodes(
+  { plan: { recoveryTime } }: Test,
+  findings: readonly FindingReport[],
+  { marks, faults }: Pick<InjectedRun, 'marks' | 'faults'>,
+  readLogs: ReadLogs,
+): Promise<readonly FindingReport[]> {
+  if (recoveryTime === undefined) return findings;
+  const read = withNodeNames(withoutTeardown(readLogs, marks), marks);
+  const quote = async (finding: FindingReport): Promise<FindingReport> => {
+    const { at, text, nodes = [] } = finding;
+    // A healthy node also keeps logging that it cannot reach a node that is cut off.
+    const cut = faults.flatMap(({ begin, active }) => (active.from <= at && at <= active.to ? begin.nodes : []));
+    const readRecent: ReadLogs = (onLine) =>
+      read((line) => {
+        const isRecent = at - recoveryTime <= line.at && line.at <= at;
+        if (isRecent && !wordsOf(line.text).some((word) => cut.includes(word))) onLine(line);
+      });
+    for (const node of nodes) {
+      const line = await findLogLine(readRecent, node);
+      if (line?.kind === 'repeated')
+        return {
+          ...finding,
+          text: `${text} The log of ${node} repeats ${formatCount(line.count)} times: ${line.text}`,
+        };
+    }
+    return finding;
+  };
+  return await Promise.all(findings.map(quote));
+}
+
+/** Reports replicas that differed at the end of the run. Adds a note unless the difference fails the run. */
+export function reportDifference(
+  { system }: Test,
+  marks: readonly MarkEvent[],
+  { models, findings }: Pick<RunReport, 'models' | 'findings'>,
+): Pick<RunReport, 'differingReplicas'> & { readonly notes: readonly string[] } {
+  const observations = marks.flatMap(({ mark }) => (mark.mark === 'observation' ? mark.observation : []));
+  const [difference] = ofKind(observations, 'differing-replicas');
+  if (difference === undefined) return { notes: [] };
+  const isJudged =
+    findings.some(({ kind }) => kind === 'divergence') ||
+    models.some(({ model, judged }) => model === 'eventual' && judged);
+  const advice =
+    system.kind === 'store' && system.converges === true
+      ? 'That is not a finding, because a correct store need not have converged in this run.'
+      : 'If the replicas must converge, declare converges: true.';
+  return {
+    differingReplicas: { keys: difference.keys, nodes: difference.nodes },
+    notes: isJudged ? [] : [`${describeObservation(difference)} ${advice}`],
+  };
+}

@@ -1,0 +1,98 @@
+/** The verdicts on a store in which one node does not recover with the others. */
+import { copyFileSync, writeFileSync } from 'node:fs';
+import { beforeEach, expect, it } from 'vitest';
+import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
+import type { RunReport } from '../../src/report/run-report.ts';
+import { replaceText, simulate } from './simulated-stores.ts';
+import { smallStores } from './small-stores.ts';
+import type { TempProject } from './temp-project.ts';
+
+beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
+
+const isolate = (node: string) => ({
+  kind: 'partition',
+  cut: ['n1', 'n2', 'n3'].flatMap((other) =>
+    other === node
+      ? []
+      : [
+          [node, other],
+          [other, node],
+        ],
+  ),
+});
+
+const faults = {
+  follower: isolate('n3'),
+  leader: isolate('n1'),
+  pause: { kind: 'pause', nodes: ['n3'] },
+  clock: { kind: 'clock', nodes: ['n2'], skew: { type: 'bump', by: 1e9 } },
+};
+
+interface Case {
+  readonly system: 'declared' | 'undeclared';
+  /** See replicated.py. */
+  readonly mistake: string;
+  readonly faults?: readonly (keyof typeof faults)[];
+}
+
+async function run(project: TempProject, { system, mistake, faults: names = ['follower'] }: Case): Promise<RunReport> {
+  const scheduled = names.map((name) => ({ fault: faults[name], begunAt: 0.5e9, endAt: 1.5e9 }));
+  writeFileSync(project.path('faults.json'), JSON.stringify({ timesFrom: 'main-phase', faults: scheduled }));
+  const load = '--time-limit 3 --rate 15 --attempt-timeout 0.3 --operation-timeout 0.6 --recovery-time 10 --seed 1';
+  const flags = `--config replicated.mjs --system ${system} --set mistake=${mistake},keys=2 --schedule faults.json`;
+  return (await simulate(project, `${flags} ${load}`)).report;
+}
+
+const listCutLeaders = (report: RunReport): readonly string[] =>
+  report.faults.flatMap(({ variant, nodes }) => (variant === 'tour' ? nodes : []));
+
+const summarize = (report: RunReport): string =>
+  [
+    `${report.outcome.kind}: ${report.outcome.headline}`,
+    ...report.outcome.reasons,
+    `tour: ${listCutLeaders(report).join(', ') || 'none'}`,
+    `stuck: ${report.findings.flatMap(({ nodes = [] }) => nodes).join(', ') || 'none'}`,
+    `differing: ${JSON.stringify(report.differingReplicas ?? null)}`,
+  ].join('\n');
+
+it.each<[string, Case]>([
+  ['stops applying', { system: 'declared', mistake: 'apply' }],
+  ['cannot follow', { system: 'declared', mistake: 'follow' }],
+  ['cannot lead', { system: 'declared', mistake: 'lead' }],
+  ['is never elected', { system: 'declared', mistake: 'elect' }],
+])('a store with the declarations fails if a node %s', async (_name, given) => {
+  using project = smallStores();
+  const report = await run(project, given);
+  expect(report.outcome.kind).toBe('finding');
+  expect(report.findings.flatMap(({ nodes }) => nodes)).toContain('n3');
+  expect(summarize(report)).toMatchSnapshot();
+});
+
+it.each<[string, Case]>([
+  ['is correct', { system: 'declared', mistake: 'none' }],
+  ['catches up within the recovery time', { system: 'declared', mistake: 'slow' }],
+  ['stops applying after a clock fault', { system: 'declared', mistake: 'apply', faults: ['follower', 'clock'] }],
+  ['cannot lead, but gets no partitions', { system: 'declared', mistake: 'lead', faults: ['pause'] }],
+  ['stops applying, but declares nothing', { system: 'undeclared', mistake: 'apply' }],
+  ['never elects a node, but declares nothing', { system: 'undeclared', mistake: 'elect', faults: ['leader'] }],
+])('a store passes if it %s', async (_name, given) => {
+  using project = smallStores();
+  const report = await run(project, given);
+  expect(report.outcome.kind).toBe('valid');
+  expect(summarize(report)).toMatchSnapshot();
+});
+
+it.each(['lead', 'apply'])('the mistake %s shrinks to a script that fails until it is fixed', async (mistake) => {
+  using project = smallStores();
+  const { name, outcome } = await run(project, { system: 'declared', mistake });
+  await project.inProcess('shrink', `store/${name}`, '--time-limit', '20');
+  copyFileSync(project.path('store/latest/script.json'), project.path('script.json'));
+  const replay = async (): Promise<RunReport> =>
+    JSON.parse((await project.inProcess('replay', 'script.json', '--json')).out) as RunReport;
+  const failed = await replay();
+  replaceText(project, 'replicated.py', 'if me == "n3"', 'if False');
+  const fixed = await replay();
+  expect(failed.outcome.headline).toBe(outcome.headline);
+  expect(failed.findings.flatMap(({ nodes }) => nodes)).toEqual(['n3']);
+  expect(fixed.outcome.kind).toBe('valid');
+});
