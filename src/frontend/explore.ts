@@ -30,6 +30,7 @@ import { withNodes } from './nodes.ts';
 import { placeProgram, placeSystems } from './placement.ts';
 import { createCommandRows } from './records/row-reporters.ts';
 import { Summaries, showSeed } from './run-reports.ts';
+import { describeReach } from './search-reach.ts';
 import { campaignRemarks, showEvents } from './show-events.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 import type { Result } from './result.ts';
@@ -202,7 +203,10 @@ function printResult({ options, terminal, rows, workFlags, summaries }: View, re
       }),
     );
   for (const warning of result.saved.flatMap(formatSaveWarnings)) terminal.note(warning);
-  if (report.outcome.exitCode === 0) noteUnusedNemeses(terminal, planTest(setup, setup.request.seed), totals);
+  if (report.outcome.exitCode !== 0) return;
+  const test = planTest(setup, setup.request.seed);
+  for (const line of describeReach(test, totals)) terminal.note(line);
+  noteUnusedNemeses(terminal, test, totals);
 }
 
 function noteUnusedNemeses({ note }: Terminal, test: Test, { nemeses: used, provenVariants }: SeedTotals): void {

@@ -6,7 +6,6 @@ import { pluralize } from '../../core/format.ts';
 import { everything } from '../../core/nemesis-list.ts';
 import { find } from '../../run/plan/catalogue.ts';
 import { describeUnrepeatable } from '../../run/plan/command.ts';
-import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { seedRange } from '../../run/plan/shard.ts';
 import type { FinishedRun } from '../../run/finish.ts';
@@ -27,7 +26,9 @@ import type { SeedTotals } from '../seeds/seed-totals.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { requireFolder } from '../writable.ts';
 import type { DeterminismCheck } from './determinism.ts';
+import { listAddedNemeses } from './draw-failovers.ts';
 import { type Exploration, judgeExploration } from './exploration.ts';
+import { FollowUps } from './follow-ups.ts';
 import { describeOmittedFaults } from './omitted-faults.ts';
 import { defaultSearch, searches } from './searches.ts';
 import { createSwarm } from './seed-draws.ts';
@@ -96,14 +97,14 @@ interface Search {
   readonly range: SeedRange;
   /** Undefined without the option `for`. */
   readonly isOutOfTime: Seeds['isOutOfTime'];
-  readonly draw: (seed: number) => PlanRequest;
+  readonly seeds: FollowUps;
   readonly preparation?: Preparation;
 }
 
 const planSeed =
-  ({ setup, draw }: Search) =>
+  ({ setup, seeds }: Search) =>
   (seed: number) =>
-    planTest({ ...setup, request: draw(seed) }, seed);
+    planTest({ ...setup, request: seeds.requestFor(seed) }, seed);
 
 export const willShrink = ({ shrink }: ExploreOptions, { failing }: Exploration): boolean =>
   shrink !== false && failing !== null;
@@ -122,10 +123,14 @@ function planSearch(options: Search['options'], definitions: Definitions, observ
   requireFolder(store, '--store');
   const kind = kindOf(find('system', request.system, catalogue.systems));
   const range = chooseSeeds(options, request.seed, kind);
-  const draw = createSwarm(request, setup.chosen, catalogue, options.search);
-  const search = { options, setup, kind, range, draw, isOutOfTime: options.for && startClock(options.for) };
-  const omitted = kind.measuresNemeses ? null : describeOmittedFaults(setup);
+  const seeds = new FollowUps(createSwarm(request, setup.chosen, catalogue, options.search));
+  const search = { options, setup, kind, range, seeds, isOutOfTime: options.for && startClock(options.for) };
   const requested = (): Test => planTest(setup, range.first);
+  const added =
+    searches[options.search ?? defaultSearch].isDeep === true
+      ? listAddedNemeses(request, planSeed(search)(range.first))
+      : [];
+  const omitted = kind.measuresNemeses ? null : describeOmittedFaults(setup, added);
   observer.emit({ type: 'planned', range, requested, drawn: planSeed(search)(range.first), omitted });
   return search;
 }
@@ -149,7 +154,7 @@ async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signa
   return {
     ...search,
     preparation,
-    draw: createSwarm(request, setup.chosen, setup.catalogue, options.search, measured),
+    seeds: new FollowUps(createSwarm(request, setup.chosen, setup.catalogue, options.search, measured)),
   };
 }
 
@@ -171,7 +176,10 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
   let stoppedSeeds = 0;
   const campaign: Campaign<Exploration> = {
     seeds,
-    requestFor: search.draw,
+    requestFor: search.seeds.requestFor,
+    // The released searches, and all searches of protocols, keep their runs.
+    runSeed:
+      preparation && searches[options.search ?? defaultSearch].isDeep === true ? search.seeds.runSeed : undefined,
     determinism: checkDeterminism(search),
     onResult: (result) => {
       firstOfKind[result.kind] ??= result;

@@ -18,11 +18,11 @@ import { type Setup, runTest, planTest } from '../run-test.ts';
 import type { BatchReport } from './batch.ts';
 import { FoundFailures } from './found-failures.ts';
 import { type Seeds, runSeeds } from './run-seeds.ts';
-import type { SeedPool } from './seed-pool.ts';
+import type { RunnerOptions, SeedPool } from './seed-pool.ts';
 import { type SeedResult, isFailing, isRunaway, seedResult } from './seed-result.ts';
 import type { SeedTotals } from './seed-totals.ts';
 
-export interface Campaign<Report extends BatchReport> {
+export interface Campaign<Report extends BatchReport> extends Pick<RunnerOptions, 'runSeed'> {
   readonly seeds: Seeds;
   readonly requestFor: (seed: number) => PlanRequest;
   readonly judge: (totals: SeedTotals) => Report;
@@ -130,7 +130,11 @@ async function runSimulated(
     found.add(result);
   };
   const stop = AbortSignal.any([signal, overdue.signal]);
-  const runners = pool.runners(campaign.requestFor, campaign.determinism, { signal: stop, onFailure });
+  const runners = pool.runners(campaign.requestFor, campaign.determinism, {
+    signal: stop,
+    onFailure,
+    runSeed: campaign.runSeed,
+  });
   const totals = await runSeeds(campaign.seeds, runners, onResult, stop, (error) =>
     note(setup.observer, `The remaining seeds could not be run. ${messageOf(error)}`),
   ).finally(() => clearInterval(timer));

@@ -22,6 +22,10 @@ export interface RunnerOptions {
   readonly signal?: AbortSignal;
   /** Called as soon as a seed has failed, before the seed is rerun to compare traces. */
   readonly onFailure?: (result: SeedResult) => void;
+  /** Produces a seed's result by calling `run`, perhaps several times. Default: one run of the seed's request. */
+  readonly runSeed?:
+    | ((seed: number, run: (request: PlanRequest) => Promise<SeedResult>) => Promise<SeedResult>)
+    | undefined;
 }
 
 export class SeedPool implements AsyncDisposable {
@@ -53,16 +57,21 @@ export class SeedPool implements AsyncDisposable {
   runners(
     requestFor: (seed: number) => PlanRequest,
     check: DeterminismCheck = { runsTwice: () => false },
-    { signal = new AbortController().signal, onFailure }: RunnerOptions = {},
+    {
+      signal = new AbortController().signal,
+      onFailure,
+      runSeed = (seed, run) => run(requestFor(seed)),
+    }: RunnerOptions = {},
   ): readonly RunSeed[] {
     const thread = (index: number): SeedThread => ({
       run: async (seed) => {
-        const request = requestFor(seed);
-        const result = await this.#use(index, signal, (worker) => worker.run(request, check.needsHash?.(seed)));
+        const result = await runSeed(seed, (request) =>
+          this.#use(index, signal, (worker) => worker.run(request, check.needsHash?.(seed))),
+        );
         if (!isFailing(result)) return result;
         onFailure?.(result);
         if (check.hashesFailures !== true || result.trace?.hash !== '') return result;
-        const hashed = await this.#use(index, signal, (worker) => worker.run(request)).catch(() => result);
+        const hashed = await this.#use(index, signal, (worker) => worker.run(requestFor(seed))).catch(() => result);
         return isFailing(hashed) ? hashed : result;
       },
       record: (seed) => this.#use(index, signal, (worker) => worker.record(requestFor(seed))),

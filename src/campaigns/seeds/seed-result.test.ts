@@ -6,7 +6,7 @@ import { seedResult } from './seed-result.ts';
 
 const keptReasons = (run: RunReport, reasons: readonly string[]): readonly string[] => {
   const report = { ...run, outcome: { ...run.outcome, reasons } };
-  return seedResult({ report, inputs: null }, []).reasons;
+  return seedResult({ report, inputs: null, history: [] }, []).reasons;
 };
 
 test('coverage notes are not listed as reasons for a failure', () => {

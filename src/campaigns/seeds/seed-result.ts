@@ -5,6 +5,7 @@ import type { VerdictReason } from '../../report/reasons.ts';
 import type { RunOutcome, RunReport } from '../../report/run-report.ts';
 import type { Figures } from '../../report/run-summary.ts';
 import { memoryItem } from '../../run/judge/outcome.ts';
+import { mainPhaseStart, marksOf } from '../../run/results/marks.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import type { FaultEffect } from '../../core/fault-effects.ts';
 
@@ -33,6 +34,8 @@ export interface SeedResult {
   readonly findings: readonly string[];
   /** Sorted by time. Absent if there are none. */
   readonly warnings?: readonly NodeWarning[];
+  /** The seconds from the start of the main phase to the first warning that a committed entry was lost, if any. */
+  readonly lostCommitAfter?: number;
   /** The last fault that has affected a single disk call, and how its nodes reacted. */
   readonly affectedCall?: {
     readonly evidence: string;
@@ -107,7 +110,7 @@ export function ignoreUnusedNemeses(result: SeedResult): SeedResult {
 
 /** Condenses a finished run. `nemeses` lists the run's nemeses that inject faults. */
 export function seedResult(
-  { report, inputs }: Pick<FinishedRun, 'report' | 'inputs'>,
+  { report, inputs, history }: Pick<FinishedRun, 'report' | 'inputs' | 'history'>,
   nemeses: readonly string[],
 ): SeedResult {
   const { plan, outcome, counts, leaderChanges, faults, models, coverage, findings, trace } = report;
@@ -144,6 +147,7 @@ export function seedResult(
     inputs: inputs ?? {},
     findings: findings.map(({ kind }) => kind),
     ...(report.warnings === undefined ? {} : { warnings: report.warnings }),
+    ...findLostCommit(report, history),
     ...(atCall && {
       affectedCall: { evidence: atCall.proof.text, reaction: atCall.healed.text, effects: atCall.effects ?? [] },
     }),
@@ -152,4 +156,18 @@ export function seedResult(
     trace,
     compared: false,
   };
+}
+
+const lostCommitKinds: ReadonlySet<NodeWarning['kind']> = new Set([
+  'lost-entry',
+  'discarded-commit',
+  'replaced-commit',
+]);
+
+function findLostCommit({ warnings }: RunReport, history: FinishedRun['history']): Pick<SeedResult, 'lostCommitAfter'> {
+  const warning = warnings?.find(({ kind }) => lostCommitKinds.has(kind));
+  if (warning === undefined) return {};
+  const start = mainPhaseStart(marksOf(history)) ?? Infinity;
+  // The result is used as a time limit, which cannot be shorter than 0.1 s.
+  return warning.at < start ? {} : { lostCommitAfter: Math.max(0.1, Math.ceil((warning.at - start) / 1e6) / 1000) };
 }

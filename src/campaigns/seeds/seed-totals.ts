@@ -23,6 +23,9 @@ export interface InconclusiveReason {
   readonly first: number;
 }
 
+/** Numbers of seeds that had a change of leader, a stalled thread, and a successful admin call. */
+export type Reached = { readonly [state in 'leaderChange' | 'stall' | 'adminCall']: number };
+
 export interface SeedTotals {
   readonly count: number;
   /** The first seed, or 0 if there are none. */
@@ -34,6 +37,8 @@ export interface SeedTotals {
   readonly counts: SeedResult['counts'];
   readonly figures: Figures;
   readonly leaderChanges: number;
+  /** How many seeds reached each hard state. The shards of older versions lack it. */
+  readonly reached?: Reached | undefined;
   /** The number of simulated steps, summed over all seeds. */
   readonly events: number;
   /** The number of seeds that were run twice. */
@@ -97,6 +102,11 @@ export function toTotals(result: SeedResult): SeedTotals {
     counts,
     figures: roundDuration(figures),
     leaderChanges,
+    reached: {
+      leaderChange: Number(leaderChanges > 0),
+      stall: Number('pause:thread' in provenVariants),
+      adminCall: Number('admin' in proven),
+    },
     events: trace?.events ?? 0,
     compared: Number(result.compared),
     nemeses,
@@ -127,6 +137,7 @@ export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals 
     counts: addCounts(earlier.counts, later.counts),
     figures: roundDuration(combineFigures([earlier.figures, later.figures])),
     leaderChanges: sum('leaderChanges'),
+    reached: earlier.reached && later.reached && addCounts(earlier.reached, later.reached),
     events: sum('events'),
     compared: sum('compared'),
     nemeses: union(earlier.nemeses, later.nemeses),

@@ -1,0 +1,33 @@
+/** Says what a passing search of a store has reached, and what its definition lacks for the search to reach more. */
+import type { SeedTotals } from '../campaigns/seeds/seed-totals.ts';
+import { formatCount, pluralize } from '../core/format.ts';
+import { type StoreSystem, adminFunctions, isStateless } from '../protocol/system.ts';
+import type { Test } from '../run/plan/plan.ts';
+
+/** Returns no line for a protocol or a node program, and for a store that does not replicate its data. */
+export function describeReach({ system, plan }: Test, { count, reached }: SeedTotals): readonly string[] {
+  if (system.kind !== 'store' || reached === undefined || plan.nodes.length < 3 || isStateless(system)) return [];
+  const { leaderChange, stall, adminCall } = reached;
+  const counts = `${formatCount(leaderChange)} had a change of leader, ${formatCount(stall)} a stalled thread and ${formatCount(adminCall)} an admin call`;
+  const missing = listMissingFields(system);
+  return [
+    `Of ${pluralize(count, 'seed')}, ${counts}.`,
+    ...(missing.length === 0
+      ? []
+      : ["To test more, add to the store's definition:", ...missing.map((one) => `  ${one}`)]),
+  ];
+}
+
+const listMissingFields = (store: StoreSystem): readonly string[] => [
+  ...(store.leadership === 'unreported' ? ['status, so that harness sees the leader and aims faults at it'] : []),
+  ...(store.peek === undefined ? ['peek, so that harness compares the replicas at the end of each seed'] : []),
+  ...(adminFunctions(store).length === 0
+    ? ['admin, so that harness takes snapshots or transfers the leadership around failovers']
+    : []),
+  ...(store.converges === undefined
+    ? ['converges: true, if every replica must catch up, so that a stuck one fails the seed']
+    : []),
+  ...(store.anyMajorityServes === undefined
+    ? ['anyMajorityServes: true, if any node can lead, so that one that cannot fails the seed']
+    : []),
+];
