@@ -50,6 +50,16 @@ export const pause: Nemesis = {
     variant('minority', 'The largest minority.'),
     variant('majority', 'A bare majority, so the remaining nodes must not make progress.'),
     { ...variant('primary', 'The leader, which resumes still believing that it leads.'), favoured: true },
+    {
+      name: 'thread',
+      summary: 'One thread of a simulated store, at a rare log line or disk sync, while its other threads run.',
+      minimumNodes: 1,
+      needs: 'pause:thread',
+      kind: 'pause',
+      byNameOnly: true,
+      // The threads decide where a stall is possible, so a scheduler of its own plans these faults.
+      plan: () => null,
+    },
   ],
   ofRole,
   ofTarget: (target) => targetVariant(target, ['kill', 'pause', 'disk'], planPause),

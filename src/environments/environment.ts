@@ -163,6 +163,8 @@ export interface Deployment {
    * connection from the moment it opens.
    */
   readonly hasMessageFaults?: boolean | undefined;
+  /** Whether single threads may stall. If so, the supervisor must watch the servers' output from their start. */
+  readonly hasThreadStalls?: boolean | undefined;
   /** The faults that take effect during the first start, before the schedule injects them. Simulation only. */
   readonly startFaults?: readonly Fault[] | undefined;
   /** Records or overrides the random choices of the run. Simulation only. */

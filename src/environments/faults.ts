@@ -11,6 +11,7 @@ import type { Inspection } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
 import type { MessageProblem } from '../core/messages.ts';
 import type { Random } from '../core/random.ts';
+import type { StallSite } from '../core/thread-stalls.ts';
 import { type Duration, inSeconds, seconds } from '../core/time.ts';
 import type { FaultEffect } from '../core/fault-effects.ts';
 
@@ -36,9 +37,9 @@ export type Fault =
     }
   /**
    * `shuffles` makes a resumed node handle its pending timers and frames in random order. Only the simulation supports
-   * it.
+   * it. With `thread`, only the next thread that reaches this site stops. Only simulated stores support that.
    */
-  | { readonly kind: 'pause'; readonly nodes: readonly NodeId[]; readonly shuffles?: true }
+  | { readonly kind: 'pause'; readonly nodes: readonly NodeId[]; readonly shuffles?: true; readonly thread?: StallSite }
   | { readonly kind: 'clock'; readonly nodes: readonly NodeId[]; readonly skew: ClockSkew }
   /**
    * `weather` is the effect on the packets. The field must keep this name, because the nemesis API and stored histories
@@ -69,6 +70,11 @@ export type Fault =
     };
 
 export type MembershipFault = Extract<Fault, { kind: 'membership' }>;
+
+export type ThreadStall = Extract<Fault, { kind: 'pause' }> & { readonly thread: StallSite };
+
+export const isThreadStall = (fault: Fault): fault is ThreadStall =>
+  fault.kind === 'pause' && fault.thread !== undefined;
 
 /**
  * A change to a node's clock.
@@ -156,6 +162,7 @@ export type FaultVariant =
   | 'partition:one-way'
   | 'membership:transfer'
   | 'clock:within-bound'
+  | 'pause:thread'
   | 'kill:power'
   | 'kill:graceful'
   | 'kill:upgrade';
@@ -211,6 +218,23 @@ export interface Countdown {
   readonly isRare?: true;
 }
 
+/** A thread that has reached a site at which it can stall. */
+export interface StallCandidate {
+  readonly node: NodeId;
+  readonly thread: StallSite;
+  /** How often all nodes together have reached the site, including this time. */
+  readonly count: number;
+  /** The nanoseconds since this node last reached the site. Infinity if it never has. */
+  readonly idle: number;
+}
+
+export interface StallWatch {
+  /** Called in the middle of a node's step, so it must not act on the cluster. */
+  readonly accepts: (candidate: StallCandidate) => boolean;
+  /** Called after that step. The accepted thread continues unless `done` injects the fault. */
+  readonly done: (fault: ThreadStall) => void;
+}
+
 export interface Faults {
   readonly kinds: ReadonlySet<FaultKind>;
   /** Injects the fault and reports human-readable evidence that it took effect. */
@@ -236,6 +260,8 @@ export interface Faults {
    * cannot observe steps.
    */
   watchTriggers?(favoured: number, done: (trigger: Trigger) => void): void;
+  /** Offers threads to `watch` until it accepts one. Null ends the watch. Absent if threads cannot stall. */
+  watchStalls?(watch: StallWatch | null): void;
   /** Starts a countdown that fires a `counted` trigger. Replaces the previous countdown. */
   countSteps?(countdown: Countdown): void;
   /**
@@ -254,9 +280,9 @@ export function affectedNodes(fault: Fault): readonly NodeId[] {
   return fault.kind === 'membership' ? [fault.node] : fault.nodes;
 }
 
-/** Returns the nodes that a fault kills or pauses. */
+/** Returns the nodes that a fault kills, or pauses as a whole. */
 export const stoppedNodes = (fault: Fault): readonly NodeId[] =>
-  fault.kind === 'kill' || fault.kind === 'pause' ? fault.nodes : [];
+  fault.kind === 'kill' || (fault.kind === 'pause' && fault.thread === undefined) ? fault.nodes : [];
 
 /** Returns the nodes that a fault moves to the new version. */
 export const upgradedNodes = (fault: Fault): readonly NodeId[] =>

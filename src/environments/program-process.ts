@@ -27,6 +27,8 @@ export interface ProgramLaunch {
    * ...".
    */
   readonly onRefusal?: (call: string) => void;
+  /** Answers whether a thread stalls before it logs or syncs. See `native/session/stalls.c`. Default: none does. */
+  readonly shouldStall?: ((question: Buffer) => boolean) | undefined;
   /** Only for a supervised program. */
   readonly debugger?: ProgramDebugger | undefined;
 }

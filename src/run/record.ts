@@ -7,7 +7,7 @@ import { InterruptedStart, ignoreErrors, messageOf } from '../core/errors.ts';
 import { inResultsFolder } from '../core/machine-error.ts';
 import { waitingFor } from '../core/waits.ts';
 import type { Cluster, Deployment, Environment } from '../environments/environment.ts';
-import { crashOf, isMessageFault } from '../environments/faults.ts';
+import { crashOf, isMessageFault, isThreadStall } from '../environments/faults.ts';
 import { setAssertionsEnabled } from '../protocol/assertion.ts';
 import { StoreTiming } from '../protocol/store-timing.ts';
 import { drive } from './drive/driver.ts';
@@ -27,6 +27,7 @@ import { Journal, fileSink } from './results/journal.ts';
 import { marksOf } from './results/marks.ts';
 import { silentLog } from './results/run-log.ts';
 import { RunFiles } from './run-files.ts';
+import { stallsThreads } from './schedule/selection.ts';
 import { ScriptedChoices } from './script/scripted-choices.ts';
 import type { RunSettings } from './settings.ts';
 
@@ -51,6 +52,7 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
           nemesis.needs.includes('disk') || variants.some(({ needs }) => needs === 'kill:power'),
       ) || listFaults(plan).some((fault) => fault.kind === 'disk' || crashOf(fault) === 'power'),
     hasMessageFaults: listFaults(plan).some(isMessageFault),
+    hasThreadStalls: planned.selections.some(stallsThreads) || listFaults(plan).some(isThreadStall),
     startFaults: listStartFaults(plan),
     upgradeFrom: plan.upgradeFrom,
     prepared: plan.prepared,

@@ -8,6 +8,7 @@ import { TempProject } from './temp-project.ts';
 const builds: { readonly [store: string]: readonly [string, ...string[]] } = {
   'short-write': ['cc', '-o', 'short-write', 'short-write.c'],
   'truncate-then-write': ['cc', '-o', 'truncate-then-write', 'truncate-then-write.c'],
+  'unlocked-rewrite': ['cc', '-pthread', '-o', 'unlocked-rewrite', 'unlocked-rewrite.c'],
   'retried-fsync': ['go', 'build', 'retried-fsync.go'],
 };
 

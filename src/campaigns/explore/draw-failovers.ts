@@ -19,9 +19,12 @@ interface FailoverTurn {
   readonly paces: number;
 }
 
+const threadStalls = 'pause:thread';
+
 const turns: readonly FailoverTurn[] = [
   { nemeses: [], clients: [100, 200, 300], paces: 2 },
   { nemeses: ['admin'], clients: [4, 8], paces: 12 },
+  { nemeses: [threadStalls], clients: [8], paces: 16 },
 ];
 
 /** One in this many seeds gets the next turn. */
@@ -31,8 +34,13 @@ const period = 3;
  * Returns the nemeses that these seeds add to `--nemesis all`. For `test`, `all` leaves them out, because they are of
  * little use at random times.
  */
-export const listAddedNemeses = (request: PlanRequest, { system }: Test): NemesisList =>
-  includesAll(request.nemesis) && adminFunctions(system).length > 0 ? ['admin'] : [];
+export const listAddedNemeses = (request: PlanRequest, { system, plan }: Test): NemesisList =>
+  includesAll(request.nemesis)
+    ? [
+        ...(adminFunctions(system).length > 0 ? ['admin'] : []),
+        ...(plan.nemeses.includes('pause') ? [threadStalls] : []),
+      ]
+    : [];
 
 /**
  * Returns the fields that replace those of an ordinary seed, or null if this seed stays ordinary. `base` is the user's
@@ -47,7 +55,8 @@ export function drawFailovers(
   const usable = [...widest.plan.nemeses, ...listAddedNemeses(base, widest)];
   const turn = turns[Math.floor(seed / period) % turns.length] as FailoverTurn;
   const nemesis = ['partition', ...turn.nemeses];
-  if (seed % period !== 1 || nodeCount < 3 || isStateless(widest.system) || namesVariant(base.nemesis)) return null;
+  const namesTargets = namesVariant(base.nemesis?.filter((name) => name !== threadStalls));
+  if (seed % period !== 1 || nodeCount < 3 || isStateless(widest.system) || namesTargets) return null;
   if (!nemesis.every((name) => usable.includes(name))) return null;
   return {
     nemesis,

@@ -17,8 +17,10 @@ import {
   type FaultId,
   type FaultKind,
   type Faults,
+  type StallWatch,
   failure,
   isMessageFault,
+  isThreadStall,
 } from '../faults.ts';
 import { ActiveFaults } from '../active-faults.ts';
 import type { Membership } from '../membership.ts';
@@ -129,6 +131,7 @@ export class SimulatedFaults implements Faults {
     this.#messages?.exited(node, text);
     if (this.#serverMembers?.mayExit(node) === true) return true;
     if (this.#serverDisks?.excuseExit(node) === true) return true;
+    if (this.#parts.servers?.stalls.explainsExit(node, text) === true) this.#parts.servers.expectRecovery(node);
     const delay = this.#parts.servers?.restartDelay(node, this.#active.size > 0) ?? null;
     if (delay !== null) this.#nodes.restartAfter(delay, node);
     return delay !== null;
@@ -147,6 +150,10 @@ export class SimulatedFaults implements Faults {
 
   watchTriggers(favoured: number, done: (trigger: Trigger) => void): void {
     this.#parts.triggers.watch(favoured, this.#afterStep(done));
+  }
+
+  watchStalls(watch: StallWatch | null): void {
+    this.#parts.servers?.stalls.watch(watch);
   }
 
   countSteps(countdown: Countdown): void {
@@ -183,6 +190,7 @@ export class SimulatedFaults implements Faults {
    * handler matches its member of the `Fault` union.
    */
   #handlerFor(fault: Fault): FaultHandler<Fault> {
+    if (isThreadStall(fault)) return this.#parts.servers?.stalls ?? onlyForStores;
     if (isMessageFault(fault)) return this.#messages ?? onlyForStores;
     return isCallFault(fault) ? (this.#calls ?? onlyForStores) : this.#handlers[fault.kind];
   }

@@ -91,6 +91,7 @@ export interface ProcessDiagnosis {
 export class Supervisor {
   readonly #onRefusal: ProgramLaunch['onRefusal'];
   readonly #debug: Answerer | undefined;
+  readonly #stall: Answerer | undefined;
   #channel: Channel | null;
   /** The events that start the program. Null once the first step has sent them. */
   #startEvents: readonly RequestEvent[] | null;
@@ -104,11 +105,14 @@ export class Supervisor {
     // microsecond resolution.
     const clockReadTime = launch.hasFreeClock === true ? 0 : 1000;
     this.#onRefusal = launch.onRefusal;
+    const { shouldStall } = launch;
+    this.#stall = shouldStall && ((question) => ({ result: 0, halts: shouldStall(question) }));
     this.#startEvents = [
       ...[launch.path, ...launch.args].map((text) => event(eventKinds.argument, text)),
       ...supervisedEnvironment(launch, process.env).map((text) => event(eventKinds.variable, text)),
       event(eventKinds.directory, launch.directory),
       ...settings,
+      ...(shouldStall === undefined ? [] : [event(eventKinds.stalls, '')]),
       event(
         eventKinds.start,
         `${random >>> 0} ${pid} ${cpuLimitMs} ${memoryLimitMib} ${maxOutputBytes} ${clockReadTime}`,
@@ -133,7 +137,8 @@ export class Supervisor {
     if (this.#channel === null) return { events: [], next: null, end: this.#end };
     const sent = this.#startEvents === null ? input : [...this.#startEvents, ...input];
     this.#startEvents = null;
-    const response = this.#channel.exchange({ monotonic, wall, events: sent, answer, debug: this.#debug });
+    const [debug, stall] = [this.#debug, this.#stall];
+    const response = this.#channel.exchange({ monotonic, wall, events: sent, answer, debug, stall });
     if (response === null) this.#end = { kind: 'unsupported', reason: 'its supervisor ended unexpectedly' };
     let events = response?.events ?? [];
     if (events.some(isRefusal)) {

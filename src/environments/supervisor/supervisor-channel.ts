@@ -36,6 +36,7 @@ export const eventKinds = {
   unreachable: 28,
   diagnosis: 29,
   debug: 31,
+  stalls: 32,
 } as const;
 
 /** The kinds of mounts in an image, numbered as `MountKind` in `native/isolation/isolation.h`. */
@@ -67,6 +68,8 @@ interface Request {
   readonly answer?: Answerer | undefined;
   /** Answers the questions that follow a `debug` event. */
   readonly debug?: Answerer | undefined;
+  /** Answers the questions that follow a `stalls` event. */
+  readonly stall?: Answerer | undefined;
 }
 
 /** Answers a question of the supervisor in the middle of a step. It must not use any channel. */
@@ -83,8 +86,8 @@ const responseHeaderBytes = 16;
 const eventHeaderBytes = 12;
 /** The value of `next` in a response that ends with a question. */
 const asking = -2;
-/** See `QuestionKind` in `native/base/base.h`. */
-const diskQuestion = 0;
+/** The field of a request that answers each `QuestionKind` of `native/base/base.h`. */
+const answerers = ['answer', 'debug', 'stall'] as const;
 
 /** A shared buffer for every message that fits in it, which avoids an allocation per step. */
 const scratch = Buffer.allocUnsafeSlow(2 ** 16);
@@ -112,7 +115,7 @@ export class Channel {
     const earlier: ResponseEvent[] = [];
     while (response?.next === asking) {
       const question = response.events.at(-1) as ResponseEvent;
-      const answer = question.number === diskQuestion ? request.answer : request.debug;
+      const answer = request[answerers[question.number] ?? 'answer'];
       if (answer === undefined) break;
       for (const event of response.events.slice(0, -1)) earlier.push({ ...event, bytes: Buffer.from(event.bytes) });
       const { result, halts } = answer(question.bytes);

@@ -78,6 +78,14 @@ export class FaultInjector {
       watchTriggers: (favoured) =>
         faults.watchTriggers?.(favoured, (trigger) => this.#step({ kind: 'triggered', trigger })),
       countSteps: (countdown) => faults.countSteps?.(countdown),
+      watchStalls: (accepts) =>
+        faults.watchStalls?.(
+          accepts && {
+            accepts: (candidate) => accepts(options.world.now(), candidate),
+            done: (fault) => this.#step({ kind: 'stalled', fault }),
+          },
+        ),
+      replaceKeys: () => clients.replaceKeys(),
       pauseClients: (until) => clients.pauseClients(until),
       sendRequest: (home, purpose, key) => clients.sendRequest(home, purpose, key),
       finished: options.finished,

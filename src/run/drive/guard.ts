@@ -45,6 +45,7 @@ export const guardedFaults = ({ faults }: Cluster, safe: Guard): Faults => {
     peek: (node, key, done) => faults.peek(node, key, answer(done)),
     awaitInput: (random, done) => faults.awaitInput?.(random, safe(done)),
     watchTriggers: (favoured, done) => faults.watchTriggers?.(favoured, safe(done)),
+    watchStalls: (watch) => faults.watchStalls?.(watch && { ...watch, done: safe(watch.done) }),
     countSteps: (countdown) => faults.countSteps?.(countdown),
   };
 };

@@ -12,7 +12,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import { quantile } from '../../core/quantile.ts';
 import { type Duration, type Instant, instant, nanoseconds, seconds } from '../../core/time.ts';
-import type { FaultId, FaultKind } from '../../environments/faults.ts';
+import { type FaultId, type FaultKind, isThreadStall } from '../../environments/faults.ts';
 import { keepsMajorities, largestConnectedGroup } from '../../nemesis/bounds.ts';
 import { type StoreTiming, maxFailoverWait, retryTimeout, roundTime } from '../../protocol/store-timing.ts';
 import type { Call } from '../../protocol/client.ts';
@@ -224,7 +224,7 @@ export class TimingWatch implements Pacing {
     }
     if (mark.mark === 'phase' && mark.phase === 'final') this.#finalAt = now;
     if (mark.mark === 'begin') this.#waitingNemeses.delete(mark.nemesis);
-    if (mark.mark === 'begin' && mark.fault.kind !== 'admin') {
+    if (mark.mark === 'begin' && mark.fault.kind !== 'admin' && !isThreadStall(mark.fault)) {
       [this.#hasFaults, this.#healed] = [true, null];
       this.#active.set(mark.id, mark.fault);
       this.#expectFailover(mark.id, now);
@@ -322,12 +322,12 @@ export class TimingWatch implements Pacing {
     this.#timing.record('failover', now - since);
   }
 
-  /** Returns the record of the measurements, for the end of the history. */
   /** The store's failover time, if it is known. */
   get failover(): Duration | undefined {
     return this.#timing.current.failover ?? undefined;
   }
 
+  /** Returns the record of the measurements, for the end of the history. */
   toMark(): Mark {
     return { mark: 'timing', ...this.#timing.current, timeLimit: this.#timeLimit };
   }

@@ -5,6 +5,7 @@
 import { formatElapsed } from '../../core/time-format.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { nanoseconds } from '../../core/time.ts';
+import { isThreadStall } from '../../environments/faults.ts';
 import { explainExcess } from '../../nemesis/bounds.ts';
 import type { Assumptions } from '../../nemesis/nemesis.ts';
 import type { Claim } from '../../protocol/system.ts';
@@ -55,8 +56,11 @@ export function findExceededAssumption(claim: Claim, conditions: RunConditions):
   if (clockError !== undefined && Math.abs(clockError.largest.by) > maxClockError)
     return `${describeOffset(clockError.largest)}, and the claim assumes an error of at most ${formatElapsed(maxClockError)}`;
   let last: string | null = null;
-  for (const { requested } of faults) {
-    const active = faults.filter((fault) => fault.requested <= requested && requested < fault.healConfirmed);
+  // A stall has no effect while it waits for its site.
+  const startOf = (fault: LoggedFault): number =>
+    isThreadStall(fault.begin.fault) ? fault.confirmed : fault.requested;
+  for (const start of faults.map(startOf)) {
+    const active = faults.filter((fault) => startOf(fault) <= start && start < fault.healConfirmed);
     last =
       explainExcess(
         assumes,

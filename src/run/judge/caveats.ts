@@ -7,6 +7,7 @@ import { type Operation, type Value, effectsOf } from 'knossos-ts';
 import { findFirstIndex } from '../../core/binary-search.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { NodeId } from '../../core/ids.ts';
+import { stoppedNodes } from '../../environments/faults.ts';
 import { largestConnectedGroup } from '../../nemesis/bounds.ts';
 import type { Caveat } from '../../report/caveats.ts';
 import type { RunReport } from '../../report/run-report.ts';
@@ -64,7 +65,7 @@ export function describePass(test: Test, run: Run): Pick<RunReport, 'settings' |
 
 export function findCaveats({ operations, marks, faults: all }: Run, context: CaveatContext): readonly Caveat[] {
   const faults = all.filter(({ proof, begin }) => proof.held && begin.fault.kind !== 'admin');
-  const stops = faults.filter(({ begin: { fault } }) => fault.kind === 'kill' || fault.kind === 'pause');
+  const stops = faults.filter(({ begin: { fault } }) => stoppedNodes(fault).length > 0);
   const isDownDuring = ({ begin: { id }, active }: LoggedFault, node: string): boolean =>
     stops.some(
       (stop) =>

@@ -6,7 +6,7 @@ import { formatElapsed } from '../../core/time-format.ts';
 import { pluralize } from '../../core/format.ts';
 import { instant } from '../../core/time.ts';
 import { type Statement, runLonger, toAdvice } from '../../report/reasons.ts';
-import type { Fault } from '../../environments/faults.ts';
+import { type Fault, isThreadStall } from '../../environments/faults.ts';
 import type { PlannedSchedule } from '../plan/plan.ts';
 import { scheduledFaults, timeLimitFor } from '../plan/scheduled-faults.ts';
 import { type MarkEvent, mainPhaseStart } from '../results/marks.ts';
@@ -297,7 +297,7 @@ function findFaultsWithoutFailover(
  * majority.
  */
 export function isUnavailable(node: string, fault: Fault, nodes: readonly string[]): boolean {
-  if (nodes.length < 2) return false;
+  if (nodes.length < 2 || isThreadStall(fault)) return false;
   // If all nodes are down, no node can take over.
   if (
     (fault.kind === 'kill' || fault.kind === 'pause') &&

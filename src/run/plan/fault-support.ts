@@ -45,6 +45,8 @@ export function faultSupport(system: System, environment: EnvironmentFaults): Ne
   if (!simulatesHardware || !isSupervised)
     for (const variant of ['disk:call', 'disk:nearly-full'] as const)
       limitations.set(variant, `${variant} works only for stores and node programs, with --env sim.`);
+  if (!simulatesHardware || system.kind !== 'store')
+    limitations.set('pause:thread', 'pause:thread works only for stores, with --env sim.');
   if (!hasNodeAccess || system.kind !== 'store')
     for (const variant of ['kill:graceful', 'kill:upgrade'] as const)
       limitations.set(variant, 'Graceful stops and upgrades work only for stores that harness starts. Use kill.');

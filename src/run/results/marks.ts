@@ -179,6 +179,7 @@ const callSite = v.object({
   functions: v.array(text),
   previous: text,
 });
+const stallSite = v.object({ call: v.picklist(['log', 'sync']), text, functions: v.array(text) });
 const diskFault = v.variant('type', [
   v.object({ type: v.picklist(['torn', 'sync-error', 'full']) }),
   v.object({ type: v.literal('slow'), sync: number }),
@@ -196,7 +197,7 @@ const diskFault = v.variant('type', [
 const faultSchema = v.variant('kind', [
   v.object({ kind: v.literal('partition'), cut: links, severs: flag }),
   v.object({ kind: v.literal('kill'), nodes: nodeNames, power: flag, graceful: flag, upgrade: flag }),
-  v.object({ kind: v.literal('pause'), nodes: nodeNames, shuffles: flag }),
+  v.object({ kind: v.literal('pause'), nodes: nodeNames, shuffles: flag, thread: v.optional(stallSite) }),
   v.object({ kind: v.literal('clock'), nodes: nodeNames, skew }),
   v.object({ kind: v.literal('packets'), links, weather: packetEffect }),
   v.object({ kind: v.literal('disk'), nodes: nodeNames, trouble: diskFault }),
@@ -224,6 +225,7 @@ const observation = v.custom<Observation>(
 const details = <Item>(item: v.GenericSchema<unknown, Item>) => v.exactOptional(v.fallback(v.array(item), []));
 const effect = v.variant('kind', [
   v.object({ kind: v.picklist(['affected-call', 'crashed', 'exited']), node: text }),
+  v.object({ kind: v.literal('stalled-thread'), node: text, name: text, visit: stallSite, awaitedFrom: number }),
   v.object({
     kind: v.literal('lost-data'),
     node: text,

@@ -14,7 +14,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import { type Instant, microseconds, plus } from '../../core/time.ts';
-import type { FaultId } from '../../environments/faults.ts';
+import type { FaultId, ThreadStall } from '../../environments/faults.ts';
 import { between, others } from '../../nemesis/grudge.ts';
 import { anyPrimary } from '../../nemesis/targets.ts';
 import { type FaultRecord, type ScheduleEffects, shortFaultVariant } from './fault-record.ts';
@@ -76,6 +76,7 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
   protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
     switch (stage.kind) {
       case 'resting':
+        if (this.context.isHeldBack?.() === true) return this.#rest(now);
         // End the main phase right after the last round, because further writes could repair a replica that is stuck.
         if (now >= this.#plan.until) return (this.stop(now, effects), effects.finished());
         this.stage = { kind: 'inspecting', until: plus(now, microseconds(1)) };
@@ -88,8 +89,21 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
         return this.#write(now, stage, 1, effects);
       case 'compacting':
         this.#cutOff(now, null, effects);
-        this.stage = { kind: 'resting', until: this.#after(now, times.rest + 0.5 * this.random.unit()) };
+        return this.#rest(now);
     }
+  }
+
+  /** Ends the round, so that the other nodes can continue without the stalled one. */
+  override onStall(now: Instant, _fault: ThreadStall, effects: ScheduleEffects): void {
+    if (this.isStopped) return;
+    this.#pendingCall = null;
+    this.round.close();
+    this.#cutOff(now, null, effects);
+    this.#rest(now);
+  }
+
+  #rest(now: Instant): void {
+    this.stage = { kind: 'resting', until: this.#after(now, times.rest + 0.5 * this.random.unit()) };
   }
 
   #startRound(now: Instant, effects: ScheduleEffects): void {

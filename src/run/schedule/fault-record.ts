@@ -2,7 +2,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import { type Instant } from '../../core/time.ts';
-import type { Result, Countdown, Fault, FaultId } from '../../environments/faults.ts';
+import type { Result, Countdown, Fault, FaultId, StallCandidate } from '../../environments/faults.ts';
 
 /** The host may respond to an effect synchronously, from within the step that requested it. */
 export interface ScheduleEffects {
@@ -15,6 +15,10 @@ export interface ScheduleEffects {
   awaitInput?(round: number, random: Random): void;
   watchTriggers(favoured: number): void;
   countSteps(countdown: Countdown): void;
+  /** See `Faults.watchStalls`. An accepted thread causes a `stalled` input. */
+  watchStalls?(accepts: ((now: Instant, candidate: StallCandidate) => boolean) | null): void;
+  /** Makes the clients continue with new keys. */
+  replaceKeys?(): void;
   /** Stops clients from starting operations before `until`. Replaces the previous pause. */
   pauseClients(until: Instant): void;
   /**

@@ -81,6 +81,12 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
     super.expire(now, effects);
   }
 
+  /** Ends a partition, so that the other nodes can continue without the stalled one. */
+  override onStall(now: Instant, _fault: Fault, effects: ScheduleEffects): void {
+    const record = this.tracker.held?.fault;
+    if (record?.fault.kind === 'partition') this.tracker.release(now, record.id, effects);
+  }
+
   protected override onEnded(now: Instant): void {
     this.#pause(now, this.#jittered(this.context.interval));
   }

@@ -2,8 +2,8 @@
  * Decides when each fault is injected and healed, and records the results. By default, each selected nemesis has its
  * own scheduler (periodic-scheduler.ts). These start one after another so that their faults overlap, and faults on the
  * same nodes are extended to end together. With fault bursts (burst-scheduler.ts, broadcast-scheduler.ts, or triggered-scheduler.ts for a store)
- * or quorum churn (churn/), the nemeses that support short faults share one scheduler instead. Admin calls and
- * corruption always have their own (admin-scheduler.ts, corruption-scheduler.ts).
+ * or quorum churn (churn/), the nemeses that support short faults share one scheduler instead. Admin calls,
+ * corruption and stalls of threads have their own (admin-scheduler.ts, corruption-scheduler.ts, stall-scheduler.ts).
  *
  * The schedule is a synchronous state machine that only requests effects, so the same code runs in simulation and
  * against real processes. After `stop`, it ends every fault before it reports `done`.
@@ -14,7 +14,7 @@ import type { Inspection } from '../../core/inspection.ts';
 import type { Random } from '../../core/random.ts';
 import { Serial } from '../../core/serial.ts';
 import { milliseconds, nanoseconds, plus, seconds, type Duration, type Instant } from '../../core/time.ts';
-import type { Result, Trigger, FaultId } from '../../environments/faults.ts';
+import type { Result, ThreadStall, Trigger, FaultId } from '../../environments/faults.ts';
 import { noLimits } from '../../nemesis/bounds.ts';
 import { AdminScheduler } from './admin-scheduler.ts';
 import { BroadcastScheduler } from './broadcast-scheduler.ts';
@@ -29,7 +29,8 @@ import { QuietPeriods } from './quiet-periods.ts';
 import { type FaultOrder, type FaultScheduler, type CompletedOperation, earlier } from './scheduler.ts';
 import type { Pacing, SchedulerContext } from './scheduler-context.ts';
 import { type ScriptedFault, ScriptedScheduler } from './scripted-scheduler.ts';
-import { type NemesisSelection, callsAdmin, changesMembers, corruptsData } from './selection.ts';
+import { type NemesisSelection, callsAdmin, changesMembers, corruptsData, stallsThreads } from './selection.ts';
+import { StallScheduler } from './stall-scheduler.ts';
 import { overlap } from '../../nemesis/targets.ts';
 import { TriggeredScheduler } from './triggered-scheduler.ts';
 import { type ShortFaultStyle, shortFaultStyles } from './short-fault-style.ts';
@@ -98,6 +99,7 @@ export type ScheduleInput =
   | { readonly kind: 'inspected'; readonly round: number; readonly node: NodeId; readonly result: Result<Inspection> }
   | { readonly kind: 'nodeInput'; readonly round: number; readonly nodes: readonly NodeId[] }
   | { readonly kind: 'triggered'; readonly trigger: Trigger }
+  | { readonly kind: 'stalled'; readonly fault: ThreadStall }
   | { readonly kind: 'started'; readonly id: FaultId; readonly result: Result<string> }
   | { readonly kind: 'ended'; readonly id: FaultId; readonly result: Result<string> }
   /** The effect of a fault has ended by itself. */
@@ -218,6 +220,12 @@ export class Schedule {
           this.#context,
           random.fork('admin'),
         );
+      if (stallsThreads(selection))
+        return new StallScheduler(
+          { selection, start: now, pace: shortFaults?.pace },
+          this.#context,
+          random.fork('stalls'),
+        );
       if (corruptsData(selection))
         return new CorruptionScheduler(
           { selection, roles, changesMembers: selections.some(changesMembers), start: now },
@@ -289,6 +297,8 @@ function dispatch(scheduler: FaultScheduler, now: Instant, input: ScheduleInput,
       return scheduler.onInput?.(now, input.round, input.nodes, effects);
     case 'triggered':
       return scheduler.onTrigger?.(now, input.trigger, effects);
+    case 'stalled':
+      return scheduler.onStall?.(now, input.fault, effects);
     case 'completed':
       return scheduler.onOperation?.(now, input, effects);
     case 'order':

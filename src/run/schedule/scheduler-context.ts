@@ -7,6 +7,8 @@ import type { ActiveFault, Assumptions, BoundedClocks } from '../../nemesis/neme
 export interface Pacing {
   /** Replaces the interval of the schedule. */
   readonly interval: Duration;
+  /** The time that the store takes to fail over, if it is known. */
+  readonly failover?: Duration | undefined;
   /** The timeouts of a status request and of an admin call. */
   readonly deadlines: { readonly poll: Duration; readonly hook: Duration };
   /** Whether the next fault should take out the leader, or a single node of a store without one. */

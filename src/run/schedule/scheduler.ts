@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Random } from '../../core/random.ts';
 import type { Instant } from '../../core/time.ts';
-import type { Result, Trigger } from '../../environments/faults.ts';
+import type { Result, ThreadStall, Trigger } from '../../environments/faults.ts';
 import type { FaultRecord, ScheduleEffects } from './fault-record.ts';
 import { FaultTracker } from './fault-tracker.ts';
 import type { NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
@@ -82,6 +82,8 @@ export abstract class FaultScheduler<
   onInput?(now: Instant, round: number, nodes: readonly NodeId[], effects: ScheduleEffects): void;
   /** Receives the triggers requested with `ScheduleEffects.watchTriggers` and `countSteps`. */
   onTrigger?(now: Instant, trigger: Trigger, effects: ScheduleEffects): void;
+  /** Called when a thread has been accepted for a stall. */
+  onStall?(now: Instant, fault: ThreadStall, effects: ScheduleEffects): void;
   /** Called when a client operation completes. */
   onOperation?(now: Instant, operation: CompletedOperation, effects: ScheduleEffects): void;
   /** Called when a script orders a fault to be injected or healed. */

@@ -63,15 +63,16 @@ export function withRoles(known: Registry, roles: readonly string[] = [], roleOf
   return Object.fromEntries(Object.entries(known).map(([name, nemesis]) => [name, extend(nemesis)]));
 }
 
+const withoutShortFaults = ({ shortFault: _shortFault, churn: _churn, ...periodic }: Nemesis): Nemesis => periodic;
+
 /**
  * Adapts the nemeses to a store. Each admin function becomes a variant. Membership changes have no short faults, because
  * they replace a node, which takes seconds.
  */
 export function forStore(known: Registry, adminFunctions: readonly string[]): Registry {
   const adapt = (nemesis: Nemesis): Nemesis => {
-    const { shortFault: _shortFault, churn: _churn, ...periodic } = nemesis;
     if (nemesis.ofAdmin !== undefined) return { ...nemesis, variants: adminFunctions.map(nemesis.ofAdmin) };
-    return nemesis.needs.includes('membership') ? periodic : nemesis;
+    return nemesis.needs.includes('membership') ? withoutShortFaults(nemesis) : nemesis;
   };
   return Object.fromEntries(Object.entries(known).map(([name, nemesis]) => [name, adapt(nemesis)]));
 }
@@ -81,6 +82,9 @@ export const callsAdmin = ({ nemesis }: Pick<NemesisSelection, 'nemesis'>): bool
 export const shapesPackets = ({ nemesis }: NemesisSelection): boolean => nemesis.needs.includes('packets');
 
 export const changesMembers = ({ nemesis }: NemesisSelection): boolean => nemesis.needs.includes('membership');
+
+export const stallsThreads = ({ variants }: NemesisSelection): boolean =>
+  variants.some(({ needs }) => needs === 'pause:thread');
 
 export const corruptsData = ({ nemesis }: NemesisSelection): boolean => nemesis.needs.includes('corrupt');
 
@@ -140,7 +144,7 @@ export function readSelection(list: NemesisList, known: Registry, nodeCount: num
     if (nemesis === undefined) throw unknownName('nemesis', name, [everything, ...Object.keys(known)]);
     const variants = resolveVariants(nemesis, variant, nodeCount);
     const kind = variants[0]?.kind;
-    const owner = kind === undefined ? nemesis : { ...nemesis, needs: [kind], variants };
+    const owner = kind === undefined ? nemesis : { ...withoutShortFaults(nemesis), needs: [kind], variants };
     wanted.set(owner, [...(wanted.get(owner) ?? []), ...variants]);
   }
   const selections = [...wanted].map(([nemesis, variants]) => ({ nemesis, variants: [...new Set(variants)] }));

@@ -94,6 +94,9 @@ export class ScriptRecorder implements Choices {
   /** Must be called for every mark of the history. */
   mark(position: Position, mark: Mark): void {
     if (mark.mark === 'begin') this.#add({ ...position, ...toInjection(mark, this.#plan.nodes) });
+    if (mark.mark === 'begun')
+      for (const effect of mark.effects ?? [])
+        if (effect.kind === 'stalled-thread') this.#injectEarlier(mark.id, instant(effect.awaitedFrom));
     if (mark.mark === 'end') this.#add({ ...position, type: 'heal', id: mark.id });
     if (mark.mark !== 'phase') return;
     if (this.#phase === 'main') this.#mainEnd = position;
@@ -169,6 +172,16 @@ export class ScriptRecorder implements Choices {
 
   elected(node: NodeId): void {
     this.#scripted?.elected?.(node);
+  }
+
+  /** Moves a fault's injection back to `at`. A stall is injected after the step that it affects, too late for a script. */
+  #injectEarlier(id: number, at: Instant): void {
+    const index = this.#actions.findLastIndex(({ action }) => action.type === 'inject' && action.id === id);
+    const entry = this.#actions[index];
+    if (entry === undefined || this.#scripted !== null) return;
+    this.#actions.splice(index, 1);
+    const position = this.#actions.findLastIndex(({ action }) => action.at < at) + 1;
+    this.#actions.splice(position, 0, { ...entry, action: { ...entry.action, at, order: 0 } });
   }
 
   #add(action: Action): void {

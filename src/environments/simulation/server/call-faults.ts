@@ -175,7 +175,7 @@ const crashSigns = /\bSIG(?:SEGV|BUS|ILL|FPE)\b|runtime error: |NullPointerExcep
  * program's output. The exit is a crash if `message` matches `crashSigns`. The returned text quotes a part of
  * `message`.
  */
-function classifyExit(message: string): Exit {
+export function classifyExit(message: string): Exit {
   const sign = crashSigns.exec(message);
   if (sign === null) return { kind: 'exited', text: /^\S+ (.*?)(?:[.:]|$)/m.exec(message)?.[1] ?? 'exited' };
   const [line = ''] = message.slice(sign.index).split('\n', 1);

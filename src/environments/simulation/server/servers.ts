@@ -49,6 +49,7 @@ import { ScratchFolder } from './scratch-folder.ts';
 import { listBinaries, scriptName, toProgramLaunch } from './server-command.ts';
 import { StatusPoller } from './status-poller.ts';
 import { StoreClients } from './store-clients.ts';
+import { ThreadStalls } from './thread-stalls.ts';
 
 export interface ServersOptions {
   readonly system: StoreSystem;
@@ -116,6 +117,7 @@ export class Servers {
   readonly protocol: Protocol<ProtocolTypes>;
   readonly world: World;
   readonly control: Control;
+  readonly stalls: ThreadStalls;
   /** The real paths of the executables that the servers have started. */
   readonly #executed = new Set<string>();
   /** The arguments of all commands. */
@@ -141,6 +143,7 @@ export class Servers {
   constructor(options: ServersOptions) {
     const { system, deployment, timeline, network, messages, random, clock } = options;
     this.#options = options;
+    this.stalls = new ThreadStalls(timeline);
     for (const path of options.prepared?.executed ?? []) this.#executed.add(path);
     const project = projectOf(system);
     const { nodes, hasMessageFaults, onTcpMessage } = deployment;
@@ -587,8 +590,15 @@ export class Servers {
     };
     const onRefusal = (call: string): void => this.#options.onRefusal(self, call);
     server.log = new ProgramLog(server.log, () => this.#options.timeline.now());
-    const hooks = { onRefusal, debugger: this.#options.deployment.debugger?.forNode(self) };
-    server.machine = new ServerNode(context, {
+    const { deployment } = this.#options;
+    const release = (thread: number): void =>
+      void (server.machine === machine && machine.send({ kind: eventKinds.stalls, number: thread, data: '' }));
+    const shouldStall =
+      deployment.hasThreadStalls === true
+        ? (question: Buffer) => this.stalls.answer(self, question, release)
+        : undefined;
+    const hooks = { onRefusal, shouldStall, debugger: deployment.debugger?.forNode(self) };
+    const machine: ServerNode = new ServerNode(context, {
       supervisor: supervise({ ...launch, ...hooks }, seeds, [network, ...events, ...disk.attach()]),
       host,
       disk,
@@ -607,11 +617,12 @@ export class Servers {
         return error;
       },
     });
+    server.machine = machine;
     this.#poller.follow(self, true);
     this.#restartHook.started(self);
     this.#project?.onStart(self);
     for (const watcher of this.#options.watchers) watcher.onStart?.(self);
-    return server.machine;
+    return machine;
   }
 
   #onStatus(node: NodeId): void {

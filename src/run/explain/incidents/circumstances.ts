@@ -88,7 +88,9 @@ export function describeFault(fault: LoggedFault, at: number): string | null {
         return `while ${nodes} ${was} ${begin.fault.upgrade === true ? 'down for an upgrade' : 'stopped'}`;
       return `while ${nodes} ${was} ${begin.fault.power === true ? 'without power' : 'down after a kill'}`;
     case 'pause':
-      return `while ${nodes} ${was} paused`;
+      return begin.fault.thread === undefined
+        ? `while ${nodes} ${was} paused`
+        : `while a thread of ${nodes} was stalled`;
     case 'clock':
       return `while the ${isOne ? 'clock' : 'clocks'} of ${nodes} ${was} wrong`;
     case 'packets': {

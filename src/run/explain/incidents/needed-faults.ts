@@ -15,6 +15,7 @@ import { nameActor } from '../../../report/message-trace.ts';
 import type { Disturbance, Shrinkage } from '../../../report/shrinkage.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 import { joinNames } from './circumstances.ts';
+import { describeStallSite } from '../../../core/thread-stalls.ts';
 import { describeCallProblem } from '../../../core/disk-calls.ts';
 
 /** A needed fault or disturbance, described as `a ${noun} ${detail}`. The noun forms its plural with an `s`. */
@@ -91,6 +92,8 @@ function faultNeed(fault: Fault): Need {
             detail: `of ${joinNames(fault.nodes)}`,
           };
     case 'pause':
+      if (fault.thread !== undefined)
+        return { noun: 'thread stall', detail: `on ${joinNames(fault.nodes)} (${describeStallSite(fault.thread)})` };
       return { noun: 'pause', detail: `of ${joinNames(fault.nodes)}` };
     case 'clock':
       return { noun: 'clock fault', detail: `on ${joinNames(fault.nodes)} (${describeSkew(fault.skew)})` };

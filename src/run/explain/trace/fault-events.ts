@@ -3,7 +3,14 @@ import { nameMessage } from '../../../core/messages.ts';
 import { type Operation, effectsOf } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
-import type { ClockSkew, DiskProblem, Fault, PacketInterference } from '../../../environments/faults.ts';
+import { describeStallSite } from '../../../core/thread-stalls.ts';
+import {
+  type ClockSkew,
+  type DiskProblem,
+  type Fault,
+  type PacketInterference,
+  isThreadStall,
+} from '../../../environments/faults.ts';
 import { type FalseSuspicion, describePresumption, nameRole } from '../../../report/incident.ts';
 import type { MessageTrace } from '../../../report/message-trace.ts';
 import { type LoggedFault, affectsCall } from '../../judge/fault-log.ts';
@@ -66,6 +73,7 @@ export function faultEvents(sources: StorySources): readonly StoryEvent[] {
   const described = faults.flatMap(
     (fault) =>
       affectedCall(fault, sources) ??
+      stalledThread(fault, score(fault), sources) ??
       startAndEnd(fault, fault.begin.id === falseSuspicion?.fault ? scores.neededFault : score(fault), sources),
   );
   return [...offsets, ...described, ...(falseSuspicion === undefined ? [] : [suspicionEvent(falseSuspicion)])];
@@ -104,6 +112,24 @@ function affectedCall(fault: LoggedFault, sources: StorySources): readonly Story
       faults: [begin.id],
     },
   ];
+}
+
+/** Says which thread waited where, and for how long. Returns null for other faults. */
+function stalledThread(fault: LoggedFault, score: number, { focus }: StorySources): readonly StoryEvent[] | null {
+  const { begin, active, effects } = fault;
+  if (!isThreadStall(begin.fault)) return null;
+  const length = active.to > focus.window.to ? '' : ` for ${formatElapsed(active.to - active.from)}`;
+  return effects
+    .filter((effect) => effect.kind === 'stalled-thread')
+    .map(({ node, name, visit }) => ({
+      at: Math.min(afterLines(active.from) + 1, focus.window.to),
+      score,
+      evidence: focus.neededFaults.includes(begin.id) ? 'needed-node-fault' : undefined,
+      subject: `The thread “${name}” of ${node}`,
+      action: `stalled${length} ${describeStallSite(visit)}`,
+      actors: [node],
+      faults: [begin.id],
+    }));
 }
 
 function startAndEnd(fault: LoggedFault, score: number, sources: StorySources): readonly StoryEvent[] {
@@ -229,7 +255,7 @@ function findEnd({ begin, active, endedAt }: LoggedFault, { log, roles, messages
     return (
       roles.find(({ node, at, role }) => role !== '' && nodes.includes(node) && isWhileHealing(at))?.at ?? Infinity
     );
-  if (fault.kind === 'pause')
+  if (fault.kind === 'pause' && fault.thread === undefined)
     return (
       log.find(({ node, at, text }) => text === lifecycleTexts.resumed && nodes.includes(node) && isWhileHealing(at))
         ?.at ?? Infinity

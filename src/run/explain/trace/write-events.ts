@@ -2,6 +2,7 @@
  * Works backward from the offending operation: which node answered it in which role, how the write that it missed was
  * acknowledged, and which messages carried the writes. This needs no log lines, so it also works for programs and stores.
  */
+import { stoppedNodes } from '../../../environments/faults.ts';
 import { type Operation, effectsOf, phrase } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { clientId } from '../../../protocol/wire.ts';
@@ -108,7 +109,7 @@ export function findUnreachable(operation: Operation, { faults, nodes, messages 
       active.some(({ begin: { fault, nodes: targets } }) =>
         fault.kind === 'partition'
           ? fault.cut.some(([from, to]) => from === node && to === other)
-          : (fault.kind === 'kill' || fault.kind === 'pause') && targets.includes(other),
+          : stoppedNodes(fault).length > 0 && targets.includes(other),
       ),
   );
 }

@@ -81,6 +81,7 @@ typedef enum {
   EVENT_DIAGNOSIS,
   EVENT_QUESTION, // The number is a QuestionKind.
   EVENT_DEBUG,    // To the supervisor, also in a request with a negative time. See debug.c.
+  EVENT_STALLS,   // To the supervisor: 0 before the start enables stalls.c, and a thread's id releases that thread.
 } EventKind;
 
 // The number of the events of all UDP sockets.
@@ -118,7 +119,7 @@ typedef struct {
   bool halts;
 } Answer;
 
-typedef enum { QUESTION_DISK, QUESTION_DEBUG } QuestionKind;
+typedef enum { QUESTION_DISK, QUESTION_DEBUG, QUESTION_STALL } QuestionKind;
 
 // Whether the current request allows questions about the disk.
 bool channel_takes_questions(void);

@@ -101,7 +101,7 @@ typedef enum {
   WAITS_FOR_DISK,
   WAITS_FOR_VFORK,
   WAITS_FOR_SIBLINGS, // A main thread that has called exit while other threads live.
-  PREEMPTED,          // Its turn has ended at a system call, which is handled after a short delay.
+  PREEMPTED,          // Its turn has ended at a system call, which is handled after a short delay or a stall.
   SPINS,              // It was stopped in a busy-wait loop, and continues after a delay. See spin.c.
   GONE,
 } ThreadState;

@@ -43,8 +43,17 @@ static void preempt(Thread *thread) {
   thread->is_throttled = true;
 }
 
-static void start_call(Thread *thread) {
+static void stall(Thread *thread) {
+  thread->state = PREEMPTED;
+  thread->call_postponed = true;
+  thread->is_throttled = false;
+}
+
+// Returns false if the stop must be ignored.
+static bool start_call(Thread *thread) {
   registers_load(thread);
+  const StallOutcome outcome = stalls_check(thread);
+  if (outcome == STALL_IGNORE_STOP) return false;
   thread->deadline = NO_DEADLINE;
   thread->has_wait_mask = false;
   thread->awaited_signals = 0;
@@ -53,12 +62,15 @@ static void start_call(Thread *thread) {
   // If the turn has lasted too long, end it now and handle the call in the thread's next turn, because other threads
   // could change the call's outcome.
   thread->call_postponed = clock_lead() >= MAX_LEAD;
-  if (thread->call_postponed)
+  if (outcome == STALL_HOLD)
+    stall(thread);
+  else if (thread->call_postponed)
     thread->yields = true;
   else if (preemption_period != 0 && !syscalls_is_probe(thread) && random_choice(preemption_period) == 0)
     preempt(thread);
   else
     handle_call(thread);
+  return true;
 }
 
 static void finish_clone(Thread *thread) {
@@ -68,12 +80,9 @@ static void finish_clone(Thread *thread) {
   registers_store(thread, &thread->registers);
 }
 
-// Handles a stop, and returns the signal with which the thread continues.
+// Handles a stop other than at a system call, and returns the signal with which the thread continues.
 static int handle_stop(Thread *thread, int status) {
   switch (status >> 16) {
-  case PTRACE_EVENT_SECCOMP:
-    start_call(thread);
-    return 0;
   case PTRACE_EVENT_CLONE:
   case PTRACE_EVENT_FORK:
   case PTRACE_EVENT_VFORK:
@@ -144,8 +153,9 @@ static void run_turn(Thread *thread) {
     }
     int status = resume(thread, signal);
     if (thread->state != RUNNABLE) return;
-    signal = handle_stop(thread, status);
-    count_stop(thread);
+    const bool is_call = status >> 16 == PTRACE_EVENT_SECCOMP;
+    signal = is_call ? 0 : handle_stop(thread, status);
+    if (!is_call || start_call(thread)) count_stop(thread);
     watchdog_check_usage(thread);
   }
 }

@@ -59,6 +59,12 @@ static void handle(const Event *event) {
     free(settings);
     break;
   }
+  case EVENT_STALLS:
+    if (event->number == 0)
+      filter_watch_output();
+    else
+      stalls_release((pid_t)event->number);
+    break;
   case EVENT_ROOT:
     root_enable(copy_text(event), event->number != 0);
     break;

@@ -34,6 +34,18 @@ void debug_set_breakpoints(const Thread *thread);
 // Returns false unless a breakpoint has caused the SIGTRAP. That breakpoint is removed, and may end the session.
 bool debug_handle_trap(Thread *thread);
 
+// stalls.c
+
+typedef enum {
+  STALL_NONE,
+  STALL_HOLD,        // The thread must wait for stalls_release.
+  STALL_IGNORE_STOP, // The thread has stopped only for the question, and must continue as if it had not stopped.
+} StallOutcome;
+
+// Must be called at the start of each system call, once the registers are loaded.
+StallOutcome stalls_check(const Thread *thread);
+void stalls_release(pid_t id);
+
 // scheduler.c
 
 // Makes threads lose their turn at one in `period` system calls, or never if it is 0.

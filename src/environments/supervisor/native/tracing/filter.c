@@ -105,6 +105,12 @@ static const struct sock_filter all_writes[] = {
 };
 // clang-format on
 
+static bool watches_output;
+
+void filter_watch_output(void) { watches_output = true; }
+
+bool filter_watches_output(void) { return watches_output; }
+
 bool filter_install(uint32_t (*action_for)(unsigned number), const Command *commands) {
   static struct sock_filter filter[BPF_MAXINSNS];
   unsigned short length = 0;
@@ -113,6 +119,11 @@ bool filter_install(uint32_t (*action_for)(unsigned number), const Command *comm
                                        RETURN_IF(BPF_JEQ, command->value, SECCOMP_RET_TRACE)};
     memcpy(filter + length, test, sizeof test);
     length += COUNT(test);
+  }
+  if (watches_output) {
+    // Leave out the last instruction, which allows all other calls.
+    memcpy(filter + length, all_writes, sizeof all_writes);
+    length += COUNT(all_writes) - 1;
   }
   if (disk_is_enabled()) {
     memcpy(filter + length, disk_cases, sizeof disk_cases);

@@ -204,6 +204,9 @@ typedef struct {
 
 // The commands always stop the thread. Their list ends with one that has no handler.
 bool filter_install(uint32_t (*action_for)(unsigned number), const Command *commands);
+// Makes all processes stop at writes to descriptors 1 and 2, for stalls.c. Must be called before the program starts.
+void filter_watch_output(void);
+bool filter_watches_output(void);
 // Makes the process and its future children stop at writes to descriptors 1 and 2. This is needed once these
 // descriptors may have been redirected.
 void filter_stop_at_output(Thread *thread);

@@ -1,0 +1,114 @@
+/**
+ * Stalls one thread of a server at a time (`pause:thread`). A log line or a sync that a node has not reached for a while
+ * marks an unusual step, such as a change of role. A thread that waits there acts on an outdated state afterwards.
+ *
+ * During a stall, both the stalled node and the others get writes. Their keys are retired soon, so that later writes
+ * cannot hide a difference between the replicas.
+ */
+import type { NodeId } from '../../core/ids.ts';
+import type { Random } from '../../core/random.ts';
+import { type Duration, type Instant, nanoseconds, plus } from '../../core/time.ts';
+import type { StallCandidate, ThreadStall } from '../../environments/faults.ts';
+import { others } from '../../nemesis/grudge.ts';
+import type { ScheduleEffects } from './fault-record.ts';
+import { fitsActiveFaults } from './periodic-scheduler.ts';
+import { FaultScheduler } from './scheduler.ts';
+import type { SchedulerContext } from './scheduler-context.ts';
+import type { NemesisSelection } from './selection.ts';
+
+export interface StallPlan {
+  readonly selection: NemesisSelection;
+  readonly start: Instant;
+  /** The time that the store takes to fail over. Default: as measured during the run. */
+  readonly pace: Duration | undefined;
+}
+
+/** The scheduler has no stage while it waits for a thread, or for the end of a stall to be confirmed. */
+type Stage = { readonly until: Instant } & (
+  | { readonly kind: 'resting' }
+  | { readonly kind: 'writing'; readonly node: NodeId; readonly end: Instant }
+);
+
+/**
+ * In multiples of the pace. A site is rare if the node has not reached it for `idle`. If the run has had no stall by
+ * `overdue`, any site will do.
+ */
+const times = { rest: 0.3, idle: 1, overdue: 6, write: 0.4, short: [0.2, 1], long: [1.5, 3] } as const;
+
+/**
+ * The probability of a stall at a rare site. It is lower for syncs, because one election has many sites of that kind. It
+ * is halved once the cluster has reached the site `halvingCount` times.
+ */
+const probabilities = { log: 0.15, sync: 0.02 };
+const halvingCount = 12;
+
+/** Most stalls are long, so that the other nodes can replace a stalled leader. */
+const shortProbability = 0.2;
+
+export class StallScheduler extends FaultScheduler<Stage> {
+  readonly #plan: StallPlan;
+  #hasStalled = false;
+
+  constructor(plan: StallPlan, context: SchedulerContext, random: Random) {
+    super(context, random);
+    this.#plan = plan;
+    this.stage = { kind: 'resting', until: plan.start };
+  }
+
+  override get holdsBackOthers(): boolean {
+    return this.tracker.until !== null;
+  }
+
+  override stop(now: Instant, effects: ScheduleEffects): void {
+    effects.watchStalls?.(null);
+    super.stop(now, effects);
+  }
+
+  protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
+    this.stage = null;
+    if (stage.kind === 'resting') return effects.watchStalls?.((at, candidate) => this.#accepts(at, candidate));
+    effects.replaceKeys?.();
+    if (now < stage.end) this.#write(now, stage.node, stage.end, effects);
+  }
+
+  #write(now: Instant, node: NodeId, end: Instant, effects: ScheduleEffects): void {
+    this.stage = { kind: 'writing', node, end, until: Math.min(end, this.#after(now, times.write)) as Instant };
+    const rest = others(this.context.nodes, [node]);
+    effects.sendRequest(node, 'write');
+    if (rest.length > 0) effects.sendRequest(this.random.pick(rest), 'write');
+  }
+
+  #accepts(now: Instant, { node, thread, count, idle }: StallCandidate): boolean {
+    const { context } = this;
+    const isOverdue = !this.#hasStalled && now >= this.#after(this.#plan.start, times.overdue);
+    if (idle < times.idle * this.#pace && !isOverdue) return false;
+    const probability = isOverdue ? 0.2 : probabilities[thread.call] / (1 + count / halvingCount);
+    if (!this.random.chance(probability) || context.isQuiet?.(now) === true) return false;
+    const isBounded = this.#plan.selection.exceedsAssumptions !== true;
+    return fitsActiveFaults({ kind: 'pause', nodes: [node], thread }, context, isBounded);
+  }
+
+  override onStall(now: Instant, fault: ThreadStall, effects: ScheduleEffects): void {
+    const [node] = fault.nodes;
+    if (this.isStopped || node === undefined) return;
+    const [min, max] = this.random.chance(shortProbability) ? times.short : times.long;
+    const end = this.#after(now, min + (max - min) * this.random.unit());
+    const planned = { fault, targets: `a thread of ${node}`, nodes: fault.nodes };
+    this.#hasStalled = true;
+    this.tracker.start(now, { nemesis: 'pause', variant: 'thread', ...planned }, () => end, effects);
+    this.#write(now, node, end, effects);
+  }
+
+  protected override onEnded(now: Instant): void {
+    if (!this.isStopped) this.stage = { kind: 'resting', until: this.#after(now, times.rest) };
+  }
+
+  /** Until a failover has been measured, a long fault is assumed to last as long as four of them. */
+  get #pace(): number {
+    return this.#plan.pace ?? this.context.pacing?.failover ?? this.context.interval / 4;
+  }
+
+  #after(now: Instant, paces: number): Instant {
+    return plus(now, nanoseconds(Math.ceil(paces * this.#pace)));
+  }
+}
