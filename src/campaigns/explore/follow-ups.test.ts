@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import type { SeedResult } from '../seeds/seed-result.ts';
+import { fakeSeedResult } from '../testing/seed-results.ts';
+import { FollowUps } from './follow-ups.ts';
+
+const drawn = { system: 'raft', seed: 1, quorumChurn: 20, timeLimit: 75, liveness: true, recoveryTime: 150 };
+const shortened = { ...drawn, timeLimit: 12.5, liveness: false, recoveryTime: undefined };
+const warned = fakeSeedResult(1, { lostCommitAfter: 12.5 });
+const violated = fakeSeedResult(1, { kind: 'violated' });
+
+async function follow(...results: SeedResult[]) {
+  const followUps = new FollowUps(() => drawn);
+  const requests: PlanRequest[] = [];
+  const result = await followUps.runSeed(1, async (request) => results[requests.push(request) - 1] as SeedResult);
+  return { requests, result, saved: followUps.requestFor(1) };
+}
+
+test('a seed that lost a commit runs again up to the warning, and a failure of that run is the one to save', async () => {
+  expect(await follow(warned, violated)).toEqual({ requests: [drawn, shortened], result: violated, saved: shortened });
+});
+
+test('a follow-up that does not fail leaves the result of the seed unchanged', async () => {
+  const inconclusive = fakeSeedResult(1, { kind: 'inconclusive' });
+  expect(await follow(warned, inconclusive)).toEqual({ requests: [drawn, shortened], result: warned, saved: drawn });
+});
+
+test.each([fakeSeedResult(1), { ...violated, lostCommitAfter: 1 }])('another seed runs once: $kind', async (result) => {
+  expect(await follow(result)).toEqual({ requests: [drawn], result, saved: drawn });
+});
