@@ -40,6 +40,8 @@ const refusals: readonly (readonly [change: object, message: string])[] = [
     { members: async () => [] },
     'The fields members and setMembers of the store mykv must be defined together. Add the missing one.',
   ],
+  [{ converges: true }, 'The field converges of the store mykv cannot be checked without peek.'],
+  [{ anyMajorityServes: true }, 'The field anyMajorityServes of the store mykv cannot be checked without status.'],
   [{ roles: { a: {}, b: {} } }, 'The field count of the role a of the store mykv is missing.'],
   [{ roles: { a: { count: 0 } } }, 'The field count of the role a of the store mykv must be an integer from 1 to 99'],
   [{ roles: { a: { serve: false } } }, 'Unknown field of the role a of the store mykv "serve". Did you mean serves?'],

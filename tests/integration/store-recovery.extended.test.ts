@@ -93,6 +93,6 @@ it.each(['lead', 'apply'])('the mistake %s shrinks to a script that fails until 
   replaceText(project, 'replicated.py', 'if me == "n3"', 'if False');
   const fixed = await replay();
   expect(failed.outcome.headline).toBe(outcome.headline);
-  expect(failed.findings.flatMap(({ nodes }) => nodes)).toEqual(['n3']);
+  expect(failed.findings[0]?.nodes?.[0]).toBe('n3');
   expect(fixed.outcome.kind).toBe('valid');
 });

@@ -92,7 +92,7 @@ async function reduceLivenessPhase(search: Search): Promise<void> {
   const { ending, end, actions } = best.script;
   if (ending.kind !== 'liveness') return;
   const length = (actions.at(-1)?.at ?? end.at) - end.at;
-  const starts = ending.tour === true ? [1 / 32, 1 / 8].map((fraction) => end.at + fraction * length) : [end.at];
+  const starts = (ending.tour === true ? [0, 1 / 32, 1 / 8] : [0]).map((fraction) => end.at + fraction * length);
   const choices = starts.flatMap((until) => ending.required.map((required) => ({ until, required })));
   const candidates = choices.map(({ until, required }) => {
     const tries = callsIn(best.script).filter(({ f }) => f === required.f);

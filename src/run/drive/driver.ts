@@ -37,7 +37,7 @@ import { maxPodRestart } from '../../protocol/store-timing.ts';
 import { type Test, canPeek, keepsKeys, primaryTargets, scriptIn } from '../plan/plan.ts';
 import { isStartFault, mainPhaseLength } from '../plan/scheduled-faults.ts';
 import type { Journal } from '../results/journal.ts';
-import { type Mark, markEvent } from '../results/marks.ts';
+import { type Mark, type MarkOf, markEvent } from '../results/marks.ts';
 import { checkGroupTargets } from '../schedule/named-targets.ts';
 import { checkFailovers } from '../script/recorded-failure.ts';
 import type { ScriptRecorder } from '../script/recorder.ts';
@@ -522,18 +522,17 @@ class Driver {
     const [test, faults, injector, world] = [this.#test, this.#faults, this.#injector, this.#world];
     const [cluster, clients, { events }] = [this.#cluster, this.#operations, this.#journal];
     const parts = { test, nodes: cluster.nodes, faults, injector, world, cluster, clients, events };
-    const options = { ...parts, mark: (mark: Mark) => void this.#mark(mark) };
+    const mark = (one: Mark): void => void this.#mark(one);
+    const onStall = (one: MarkOf<'finding'>): void => (this.#tour === null ? mark(one) : this.#tour.reportStall(one));
+    const options = { ...parts, mark, onStall };
     const [ending, player] = [this.#recorder?.adapter?.ending ?? scriptIn(test.plan)?.ending, this.#player];
     const first = (this.#liveness = Liveness.create(options, ending));
     if (first === null) return this.#heal();
-    const onRound = (round: Liveness): void => {
-      this.#liveness = round;
-      this.#recorder?.liveness({ ...first.plan, tour: true });
-    };
+    const onRound = (round: Liveness): void => void (this.#liveness = round);
     const script = ending === undefined || player === null ? null : { ending, player };
     const failover = this.#timing?.failover;
     this.#tour = Tour.create({ ...options, watch: this.#watch, failover, script, onRound }, first);
-    this.#recorder?.liveness(first.plan);
+    this.#recorder?.liveness({ ...first.plan, ...(this.#tour !== null && { tour: true }) });
     this.#enter('liveness', seconds(0));
     first.start();
   }

@@ -36,7 +36,7 @@ import type { Outcome } from '../../protocol/outcomes.ts';
 import type { Claim } from '../../protocol/system.ts';
 import { byzantineNodes } from '../plan/byzantine.ts';
 import { type RunPlan, type Test, claimsOf, paceIn, scriptIn } from '../plan/plan.ts';
-import { type Mark, marksOf, tourVariant } from '../results/marks.ts';
+import { type Mark, type MarkOf, marksOf, tourVariant } from '../results/marks.ts';
 import type { Ending, LivenessPlan } from '../script/script.ts';
 import { isLivenessClaimed } from '../script/script-progress.ts';
 import { toMark } from './event-recorder.ts';
@@ -64,6 +64,8 @@ export interface LivenessOptions {
   /** The history before the phase. */
   readonly events: readonly HistoryEvent[];
   readonly mark: (mark: Mark) => void;
+  /** Receives the finding of a stall. Default: `mark`. */
+  readonly onStall?: (finding: MarkOf<'finding'>) => void;
   /** The number of a round of the tour (see tour.ts), from 1. Undefined for the ordinary round that precedes them. */
   readonly round?: number;
 }
@@ -351,7 +353,7 @@ export class Liveness {
    * as a note.
    */
   #reportMissing(): void {
-    const { mark, test, world } = this.#options;
+    const { mark, onStall = mark, test, world } = this.#options;
     const isScript = test.plan.pattern.kind === 'script';
     const neededTries =
       isScript || this.#isSupervised || (this.#periods > 1 && this.#countFailures() < conclusiveFailures)
@@ -369,7 +371,7 @@ export class Liveness {
       const text = `${prefix}, these operations never succeeded: ${formatRequirements(failed)}${caveat}. Last error: ${withPeriod(failed[0]?.lastError ?? '')}`;
       const nodes = this.#healthy.filter((node) => failed.some((one) => one.node === node));
       if (recovery.kind === 'guaranteed')
-        mark({ mark: 'finding', kind: 'liveness', node: '', at: world.now(), text, nodes });
+        onStall({ mark: 'finding', kind: 'liveness', node: '', at: world.now(), text, nodes });
       else mark(toMark({ kind: 'undecided-liveness', text }));
     }
     if (this.#isSupervised && failed.length > 0) return;

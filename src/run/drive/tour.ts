@@ -11,8 +11,8 @@ import type { Faults } from '../../environments/faults.ts';
 import { others } from '../../nemesis/grudge.ts';
 import { joinNames } from '../explain/incidents/circumstances.ts';
 import { countLeaderChanges } from '../judge/recording.ts';
-import { paceIn } from '../plan/plan.ts';
-import { type Mark, marksOf } from '../results/marks.ts';
+import { canPeek, paceIn } from '../plan/plan.ts';
+import { type MarkOf, marksOf } from '../results/marks.ts';
 import type { Ending } from '../script/script.ts';
 import { findDifferences, listDissenters, readReplicas } from './convergence.ts';
 import { owesFullRecovery } from './durability.ts';
@@ -38,6 +38,8 @@ export interface TourOptions extends LivenessOptions {
 const undeclaredRound = { failovers: 5, minTime: seconds(5) };
 /** How long to wait for a node's `status` to show that it leads, after the cluster has served. */
 const leaderTimeout = seconds(2);
+/** The number of keys that are compared at the start of a round. */
+const recentKeys = 8;
 
 export class Tour {
   readonly #options: TourOptions;
@@ -46,6 +48,11 @@ export class Tour {
   /** The leader that each round has cut off. */
   readonly #cut: NodeId[] = [];
   #round: Liveness;
+  /**
+   * The connected nodes whose values differed when the round started. A stall may hide that: once nothing commits, a
+   * snapshot gives even a stuck follower the latest values.
+   */
+  #lagging: readonly NodeId[] = [];
   #roundStart: Instant;
   #servedAt: Instant | null = null;
   /** When the last call of a script has certainly completed. Null while the script has calls left. */
@@ -116,7 +123,7 @@ export class Tour {
   }
 
   #startRound(leader: NodeId): void {
-    const { nodes, world, injector, mark, onRound } = this.#options;
+    const { nodes, world, injector, clients, onRound } = this.#options;
     const previous = this.#round;
     this.#cut.push(leader);
     [this.#roundStart, this.#servedAt] = [world.now(), null];
@@ -131,7 +138,6 @@ export class Tour {
             return countUnhealed();
           },
         },
-        mark: (one) => (one.mark === 'finding' ? this.#diagnose(one, leader) : mark(one)),
         round: this.#cut.length,
       },
       {
@@ -142,25 +148,38 @@ export class Tour {
     );
     onRound(this.#round);
     this.#round.start();
+    this.#lagging = [];
+    if (this.#isDeclared)
+      this.#findDissenters(clients.keys.slice(-recentKeys), (dissenters) => {
+        this.#lagging = previous.plan.healthy.filter((node) => dissenters.includes(node));
+      });
   }
 
-  /** Reports a stall with the nodes that are stuck: the followers that lag behind the new leader, or else that leader. */
-  #diagnose(finding: Extract<Mark, { mark: 'finding' }>, cut: NodeId): void {
-    const { test, nodes, faults, clients, watch, mark } = this.#options;
-    const { healthy } = this.#round.plan;
+  /** Reports the stall of a round, with the nodes that may be stuck. */
+  reportStall(finding: MarkOf<'finding'>): void {
+    const { clients, watch, mark } = this.#options;
+    const [{ healthy }, cut] = [this.#round.plan, this.#cut.at(-1)];
     const leader = watch.leaderAmong(healthy);
-    const report = (stuck: readonly NodeId[], what: string): void => {
-      mark({ ...finding, nodes: stuck, text: `After the leader ${cut} was cut off, ${what}. ${finding.text}` });
+    const report = (nodes: readonly NodeId[], what: string): void => {
+      const when = cut === undefined ? 'After the faults had healed' : `After the leader ${cut} was cut off`;
+      mark({ ...finding, nodes, text: `${when}, ${what}. ${finding.text}` });
       this.#stall = 'reported';
     };
-    if (leader === null) return report(healthy, `${joinNames(healthy)} elected no leader`);
+    if (leader === null) return report(healthy, `no leader was found among ${joinNames(healthy)}`);
     this.#stall = 'diagnosing';
-    const keys = test.system.kind === 'store' && test.system.peek !== undefined ? clients.keys : [];
-    readReplicas({ nodes, keys, faults, needsOwner: true }, (answers) => {
-      const dissenters = listDissenters(findDifferences(answers));
-      const lagging = others(healthy, [leader]).filter((node) => dissenters.includes(node));
-      if (lagging.length > 0) report(lagging, `${joinNames(lagging)} did not catch up with the new leader ${leader}`);
-      else report([leader], `${leader} took over but did not serve`);
+    this.#findDissenters(clients.keys, (dissenters) => {
+      const followers = others(healthy, [leader]);
+      const lagging = followers.filter((node) => dissenters.includes(node) || this.#lagging.includes(node));
+      if (lagging.length > 0) report(lagging, `${joinNames(lagging)} did not keep up with the leader ${leader}`);
+      else report([leader, ...followers], `${leader} led ${joinNames(followers)}, but did not serve`);
     });
+  }
+
+  #findDissenters(keys: readonly string[], done: (nodes: readonly string[]) => void): void {
+    const { test, nodes, faults } = this.#options;
+    if (!canPeek(test.system)) return done([]);
+    readReplicas({ nodes, keys, faults, needsOwner: true }, (answers) =>
+      done(listDissenters(findDifferences(answers))),
+    );
   }
 }

@@ -12,7 +12,9 @@ import type { ReadLogs } from '../results/node-logs.ts';
 import type { InjectedRun } from './recording.ts';
 import { findLogLine } from './unserving-nodes.ts';
 
-/** Adds to each finding that names stuck nodes the line that one of them repeated during the recovery time. */
+const maxQuotes = 2;
+
+/** Adds to each finding that names stuck nodes the lines that they repeated during the recovery time. */
 export async function quoteStuckNodes(
   { plan: { recoveryTime } }: Test,
   findings: readonly FindingReport[],
@@ -30,15 +32,13 @@ export async function quoteStuckNodes(
         const isRecent = at - recoveryTime <= line.at && line.at <= at;
         if (isRecent && !wordsOf(line.text).some((word) => cut.includes(word))) onLine(line);
       });
+    const quotes: string[] = [];
     for (const node of nodes) {
-      const line = await findLogLine(readRecent, node);
+      const line = quotes.length < maxQuotes ? await findLogLine(readRecent, node) : null;
       if (line?.kind === 'repeated')
-        return {
-          ...finding,
-          text: `${text} The log of ${node} repeats ${formatCount(line.count)} times: ${line.text}`,
-        };
+        quotes.push(`The log of ${node} repeats ${formatCount(line.count)} times: "${line.text}".`);
     }
-    return finding;
+    return { ...finding, text: [text, ...quotes].join(' ') };
   };
   return await Promise.all(findings.map(quote));
 }
