@@ -193,6 +193,9 @@ Address vdso_share(const Thread *thread, const void *bytes, size_t length);
 
 void clock_start(void);
 void clock_set_read_time(Time time);
+// Whether reading a clock takes no time. The number of such readings must not affect the run, because V8 reads clocks
+// at moments that depend on its heap, and so on the environment variables and paths of harness.
+bool clock_is_free(void);
 // Makes each reading of a clock advance virtual time by `factor` times the value given to clock_set_read_time.
 void clock_scale_read_time(int factor);
 // Starts a step, setting the program's clocks from the monotonic and wall times of harness.

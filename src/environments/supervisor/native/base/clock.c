@@ -22,6 +22,8 @@ void clock_start(void) {
 
 void clock_set_read_time(Time time) { clocks->read_time = read_time = time; }
 
+bool clock_is_free(void) { return read_time == 0; }
+
 void clock_scale_read_time(int factor) { clocks->read_time = factor * read_time; }
 
 void clock_set(Time monotonic, Time wall) {

@@ -28,7 +28,11 @@ bool time_write(const Thread *thread, Address address, Time unit, Time time) {
 // Throttles a thread that reads the clock through system calls in a tight loop, because each ptrace stop costs as much
 // CPU time as hundreds of vDSO reads. Returns false if the thread must sleep first.
 static bool may_read_clock(Thread *thread) {
-  return thread->wake != WAKE_NONE || !thread_throttle(thread, WAITS_FOR_TIME);
+  if (thread->wake != WAKE_NONE) return true;
+  if (thread_throttle(thread, WAITS_FOR_TIME)) return false;
+  // The end of a turn would report the output so far, which changes the order of the writes to different sockets.
+  if (clock_is_free()) thread->yields = false;
+  return true;
 }
 
 // The kernel reports an invalid clock.

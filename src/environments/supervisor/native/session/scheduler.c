@@ -30,9 +30,11 @@ static uint32_t preemption_period;
 void scheduler_set_preemption(uint32_t period) { preemption_period = period; }
 
 static void handle_call(Thread *thread) {
+  const int idle_calls = thread->idle_calls;
   syscalls_handle(thread);
   thread->wake = WAKE_NONE;
-  if (thread->state != RUNNABLE) thread->idle_calls = 0;
+  // With a free clock, only an unbroken series of idle calls puts a thread to sleep.
+  if (thread->state != RUNNABLE || (clock_is_free() && thread->idle_calls == idle_calls)) thread->idle_calls = 0;
 }
 
 static void preempt(Thread *thread) {
