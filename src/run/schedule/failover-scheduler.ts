@@ -31,7 +31,9 @@ export interface FailoverPlan extends ShortFaultPlan {
 
 /** `until` is the end of the stage. The scheduler has no stage while it waits for an admin call to return. */
 type Stage = { readonly until: Instant } & (
-  | { readonly kind: 'resting' | 'inspecting' | 'compacting' }
+  | { readonly kind: 'resting' | 'compacting' }
+  /** The leader is being looked up, for the first step of a round or, after the admin calls, for the second. */
+  | { readonly kind: 'inspecting'; readonly hasCalled: boolean }
   | { readonly kind: 'calling'; readonly series: CallSeries }
   /** The nodes other than `deposed` must acknowledge `left` more writes, unless `deadline` comes first. */
   | { readonly kind: 'writing'; readonly deposed: NodeId; readonly left: number; readonly deadline: Instant }
@@ -48,7 +50,7 @@ interface CallSeries {
   readonly timeouts: number;
 }
 
-const maxCalls = 24;
+const maxCalls = 16;
 /** After this many timeouts in a row, the node is deposed with that work unfinished. */
 const maxTimeouts = 2;
 /** After this many acknowledgments, the majority gets one more concurrent write. */
@@ -65,7 +67,8 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
   /** The active partition, if any. */
   #cut: FaultId | null = null;
   #pendingCall: { readonly id: FaultId; readonly series: CallSeries } | null = null;
-  #rounds = 0;
+  /** The leader that the previous round has cut off. */
+  #deposed: NodeId | null = null;
 
   constructor(plan: FailoverPlan, context: SchedulerContext, random: Random) {
     super(context, random);
@@ -79,10 +82,9 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
         if (this.context.isHeldBack?.() === true) return this.#rest(now);
         // End the main phase right after the last round, because further writes could repair a replica that is stuck.
         if (now >= this.#plan.until) return (this.stop(now, effects), effects.finished());
-        this.stage = { kind: 'inspecting', until: plus(now, microseconds(1)) };
-        return this.round.open(effects);
+        return this.#inspect(now, false, effects);
       case 'inspecting':
-        return this.#startRound(now, effects);
+        return this.#actOnLeader(now, stage.hasCalled, effects);
       case 'calling':
         return this.#call(now, stage.series, effects);
       case 'writing':
@@ -106,12 +108,19 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
     this.stage = { kind: 'resting', until: this.#after(now, times.rest + 0.5 * this.random.unit()) };
   }
 
-  #startRound(now: Instant, effects: ScheduleEffects): void {
+  #inspect(now: Instant, hasCalled: boolean, effects: ScheduleEffects): void {
+    this.stage = { kind: 'inspecting', hasCalled, until: plus(now, microseconds(1)) };
+    this.round.open(effects);
+  }
+
+  #actOnLeader(now: Instant, hasCalled: boolean, effects: ScheduleEffects): void {
     const { random, context } = this;
     const leader = anyPrimary(this.closeRound()) ?? random.pick(context.nodes);
     const { admin } = this.#plan;
-    if (admin === undefined || (this.#rounds++ > 0 && random.chance(0.3))) return this.#depose(now, leader, effects);
-    const absent = random.pick(others(context.nodes, [leader]));
+    if (admin === undefined || hasCalled || (this.#deposed !== null && random.chance(0.2)))
+      return this.#depose(now, leader, effects);
+    // The leader should depend on the node that has just returned, because that node still lags behind.
+    const absent = random.pick(others(context.nodes, this.#deposed === null ? [leader] : [leader, this.#deposed]));
     this.#cutOff(now, absent, effects);
     const series = { absent, node: leader, name: random.pick(admin.variants).name, left: maxCalls, timeouts: 0 };
     this.stage = { kind: 'calling', series, until: this.#after(now, 0.3 * random.unit()) };
@@ -119,7 +128,8 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
 
   #call(now: Instant, series: CallSeries, effects: ScheduleEffects): void {
     const { node, name, left, timeouts } = series;
-    if (timeouts >= maxTimeouts || left === 0) return this.#depose(now, node, effects);
+    if (timeouts >= maxTimeouts) return this.#depose(now, node, effects);
+    if (left === 0) return this.#inspect(now, true, effects);
     const nodes = [node];
     const planned = { fault: { kind: 'admin', nodes, name }, targets: `${name} on ${node}`, nodes } as const;
     this.stage = null;
@@ -146,6 +156,7 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
 
   #depose(now: Instant, deposed: NodeId, effects: ScheduleEffects): void {
     this.#cutOff(now, deposed, effects);
+    this.#deposed = deposed;
     const flood = Math.ceil(this.#plan.clientsPerNode * (0.6 + 0.4 * this.random.unit()));
     for (let sent = 0; sent < flood; sent++) effects.sendRequest(deposed, 'write');
     const left = Math.ceil(flood * (0.2 + 0.4 * this.random.unit()));
