@@ -35,10 +35,14 @@ interface Case {
   readonly faults?: readonly (keyof typeof faults)[];
 }
 
-async function run(project: TempProject, { system, mistake, faults: names = ['follower'] }: Case): Promise<RunReport> {
+async function run(
+  project: TempProject,
+  { system, mistake, faults: names = ['follower'] }: Case,
+  recoveryTime = 10,
+): Promise<RunReport> {
   const scheduled = names.map((name) => ({ fault: faults[name], begunAt: 0.5e9, endAt: 1.5e9 }));
   writeFileSync(project.path('faults.json'), JSON.stringify({ timesFrom: 'main-phase', faults: scheduled }));
-  const load = '--time-limit 3 --rate 15 --attempt-timeout 0.3 --operation-timeout 0.6 --recovery-time 10 --seed 1';
+  const load = `--time-limit 3 --rate 15 --attempt-timeout 0.3 --operation-timeout 0.6 --recovery-time ${recoveryTime} --seed 1`;
   const flags = `--config replicated.mjs --system ${system} --set mistake=${mistake},keys=2 --schedule faults.json`;
   return (await simulate(project, `${flags} ${load}`)).report;
 }
@@ -82,17 +86,18 @@ it.each<[string, Case]>([
   expect(summarize(report)).toMatchSnapshot();
 });
 
-it.each(['lead', 'apply'])('the mistake %s shrinks to a script that fails until it is fixed', async (mistake) => {
+it('a stall in the tour shrinks to a script that fails until the store is fixed', async () => {
   using project = smallStores();
-  const { name, outcome } = await run(project, { system: 'declared', mistake });
-  await project.inProcess('shrink', `store/${name}`, '--time-limit', '20');
+  await run(project, { system: 'declared', mistake: 'lead' }, 4);
+  await project.inProcess('shrink');
   copyFileSync(project.path('store/latest/script.json'), project.path('script.json'));
   const replay = async (): Promise<RunReport> =>
     JSON.parse((await project.inProcess('replay', 'script.json', '--json')).out) as RunReport;
+
   const failed = await replay();
+  expect(failed.findings).toMatchObject([{ kind: 'liveness', nodes: ['n3', expect.any(String)] }]);
+  expect(new Set(failed.faults.map(({ variant }) => variant))).toEqual(new Set(['tour']));
+
   replaceText(project, 'replicated.py', 'if me == "n3"', 'if False');
-  const fixed = await replay();
-  expect(failed.outcome.headline).toBe(outcome.headline);
-  expect(failed.findings[0]?.nodes?.[0]).toBe('n3');
-  expect(fixed.outcome.kind).toBe('valid');
+  expect((await replay()).outcome.kind).toBe('valid');
 });

@@ -133,8 +133,7 @@ export class Liveness {
   readonly #isSupervised: boolean;
   /** When the faults of this phase became the only active faults. Null until then. */
   #settledAt: Instant | null = null;
-  /** The number of this phase's faults whose healing has failed. */
-  unhealed = 0;
+  #failedHeals = 0;
 
   /** Returns null if the plan has no liveness phase, or if no claim guarantees progress. */
   static create(
@@ -228,12 +227,17 @@ export class Liveness {
     }
   }
 
+  /** The number of faults, of this round or an earlier one, that have ended but are not confirmed to be healed. */
+  get unhealed(): number {
+    return this.#options.injector.unhealed + this.#failedHeals;
+  }
+
   get isSettled(): boolean {
     return this.#settledAt !== null;
   }
 
   get hasServed(): boolean {
-    return this.#options.injector.unhealed === 0 && this.#requirements.every(({ met }) => met);
+    return this.unhealed === 0 && this.#requirements.every(({ met }) => met);
   }
 
   /** Whether enough calls have failed for a finding, unless one succeeds before the deadline. */
@@ -288,7 +292,7 @@ export class Liveness {
     for (const { id, fault } of this.#faults) {
       mark({ mark: 'end', id, kind: fault.kind });
       faults.heal(id, (answer) => {
-        if (!answer.ok) this.unhealed++;
+        if (!answer.ok) this.#failedHeals++;
         mark({ mark: 'ended', id, kind: fault.kind, held: answer.ok, text: answer.ok ? answer.value : answer.error });
         answered();
       });

@@ -123,11 +123,10 @@ export class Tour {
   }
 
   #startRound(leader: NodeId): void {
-    const { nodes, world, injector, clients, onRound } = this.#options;
+    const { nodes, world, clients, onRound } = this.#options;
     const previous = this.#round;
     this.#cut.push(leader);
     [this.#roundStart, this.#servedAt] = [world.now(), null];
-    const countUnhealed = (): number => injector.unhealed + previous.unhealed;
     this.#round = new Liveness(
       {
         ...this.#options,
@@ -135,7 +134,7 @@ export class Tour {
           active: [],
           stop: (done) => previous.heal(done),
           get unhealed() {
-            return countUnhealed();
+            return previous.unhealed;
           },
         },
         round: this.#cut.length,
