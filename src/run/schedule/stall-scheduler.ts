@@ -81,7 +81,11 @@ export class StallScheduler extends FaultScheduler<Stage> {
   #accepts(now: Instant, { node, thread, count, idle }: StallCandidate): boolean {
     const { context } = this;
     const isOverdue = !this.#hasStalled && now >= this.#after(this.#plan.start, times.overdue);
-    if (idle < times.idle * this.#pace && !isOverdue) return false;
+    // The others do not notice a stall on a node that is cut off, and it would end the partition before their election.
+    const isCutOff = [...context.active.values()].some(
+      ({ fault, nodes }) => fault.kind === 'partition' && nodes.includes(node),
+    );
+    if ((idle < times.idle * this.#pace || isCutOff) && !isOverdue) return false;
     const probability = isOverdue ? 0.2 : probabilities[thread.call] / (1 + count / halvingCount);
     if (!this.random.chance(probability) || context.isQuiet?.(now) === true) return false;
     const isBounded = this.#plan.selection.exceedsAssumptions !== true;
