@@ -45,6 +45,9 @@ export function strictestAssumptions(claims: readonly Pick<Claim, 'assumes'>[]):
   };
 }
 
+/** Returns the history index from which a fault may have an effect. A stall has none while it waits for its site. */
+const startOf = (fault: LoggedFault): number => (isThreadStall(fault.begin.fault) ? fault.confirmed : fault.requested);
+
 /** Describes how the run exceeded the claim's assumptions, or returns null if it did not. */
 export function findExceededAssumption(claim: Claim, conditions: RunConditions): string | null {
   const { nodes, faults, falseSuspicions, clockError } = conditions;
@@ -56,9 +59,6 @@ export function findExceededAssumption(claim: Claim, conditions: RunConditions):
   if (clockError !== undefined && Math.abs(clockError.largest.by) > maxClockError)
     return `${describeOffset(clockError.largest)}, and the claim assumes an error of at most ${formatElapsed(maxClockError)}`;
   let last: string | null = null;
-  // A stall has no effect while it waits for its site.
-  const startOf = (fault: LoggedFault): number =>
-    isThreadStall(fault.begin.fault) ? fault.confirmed : fault.requested;
   for (const start of faults.map(startOf)) {
     const active = faults.filter((fault) => startOf(fault) <= start && start < fault.healConfirmed);
     last =

@@ -12,7 +12,8 @@ import type { NodeFaults } from '../node-faults.ts';
 import { type NodeDisks, type SimulatedParts, getNode } from '../parts.ts';
 import { interveneAtCall, limitSpace } from './call-interventions.ts';
 import { describePowerLosses, listDataLosses } from './power-loss.ts';
-import type { FaultEffect, Reaction } from '../../../core/fault-effects.ts';
+import { type Exit, classifyReaction } from './server-end.ts';
+import type { FaultEffect } from '../../../core/fault-effects.ts';
 
 export type CallFault = Extract<Fault, { kind: 'disk' }> & {
   readonly trouble: Extract<DiskProblem, { type: 'call' | 'nearly-full' }>;
@@ -26,12 +27,6 @@ const timeouts = { site: seconds(5), any: seconds(1) };
 
 /** The id of the faults at the first start, until the schedule injects them. */
 const startId: FaultId = -1;
-
-interface Exit {
-  readonly kind: Reaction;
-  /** How the node ended, as a phrase that follows the node's name, such as `crashed (SIGSEGV)`. */
-  readonly text: string;
-}
 
 interface ArmedFault {
   id: FaultId;
@@ -125,7 +120,7 @@ export class CallFaults {
   /** Must be called when a node has exited after an error. `text` says how, and ends with the node's last output. */
   exited(node: NodeId, text: string): void {
     for (const { evidence, exits } of [...this.#armed.values(), ...this.#early.values()])
-      if (evidence.has(node) && !exits.has(node)) exits.set(node, classifyExit(text));
+      if (evidence.has(node) && !exits.has(node)) exits.set(node, classifyReaction(text));
   }
 
   #arm(id: FaultId, { nodes, trouble }: CallFault): ArmedFault {
@@ -165,19 +160,4 @@ export class CallFaults {
     losses.push(...listDataLosses([loss]));
     return `${node} lost power ${own}; ${describePowerLosses([loss])}`;
   }
-}
-
-/** The signs of an invalid memory access or an unhandled null, as opposed to a deliberate exit or panic. */
-const crashSigns = /\bSIG(?:SEGV|BUS|ILL|FPE)\b|runtime error: |NullPointerException/;
-
-/**
- * Classifies a node's exit as a crash or a deliberate exit. `message` describes the exit, including the signal and the
- * program's output. The exit is a crash if `message` matches `crashSigns`. The returned text quotes a part of
- * `message`.
- */
-export function classifyExit(message: string): Exit {
-  const sign = crashSigns.exec(message);
-  if (sign === null) return { kind: 'exited', text: /^\S+ (.*?)(?:[.:]|$)/m.exec(message)?.[1] ?? 'exited' };
-  const [line = ''] = message.slice(sign.index).split('\n', 1);
-  return { kind: 'crashed', text: `crashed (${line.replace(/[.:]? ?$/, '')})` };
 }

@@ -1,4 +1,5 @@
 /** Explains why a supervised server has ended. */
+import type { Reaction } from '../../../core/fault-effects.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { ProgramError, describeEnd, explainEnd } from '../../program-error.ts';
 import { type ProgramEnd, maxOutputBytes } from '../../program-process.ts';
@@ -24,4 +25,24 @@ export function explainServerEnd(node: NodeId, end: ProgramEnd, output: string, 
     output,
     isInImage ? 'docker' : 'local',
   );
+}
+
+export interface Exit {
+  readonly kind: Reaction;
+  /** How the node ended, as a phrase that follows the node's name, such as `crashed (SIGSEGV)`. */
+  readonly text: string;
+}
+
+/** The signs of an invalid memory access or an unhandled null, as opposed to a deliberate exit or panic. */
+const crashSigns = /\bSIG(?:SEGV|BUS|ILL|FPE)\b|runtime error: |NullPointerException/;
+
+/**
+ * Classifies a node's exit as a crash or a deliberate exit. `message` describes the exit, and it is a crash if the
+ * signal or the program's output in `message` matches `crashSigns`. The returned text quotes a part of `message`.
+ */
+export function classifyReaction(message: string): Exit {
+  const sign = crashSigns.exec(message);
+  if (sign === null) return { kind: 'exited', text: /^\S+ (.*?)(?:[.:]|$)/m.exec(message)?.[1] ?? 'exited' };
+  const [line = ''] = message.slice(sign.index).split('\n', 1);
+  return { kind: 'crashed', text: `crashed (${line.replace(/[.:]? ?$/, '')})` };
 }

@@ -13,9 +13,9 @@ import { formatElapsed } from '../../../core/time-format.ts';
 import { type Cancel, type Instant, instant, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
 import { type Done, type FaultId, type StallWatch, type ThreadStall, failure, success } from '../../faults.ts';
 import type { Timeline } from '../runtime/timeline.ts';
-import { classifyExit } from './call-faults.ts';
 import { readStack } from './call-stack.ts';
 import { generalizePath } from './call-watch.ts';
+import { classifyReaction } from './server-end.ts';
 
 /** How long an injected fault waits for its site. */
 const siteTimeout = seconds(5);
@@ -142,7 +142,7 @@ export class ThreadStalls {
   /** Must be called when a node has exited. Returns true if it did so on purpose, while one of its threads stalled. */
   explainsExit(node: NodeId, message: string): boolean {
     const stall = [...this.#stalls.values()].find(({ held }) => held?.node === node);
-    const { kind, text } = classifyExit(message);
+    const { kind, text } = classifyReaction(message);
     if (stall === undefined || kind !== 'exited') return false;
     stall.exit ??= text;
     return true;
