@@ -5,23 +5,32 @@ import { type StoreSystem, adminFunctions, isStateless } from '../protocol/syste
 import type { Test } from '../run/plan/plan.ts';
 
 /** Returns no line for a protocol or a node program, and for a store that does not replicate its data. */
-export function describeReach({ system, plan }: Test, { count, reached }: SeedTotals): readonly string[] {
+export function describeReach(
+  { system, plan }: Test,
+  { count, reached }: SeedTotals,
+  failsOver: boolean,
+): readonly string[] {
   if (system.kind !== 'store' || reached === undefined || plan.nodes.length < 3 || isStateless(system)) return [];
   const { leaderChange, stall, adminCall } = reached;
   const counts = `${formatCount(leaderChange)} had a change of leader, ${formatCount(stall)} a stalled thread and ${formatCount(adminCall)} an admin call`;
-  const missing = listMissingFields(system);
+  const missing = listMissingFields(system, failsOver);
   return [
     `Of ${pluralize(count, 'seed')}, ${counts}.`,
+    ...(failsOver || system.leadership !== undefined
+      ? []
+      : [
+          'No seed got floods, stalled threads or admin calls unless you named them, because the calibration run did not see two failovers of a single leader. That needs a term from status.',
+        ]),
     ...(missing.length === 0
       ? []
       : ["To test more, add to the store's definition:", ...missing.map((one) => `  ${one}`)]),
   ];
 }
 
-const listMissingFields = (store: StoreSystem): readonly string[] => [
+const listMissingFields = (store: StoreSystem, failsOver: boolean): readonly string[] => [
   ...(store.leadership === 'unreported' ? ['status, so that harness sees the leader and aims faults at it'] : []),
   ...(store.peek === undefined ? ['peek, so that harness compares the replicas at the end of each seed'] : []),
-  ...(adminFunctions(store).length === 0
+  ...(failsOver && adminFunctions(store).length === 0
     ? ['admin, so that harness takes snapshots or transfers the leadership around failovers']
     : []),
   ...(store.converges === undefined

@@ -6,7 +6,7 @@ import { type NemesisList, includesAll, namesVariant } from '../../core/nemesis-
 import type { Random } from '../../core/random.ts';
 import { adminFunctions, isStateless } from '../../protocol/system.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
-import type { Test } from '../../run/plan/plan.ts';
+import { type Test, survivalOf } from '../../run/plan/plan.ts';
 import { failoverRoundPaces } from '../../run/schedule/failover-scheduler.ts';
 import { rounded } from './draw-options.ts';
 
@@ -17,12 +17,14 @@ interface FailoverTurn {
   readonly clients: readonly number[];
   /** For how long new rounds start, in multiples of the time of a failover. */
   readonly paces: number;
+  /** If set, the turn is skipped for other workloads, whose checkers may not cope with many unknown outcomes. */
+  readonly workload?: string;
 }
 
 const threadStalls = 'pause:thread';
 
 const turns: readonly FailoverTurn[] = [
-  { nemeses: [], clients: [100, 200, 300], paces: 2 },
+  { nemeses: [], clients: [100, 200, 300], paces: 2, workload: 'register' },
   { nemeses: ['admin'], clients: [4, 8], paces: 12 },
   { nemeses: [threadStalls], clients: [8], paces: 16 },
 ];
@@ -34,11 +36,11 @@ const period = 3;
  * Returns the nemeses that these seeds add to `--nemesis all`. For `test`, `all` leaves them out, because they are of
  * little use at random times.
  */
-export const listAddedNemeses = (request: PlanRequest, { system, plan }: Test): NemesisList =>
+export const listAddedNemeses = (request: PlanRequest, test: Test): NemesisList =>
   includesAll(request.nemesis)
     ? [
-        ...(adminFunctions(system).length > 0 ? ['admin'] : []),
-        ...(plan.nemeses.includes('pause') ? [threadStalls] : []),
+        ...(adminFunctions(test.system).length > 0 ? ['admin'] : []),
+        ...(test.plan.nemeses.includes('pause') && survivalOf(test) !== 'nothing' ? [threadStalls] : []),
       ]
     : [];
 
@@ -57,6 +59,7 @@ export function drawFailovers(
   const nemesis = ['partition', ...turn.nemeses];
   const namesTargets = namesVariant(base.nemesis?.filter((name) => name !== threadStalls));
   if (seed % period !== 1 || nodeCount < 3 || isStateless(widest.system) || namesTargets) return null;
+  if (turn.workload !== undefined && turn.workload !== widest.plan.workload) return null;
   if (!nemesis.every((name) => usable.includes(name))) return null;
   return {
     nemesis,

@@ -67,6 +67,8 @@ export interface ExploreResult extends CampaignResult<Exploration> {
   /** Returns the test with the options that the seed draws. */
   readonly testFor: (seed: number) => Test;
   readonly shrunk: ShrunkFailure | null;
+  /** Whether the calibration run has shown the failovers that the pattern `failovers` needs. */
+  readonly failsOver: boolean;
   /** The run that decided the outcome in place of the seeds. */
   readonly neverWorked: FinishedRun | undefined;
   /** Whether the seeds used all the time of `for`. */
@@ -87,7 +89,15 @@ export async function explore(
   const result = await runSearch(search, pool, observer, signal);
   const shrunk = willShrink(options, result.report) ? await shrinkFirst(search, result.saved, pool, signal) : null;
   const { range, setup, preparation } = search;
-  return { ...result, range, setup, testFor: planSeed(search), shrunk, neverWorked: preparation?.neverWorked };
+  return {
+    ...result,
+    range,
+    setup,
+    testFor: planSeed(search),
+    shrunk,
+    failsOver: preparation?.measured.failsOver === true,
+    neverWorked: preparation?.neverWorked,
+  };
 }
 
 interface Search {

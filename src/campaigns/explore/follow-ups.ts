@@ -22,7 +22,8 @@ export class FollowUps {
   readonly runSeed = async (seed: number, run: (request: PlanRequest) => Promise<SeedResult>): Promise<SeedResult> => {
     const drawn = this.requestFor(seed);
     const result = await run(drawn);
-    // Only quorum churn takes the same steps whatever the time limit is.
+    // The second run must repeat the first up to the warning. Other patterns would time their faults differently if the
+    // time limit changed.
     if (isFailing(result) || result.lostCommitAfter === undefined || drawn.quorumChurn === undefined) return result;
     // The liveness phase is left out, because it writes.
     const request = { ...drawn, timeLimit: result.lostCommitAfter, liveness: false, recoveryTime: undefined };

@@ -16,7 +16,7 @@ import { type SeedResult, seedResult } from './seed-result.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../../run/plan/expand.ts';
 import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
-import { type Test, faultNemesisNames } from '../../run/plan/plan.ts';
+import { type Test, requiredNemesisNames } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
 import { type TrialRequest, type TrialResult, runTrial } from '../shrink/trial.ts';
 import { catalogue as own } from '../../catalogue/built-in.ts';
@@ -81,7 +81,7 @@ async function runSeed({ request, record, needsHash = true }: SeedJob): Promise<
   const settings = { test, completed, environment, resultsFolder: null, version: '', program: '', limits, signal };
   const finished = await run(needsHash ? settings : { ...settings, environment: seedEnvironment(test) });
   return {
-    result: seedResult(finished, faultNemesisNames(test)),
+    result: seedResult(finished, requiredNemesisNames(test)),
     steps,
     supervisedSeconds: await supervisedCpuSeconds(),
   };

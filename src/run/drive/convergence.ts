@@ -54,6 +54,7 @@ export class ConvergenceCheck {
    * of unknown outcome may take effect at any time, so only a lasting difference shows that a replica is stuck.
    */
   #differences: readonly (Difference & { readonly since: Instant; readonly lasted: number })[] = [];
+  #hasPolled = false;
 
   constructor(options: ConvergenceCheckOptions) {
     this.#options = options;
@@ -64,6 +65,9 @@ export class ConvergenceCheck {
     this.#recoveryTime = isDeclared ? (test.plan.recoveryTime ?? null) : null;
     this.#startedAt = world.now();
     const onRound = (answers: ReadonlyMap<NodeId, Values>): void => {
+      this.#hasPolled = true;
+      // A round in which a node did not answer is no evidence that its difference is gone.
+      if (answers.size < options.nodes.length && findDifferences(answers).length === 0) return;
       const earlier = new Map(this.#differences.map(({ key, since }) => [key, since]));
       this.#differences = findDifferences(answers).map((one) => {
         const since = earlier.get(one.key) ?? world.now();
@@ -76,7 +80,8 @@ export class ConvergenceCheck {
   /** Whether to wait beyond `agreementLimit`, because a replica is still catching up. */
   get isCatchingUp(): boolean {
     const now = this.#options.world.now();
-    const mayBeStuck = this.#differences.length > 0 && now - this.#startedAt < 2 * (this.#recoveryTime ?? 0);
+    const mayBeStuck =
+      (!this.#hasPolled || this.#differences.length > 0) && now - this.#startedAt < 2 * (this.#recoveryTime ?? 0);
     return (mayBeStuck && this.#stuck.length === 0) || this.#poller.isCatchingUp(now);
   }
 

@@ -2,8 +2,10 @@
  * The tour extends the liveness phase of a store: each leader in turn is cut off, and the other nodes must serve again.
  * It finds a node that cannot lead or follow, which goes unnoticed while a majority works without that node.
  *
- * A leader rejoins only when its successor is cut off. It has missed a write by then, so of three nodes, the third must
- * take over. A script records only that it has a tour, because almost any edit changes who wins the elections.
+ * A leader rejoins only when its successor is cut off. By then it has missed a write, so it cannot win the next election.
+ * In a cluster of three, the remaining node must therefore take over.
+ *
+ * A script records only that it has a tour, because almost any edit changes who wins the elections.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { type Duration, type Instant, plus, seconds } from '../../core/time.ts';
@@ -11,7 +13,7 @@ import type { Faults } from '../../environments/faults.ts';
 import { others } from '../../nemesis/grudge.ts';
 import { joinNames } from '../explain/incidents/circumstances.ts';
 import { countLeaderChanges } from '../judge/recording.ts';
-import { canPeek, paceIn } from '../plan/plan.ts';
+import { canPeek, paceIn, type RunPlan } from '../plan/plan.ts';
 import { type MarkOf, marksOf } from '../results/marks.ts';
 import type { Ending } from '../script/script.ts';
 import { findDifferences, listDissenters, readReplicas } from './convergence.ts';
@@ -41,6 +43,10 @@ const leaderTimeout = seconds(2);
 /** The number of keys that are compared at the start of a round. */
 const recentKeys = 8;
 
+/** Whether the user has selected partitions that may isolate any leader. The tour must not inject an excluded fault. */
+const mayCutLeader = ({ nemeses }: RunPlan): boolean =>
+  nemeses.some((name) => name === 'partition' || name === 'partition:primary');
+
 export class Tour {
   readonly #options: TourOptions;
   readonly #isDeclared: boolean;
@@ -49,7 +55,7 @@ export class Tour {
   readonly #cut: NodeId[] = [];
   #round: Liveness;
   /**
-   * The connected nodes whose values differed when the round started. A stall may hide that: once nothing commits, a
+   * The connected nodes whose values differed when the round started. A later comparison may miss them: once nothing commits, a
    * snapshot gives even a stuck follower the latest values.
    */
   #lagging: readonly NodeId[] = [];
@@ -61,7 +67,7 @@ export class Tour {
 
   /** `first` is the ordinary round of the liveness phase. Returns null if the run has no tour. */
   static create(options: TourOptions, first: Liveness): Tour | null {
-    const { system, plan, selections } = options.test;
+    const { system, plan } = options.test;
     if (system.kind !== 'store' || plan.recoveryTime === undefined || plan.nodes.length < 3) return null;
     const isDeclared = system.anyMajorityServes === true;
     const ending = options.script?.ending;
@@ -70,7 +76,7 @@ export class Tour {
       (plan.liveness || paceIn(plan) === undefined) && (countLeaderChanges(marksOf(options.events)) ?? 0) > 0;
     const isWanted =
       ending === undefined
-        ? selections.some(({ nemesis }) => nemesis.needs.includes('partition')) && (isDeclared || isWorthwhile())
+        ? mayCutLeader(plan) && (isDeclared || isWorthwhile())
         : ending.kind === 'liveness' && ending.tour === true;
     return isWanted && system.leadership === undefined ? new Tour(options, first, isDeclared, plan.recoveryTime) : null;
   }
@@ -164,6 +170,11 @@ export class Tour {
       mark({ ...finding, nodes, text: `${when}, ${what}. ${finding.text}` });
       this.#stall = 'reported';
     };
+    // A store with shards or several writers never has a single leader, so its ordinary stall needs no explanation.
+    if (leader === null && cut === undefined) {
+      this.#stall = 'reported';
+      return mark(finding);
+    }
     if (leader === null) return report(healthy, `no leader was found among ${joinNames(healthy)}`);
     this.#stall = 'diagnosing';
     this.#findDissenters(clients.keys, (dissenters) => {

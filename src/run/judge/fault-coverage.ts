@@ -21,6 +21,8 @@ import type { SystemCapabilities } from '../../protocol/system-capabilities.ts';
 export interface FaultCoverageInput {
   /** The names of the run's nemeses that inject faults. */
   readonly nemeses: readonly string[];
+  /** Whether the run is conclusive even if no admin call has succeeded. Default: false. */
+  readonly mayFailAdminCalls?: boolean;
   readonly operations: readonly Operation[];
   readonly faults: readonly LoggedFault[];
   readonly marks: readonly MarkEvent[];
@@ -44,7 +46,9 @@ export function checkFaultCoverage(input: FaultCoverageInput): readonly Coverage
   return [
     ...gaps,
     ...(input.schedule === undefined ? [] : [scheduleFollowed(input, input.schedule)]),
-    ...checkAdminCoverage(input.faults, input.namedTargets ?? []),
+    ...checkAdminCoverage(input.faults, input.namedTargets ?? []).filter(
+      ({ met }) => met || input.mayFailAdminCalls !== true,
+    ),
     faultsInjected(input),
     ...targetsHit(input),
     ...checkUpgradeCoverage(input),

@@ -17,8 +17,8 @@ import {
   keepsKeys,
   scheduleIn,
   scriptIn,
+  requiredNemesisNames,
 } from '../plan/plan.ts';
-import { stallsThreads } from '../schedule/selection.ts';
 import { type MarkEvent, type MarkOf, marksOf } from '../results/marks.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
 import { type RunConditions, excuseFindings } from './assumptions.ts';
@@ -169,9 +169,9 @@ async function runChecks(
   const checked = (await modelReports({ test, events, ...conditions, limits, property, ...eventual })).filter(
     ({ model }) => model !== 'eventual' || scriptIn(plan)?.ending.kind !== 'stop',
   );
-  // A search adds stalls to its failovers without knowing whether the store has a place to stall at.
-  const selections = test.selections.filter((one) => plan.pattern.kind !== 'failovers' || !stallsThreads(one));
-  const requested = { nemeses: faultNemesisNames({ selections }), schedule: scheduleIn(plan) };
+  const nemeses = requiredNemesisNames(test);
+  const mayFailAdminCalls = faultNemesisNames(test).includes('admin') && !nemeses.includes('admin');
+  const requested = { nemeses, mayFailAdminCalls, schedule: scheduleIn(plan) };
   const injected = { ...requested, operations, faults, marks, damaged, advice: capabilitiesOf(test.system).advice };
   const counted = countFailures(test, injected, { models: checked, findings: recorded }, isComplete);
   const compared = checkReplicaCoverage(replicas, counted.models, plan.nodes.length);

@@ -104,7 +104,9 @@ function validateFaultBursts({ plan, selections }: Test): void {
     throw new UsageError(
       '--fault-pattern churn needs a nemesis that can remove nodes from the quorum. Add partition, pause, kill or packets.',
     );
-  const variant = plan.nemeses.find((name) => capable.some((one) => name.startsWith(`${one}:`)));
+  // With failovers, the other nemeses keep their periodic faults.
+  const aimed = pattern === 'failovers' ? ['partition'] : capable;
+  const variant = plan.nemeses.find((name) => aimed.some((one) => name.startsWith(`${one}:`)));
   if (variant !== undefined)
     throw new UsageError(
       `Fault bursts choose their own targets. Use ${variant.replace(/:.*/, '')} instead of ${variant}.`,

@@ -80,7 +80,7 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
     switch (stage.kind) {
       case 'resting':
         if (this.context.isHeldBack?.() === true) return this.#rest(now);
-        // End the main phase right after the last round, because further writes could repair a replica that is stuck.
+        // End the main phase right after the last round, because many more writes could repair a replica that is stuck.
         if (now >= this.#plan.until) return (this.stop(now, effects), effects.finished());
         return this.#inspect(now, false, effects);
       case 'inspecting':

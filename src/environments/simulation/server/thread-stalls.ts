@@ -23,6 +23,8 @@ const siteTimeout = seconds(5);
 const maxLead = seconds(2);
 /** How long a fault lasts after the release, because the thread itself may notice the delay and exit. */
 const reactionTime = milliseconds(100);
+/** How long after the release a deliberate exit is still excused, because an orderly shutdown takes time. */
+const shutdownTime = seconds(10);
 const maxQuotedLength = 200;
 
 interface HeldThread {
@@ -53,6 +55,8 @@ export class ThreadStalls {
   readonly #counts = new Map<string, number>();
   /** When each node has last reached each site. */
   readonly #reachedAt = new Map<string, Instant>();
+  /** When the last stalled thread of each node was released. */
+  readonly #releasedAt = new Map<NodeId, Instant>();
   #watch: (StallWatch & { readonly since: Instant }) | null = null;
   /** The thread that the watch has accepted, until a fault takes it over. */
   #accepted: HeldThread | null = null;
@@ -89,7 +93,7 @@ export class ThreadStalls {
       return true;
     }
     const watch = this.#watch;
-    // A script can select a visit only by its time.
+    // Skip a second visit at the same instant. A script identifies a visit by its time, so it could not repeat that one.
     if (watch === null || now <= Math.max(previous, watch.since)) return false;
     if (!watch.accepts({ node, thread, count: this.#counts.get(site) ?? 1, idle: now - previous })) return false;
     const held = (this.#accepted = hold(Math.max(previous + 1, watch.since + 1, now - maxLead)));
@@ -131,6 +135,7 @@ export class ThreadStalls {
   heal(id: FaultId, _fault: ThreadStall, done: Done<string>): void {
     const stall = this.#stalls.get(id);
     stall?.held?.release();
+    if (stall?.held !== undefined) this.#releasedAt.set(stall.held.node, this.#timeline.now());
     const finish = (): void => {
       this.#stalls.delete(id);
       if (stall?.held === undefined) return done(success('no thread was stalled'));
@@ -139,11 +144,12 @@ export class ThreadStalls {
     this.#timeline.after(reactionTime, finish, false);
   }
 
-  /** Must be called when a node has exited. Returns true if it did so on purpose, while one of its threads stalled. */
+  /** Must be called when a node has exited. Returns true if it did so on purpose, during a stall or shortly after one. */
   explainsExit(node: NodeId, message: string): boolean {
     const stall = [...this.#stalls.values()].find(({ held }) => held?.node === node);
     const { kind, text } = classifyReaction(message);
-    if (stall === undefined || kind !== 'exited') return false;
+    if (kind !== 'exited') return false;
+    if (stall === undefined) return this.#timeline.now() < (this.#releasedAt.get(node) ?? -Infinity) + shutdownTime;
     stall.exit ??= text;
     return true;
   }

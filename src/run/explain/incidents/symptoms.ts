@@ -327,8 +327,10 @@ function describeFinding({ kind, node, text }: FindingReport): string {
   return `${node === '' ? verb : `${node} ${verb}`}: ${firstLine(text)}`;
 }
 
-/** Returns the start time of the last phase that started before `time`. */
-/** Each round of a tour counts as a phase. It starts once its partition is confirmed. */
+/**
+ * Returns the start time of the last phase that started before `time`. Each round of a tour counts as a phase, which
+ * starts once its partition is confirmed.
+ */
 function phaseStartBefore(marks: readonly MarkEvent[], time: number): number {
   const rounds = marks.flatMap(({ mark }) => (mark.mark === 'begin' && mark.variant === tourVariant ? mark.id : []));
   const isStart = ({ mark }: MarkEvent): boolean =>
