@@ -1,5 +1,6 @@
 /** `explore`, `shrink`, `replay` and `matrix` for a user's store. Needs Python, a C compiler and user namespaces. */
-import { beforeEach, expect, it } from 'vitest';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { projectWith, replaceText } from './simulated-stores.ts';
 
@@ -19,6 +20,25 @@ it('finds and shrinks a write that is acknowledged during its sync, and the fixe
   expect([replayed.code, replayed.out]).toEqual([1, expect.stringMatching(/steps +the same/)]);
   replaceText(project, 'store.py', syncLater, syncFirst);
   expect((await project.harness('replay')).code).toBe(0);
+});
+
+it('runs a failing seed once to find it, and once more to save it with its diagram', async () => {
+  using project = await projectWith('Python');
+  replaceText(project, 'store.py', '    data[path] = value\n\n\nclass', '\n\nclass');
+  // Simulated processes have a private /tmp.
+  const shared = mkdtempSync('/var/tmp/harness-');
+  onTestFinished(() => rmSync(shared, { recursive: true }));
+  // Each simulation has one client process, and only that process exposes the garbage collector.
+  appendFileSync(
+    project.path('harness.config.mjs'),
+    `if (process.execArgv.includes('--expose-gc')) (await import('node:fs')).appendFileSync('${shared}/runs', 'run ');`,
+  );
+  const flags = '--node-count 1 --nemesis pause --time-limit 3 --seed 1 --seeds 1 --no-shrink';
+  const { code, out } = await project.harness('explore', ...flags.split(' '));
+  expect([code, out]).toEqual([1, expect.stringContaining('violated linearizability')]);
+  // The first run is the calibration.
+  expect(readFileSync(`${shared}/runs`, 'utf8')).toBe('run run run ');
+  expect(readFileSync(project.path('store/latest/messages.json'), 'utf8')).toContain('"type":"read_ok"');
 });
 
 it('the shards of an exploration of a correct store pass together', async () => {

@@ -28,7 +28,7 @@ it("etcd's client reports events, deletes, compactions and progress notices", as
 const shortRun = '--node-count 1 --concurrency 2 --rate 25 --time-limit 1 --seed 1';
 const ignoreWrites = ['    data[path] = value\n\n\nclass', '\n\nclass'] as const;
 
-it('a violation is repeated for its diagram, although the client turned out to have no cas', async () => {
+it('a violation has a diagram, although the client turned out to have no cas', async () => {
   using project = await projectWith('Python');
   replaceText(project, 'store.py', ...ignoreWrites);
   const { report } = await simulate(project, shortRun);

@@ -222,7 +222,8 @@ function checkDeterminism(search: Search): DeterminismCheck {
   const isRequested = (seed: number): boolean => seed < setup.request.seed + (options.checkDeterminism ?? 0);
   return {
     runsTwice: (result) =>
-      isRequested(result.seed) || (kind.checksRepeats && (result.seed === range.first || isFailing(result))),
+      isRequested(result.seed) ||
+      kind.runsTwice({ isFirst: result.seed === range.first, hasFailed: isFailing(result) }),
     needsHash: isRequested,
     hashesFailures: options.hashesFailures === true,
     describeLimit: (seed) => describeUnrepeatable(planSeed(search)(seed), programName()),

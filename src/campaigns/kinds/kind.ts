@@ -25,8 +25,8 @@ export interface Kind {
   readonly ignoresUnusedNemeses: boolean;
   /** Whether a search without failures saves an undecided seed, for its logs. */
   readonly savesUndecidedSeed: boolean;
-  /** Whether a search runs its first seed and every failure twice, because the simulation may not repeat them. */
-  readonly checksRepeats: boolean;
+  /** Whether a search runs a seed a second time before its verdict, because the simulation may not repeat it. */
+  readonly runsTwice: (seed: { readonly isFirst: boolean; readonly hasFailed: boolean }) => boolean;
   readonly shrinking: Shrinking;
   /** What may have changed if a saved run no longer fails. */
   readonly changeable: string;

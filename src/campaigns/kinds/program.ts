@@ -39,7 +39,7 @@ export const program: Kind = {
   stopsIfFutile: false,
   ignoresUnusedNemeses: true,
   savesUndecidedSeed: false,
-  checksRepeats: true,
+  runsTwice: ({ isFirst, hasFailed }) => isFirst || hasFailed,
   shrinking: {
     budgets: { shrink: 600, explore: 120, matrix: 45 },
     keepsCluster: false,

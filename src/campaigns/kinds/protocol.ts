@@ -10,7 +10,7 @@ export const protocol: Kind = {
   stopsIfFutile: false,
   ignoresUnusedNemeses: false,
   savesUndecidedSeed: false,
-  checksRepeats: false,
+  runsTwice: () => false,
   shrinking: {
     budgets: { shrink: 120, explore: 40, matrix: 15 },
     keepsCluster: false,

@@ -26,7 +26,8 @@ export const store: Kind = {
   stopsIfFutile: true,
   ignoresUnusedNemeses: false,
   savesUndecidedSeed: true,
-  checksRepeats: true,
+  // A failure can take minutes to run. It is compared with the run that saves it instead.
+  runsTwice: ({ isFirst, hasFailed }) => isFirst && !hasFailed,
   shrinking: {
     budgets: { shrink: 1200, explore: 300, matrix: 100 },
     keepsCluster: true,

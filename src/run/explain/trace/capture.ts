@@ -1,13 +1,16 @@
 /**
  * Captures the messages of a simulation by rerunning it up to the end of a time window. The rerun knows the window and
- * the keys, so memory stays bounded however long the run is. Runs that are not saved have no overhead.
+ * the keys, so memory stays bounded however long the run is. Runs that are not saved have no overhead. A program or a
+ * store is expensive to rerun, so its original run keeps its first messages, which usually cover the window.
  */
 import type { HistoryEvent } from 'knossos-ts';
 import { HarnessError } from '../../../core/errors.ts';
 import type { Cluster, Environment, ObservedMessage } from '../../../environments/environment.ts';
+import type { System } from '../../../protocol/system.ts';
 import type { RoleChange } from '../../../report/incident.ts';
 import { type CapturedMessages, MessageSample, type Scope } from './message-sample.ts';
 import { type RecordedStates, StepRecorder } from './step-recorder.ts';
+import { styleOf } from './story-style.ts';
 
 export interface Capture extends CapturedMessages {
   readonly states?: RecordedStates;
@@ -16,16 +19,20 @@ export interface Capture extends CapturedMessages {
 /** The number of messages from which the story of a pass is chosen. */
 const maxPassMessages = 20_000;
 
-/**
- * Keeps the first messages of the original run. A pass of a program or a store takes its story from them, because starting
- * the processes again can take as long as the run.
- */
+/** The number of messages that the original run keeps. A store's segments are truncated, so more of them fit in memory. */
+const maxOpeningMessages = (system: Pick<System, 'kind'>): number =>
+  styleOf(system).hasSegments ? 200_000 : maxPassMessages;
+
+/** Keeps the first messages of the original run in `opening`. */
 export function observeOpening(environment: Environment, opening: ObservedMessage[]): Environment {
   const onMessage = (message: ObservedMessage): void => void opening.push(message);
   return {
     ...environment,
     deploy: (deployment, signal) =>
-      environment.deploy({ ...deployment, onMessage, maxObservedMessages: maxPassMessages }, signal),
+      environment.deploy(
+        { ...deployment, onMessage, maxObservedMessages: maxOpeningMessages(deployment.system) },
+        signal,
+      ),
   };
 }
 
@@ -53,8 +60,11 @@ export async function captureMessages(
 ): Promise<Capture | null> {
   const isPass = focus.incident === undefined;
   const sample = new MessageSample(focus, roles, isPass ? maxPassMessages : undefined);
-  if (isPass && opening !== undefined) {
-    for (const message of opening) sample.add(message);
+  const end = opening?.findIndex(({ sentAt }) => sentAt > focus.window.to) ?? -1;
+  if (opening !== undefined && (isPass || end >= 0 || opening.length < maxOpeningMessages(focus))) {
+    for (const [index, message] of opening.entries())
+      // A message that found its recipient down only after the window was still in flight during the window.
+      sample.add(end >= 0 && index > end && message.fate === 'down' ? { ...message, fate: 'pending' } : message);
     return sample.result();
   }
   const done = new AbortController();
