@@ -18,6 +18,7 @@ export const warningKinds = [
   'discarded-commit',
   'replaced-commit',
   'conflicting-decision',
+  'exit-after-stall',
 ] as const;
 
 export interface NodeWarning {

@@ -53,6 +53,7 @@ it('stalls a thread before a sync, restarts a node that then exits on purpose, a
     proof: { text: 'the thread “rewriter” of n1 stalled before it synced the data folder, in `announce` < `rewrite`' },
     healed: { held: true, text: expect.stringContaining('SIGABRT') },
   });
+  expect(readReport(project).warnings).toMatchObject([{ kind: 'exit-after-stall', nodes: ['n1'] }]);
   expect((await project.inProcess('replay', '--record', 'script.json')).out).toMatch(/steps +the same/);
   const recorded = readOperations(project);
   await project.inProcess('replay', 'script.json');

@@ -404,7 +404,8 @@ export class Servers {
   }
 
   nodeWarnings(): readonly NodeWarning[] {
-    return [...this.#servers].flatMap(([node, { log }]) => log.findDeadThread(node) ?? []);
+    const deadThreads = [...this.#servers].flatMap(([node, { log }]) => log.findDeadThread(node) ?? []);
+    return [...deadThreads, ...this.stalls.warnings.values()];
   }
 
   pendingRestarts(): readonly ObservationOf<'pending-restart'>[] {

@@ -8,6 +8,7 @@
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { increment } from '../../../core/increment.ts';
+import type { NodeWarning } from '../../../core/node-warnings.ts';
 import { type StallSite, describeStallSite, generalizeLine, identifyStallSite } from '../../../core/thread-stalls.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { type Cancel, type Instant, instant, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
@@ -49,6 +50,8 @@ interface Stall {
 }
 
 export class ThreadStalls {
+  /** The first excused exit of each node. An exit alone does not tell a watchdog from an assertion that a race has broken. */
+  readonly warnings: Map<NodeId, NodeWarning> = new Map();
   readonly #timeline: Timeline;
   readonly #stalls = new Map<FaultId, Stall>();
   /** How often each site has been reached, on all nodes together. */
@@ -148,9 +151,14 @@ export class ThreadStalls {
   explainsExit(node: NodeId, message: string): boolean {
     const stall = [...this.#stalls.values()].find(({ held }) => held?.node === node);
     const { kind, text } = classifyReaction(message);
-    if (kind !== 'exited') return false;
-    if (stall === undefined) return this.#timeline.now() < (this.#releasedAt.get(node) ?? -Infinity) + shutdownTime;
-    stall.exit ??= text;
+    const at = this.#timeline.now();
+    const isRecent = stall !== undefined || at < (this.#releasedAt.get(node) ?? -Infinity) + shutdownTime;
+    if (kind !== 'exited' || !isRecent) return false;
+    if (stall !== undefined) stall.exit ??= text;
+    const advice = 'If its log shows a failed assertion and not a watchdog, that is a bug.';
+    const warning = `${node} ${text} after one of its threads had stalled, and was restarted. ${advice}`;
+    if (!this.warnings.has(node))
+      this.warnings.set(node, { kind: 'exit-after-stall', at, nodes: [node], term: 0, text: warning });
     return true;
   }
 
