@@ -3,7 +3,7 @@ import { milliseconds, seconds } from '../../core/time.ts';
 import { failure, success } from '../../environments/faults.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';
 import { shortFaultStyles } from './short-fault-style.ts';
-import { nemesis, run } from './testing/schedule-run.ts';
+import { nemesis, nodes, run } from './testing/schedule-run.ts';
 
 const partition = nemesis('partition', ['any']);
 const admin: Nemesis = { ...nemesis('admin', ['transfer']), needs: ['admin'], ofAdmin: () => partition.variants[0]! };
@@ -51,4 +51,22 @@ test('an admin call that times out is repeated, and then its node is cut off', (
     'transfer on n2',
     'n2 | n1 n3',
   ]);
+});
+
+/** Returns the faults that precede the first admin call of each of 30 seeds. */
+const listCutsForCalls = (more: Partial<Parameters<typeof run>[0]>): Set<string> =>
+  new Set(
+    Array.from({ length: 30 }, (_, seed) => {
+      const targets = runFailovers(4, { nemeses: [partition, admin], seed, ...more }).faults.map((one) => one.targets);
+      return targets.slice(0, Math.max(0, targets.indexOf('transfer on n2'))).join();
+    }).filter((cuts) => !cuts.startsWith('n2')),
+  );
+
+test('admin calls are made with either follower cut off, or with none', () => {
+  expect(listCutsForCalls({})).toEqual(new Set(['n1 | n2 n3', 'n3 | n1 n2', '']));
+});
+
+test('after a thread has stalled, admin calls leave the leader with only the stalled follower', () => {
+  const fault = { kind: 'pause', nodes: nodes.slice(2), thread: { call: 'log', text: '', functions: [] } } as const;
+  expect(listCutsForCalls({ stalls: [{ at: milliseconds(100), fault }] })).toEqual(new Set(['n1 | n2 n3', '']));
 });

@@ -1,9 +1,9 @@
 /**
- * Causes one change of leader after another (`--fault-pattern failovers`). At most one node is cut off at a time, so the
- * others can always serve. A round has up to four steps:
+ * Causes one change of leader after another (`--fault-pattern failovers`). At most one node is cut off at a time. A round
+ * has up to four steps:
  *
- * 1. If admin calls are selected, a follower is cut off, and admin functions are called in quick succession. A call that
- *    times out is repeated, as an operator would do, because the store may not have cleaned up after the first one.
+ * 1. If admin calls are selected, admin functions are called in quick succession, usually while a follower is cut off. A
+ *    call that times out is repeated, as an operator would do, because the store may not have cleaned up after the first.
  * 2. The leader is cut off, and at once gets a write from most of its clients. It appends them to its log, but cannot
  *    commit them.
  * 3. The other nodes get fewer writes than that, and time to compact their logs.
@@ -32,6 +32,8 @@ export interface FailoverPlan extends ShortFaultPlan {
 /** `until` is the end of the stage. The scheduler has no stage while it waits for an admin call to return. */
 type Stage = { readonly until: Instant } & (
   | { readonly kind: 'resting' | 'compacting' }
+  /** A thread has just stalled, often in the middle of an election. */
+  | { readonly kind: 'awaiting-leader' }
   /** The leader is being looked up, for the first step of a round or, after the admin calls, for the second. */
   | { readonly kind: 'inspecting'; readonly hasCalled: boolean }
   | { readonly kind: 'calling'; readonly series: CallSeries }
@@ -41,8 +43,8 @@ type Stage = { readonly until: Instant } & (
 
 /** The admin calls of one round. `node` and `name` describe the next call. */
 interface CallSeries {
-  /** The follower that is cut off. */
-  readonly absent: NodeId;
+  /** The follower that is cut off, if any. */
+  readonly absent: NodeId | null;
   readonly node: NodeId;
   readonly name: string;
   readonly left: number;
@@ -51,13 +53,15 @@ interface CallSeries {
 }
 
 const maxCalls = 16;
+/** The probability that no node is cut off during a series of admin calls. Some functions succeed only with all nodes. */
+const connectedProbability = 0.2;
 /** After this many timeouts in a row, the node is deposed with that work unfinished. */
 const maxTimeouts = 2;
 /** After this many acknowledgments, the majority gets one more concurrent write. */
 const writesPerStep = 8;
 
 /** In multiples of the pace. An admin call that fails after more than `slowCall` is taken to have timed out. */
-const times = { slowCall: 0.2, retry: 0.25, writing: 6, rest: 0.3, maxCut: 100 };
+const times = { slowCall: 0.2, retry: 0.25, writing: 6, rest: 0.3, settle: 0.3, maxCut: 100 };
 
 /** The time that a slow round takes, in multiples of the pace. */
 export const failoverRoundPaces = 8;
@@ -67,8 +71,8 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
   /** The active partition, if any. */
   #cut: FaultId | null = null;
   #pendingCall: { readonly id: FaultId; readonly series: CallSeries } | null = null;
-  /** The leader that the previous round has cut off. */
-  #deposed: NodeId | null = null;
+  /** The node that is most likely to lag: the leader that the previous round has cut off, or a node with a stalled thread. */
+  #lagging: NodeId | null = null;
 
   constructor(plan: FailoverPlan, context: SchedulerContext, random: Random) {
     super(context, random);
@@ -83,6 +87,8 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
         // End the main phase right after the last round, because many more writes could repair a replica that is stuck.
         if (now >= this.#plan.until) return (this.stop(now, effects), effects.finished());
         return this.#inspect(now, false, effects);
+      case 'awaiting-leader':
+        return this.#inspect(now, false, effects);
       case 'inspecting':
         return this.#actOnLeader(now, stage.hasCalled, effects);
       case 'calling':
@@ -95,13 +101,18 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
     }
   }
 
-  /** Ends the round, so that the other nodes can continue without the stalled one. */
-  override onStall(now: Instant, _fault: ThreadStall, effects: ScheduleEffects): void {
+  /**
+   * Ends the round, so that the other nodes can continue without the stalled one. With admin calls, the next round starts
+   * at once instead, so that the calls have to wait for the stalled node.
+   */
+  override onThreadStall(now: Instant, { nodes }: ThreadStall, effects: ScheduleEffects): void {
     if (this.isStopped) return;
     this.#pendingCall = null;
     this.round.close();
     this.#cutOff(now, null, effects);
-    this.#rest(now);
+    this.#lagging = nodes[0] ?? null;
+    if (this.#plan.admin === undefined) this.#rest(now);
+    else this.stage = { kind: 'awaiting-leader', until: this.#after(now, times.settle * this.random.unit()) };
   }
 
   #rest(now: Instant): void {
@@ -117,10 +128,11 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
     const { random, context } = this;
     const leader = anyPrimary(this.closeRound()) ?? random.pick(context.nodes);
     const { admin } = this.#plan;
-    if (admin === undefined || hasCalled || (this.#deposed !== null && random.chance(0.2)))
+    if (admin === undefined || hasCalled || (this.#lagging !== null && random.chance(0.2)))
       return this.#depose(now, leader, effects);
-    // The leader should depend on the node that has just returned, because that node still lags behind.
-    const absent = random.pick(others(context.nodes, this.#deposed === null ? [leader] : [leader, this.#deposed]));
+    // Spare the lagging node, so that the leader depends on it.
+    const followers = others(context.nodes, [leader, this.#lagging ?? leader]);
+    const absent = random.chance(connectedProbability) ? null : random.pick(followers);
     this.#cutOff(now, absent, effects);
     const series = { absent, node: leader, name: random.pick(admin.variants).name, left: maxCalls, timeouts: 0 };
     this.stage = { kind: 'calling', series, until: this.#after(now, 0.3 * random.unit()) };
@@ -147,7 +159,7 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
       ? { timeouts: last.timeouts + 1 }
       : {
           timeouts: 0,
-          node: random.pick(others(context.nodes, [last.absent, last.node])),
+          node: random.pick(others(context.nodes, [last.absent ?? last.node, last.node])),
           name: random.chance(0.2) ? random.pick(this.#plan.admin?.variants ?? []).name : last.name,
         };
     const series = { ...last, ...next, left: last.left - 1 };
@@ -156,7 +168,7 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
 
   #depose(now: Instant, deposed: NodeId, effects: ScheduleEffects): void {
     this.#cutOff(now, deposed, effects);
-    this.#deposed = deposed;
+    this.#lagging = deposed;
     const flood = Math.ceil(this.#plan.clientsPerNode * (0.6 + 0.4 * this.random.unit()));
     for (let sent = 0; sent < flood; sent++) effects.sendRequest(deposed, 'write');
     const left = Math.ceil(flood * (0.2 + 0.4 * this.random.unit()));

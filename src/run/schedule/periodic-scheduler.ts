@@ -82,7 +82,7 @@ export class PeriodicScheduler extends FaultScheduler<Stage> {
   }
 
   /** Ends a partition, so that the other nodes can continue without the stalled one. */
-  override onStall(now: Instant, _fault: Fault, effects: ScheduleEffects): void {
+  override onThreadStall(now: Instant, _fault: Fault, effects: ScheduleEffects): void {
     const record = this.tracker.held?.fault;
     if (record?.fault.kind === 'partition') this.tracker.release(now, record.id, effects);
   }

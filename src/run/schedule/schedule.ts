@@ -298,7 +298,7 @@ function dispatch(scheduler: FaultScheduler, now: Instant, input: ScheduleInput,
     case 'triggered':
       return scheduler.onTrigger?.(now, input.trigger, effects);
     case 'stalled':
-      return scheduler.onStall?.(now, input.fault, effects);
+      return scheduler.onThreadStall?.(now, input.fault, effects);
     case 'completed':
       return scheduler.onOperation?.(now, input, effects);
     case 'order':

@@ -83,7 +83,7 @@ export abstract class FaultScheduler<
   /** Receives the triggers requested with `ScheduleEffects.watchTriggers` and `countSteps`. */
   onTrigger?(now: Instant, trigger: Trigger, effects: ScheduleEffects): void;
   /** Called when a thread has been accepted for a stall. */
-  onStall?(now: Instant, fault: ThreadStall, effects: ScheduleEffects): void;
+  onThreadStall?(now: Instant, fault: ThreadStall, effects: ScheduleEffects): void;
   /** Called when a client operation completes. */
   onOperation?(now: Instant, operation: CompletedOperation, effects: ScheduleEffects): void;
   /** Called when a script orders a fault to be injected or healed. */

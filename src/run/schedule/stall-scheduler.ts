@@ -92,7 +92,7 @@ export class StallScheduler extends FaultScheduler<Stage> {
     return fitsActiveFaults({ kind: 'pause', nodes: [node], thread }, context, isBounded);
   }
 
-  override onStall(now: Instant, fault: ThreadStall, effects: ScheduleEffects): void {
+  override onThreadStall(now: Instant, fault: ThreadStall, effects: ScheduleEffects): void {
     const [node] = fault.nodes;
     if (this.isStopped || node === undefined) return;
     const [min, max] = this.random.chance(shortProbability) ? times.short : times.long;

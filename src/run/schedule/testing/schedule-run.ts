@@ -4,7 +4,7 @@ import { type NodeId, nodeNames } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import { seeded } from '../../../core/random.ts';
 import { instant, milliseconds, plus, seconds, type Duration, type Instant } from '../../../core/time.ts';
-import { type Result, type FaultId, success } from '../../../environments/faults.ts';
+import { type Result, type FaultId, type ThreadStall, success } from '../../../environments/faults.ts';
 import type { CompletedOperation } from '../scheduler.ts';
 import type { Nemesis, NemesisView, PlannedFault } from '../../../nemesis/nemesis.ts';
 import { type RoundOptions, RoundSchedule } from '../real/round-schedule.ts';
@@ -37,6 +37,8 @@ interface Run
   readonly stopAt: Duration;
   /** Client operations to report to the schedule, with their completion times. */
   readonly completed?: readonly (CompletedOperation & { readonly at: Duration })[];
+  /** Thread stalls to report to the schedule, with their start times. */
+  readonly stalls?: readonly { readonly at: Duration; readonly fault: ThreadStall }[];
 }
 
 interface Change {
@@ -73,7 +75,7 @@ export const runRounds = (rounds: RoundOptions, options: Run): RunResult<RoundSc
   runWith((plan) => new RoundSchedule(plan, rounds), options);
 
 function runWith<S extends FaultSchedule>(create: (plan: SchedulePlan) => S, options: Run): RunResult<S> {
-  const { nemeses, seed = 1, stopAt, result = confirmation, completed = [], respond, ...more } = options;
+  const { nemeses, seed = 1, stopAt, result = confirmation, completed = [], stalls = [], respond, ...more } = options;
   const { start, end, inspect, inputDelay, ...plan } = { ...defaultTimes, ...more };
   const selections = nemeses.map((nemesis) => ({ nemesis, variants: nemesis.variants }));
   const schedule = create({ ...plan, selections, nodes, interval, random: seeded(seed) });
@@ -126,6 +128,7 @@ function runWith<S extends FaultSchedule>(create: (plan: SchedulePlan) => S, opt
   queue.push(stopAt, () => step({ kind: 'stop' }));
   step({ kind: 'tick' });
   for (const { at, ...operation } of completed) queue.push(at, () => step({ kind: 'completed', ...operation }));
+  for (const { at, fault } of stalls) queue.push(at, () => step({ kind: 'stalled', fault }));
   for (let turn = 0; queue.size > 0; turn++) {
     if (turn > 100_000) throw new Error('The schedule did not terminate');
     now = instant(queue.nextAt);
