@@ -120,9 +120,11 @@ class RegisterCalls implements Generator {
     this.#replaced = replaced;
   }
 
-  next({ free, random, keyEpoch }: GeneratorContext): GeneratorStep {
+  next({ free, random, keyEpoch, keyToRead }: GeneratorContext): GeneratorStep {
     const { weights, readers, hotFraction, scans } = this.#settings;
     const thread = random.pick(free);
+    if (keyToRead !== undefined && !scans)
+      return { kind: 'call', process: thread.process, call: { f: 'read', key: keyToRead, value: null }, rest: this };
     const keys = this.#keys.inEpoch(keyEpoch);
     const replaced = keys === this.#keys ? this.#replaced : this.#keys.keys.filter((one) => !keys.keys.includes(one));
     if (thread.index < readers && replaced[0] !== undefined) {

@@ -69,6 +69,10 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
     `${nodes.join(', ')} still differed on ${pluralize(keys.length, 'key')}, such as ${keys[0]}, ${formatElapsed(waited)} after the last operation.`,
   'unserving-majority': ({ leader, waited }) =>
     `The other nodes did not serve within ${formatElapsed(waited)} after the leader ${leader} was cut off. If any majority must serve, declare anyMajorityServes: true.`,
+  'abandoned-tour': ({ because, cuts }) =>
+    `The check of anyMajorityServes stopped early, after cutting off ${pluralize(cuts, 'leader')}, because ${because === 'no-leader' ? 'status showed no single leader although the store served' : 'the store needed more than half of the recovery time to serve'}.`,
+  'uncompared-replicas': ({ nodes }) =>
+    `The check of converges left out ${nodes.join(', ')}, because peek kept failing there.`,
   'step-budget': ({ steps }) =>
     `The run was stopped after more than ${formatCount(steps)} steps, far more than its quorum changes and operations should need.`,
   'message-loop': ({ steps, elapsed }) =>

@@ -175,6 +175,10 @@ type DriverObservation =
     }
   /** A store without `anyMajorityServes` did not serve for the time `waited` after its leader was cut off. */
   | { readonly kind: 'unserving-majority'; readonly leader: NodeId; readonly waited: number }
+  /** The check of `anyMajorityServes` ended without a verdict, after this many leaders had been cut off. */
+  | { readonly kind: 'abandoned-tour'; readonly because: 'slow-round' | 'no-leader'; readonly cuts: number }
+  /** The check of `converges` never got the values of these nodes. */
+  | { readonly kind: 'uncompared-replicas'; readonly nodes: readonly string[] }
   | { readonly kind: 'step-budget'; readonly steps: number }
   /** The healthy nodes have taken many steps without recovering. */
   | { readonly kind: 'message-loop'; readonly steps: number; readonly elapsed: number }

@@ -39,6 +39,8 @@ export interface GeneratorContext {
    * Default: 0.
    */
   readonly keyEpoch?: number;
+  /** A key that the next call should read, although the generator may have retired it. A generator may ignore this. */
+  readonly keyToRead?: string | undefined;
 }
 
 /**

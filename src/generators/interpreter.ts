@@ -38,7 +38,12 @@ export type InterpreterInput =
    * Invokes one call immediately, even during a pause. The call uses a thread whose home node is `home`, or any thread
    * if no thread has that home. Does nothing if all eligible threads are busy.
    */
-  | { readonly kind: 'sendRequest'; readonly home: NodeId; readonly accepts: (call: Call) => boolean }
+  | {
+      readonly kind: 'sendRequest';
+      readonly home: NodeId;
+      readonly accepts: (call: Call) => boolean;
+      readonly keyToRead?: string;
+    }
   /** Ends the phase. No more calls are invoked, and `done` follows when the operations in flight have completed. */
   | { readonly kind: 'stop' }
   /** Starts the final phase. Only allowed after `done`. */
@@ -215,13 +220,20 @@ export class Interpreter {
    * invokes the last call drawn. Generators are immutable, so a discarded call has no effect. Threads are tried in a
    * fixed order, which favors clients that have been used before and so are ready immediately.
    */
-  #sendRequest(now: Instant, { home, accepts }: RequestInput, effects: InterpreterEffects): void {
+  #sendRequest(now: Instant, { home, accepts, keyToRead }: RequestInput, effects: InterpreterEffects): void {
     let step: GeneratorStep | null = null;
     const local = this.#threads.filter((thread) => thread.home === home);
     const idle = (local.length > 0 ? local : this.#threads).filter(({ index }) => this.#freeIndex[index] !== -1);
     for (let draw = 0; draw < drawsPerThread * idle.length; draw++) {
       const free = idle.slice(Math.floor(draw / drawsPerThread)).slice(0, 1);
-      const drawn = this.#generator.next({ now, free, threads: this.#threads, random: this.#random, isUrgent: true });
+      const drawn = this.#generator.next({
+        now,
+        free,
+        threads: this.#threads,
+        random: this.#random,
+        isUrgent: true,
+        keyToRead,
+      });
       if (drawn.kind !== 'call') continue;
       step = drawn;
       if (accepts(drawn.call)) break;

@@ -24,6 +24,7 @@ const isolate = (node: string) => ({
 const faults = {
   follower: isolate('n3'),
   leader: isolate('n1'),
+  laterLeader: isolate('n1'),
   pause: { kind: 'pause', nodes: ['n3'] },
   clock: { kind: 'clock', nodes: ['n2'], skew: { type: 'bump', by: 1e9 } },
 };
@@ -40,7 +41,10 @@ async function run(
   { system, mistake, faults: names = ['follower'] }: Case,
   recoveryTime = 10,
 ): Promise<RunReport> {
-  const scheduled = names.map((name) => ({ fault: faults[name], begunAt: 0.5e9, endAt: 1.5e9 }));
+  const scheduled = names.map((name) => ({
+    fault: faults[name],
+    ...(name === 'laterLeader' ? { begunAt: 1.8e9, endAt: 2.8e9 } : { begunAt: 0.5e9, endAt: 1.5e9 }),
+  }));
   writeFileSync(project.path('faults.json'), JSON.stringify({ timesFrom: 'main-phase', faults: scheduled }));
   const load = `--time-limit 3 --rate 15 --attempt-timeout 0.3 --operation-timeout 0.6 --recovery-time ${recoveryTime} --seed 1`;
   const flags = `--config replicated.mjs --system ${system} --set mistake=${mistake},keys=2 --schedule faults.json`;
@@ -75,6 +79,7 @@ it.each<[string, Case]>([
 it.each<[string, Case]>([
   ['is correct', { system: 'declared', mistake: 'none' }],
   ['catches up within the recovery time', { system: 'declared', mistake: 'slow' }],
+  ['has a node that fails every peek', { system: 'declared', mistake: 'hide' }],
   ['stops applying after a clock fault', { system: 'declared', mistake: 'apply', faults: ['follower', 'clock'] }],
   ['cannot lead, but gets no partitions', { system: 'declared', mistake: 'lead', faults: ['pause'] }],
   ['stops applying, but declares nothing', { system: 'undeclared', mistake: 'apply' }],
@@ -84,6 +89,12 @@ it.each<[string, Case]>([
   const report = await run(project, given);
   expect(report.outcome.kind).toBe('valid');
   expect(summarize(report)).toMatchSnapshot();
+});
+
+it('the tour reads the differing keys from a stuck node once it leads, although nothing is declared', async () => {
+  using project = smallStores();
+  const report = await run(project, { system: 'undeclared', mistake: 'serve', faults: ['follower', 'laterLeader'] });
+  expect(report.outcome.kind).toBe('violated');
 });
 
 it('a stall in the tour shrinks to a script that fails until the store is fixed', async () => {

@@ -22,6 +22,7 @@ import type { World } from '../../environments/environment.ts';
 import type { Faults } from '../../environments/faults.ts';
 import { formatElapsed } from '../../core/time-format.ts';
 import { pluralize } from '../../core/format.ts';
+import { others } from '../../nemesis/grudge.ts';
 import { joinNames } from '../explain/incidents/circumstances.ts';
 import { dissentingNodes } from '../judge/replicas.ts';
 import type { Test } from '../plan/plan.ts';
@@ -54,7 +55,8 @@ export class ConvergenceCheck {
    * of unknown outcome may take effect at any time, so only a lasting difference shows that a replica is stuck.
    */
   #differences: readonly (Difference & { readonly since: Instant; readonly lasted: number })[] = [];
-  #hasPolled = false;
+  /** The nodes that have not answered for every key in any round. Null until the first round has ended. */
+  #silent: readonly NodeId[] | null = null;
 
   constructor(options: ConvergenceCheckOptions) {
     this.#options = options;
@@ -65,7 +67,7 @@ export class ConvergenceCheck {
     this.#recoveryTime = isDeclared ? (test.plan.recoveryTime ?? null) : null;
     this.#startedAt = world.now();
     const onRound = (answers: ReadonlyMap<NodeId, Values>): void => {
-      this.#hasPolled = true;
+      this.#silent = others(this.#silent ?? options.nodes, [...answers.keys()]);
       // A round in which a node did not answer is no evidence that its difference is gone.
       if (answers.size < options.nodes.length && findDifferences(answers).length === 0) return;
       const earlier = new Map(this.#differences.map(({ key, since }) => [key, since]));
@@ -81,7 +83,7 @@ export class ConvergenceCheck {
   get isCatchingUp(): boolean {
     const now = this.#options.world.now();
     const mayBeStuck =
-      (!this.#hasPolled || this.#differences.length > 0) && now - this.#startedAt < 2 * (this.#recoveryTime ?? 0);
+      (this.#silent === null || this.#differences.length > 0) && now - this.#startedAt < 2 * (this.#recoveryTime ?? 0);
     return (mayBeStuck && this.#stuck.length === 0) || this.#poller.isCatchingUp(now);
   }
 
@@ -114,13 +116,11 @@ export class ConvergenceCheck {
     return { text: `${time} s after the last operation, the nodes still differ: ${difference}.` };
   }
 
-  /**
-   * Returns a message that some keys could not be compared because every node abstained for them. Null if there are no
-   * such keys.
-   */
-  get abstention(): Observation | null {
-    const keys = this.#poller.unowned();
-    return keys.length === 0 ? null : { kind: 'unowned-keys', count: keys.length, example: String(keys[0]) };
+  /** Says what could not be compared: keys for which every node abstained, or nodes that never answered. */
+  get omission(): Observation | null {
+    const [keys, nodes] = [this.#poller.unowned(), this.#silent ?? this.#options.nodes];
+    if (keys.length > 0) return { kind: 'unowned-keys', count: keys.length, example: String(keys[0]) };
+    return this.#recoveryTime === null || nodes.length === 0 ? null : { kind: 'uncompared-replicas', nodes };
   }
 
   /** Extends the deadline by the time for which the harness was stalled. */

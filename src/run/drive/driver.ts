@@ -640,9 +640,8 @@ class Driver {
   }
 
   #stopConvergence(): void {
-    const abstention = this.#convergence?.abstention ?? null;
-    if (abstention !== null) this.#observe(abstention);
-    const { difference = null, divergence = null } = this.#convergence ?? {};
+    const { omission = null, difference = null, divergence = null } = this.#convergence ?? {};
+    if (omission !== null) this.#observe(omission);
     if (difference !== null) this.#observe(difference);
     if (divergence !== null)
       this.#mark({ mark: 'finding', kind: 'divergence', node: '', at: this.#world.now(), ...divergence });

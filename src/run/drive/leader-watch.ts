@@ -91,14 +91,19 @@ export class LeaderWatch {
     return this.#totals.sums;
   }
 
+  /** Whether the cluster has had a leader, and has neither several replication groups nor several writers. */
+  get hasSingleLeader(): boolean {
+    return splitByGroup(this.#inspections).size <= 1 && this.#leaders.size === 1 && this.leaderless.size === 0;
+  }
+
   /**
    * Returns the one of these nodes that leads in their highest term. Null if there is not exactly one, or if the cluster
    * has several replication groups or several writers.
    */
   leaderAmong(nodes: readonly NodeId[]): NodeId | null {
-    const groups = [...splitByGroup(this.#inspections).values()];
-    if (groups.length > 1 || this.#leaders.size > 1 || this.leaderless.size > 0) return null;
-    const members = [...(groups[0] ?? this.#inspections)].filter(([node]) => nodes.includes(node));
+    if (!this.hasSingleLeader) return null;
+    const [group = this.#inspections] = splitByGroup(this.#inspections).values();
+    const members = [...group].filter(([node]) => nodes.includes(node));
     const term = Math.max(...members.map(([, one]) => one.term ?? 0));
     const [first, second] = members.filter(([, one]) => isLeading(one) && (one.term ?? term) === term);
     return second === undefined ? (first?.[0] ?? null) : null;

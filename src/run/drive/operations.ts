@@ -182,6 +182,12 @@ export class Operations {
     this.#options.interpreter.step(this.#options.world.now(), { kind: 'sendRequest', home, accepts }, this.#effects);
   }
 
+  /** Makes a client whose home node is `home` read `key` now. A workload that cannot do so makes another call. */
+  readKey(home: NodeId, key: string): void {
+    const input = { kind: 'sendRequest', home, accepts: () => true, keyToRead: key } as const;
+    this.#options.interpreter.step(this.#options.world.now(), input, this.#effects);
+  }
+
   /** Starts the final phase. */
   final(done: () => void): void {
     this.#done = done;

@@ -5,9 +5,13 @@
  * A leader rejoins only when its successor is cut off. By then it has missed a write, so it cannot win the next election.
  * In a cluster of three, the remaining node must therefore take over.
  *
+ * The tour writes only to new keys, because a write would hide a difference between the replicas. If they differ on an
+ * older key, each leader is asked for it, so that a client sees the wrong value.
+ *
  * A script records only that it has a tour, because almost any edit changes who wins the elections.
  */
 import type { NodeId } from '../../core/ids.ts';
+import type { ObservationOf } from '../../core/observations.ts';
 import { type Duration, type Instant, plus, seconds } from '../../core/time.ts';
 import type { Faults } from '../../environments/faults.ts';
 import { others } from '../../nemesis/grudge.ts';
@@ -16,7 +20,7 @@ import { countLeaderChanges } from '../judge/recording.ts';
 import { canPeek, paceIn, type RunPlan } from '../plan/plan.ts';
 import { type MarkOf, marksOf } from '../results/marks.ts';
 import type { Ending } from '../script/script.ts';
-import { findDifferences, listDissenters, readReplicas } from './convergence.ts';
+import { type Difference, findDifferences, listDissenters, readReplicas } from './convergence.ts';
 import { owesFullRecovery } from './durability.ts';
 import { toMark } from './event-recorder.ts';
 import type { LeaderWatch } from './leader-watch.ts';
@@ -26,8 +30,8 @@ import type { ScriptPlayer } from './script-player.ts';
 
 export interface TourOptions extends LivenessOptions {
   readonly faults: Pick<Faults, 'inject' | 'heal' | 'peek'>;
-  readonly clients: Pick<Operations, 'pauseClients' | 'keys'>;
-  readonly watch: Pick<LeaderWatch, 'leaderAmong'>;
+  readonly clients: Pick<Operations, 'pauseClients' | 'keys' | 'replaceKeys' | 'readKey'>;
+  readonly watch: Pick<LeaderWatch, 'leaderAmong' | 'hasSingleLeader'>;
   /** The failover time of the store, if the run has measured it. */
   readonly failover: Duration | undefined;
   /** Null unless the run follows a script. */
@@ -42,6 +46,8 @@ const undeclaredRound = { failovers: 5, minTime: seconds(5) };
 const leaderTimeout = seconds(2);
 /** The number of keys that are compared at the start of a round. */
 const recentKeys = 8;
+/** The number of differing keys that are read from each leader. Every read needs an idle client. */
+const maxRereads = 3;
 
 /** Whether the user has selected partitions that may isolate any leader. The tour must not inject an excluded fault. */
 const mayCutLeader = ({ nemeses }: RunPlan): boolean =>
@@ -61,6 +67,10 @@ export class Tour {
   #lagging: readonly NodeId[] = [];
   #roundStart: Instant;
   #servedAt: Instant | null = null;
+  /** The keys of the main phase on which the replicas have not been seen to agree. */
+  #suspectKeys: readonly string[];
+  /** When the reads of those keys from this round's leader have had their time. Null until they are started. */
+  #readsEnd: number | null = null;
   /** When the last call of a script has certainly completed. Null while the script has calls left. */
   #scriptEnd: Instant | null = null;
   #stall: 'none' | 'diagnosing' | 'reported' = 'none';
@@ -87,6 +97,8 @@ export class Tour {
     this.#roundStart = options.world.now();
     this.#isDeclared = isDeclared;
     this.#recoveryTime = recoveryTime;
+    this.#suspectKeys = options.clients.keys;
+    options.clients.replaceKeys();
   }
 
   /** Polls the current round, and starts the next one when it has succeeded. */
@@ -117,22 +129,42 @@ export class Tour {
 
   #advance(): LivenessState {
     const { nodes, world, watch, script } = this.#options;
-    // Nodes reconnect with an exponential backoff, so a long round could use up the recovery time of the next one.
-    const isSlow = this.#elapsed > this.#recoveryTime / 2;
-    if (isSlow || this.#cut.length > nodes.length || script?.player.isExhausted === true) return 'done';
+    if (script?.player.isExhausted === true) return 'done';
     this.#servedAt ??= world.now();
     const leader = watch.leaderAmong(this.#round.plan.healthy);
-    if (leader === null) return world.now() - this.#servedAt < leaderTimeout ? 'running' : 'done';
-    if (others(nodes, [...this.#cut, leader]).length === 0 || !owesFullRecovery(this.#options)) return 'done';
+    if (!watch.hasSingleLeader) return 'done';
+    if (leader === null) return world.now() - this.#servedAt < leaderTimeout ? 'running' : this.#abandon('no-leader');
+    if (this.#readsEnd === null) this.#readSuspectKeys(leader);
+    if (world.now() < (this.#readsEnd ?? Infinity)) return 'running';
+    const isComplete = this.#cut.length > nodes.length || others(nodes, [...this.#cut, leader]).length === 0;
+    if (isComplete || !owesFullRecovery(this.#options)) return 'done';
+    // Nodes reconnect with an exponential backoff, so a long round could use up the recovery time of the next one.
+    if (this.#elapsed > this.#recoveryTime / 2) return this.#abandon('slow-round');
     this.#startRound(leader);
     return 'running';
+  }
+
+  #abandon(because: ObservationOf<'abandoned-tour'>['because']): 'done' {
+    if (this.#isDeclared) this.#options.mark(toMark({ kind: 'abandoned-tour', because, cuts: this.#cut.length }));
+    return 'done';
+  }
+
+  #readSuspectKeys(leader: NodeId): void {
+    const { test, world, clients, script } = this.#options;
+    this.#readsEnd = Infinity;
+    this.#compare(this.#suspectKeys, (differences) => {
+      this.#suspectKeys = differences.map(({ key }) => key);
+      this.#readsEnd = world.now() + (differences.length === 0 ? 0 : test.plan.attemptTimeout);
+      // A script has these reads among its own calls.
+      if (script === null) for (const key of this.#suspectKeys.slice(0, maxRereads)) clients.readKey(leader, key);
+    });
   }
 
   #startRound(leader: NodeId): void {
     const { nodes, world, clients, onRound } = this.#options;
     const previous = this.#round;
     this.#cut.push(leader);
-    [this.#roundStart, this.#servedAt] = [world.now(), null];
+    [this.#roundStart, this.#servedAt, this.#readsEnd] = [world.now(), null, null];
     this.#round = new Liveness(
       {
         ...this.#options,
@@ -155,8 +187,8 @@ export class Tour {
     this.#round.start();
     this.#lagging = [];
     if (this.#isDeclared)
-      this.#findDissenters(clients.keys.slice(-recentKeys), (dissenters) => {
-        this.#lagging = previous.plan.healthy.filter((node) => dissenters.includes(node));
+      this.#compare(clients.keys.slice(-recentKeys), (differences) => {
+        this.#lagging = previous.plan.healthy.filter((node) => listDissenters(differences).includes(node));
       });
   }
 
@@ -166,30 +198,30 @@ export class Tour {
     const [{ healthy }, cut] = [this.#round.plan, this.#cut.at(-1)];
     const leader = watch.leaderAmong(healthy);
     const report = (nodes: readonly NodeId[], what: string): void => {
-      const when = cut === undefined ? 'After the faults had healed' : `After the leader ${cut} was cut off`;
+      const down = others(this.#options.nodes, healthy);
+      const first = down.length === 0 ? 'After the faults had healed' : `Without ${joinNames(down)}`;
+      const when = cut === undefined ? first : `After the leader ${cut} was cut off`;
       mark({ ...finding, nodes, text: `${when}, ${what}. ${finding.text}` });
       this.#stall = 'reported';
     };
     // A store with shards or several writers never has a single leader, so its ordinary stall needs no explanation.
-    if (leader === null && cut === undefined) {
+    if (!watch.hasSingleLeader) {
       this.#stall = 'reported';
       return mark(finding);
     }
     if (leader === null) return report(healthy, `no leader was found among ${joinNames(healthy)}`);
     this.#stall = 'diagnosing';
-    this.#findDissenters(clients.keys, (dissenters) => {
-      const followers = others(healthy, [leader]);
+    this.#compare(clients.keys, (differences) => {
+      const [followers, dissenters] = [others(healthy, [leader]), listDissenters(differences)];
       const lagging = followers.filter((node) => dissenters.includes(node) || this.#lagging.includes(node));
       if (lagging.length > 0) report(lagging, `${joinNames(lagging)} did not keep up with the leader ${leader}`);
       else report([leader, ...followers], `${leader} led ${joinNames(followers)}, but did not serve`);
     });
   }
 
-  #findDissenters(keys: readonly string[], done: (nodes: readonly string[]) => void): void {
+  #compare(keys: readonly string[], done: (differences: readonly Difference[]) => void): void {
     const { test, nodes, faults } = this.#options;
     if (!canPeek(test.system)) return done([]);
-    readReplicas({ nodes, keys, faults, needsOwner: true }, (answers) =>
-      done(listDissenters(findDifferences(answers))),
-    );
+    readReplicas({ nodes, keys, faults, needsOwner: true }, (answers) => done(findDifferences(answers)));
   }
 }

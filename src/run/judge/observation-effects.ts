@@ -41,6 +41,8 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'pod-restarts': 'remark',
   'relay-outages': 'remark',
   'unserving-majority': 'remark',
+  'abandoned-tour': 'remark',
+  'uncompared-replicas': 'remark',
 
   'late-start': 'console-only',
   'ignored-requests': 'console-only',

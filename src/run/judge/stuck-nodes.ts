@@ -16,7 +16,7 @@ const maxQuotes = 2;
 
 /** Adds to each finding that names stuck nodes the lines that they repeated during the recovery time. */
 export async function quoteStuckNodes(
-  { plan: { recoveryTime } }: Test,
+  { plan: { recoveryTime, nodes: all } }: Test,
   findings: readonly FindingReport[],
   { marks, faults }: Pick<InjectedRun, 'marks' | 'faults'>,
   readLogs: ReadLogs,
@@ -25,12 +25,16 @@ export async function quoteStuckNodes(
   const read = withNodeNames(withoutTeardown(readLogs, marks), marks);
   const quote = async (finding: FindingReport): Promise<FindingReport> => {
     const { at, text, nodes = [] } = finding;
-    // A healthy node also keeps logging that it cannot reach a node that is cut off.
     const cut = faults.flatMap(({ begin, active }) => (active.from <= at && at <= active.to ? begin.nodes : []));
+    // A healthy node also keeps logging that it cannot reach a node that is cut off. Such a line names no other peer.
+    const isAboutCut = (line: { readonly node: string; readonly text: string }): boolean => {
+      const peers = wordsOf(line.text).filter((word) => word !== line.node && all.some((node) => node === word));
+      return peers.length > 0 && peers.every((peer) => cut.includes(peer));
+    };
     const readRecent: ReadLogs = (onLine) =>
       read((line) => {
         const isRecent = at - recoveryTime <= line.at && line.at <= at;
-        if (isRecent && !wordsOf(line.text).some((word) => cut.includes(word))) onLine(line);
+        if (isRecent && !isAboutCut(line)) onLine(line);
       });
     const quotes: string[] = [];
     for (const node of nodes) {
