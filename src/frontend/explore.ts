@@ -205,7 +205,7 @@ function printResult({ options, terminal, rows, workFlags, summaries }: View, re
   for (const warning of result.saved.flatMap(formatSaveWarnings)) terminal.note(warning);
   if (report.outcome.exitCode !== 0) return;
   const test = planTest(setup, setup.request.seed);
-  for (const line of describeReach(test, totals, result.failsOver)) terminal.note(line);
+  for (const line of describeReach(test, totals, result.replacesLeader)) terminal.note(line);
   noteUnusedNemeses(terminal, test, totals);
 }
 

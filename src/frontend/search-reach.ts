@@ -8,18 +8,18 @@ import type { Test } from '../run/plan/plan.ts';
 export function describeReach(
   { system, plan }: Test,
   { count, reached }: SeedTotals,
-  failsOver: boolean,
+  replacesLeader: boolean,
 ): readonly string[] {
   if (system.kind !== 'store' || reached === undefined || plan.nodes.length < 3 || isStateless(system)) return [];
   const { leaderChange, stall, adminCall } = reached;
   const counts = `${formatCount(leaderChange)} had a change of leader, ${formatCount(stall)} a stalled thread and ${formatCount(adminCall)} an admin call`;
-  const missing = listMissingFields(system, failsOver);
+  const missing = listMissingFields(system, replacesLeader);
   return [
     `Of ${pluralize(count, 'seed')}, ${counts}.`,
-    ...(failsOver || system.leadership !== undefined
+    ...(replacesLeader || system.leadership !== undefined
       ? []
       : [
-          'No seed got floods, stalled threads or admin calls unless you named them, because the calibration run did not see two failovers of a single leader. That needs a term from status.',
+          'No seed got floods, stalled threads or admin calls unless you named them, because the calibration run did not see a single leader being replaced within 10 s.',
         ]),
     ...(missing.length === 0
       ? []
@@ -27,10 +27,10 @@ export function describeReach(
   ];
 }
 
-const listMissingFields = (store: StoreSystem, failsOver: boolean): readonly string[] => [
+const listMissingFields = (store: StoreSystem, replacesLeader: boolean): readonly string[] => [
   ...(store.leadership === 'unreported' ? ['status, so that harness sees the leader and aims faults at it'] : []),
   ...(store.peek === undefined ? ['peek, so that harness compares the replicas at the end of each seed'] : []),
-  ...(failsOver && adminFunctions(store).length === 0
+  ...(replacesLeader && adminFunctions(store).length === 0
     ? ['admin, so that harness takes snapshots or transfers the leadership around failovers']
     : []),
   ...(store.converges === undefined

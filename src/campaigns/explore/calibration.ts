@@ -22,14 +22,11 @@ import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';
 import type { RunSettings } from '../../run/settings.ts';
 import { type Setup, planTest } from '../run-test.ts';
+import type { FailoverFacts } from './draw-failovers.ts';
 import { rounded } from './draw-options.ts';
 import { defaultTimeout } from './draw-program.ts';
 
-export interface Measurements {
-  /** The estimated longest timeout, in milliseconds. */
-  readonly timeout: number;
-  /** Whether the nodes form one replication group, which replaced an isolated leader more than once. */
-  readonly failsOver: boolean;
+export interface Measurements extends FailoverFacts {
   /** The time that the slowest function takes at best, in milliseconds. 0 if it is unknown. */
   readonly latency: number;
 }
@@ -82,7 +79,7 @@ interface Method {
   readonly messages?: ObservedMessage[];
 }
 
-interface CalibrationRun extends Pick<Calibration, 'failsOver' | 'findings' | 'restoresState'> {
+interface CalibrationRun extends Pick<Calibration, 'replacesLeader' | 'failsOver' | 'findings' | 'restoresState'> {
   /** The time from the start of the cluster until its first leader, in nanoseconds. Null if there was none. */
   readonly firstElection: number | null;
   /** The duration of each failover, in nanoseconds. */
@@ -129,8 +126,9 @@ export async function observeElections(
   if (failure !== undefined)
     throw new UnsupportedError(folder === null ? failure : `${failure}\nThe logs and files are in ${folder.path}`);
   const { firstElection = null, failovers = [] } = deployed[0]?.isolator ?? {};
-  const failsOver = failovers.length > 1 && (report.groups ?? report.fixedRoles) === undefined;
-  return { firstElection, failovers, history, failsOver, findings, restoresState };
+  const replacesLeader = !isSlow(failovers[0] ?? Infinity) && (report.groups ?? report.fixedRoles) === undefined;
+  const failsOver = replacesLeader && failovers.length > 1;
+  return { firstElection, failovers, history, replacesLeader, failsOver, findings, restoresState };
 }
 
 /**

@@ -10,22 +10,37 @@ import { type Test, survivalOf } from '../../run/plan/plan.ts';
 import { failoverRoundPaces } from '../../run/schedule/failover-scheduler.ts';
 import { rounded } from './draw-options.ts';
 
+/** What the calibration run has shown about the failovers of a system. */
+export interface FailoverFacts {
+  /** The estimated longest timeout, in milliseconds. */
+  readonly timeout: number;
+  /** Whether the nodes form one replication group, which replaced an isolated leader within 10 s. */
+  readonly replacesLeader: boolean;
+  /** Whether that happened more than once. The calibration tries a second time only if the leaders report terms. */
+  readonly failsOver: boolean;
+}
+
 interface FailoverTurn {
   /** The nemeses to add to `partition`. The turn is skipped unless the search may use them all. */
   readonly nemeses: readonly string[];
+  /** Further nemeses to add if the search may use them. */
+  readonly optional?: readonly string[];
   /** The choices for the number of clients per node, which limits the writes that a cut-off leader gets. */
   readonly clients: readonly number[];
   /** For how long new rounds start, in multiples of the time of a failover. */
   readonly paces: number;
-  /** If set, the turn is skipped for other workloads, whose checkers may not cope with many unknown outcomes. */
-  readonly workload?: string;
+  /**
+   * Whether the turn floods the leader's log. That needs the workload `register`, because other checkers may not cope with
+   * many unknown outcomes. It also needs a store with terms, because the others often limit their connections.
+   */
+  readonly floods?: true;
 }
 
 const threadStalls = 'pause:thread';
 
 const turns: readonly FailoverTurn[] = [
-  { nemeses: [], clients: [100, 200, 300], paces: 2, workload: 'register' },
-  { nemeses: ['admin'], clients: [4, 8], paces: 12 },
+  { nemeses: [], clients: [100, 200, 300], paces: 2, floods: true },
+  { nemeses: ['admin'], optional: [threadStalls], clients: [4, 8], paces: 16 },
   { nemeses: [threadStalls], clients: [8], paces: 16 },
 ];
 
@@ -44,14 +59,18 @@ export const listAddedNemeses = (request: PlanRequest, test: Test): NemesisList 
       ]
     : [];
 
-/**
- * Returns the fields that replace those of an ordinary seed, or null if this seed stays ordinary. `base` is the user's
- * request, and `pace` is the time of a failover in seconds.
- */
+interface Seed extends Pick<FailoverFacts, 'failsOver'> {
+  readonly seed: number;
+  readonly nodeCount: number;
+  /** The time of a failover, in seconds. */
+  readonly pace: number;
+}
+
+/** Returns the fields that replace those of an ordinary seed, or null if this seed stays ordinary. `base` is the user's request. */
 export function drawFailovers(
   base: PlanRequest,
   widest: Test,
-  { seed, nodeCount, pace }: { readonly seed: number; readonly nodeCount: number; readonly pace: number },
+  { seed, nodeCount, pace, failsOver }: Seed,
   random: Random,
 ): Partial<PlanRequest> | null {
   const usable = [...widest.plan.nemeses, ...listAddedNemeses(base, widest)];
@@ -59,10 +78,10 @@ export function drawFailovers(
   const nemesis = ['partition', ...turn.nemeses];
   const namesTargets = namesVariant(base.nemesis?.filter((name) => name !== threadStalls));
   if (seed % period !== 1 || nodeCount < 3 || isStateless(widest.system) || namesTargets) return null;
-  if (turn.workload !== undefined && turn.workload !== widest.plan.workload) return null;
+  if (turn.floods && !(failsOver && widest.plan.workload === 'register')) return null;
   if (!nemesis.every((name) => usable.includes(name))) return null;
   return {
-    nemesis,
+    nemesis: [...nemesis, ...(turn.optional ?? []).filter((name) => usable.includes(name))],
     faultPattern: 'failovers',
     faultBursts: pace,
     timeLimit: base.timeLimit ?? rounded((turn.paces + failoverRoundPaces) * pace),

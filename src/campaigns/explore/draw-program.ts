@@ -15,7 +15,7 @@ import { type Test, claimsOf, survivalOf } from '../../run/plan/plan.ts';
 import { groupSelections } from '../../run/plan/selection-groups.ts';
 import { type DeepTurn, programTurn, storeTurn } from './deep-turns.ts';
 import { drawBurstNemeses } from './draw-fault-bursts.ts';
-import { drawFailovers } from './draw-failovers.ts';
+import { type FailoverFacts, drawFailovers } from './draw-failovers.ts';
 import { drawWorkload, logUniform, rounded, userSettings } from './draw-options.ts';
 import { drawChurnKeys, drawChurnNemeses } from './draw-quorum-churn.ts';
 import { type Search, type SearchPolicy, searches } from './searches.ts';
@@ -117,7 +117,7 @@ export function drawProgramRun(
   widest: Test,
   seed: number,
   search: Search,
-  measured: { readonly timeout: number; readonly failsOver: boolean } = { timeout: defaultTimeout, failsOver: false },
+  measured: FailoverFacts = { timeout: defaultTimeout, replacesLeader: false, failsOver: false },
 ): PlanRequest {
   const random = seeded(seed).fork('program');
   const style = styleOf(widest);
@@ -130,9 +130,9 @@ export function drawProgramRun(
   const size = turn ? (turn.nodeCount ?? 3) : random.fork('nodes').pick(style.nodeCounts);
   const nodeCount = base.nodeCount ?? (needsSpare ? 5 : size);
   const drawing = { base, widest, style, nodeCount, pace, turn };
-  const mayFailOver = style === store && measured.failsOver && searches[search].isDeep === true;
+  const mayFailOver = style === store && measured.replacesLeader && searches[search].isDeep === true;
   const failovers = mayFailOver
-    ? drawFailovers(base, widest, { seed, nodeCount, pace }, random.fork('failovers'))
+    ? drawFailovers(base, widest, { seed, nodeCount, pace, failsOver: measured.failsOver }, random.fork('failovers'))
     : null;
   const faults: Faults = failovers ?? drawFaults(drawing, searches[search], random.fork('faults'));
   // Without churn, calls go to random nodes, and too few would succeed in a program whose followers refuse them.

@@ -67,8 +67,8 @@ export interface ExploreResult extends CampaignResult<Exploration> {
   /** Returns the test with the options that the seed draws. */
   readonly testFor: (seed: number) => Test;
   readonly shrunk: ShrunkFailure | null;
-  /** Whether the calibration run has shown the failovers that the pattern `failovers` needs. */
-  readonly failsOver: boolean;
+  /** Whether the calibration run has shown the failover that the pattern `failovers` needs. */
+  readonly replacesLeader: boolean;
   /** The run that decided the outcome in place of the seeds. */
   readonly neverWorked: FinishedRun | undefined;
   /** Whether the seeds used all the time of `for`. */
@@ -95,7 +95,7 @@ export async function explore(
     setup,
     testFor: planSeed(search),
     shrunk,
-    failsOver: preparation?.measured.failsOver === true,
+    replacesLeader: preparation?.measured.replacesLeader === true,
     neverWorked: preparation?.neverWorked,
   };
 }
@@ -164,7 +164,10 @@ async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signa
   return {
     ...search,
     preparation,
-    seeds: new FollowUps(createSwarm(request, setup.chosen, setup.catalogue, options.search, measured)),
+    seeds: new FollowUps(
+      createSwarm(request, setup.chosen, setup.catalogue, options.search, measured),
+      measured.failsOver,
+    ),
   };
 }
 

@@ -28,3 +28,16 @@ test('a follow-up that does not fail leaves the result of the seed unchanged', a
 test.each([fakeSeedResult(1), { ...violated, lostCommitAfter: 1 }])('another seed runs once: $kind', async (result) => {
   expect(await follow(result)).toEqual({ requests: [drawn], result, saved: drawn });
 });
+
+test.each([
+  ['gets a tour', false, true, [false, true]],
+  ['is not repeated if it has had one', true, true, [true]],
+  ['is not repeated if the store needs all its nodes', false, false, [false]],
+])('a seed whose replicas differed %s', async (_name, liveness, failsOver, expected) => {
+  const runs: unknown[] = [];
+  await new FollowUps(() => ({ system: 'kv', seed: 1, liveness }), failsOver).runSeed(1, async (request) => {
+    runs.push(request.liveness);
+    return fakeSeedResult(1, { hasDifferingReplicas: true });
+  });
+  expect(runs).toEqual(expected);
+});

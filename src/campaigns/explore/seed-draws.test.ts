@@ -124,6 +124,7 @@ describe('the swarm of a store', () => {
   ): readonly Test['plan'][] {
     const draw = createSwarm({ system: 'etcd', nemesis: ['all'], seed: 0, ...more }, chosen, withStores, search, {
       timeout,
+      replacesLeader: true,
       failsOver: true,
       latency: 0,
     });
@@ -163,6 +164,20 @@ describe('the swarm of a store', () => {
     expect(new Set(beside(['kill', 'partition']))).toEqual(new Set(['kill', 'partition']));
   });
 
+  const [flood, admin, stalls] = ['partition', 'partition,admin,pause:thread', 'partition,pause:thread'];
+  it.each<[string, Partial<Measurements>, readonly string[]]>([
+    ['a store with terms', { failsOver: true }, [flood, admin, stalls]],
+    ['a store without terms', {}, [admin, stalls]],
+    ['a store that replaces no leader', { replacesLeader: false }, []],
+  ])('draws the failovers that suit %s', (_, seen, expected) => {
+    const measured = { timeout: 1000, replacesLeader: true, failsOver: false, latency: 0, ...seen };
+    const draw = createSwarm({ system: 'etcd', nemesis: ['all'], seed: 0 }, chosen, withStores, 'deep', measured);
+    const drawn = Array.from({ length: 9 }, (__, seed) => draw(seed));
+    expect(drawn.flatMap(({ faultPattern, nemesis }) => (faultPattern === 'failovers' ? String(nemesis) : []))).toEqual(
+      expected,
+    );
+  });
+
   it('has quorum churn and fault bursts, which are timed by the failovers, and long faults', () => {
     const kinds = drawPlans(4000).map(
       ({ pattern }) => `${paceIn({ pattern })} ${pattern.kind === 'churn' ? 'churn' : ''}`,
@@ -186,6 +201,7 @@ describe('the swarm of a store', () => {
     const request = { system: 'etcd', nemesis: ['all'], seed: 0, liveness: true, ...more };
     const draw = createSwarm(request, chosen, withStores, search, {
       timeout: 1000,
+      replacesLeader: true,
       failsOver: true,
       latency: 0,
       ...seen,

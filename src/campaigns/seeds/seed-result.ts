@@ -36,6 +36,8 @@ export interface SeedResult {
   readonly warnings?: readonly NodeWarning[];
   /** The seconds from the start of the main phase to the first warning that a committed entry was lost, if any. */
   readonly lostCommitAfter?: number;
+  /** Set if the replicas of a store still differed at the end of the run. */
+  readonly hasDifferingReplicas?: true;
   /** The last fault that has affected a single disk call, and how its nodes reacted. */
   readonly affectedCall?: {
     readonly evidence: string;
@@ -148,6 +150,7 @@ export function seedResult(
     findings: findings.map(({ kind }) => kind),
     ...(report.warnings === undefined ? {} : { warnings: report.warnings }),
     ...findLostCommit(report, history),
+    ...(report.differingReplicas && { hasDifferingReplicas: true }),
     ...(atCall && {
       affectedCall: { evidence: atCall.proof.text, reaction: atCall.healed.text, effects: atCall.effects ?? [] },
     }),
