@@ -3,7 +3,8 @@
  * see. Before a run can be planned, src/catalogue/resolve-store.ts must turn the store into a `StoreSystem`.
  */
 import type { Origin, ResolvedOrigin } from '../protocol/origin.ts';
-import { type ServiceSystem, type StoreSystem, toServiceSystem, withFields } from '../protocol/system.ts';
+import { toServiceSystem, withFields } from '../protocol/public-system.ts';
+import type { ServiceSystem, StoreSystem } from '../protocol/system.ts';
 import { createStore } from './create-store.ts';
 import type { StoreClient, StoreDefinition } from './definition.ts';
 import { readOrigin } from './origin.ts';

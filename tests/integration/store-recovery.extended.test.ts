@@ -1,5 +1,5 @@
 /** The verdicts on a store in which one node does not recover with the others. */
-import { copyFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
@@ -95,6 +95,18 @@ it('the tour reads the differing keys from a stuck node once it leads, although 
   using project = smallStores();
   const report = await run(project, { system: 'undeclared', mistake: 'serve', faults: ['follower', 'laterLeader'] });
   expect(report.outcome.kind).toBe('violated');
+  const events = readFileSync(project.path('store/latest/history.jsonl'), 'utf8')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  const [tour, heal] = [
+    events.findIndex(({ value }) => value?.variant === 'tour'),
+    events.findIndex(({ value }) => value?.phase === 'heal'),
+  ];
+  const answered = events
+    .slice(tour, heal)
+    .filter(({ type, key, node }) => type === 'ok' && node === 'n3' && ['k1', 'k2'].includes(key));
+  expect(new Set(answered.map(({ f }) => f))).toEqual(new Set(['read']));
 });
 
 it('a stall in the tour shrinks to a script that fails until the store is fixed', async () => {

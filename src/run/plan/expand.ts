@@ -9,6 +9,7 @@ import { listProperties } from '../../generators/workload.ts';
 import { churnPresets } from '../schedule/churn/profile.ts';
 import { patternNames } from '../schedule/real/pattern.ts';
 import { forStore, listNemeses, parseSelection, readSelection, withRoles } from '../schedule/selection.ts';
+import { toPublicSystem } from '../../protocol/public-system.ts';
 import {
   type Bug,
   type Claim,
@@ -18,7 +19,6 @@ import {
   anyConsistencyModels,
   findGuarantee,
   isQueueModel,
-  toPublicSystem,
 } from '../../protocol/system.ts';
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { currentOptionName, renameKeys } from '../../core/aliases.ts';
