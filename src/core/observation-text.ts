@@ -70,7 +70,7 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
   'unserving-majority': ({ leader, waited }) =>
     `The other nodes did not serve within ${formatElapsed(waited)} after the leader ${leader} was cut off. If any majority must serve, declare anyMajorityServes: true.`,
   'abandoned-tour': ({ because, cuts }) =>
-    `The check of anyMajorityServes stopped early, after cutting off ${pluralize(cuts, 'leader')}, because ${because === 'no-leader' ? 'status showed no single leader although the store served' : 'the store needed more than half of the recovery time to serve'}.`,
+    `The check of anyMajorityServes stopped ${cuts === 0 ? 'before its first cut' : `after ${pluralize(cuts, 'cut')}`}, because ${because === 'no-leader' ? 'status showed no single leader although the store served' : 'the store needed more than half of the recovery time to serve'}.`,
   'uncompared-replicas': ({ nodes }) =>
     `The check of converges left out ${nodes.join(', ')}, because peek kept failing there.`,
   'step-budget': ({ steps }) =>

@@ -4,7 +4,7 @@
  * the claim is not checked.
  */
 import type { NodeId } from '../core/ids.ts';
-import { type Fault, failsDiskCalls, isGraceful, losesUnsyncedData, isThreadStall } from '../environments/faults.ts';
+import { type Fault, failsDiskCalls, isGraceful, losesUnsyncedData } from '../environments/faults.ts';
 import type { Assumptions } from './nemesis.ts';
 
 export const noLimits: Assumptions = { maxDrift: null, maxDown: null };
@@ -86,17 +86,12 @@ function unavailableNodes(fault: Fault): readonly NodeId[] {
   return fault.kind === 'membership' && fault.leads !== true ? [fault.node] : [];
 }
 
-/** Whether the fault may lose in-memory state or break the disk. A node may exit when one of its threads stalls. */
+/** Whether the fault may lose in-memory state or break the disk. */
 const isCrash = (fault: Fault): boolean =>
-  fault.kind === 'kill' ||
-  fault.kind === 'corrupt' ||
-  isThreadStall(fault) ||
-  (fault.kind === 'disk' && fault.trouble.type !== 'slow');
+  fault.kind === 'kill' || fault.kind === 'corrupt' || (fault.kind === 'disk' && fault.trouble.type !== 'slow');
 
 function describeCrash(fault: Fault): string {
   if (failsDiskCalls(fault)) return 'a node had a disk error, and the claim assumes that none does';
-  if (isThreadStall(fault))
-    return 'a stalled thread may make its node exit, and the claim assumes that no node crashes';
   if (!isGraceful(fault)) return 'a node crashed, and the claim assumes that none does';
   return `a node was ${'upgrade' in fault ? 'upgraded' : 'stopped'}, and the claim assumes that none restarts`;
 }

@@ -5,6 +5,7 @@ import { constants } from 'node:os';
 import { beforeEach, expect, it } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
+import { replaceText } from './simulated-stores.ts';
 import { smallStores } from './small-stores.ts';
 import type { CommandResult, TempProject } from './temp-project.ts';
 
@@ -58,6 +59,14 @@ it('stalls a thread before a sync, restarts a node that then exits on purpose, a
   const recorded = readOperations(project);
   await project.inProcess('replay', 'script.json');
   expect(readOperations(project)).toEqual(recorded);
+});
+
+it('judges a store that survives no crash, unless a stall makes its node exit', async () => {
+  using project = smallStores(store);
+  replaceText(project, 'harness.config.mjs', "survives: 'kill'", "survives: 'nothing'");
+  expect((await runStore(project, 'pause:thread', 'mistake=true')).code).toBe(1);
+  expect((await runStore(project, 'pause:thread', `watchdog=${constants.signals.SIGABRT}`)).code).toBe(2);
+  expect(readReport(project).outcome.reasons.join()).toContain('does not promise to recover from a crash');
 });
 
 it('blames a node that crashes after a stall', async () => {

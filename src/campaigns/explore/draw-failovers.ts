@@ -6,7 +6,7 @@ import { type NemesisList, includesAll, namesVariant } from '../../core/nemesis-
 import type { Random } from '../../core/random.ts';
 import { adminFunctions, isStateless } from '../../protocol/system.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
-import { type Test, survivalOf } from '../../run/plan/plan.ts';
+import type { Test } from '../../run/plan/plan.ts';
 import { failoverRoundPaces } from '../../run/schedule/failover-scheduler.ts';
 import { rounded } from './draw-options.ts';
 
@@ -23,15 +23,16 @@ export interface FailoverFacts {
 interface FailoverTurn {
   /** The nemeses to add to `partition`. The turn is skipped unless the search may use them all. */
   readonly nemeses: readonly string[];
-  /** Further nemeses to add if the search may use them. */
-  readonly optional?: readonly string[];
+  /** The probability of adding thread stalls too. Some seeds must lack them, because a stall excuses an exit of its node. */
+  readonly stalls?: number;
   /** The choices for the number of clients per node, which limits the writes that a cut-off leader gets. */
   readonly clients: readonly number[];
   /** For how long new rounds start, in multiples of the time of a failover. */
   readonly paces: number;
   /**
    * Whether the turn floods the leader's log. That needs the workload `register`, because other checkers may not cope with
-   * many unknown outcomes. It also needs a store with terms, because the others often limit their connections.
+   * many unknown outcomes. Stores without terms, such as ZooKeeper and PostgreSQL, are excluded, because their default
+   * connection limits are too low.
    */
   readonly floods?: true;
 }
@@ -40,7 +41,7 @@ const threadStalls = 'pause:thread';
 
 const turns: readonly FailoverTurn[] = [
   { nemeses: [], clients: [100, 200, 300], paces: 2, floods: true },
-  { nemeses: ['admin'], optional: [threadStalls], clients: [4, 8], paces: 16 },
+  { nemeses: ['admin'], stalls: 0.7, clients: [4, 8], paces: 16 },
   { nemeses: [threadStalls], clients: [8], paces: 16 },
 ];
 
@@ -55,7 +56,7 @@ export const listAddedNemeses = (request: PlanRequest, test: Test): NemesisList 
   includesAll(request.nemesis)
     ? [
         ...(adminFunctions(test.system).length > 0 ? ['admin'] : []),
-        ...(test.plan.nemeses.includes('pause') && survivalOf(test) !== 'nothing' ? [threadStalls] : []),
+        ...(test.plan.nemeses.includes('pause') ? [threadStalls] : []),
       ]
     : [];
 
@@ -80,8 +81,10 @@ export function drawFailovers(
   if (seed % period !== 1 || nodeCount < 3 || isStateless(widest.system) || namesTargets) return null;
   if (turn.floods && !(failsOver && widest.plan.workload === 'register')) return null;
   if (!nemesis.every((name) => usable.includes(name))) return null;
+  const addsStalls = usable.includes(threadStalls) && random.fork('stalls').chance(turn.stalls ?? 0);
   return {
-    nemesis: [...nemesis, ...(turn.optional ?? []).filter((name) => usable.includes(name))],
+    nemesis: addsStalls ? [...nemesis, threadStalls] : nemesis,
+    optionalNemeses: ['admin', 'pause'],
     faultPattern: 'failovers',
     faultBursts: pace,
     timeLimit: base.timeLimit ?? rounded((turn.paces + failoverRoundPaces) * pace),

@@ -166,7 +166,7 @@ async function calibrate(search: Search, { emit }: Observer<ExploreEvent>, signa
     preparation,
     seeds: new FollowUps(
       createSwarm(request, setup.chosen, setup.catalogue, options.search, measured),
-      measured.failsOver,
+      measured.failsOver && request.liveness === true,
     ),
   };
 }

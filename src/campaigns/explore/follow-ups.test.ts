@@ -35,9 +35,12 @@ test.each([
   ['is not repeated if the store needs all its nodes', false, false, [false]],
 ])('a seed whose replicas differed %s', async (_name, liveness, failsOver, expected) => {
   const runs: unknown[] = [];
-  await new FollowUps(() => ({ system: 'kv', seed: 1, liveness }), failsOver).runSeed(1, async (request) => {
-    runs.push(request.liveness);
-    return fakeSeedResult(1, { hasDifferingReplicas: true });
-  });
+  await new FollowUps(() => ({ system: 'kv', seed: 1, nemesis: ['partition'], liveness }), failsOver).runSeed(
+    1,
+    async (request) => {
+      runs.push(request.liveness);
+      return fakeSeedResult(1, { hasDifferingReplicas: true, leaderChanges: 1 });
+    },
+  );
   expect(runs).toEqual(expected);
 });

@@ -12,14 +12,14 @@ import { type SeedResult, isFailing } from '../seeds/seed-result.ts';
 
 export class FollowUps {
   readonly #draw: (seed: number) => PlanRequest;
-  readonly #failsOver: boolean;
+  readonly #allowsTours: boolean;
   /** The requests of the follow-ups that have failed, by seed. */
   readonly #requests = new Map<number, PlanRequest>();
 
-  /** `failsOver` says whether the system has been seen to serve while a minority is down. */
-  constructor(draw: (seed: number) => PlanRequest, failsOver = false) {
+  /** `allowsTours` says whether the calibration run has measured two failovers, and the user has left liveness checks on. */
+  constructor(draw: (seed: number) => PlanRequest, allowsTours = false) {
     this.#draw = draw;
-    this.#failsOver = failsOver;
+    this.#allowsTours = allowsTours;
   }
 
   /** Returns the request that gives the seed's result. Saving, repeating and shrinking a failure must all use it. */
@@ -37,12 +37,16 @@ export class FollowUps {
     return followUp;
   };
 
-  #planFollowUp(drawn: PlanRequest, { lostCommitAfter, hasDifferingReplicas }: SeedResult): PlanRequest | null {
+  #planFollowUp(
+    drawn: PlanRequest,
+    { lostCommitAfter, hasDifferingReplicas, leaderChanges }: SeedResult,
+  ): PlanRequest | null {
     // The second run must repeat the first up to the warning, and only quorum churn times its faults independently of the
     // time limit. The liveness phase is left out, because it writes.
     if (lostCommitAfter !== undefined && drawn.quorumChurn !== undefined)
       return { ...drawn, timeLimit: lostCommitAfter, liveness: false, recoveryTime: undefined };
-    // A run with `liveness` has a tour, if the store and the nemeses allow one.
-    return hasDifferingReplicas && this.#failsOver && drawn.liveness !== true ? { ...drawn, liveness: true } : null;
+    // `liveness` gives a tour only to a run with partitions and a change of leader.
+    const gainsTour = drawn.liveness !== true && drawn.nemesis?.includes('partition') === true && leaderChanges > 0;
+    return hasDifferingReplicas && this.#allowsTours && gainsTour ? { ...drawn, liveness: true } : null;
   }
 }

@@ -164,18 +164,19 @@ describe('the swarm of a store', () => {
     expect(new Set(beside(['kill', 'partition']))).toEqual(new Set(['kill', 'partition']));
   });
 
-  const [flood, admin, stalls] = ['partition', 'partition,admin,pause:thread', 'partition,pause:thread'];
+  const [flood, stalls] = ['partition', 'partition,pause:thread'];
+  const admin = ['partition,admin', 'partition,admin,pause:thread'];
   it.each<[string, Partial<Measurements>, readonly string[]]>([
-    ['a store with terms', { failsOver: true }, [flood, admin, stalls]],
-    ['a store without terms', {}, [admin, stalls]],
+    ['a store with terms', { failsOver: true }, [flood, ...admin, stalls]],
+    ['a store without terms', {}, [...admin, stalls]],
     ['a store that replaces no leader', { replacesLeader: false }, []],
   ])('draws the failovers that suit %s', (_, seen, expected) => {
     const measured = { timeout: 1000, replacesLeader: true, failsOver: false, latency: 0, ...seen };
     const draw = createSwarm({ system: 'etcd', nemesis: ['all'], seed: 0 }, chosen, withStores, 'deep', measured);
-    const drawn = Array.from({ length: 9 }, (__, seed) => draw(seed));
-    expect(drawn.flatMap(({ faultPattern, nemesis }) => (faultPattern === 'failovers' ? String(nemesis) : []))).toEqual(
-      expected,
-    );
+    const drawn = Array.from({ length: 180 }, (__, seed) => draw(seed));
+    expect(
+      new Set(drawn.flatMap(({ faultPattern, nemesis }) => (faultPattern === 'failovers' ? String(nemesis) : []))),
+    ).toEqual(new Set(expected));
   });
 
   it('has quorum churn and fault bursts, which are timed by the failovers, and long faults', () => {

@@ -26,7 +26,7 @@ export const store: Kind = {
   stopsIfFutile: true,
   ignoresUnusedNemeses: false,
   savesUndecidedSeed: true,
-  // A failure can take minutes to run. It is compared with the run that saves it instead.
+  // A failing seed can take minutes, so the rerun that saves it is also its determinism check.
   runsTwice: ({ isFirst, hasFailed }) => isFirst && !hasFailed,
   shrinking: {
     budgets: { shrink: 1200, explore: 300, matrix: 100 },

@@ -91,6 +91,7 @@ export async function runTrial(
   const evidence = findEvidence(report, failure);
   const offending = new Set(evidence.operations.map(({ id }) => id));
   const needsLivenessPhase = failure.kind === 'stall' && plan.recoveryTime !== undefined;
+  const warning = report.incidents?.[0]?.warning?.kind;
   const failed: FailedTrial = {
     script: recorder.script(),
     flatScript:
@@ -105,7 +106,8 @@ export async function runTrial(
     unconfirmed: report.faults.flatMap(({ proof }, index) => (proof.held ? [] : [index])),
     roles: recorder.roles,
     anomaly: findAnomaly(report.incidents ?? []),
-    rule: report.incidents?.[0]?.warning?.kind,
+    // An exit may be incidental, and must not keep a needless stall in the script.
+    rule: warning === 'exit-after-stall' ? undefined : warning,
   };
   return { steps, work, failed };
 }

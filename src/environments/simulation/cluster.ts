@@ -508,11 +508,19 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
       this.#observations.push({ kind: 'refused-call', node, call, at: this.#timeline.now() });
   }
 
+  /** Ends the run if a stalled thread has made a node exit, and the store need not survive its restart. */
+  #checkRestart(node: NodeId): void {
+    const exit = this.#servers?.stalls.warnings.get(node);
+    if (exit === undefined || this.#servers?.survivesKills !== false || this.#failure !== undefined) return;
+    const message = `${exit.text} The run ends here, because the store's definition does not promise to recover from a crash.`;
+    this.#fail({ kind: 'environment-error', message });
+  }
+
   #crashed(node: NodeId, { finding, error }: Crash): void {
     this.#clients.reset(node);
     const at = this.#timeline.now();
     if (error instanceof ProgramError) {
-      if (error.kind === 'exit' && this.faults.excuseExit(node, error.message)) return;
+      if (error.kind === 'exit' && this.faults.excuseExit(node, error.message)) return this.#checkRestart(node);
       const { kind, message } = error;
       if (kind !== 'unsupported' && kind !== 'spin') this.#findings.push({ kind, node, at, text: message });
       else if (this.#failure === undefined)

@@ -44,6 +44,9 @@ export interface ConvergenceCheckOptions extends Pick<PollOptions, 'kept'> {
   readonly done: () => void;
 }
 
+/** After this many rounds without an answer from a node, the check of `converges` no longer waits for that node. */
+const maxSilentRounds = 5;
+
 export class ConvergenceCheck {
   readonly #options: ConvergenceCheckOptions;
   readonly #poller: ReplicaPoller;
@@ -55,8 +58,9 @@ export class ConvergenceCheck {
    * of unknown outcome may take effect at any time, so only a lasting difference shows that a replica is stuck.
    */
   #differences: readonly (Difference & { readonly since: Instant; readonly lasted: number })[] = [];
-  /** The nodes that have not answered for every key in any round. Null until the first round has ended. */
-  #silent: readonly NodeId[] | null = null;
+  /** The nodes that have failed at least one peek in every round. */
+  #silent: readonly NodeId[];
+  #rounds = 0;
 
   constructor(options: ConvergenceCheckOptions) {
     this.#options = options;
@@ -66,15 +70,19 @@ export class ConvergenceCheck {
     const isDeclared = options.mustAgree && test.system.kind === 'store' && test.system.converges === true;
     this.#recoveryTime = isDeclared ? (test.plan.recoveryTime ?? null) : null;
     this.#startedAt = world.now();
+    this.#silent = options.nodes;
     const onRound = (answers: ReadonlyMap<NodeId, Values>): void => {
-      this.#silent = others(this.#silent ?? options.nodes, [...answers.keys()]);
-      // A round in which a node did not answer is no evidence that its difference is gone.
-      if (answers.size < options.nodes.length && findDifferences(answers).length === 0) return;
-      const earlier = new Map(this.#differences.map(({ key, since }) => [key, since]));
-      this.#differences = findDifferences(answers).map((one) => {
-        const since = earlier.get(one.key) ?? world.now();
+      this.#rounds++;
+      this.#silent = others(this.#silent, [...answers.keys()]);
+      const earlier = new Map(this.#differences.map((one) => [one.key, one]));
+      const current = findDifferences(answers).map((one) => {
+        const since = earlier.get(one.key)?.since ?? world.now();
+        earlier.delete(one.key);
         return { ...one, since, lasted: world.now() - since };
       });
+      // A round in which one of the differing nodes did not answer is no evidence that the difference is gone.
+      const unconfirmed = [...earlier.values()].filter(({ held }) => held.some(({ replica }) => !answers.has(replica)));
+      this.#differences = [...current, ...unconfirmed];
     };
     this.#poller = pollReplicas({ ...options, needsOwner, backoff: test.workload.peeks !== true, until, onRound });
   }
@@ -82,8 +90,9 @@ export class ConvergenceCheck {
   /** Whether to wait beyond `agreementLimit`, because a replica is still catching up. */
   get isCatchingUp(): boolean {
     const now = this.#options.world.now();
+    const awaitsAnswers = this.#silent.length > 0 && this.#rounds < maxSilentRounds;
     const mayBeStuck =
-      (this.#silent === null || this.#differences.length > 0) && now - this.#startedAt < 2 * (this.#recoveryTime ?? 0);
+      (awaitsAnswers || this.#differences.length > 0) && now - this.#startedAt < 2 * (this.#recoveryTime ?? 0);
     return (mayBeStuck && this.#stuck.length === 0) || this.#poller.isCatchingUp(now);
   }
 
@@ -118,7 +127,7 @@ export class ConvergenceCheck {
 
   /** Says what could not be compared: keys for which every node abstained, or nodes that never answered. */
   get omission(): Observation | null {
-    const [keys, nodes] = [this.#poller.unowned(), this.#silent ?? this.#options.nodes];
+    const [keys, nodes] = [this.#poller.unowned(), this.#silent];
     if (keys.length > 0) return { kind: 'unowned-keys', count: keys.length, example: String(keys[0]) };
     return this.#recoveryTime === null || nodes.length === 0 ? null : { kind: 'uncompared-replicas', nodes };
   }

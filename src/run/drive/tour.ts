@@ -5,8 +5,8 @@
  * A leader rejoins only when its successor is cut off. By then it has missed a write, so it cannot win the next election.
  * In a cluster of three, the remaining node must therefore take over.
  *
- * The tour writes only to new keys, because a write would hide a difference between the replicas. If they differ on an
- * older key, each leader is asked for it, so that a client sees the wrong value.
+ * The workload `register` moves to new keys for the tour, because a write would hide a difference between the replicas.
+ * If they differ on an older key, each leader is asked for it, so that a client sees the wrong value.
  *
  * A script records only that it has a tour, because almost any edit changes who wins the elections.
  */
@@ -61,15 +61,15 @@ export class Tour {
   readonly #cut: NodeId[] = [];
   #round: Liveness;
   /**
-   * The connected nodes whose values differed when the round started. A later comparison may miss them: once nothing commits, a
-   * snapshot gives even a stuck follower the latest values.
+   * The connected nodes whose values differed when the round started. Comparing after an outage is too late: no write
+   * commits during it, so one snapshot makes a stuck follower look current.
    */
   #lagging: readonly NodeId[] = [];
   #roundStart: Instant;
   #servedAt: Instant | null = null;
   /** The keys of the main phase on which the replicas have not been seen to agree. */
   #suspectKeys: readonly string[];
-  /** When the reads of those keys from this round's leader have had their time. Null until they are started. */
+  /** The deadline of this round's reads of those keys. Null before they start, and Infinity during the comparison. */
   #readsEnd: number | null = null;
   /** When the last call of a script has certainly completed. Null while the script has calls left. */
   #scriptEnd: Instant | null = null;
@@ -129,17 +129,16 @@ export class Tour {
 
   #advance(): LivenessState {
     const { nodes, world, watch, script } = this.#options;
-    if (script?.player.isExhausted === true) return 'done';
     this.#servedAt ??= world.now();
     const leader = watch.leaderAmong(this.#round.plan.healthy);
-    if (!watch.hasSingleLeader) return 'done';
+    if (!watch.hasSingleLeader) return this.#abandon('no-leader');
     if (leader === null) return world.now() - this.#servedAt < leaderTimeout ? 'running' : this.#abandon('no-leader');
     if (this.#readsEnd === null) this.#readSuspectKeys(leader);
     if (world.now() < (this.#readsEnd ?? Infinity)) return 'running';
     const isComplete = this.#cut.length > nodes.length || others(nodes, [...this.#cut, leader]).length === 0;
-    if (isComplete || !owesFullRecovery(this.#options)) return 'done';
+    if (isComplete || script?.player.isExhausted === true || !owesFullRecovery(this.#options)) return 'done';
     // Nodes reconnect with an exponential backoff, so a long round could use up the recovery time of the next one.
-    if (this.#elapsed > this.#recoveryTime / 2) return this.#abandon('slow-round');
+    if (this.#servedAt - this.#roundStart > this.#recoveryTime / 2) return this.#abandon('slow-round');
     this.#startRound(leader);
     return 'running';
   }
@@ -152,11 +151,12 @@ export class Tour {
   #readSuspectKeys(leader: NodeId): void {
     const { test, world, clients, script } = this.#options;
     this.#readsEnd = Infinity;
-    this.#compare(this.#suspectKeys, (differences) => {
-      this.#suspectKeys = differences.map(({ key }) => key);
+    this.#compare(this.#suspectKeys, (differences, haveAllAnswered) => {
+      const differing = differences.map(({ key }) => key);
+      if (haveAllAnswered) this.#suspectKeys = differing;
       this.#readsEnd = world.now() + (differences.length === 0 ? 0 : test.plan.attemptTimeout);
       // A script has these reads among its own calls.
-      if (script === null) for (const key of this.#suspectKeys.slice(0, maxRereads)) clients.readKey(leader, key);
+      if (script === null) for (const key of differing.slice(0, maxRereads)) clients.readKey(leader, key);
     });
   }
 
@@ -199,12 +199,12 @@ export class Tour {
     const leader = watch.leaderAmong(healthy);
     const report = (nodes: readonly NodeId[], what: string): void => {
       const down = others(this.#options.nodes, healthy);
-      const first = down.length === 0 ? 'After the faults had healed' : `Without ${joinNames(down)}`;
+      const first = down.length === 0 ? 'After the faults had healed' : `With ${joinNames(down)} kept down`;
       const when = cut === undefined ? first : `After the leader ${cut} was cut off`;
       mark({ ...finding, nodes, text: `${when}, ${what}. ${finding.text}` });
       this.#stall = 'reported';
     };
-    // A store with shards or several writers never has a single leader, so its ordinary stall needs no explanation.
+    // A store with shards or several writers keeps its finding unchanged, because the diagnosis below assumes one leader.
     if (!watch.hasSingleLeader) {
       this.#stall = 'reported';
       return mark(finding);
@@ -219,9 +219,14 @@ export class Tour {
     });
   }
 
-  #compare(keys: readonly string[], done: (differences: readonly Difference[]) => void): void {
+  #compare(
+    keys: readonly string[],
+    done: (differences: readonly Difference[], haveAllAnswered: boolean) => void,
+  ): void {
     const { test, nodes, faults } = this.#options;
-    if (!canPeek(test.system)) return done([]);
-    readReplicas({ nodes, keys, faults, needsOwner: true }, (answers) => done(findDifferences(answers)));
+    if (!canPeek(test.system)) return done([], false);
+    readReplicas({ nodes, keys, faults, needsOwner: true }, (answers) =>
+      done(findDifferences(answers), answers.size === nodes.length),
+    );
   }
 }

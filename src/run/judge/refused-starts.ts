@@ -6,14 +6,7 @@
  * - The store may need a manual repair after a crash.
  * - The store does not guarantee that its data survives this kind of crash.
  */
-import {
-  type Fault,
-  affectedNodes,
-  crashOf,
-  failsDiskCalls,
-  isGraceful,
-  isThreadStall,
-} from '../../environments/faults.ts';
+import { type Fault, affectedNodes, crashOf, failsDiskCalls, isGraceful } from '../../environments/faults.ts';
 import { explainExcess } from '../../nemesis/bounds.ts';
 import { survivalAssumptions } from '../../protocol/system.ts';
 import type { VerdictReason } from '../../report/reasons.ts';
@@ -44,8 +37,7 @@ type Excuse = keyof typeof excuseTexts;
 export function whyMayStayDown(test: Test, faults: readonly Fault[], node: string): Excuse | null {
   const own = faults.filter((fault) => affectedNodes(fault).some((one) => one === node));
   if (test.system.kind !== 'protocol' && own.some(failsDiskCalls)) return 'disk-error';
-  // A node may exit on purpose when one of its threads stalls.
-  const crashes = own.filter((fault) => crashOf(fault) !== null || isThreadStall(fault));
+  const crashes = own.filter((fault) => crashOf(fault) !== null);
   if (crashes.length === 0) return null;
   if (crashes.every(isStartFault)) return 'first-start';
   if (test.system.kind !== 'store') return null;

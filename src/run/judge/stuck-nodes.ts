@@ -26,7 +26,7 @@ export async function quoteStuckNodes(
   const quote = async (finding: FindingReport): Promise<FindingReport> => {
     const { at, text, nodes = [] } = finding;
     const cut = faults.flatMap(({ begin, active }) => (active.from <= at && at <= active.to ? begin.nodes : []));
-    // A healthy node also keeps logging that it cannot reach a node that is cut off. Such a line names no other peer.
+    // Skip lines that name only cut-off peers, because healthy nodes log those too.
     const isAboutCut = (line: { readonly node: string; readonly text: string }): boolean => {
       const peers = wordsOf(line.text).filter((word) => word !== line.node && all.some((node) => node === word));
       return peers.length > 0 && peers.every((peer) => cut.includes(peer));

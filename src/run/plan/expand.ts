@@ -102,6 +102,7 @@ export interface PlanRequest {
   /** Starts the nodes from prepared data folders. Only for stores in simulation. */
   readonly prepared?: true | undefined;
   readonly stopsEarly?: boolean | undefined;
+  readonly optionalNemeses?: RunPlan['optionalNemeses'];
   /** The value of `--claim`: the name of a consistency model. */
   readonly claim?: string | undefined;
   /** The fraction of calls that must succeed. */
@@ -176,6 +177,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     ...readLiveness(request),
     ...readUpgrade(request, selections),
     ...readPrepared(request, system.kind === 'store' && traitsOf(environment.name).simulatesHardware),
+    ...(request.optionalNemeses && { optionalNemeses: request.optionalNemeses }),
     ...(request.stopsEarly === true ? { stopsEarly: true } : {}),
     ...(claim === undefined ? {} : { claim }),
     ...(request.availability === undefined ? {} : { availability: request.availability }),

@@ -12,7 +12,7 @@ import type { OptionValues, Workload, WorkloadPlan } from '../../generators/work
 import type { ChurnPreset } from '../schedule/churn/profile.ts';
 import type { FaultPattern } from '../schedule/real/pattern.ts';
 import type { ScriptedFault } from '../schedule/scripted-scheduler.ts';
-import { type NemesisSelection, callsAdmin, stallsThreads } from '../schedule/selection.ts';
+import { type NemesisSelection } from '../schedule/selection.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
 import { plainClaim, type Guarantee, type Bug, type Claim, type Survival, type System } from '../../protocol/system.ts';
 import type { Shrinkage } from '../../report/shrinkage.ts';
@@ -106,6 +106,11 @@ export interface RunPlan {
   readonly upgradeFrom?: UpgradeSource | undefined;
   /** Set if the nodes of a simulated store start from prepared data folders, as after a restart. */
   readonly prepared?: true | undefined;
+  /**
+   * The nemeses that need not inject a fault for the run to pass. A search adds stalls and admin calls without knowing
+   * whether the store has a place to stall at, or whether its admin functions work around a failover.
+   */
+  readonly optionalNemeses?: readonly string[] | undefined;
   /** Whether the run ends at the first violation. If so, a scripted run also skips the final reads after a stall. */
   readonly stopsEarly?: boolean | undefined;
   /** `--claim`: if set, the history is checked against this model instead of the system's claims. */
@@ -339,15 +344,9 @@ export const canFollowBroadcasts = ({ system, selections }: Pick<Test, 'system' 
 export const faultNemesisNames = ({ selections }: Pick<Test, 'selections'>): readonly string[] =>
   selections.filter(({ variants }) => variants.length > 0).map(({ nemesis }) => nemesis.name);
 
-/**
- * Returns the nemeses of which a run must confirm a fault. A search adds stalls and admin calls to its failovers without
- * knowing whether the store has a place to stall at, or whether its admin functions work while a node is cut off.
- */
-export function requiredNemesisNames({ plan, selections }: Pick<Test, 'plan' | 'selections'>): readonly string[] {
-  const isOptional = (one: NemesisSelection): boolean =>
-    plan.pattern.kind === 'failovers' && (stallsThreads(one) || (callsAdmin(one) && plan.nemeses.includes('admin')));
-  return faultNemesisNames({ selections: selections.filter((one) => !isOptional(one)) });
-}
+/** Returns the nemeses of which a run must confirm a fault. */
+export const requiredNemesisNames = (test: Pick<Test, 'plan' | 'selections'>): readonly string[] =>
+  faultNemesisNames(test).filter((name) => test.plan.optionalNemeses?.includes(name) !== true);
 
 /**
  * The name of the run's directory in the results folder, such as `raft-register-partition+kill`. Safe for file systems

@@ -103,7 +103,7 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
 
   /**
    * Ends the round, so that the other nodes can continue without the stalled one. With admin calls, the next round starts
-   * at once instead, so that the calls have to wait for the stalled node.
+   * at once instead. In a cluster of three, the calls then usually have to wait for the stalled node.
    */
   override onThreadStall(now: Instant, { nodes }: ThreadStall, effects: ScheduleEffects): void {
     if (this.isStopped) return;
@@ -111,7 +111,7 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
     this.round.close();
     this.#cutOff(now, null, effects);
     this.#lagging = nodes[0] ?? null;
-    if (this.#plan.admin === undefined) this.#rest(now);
+    if (this.#plan.admin === undefined || now >= this.#plan.until) this.#rest(now);
     else this.stage = { kind: 'awaiting-leader', until: this.#after(now, times.settle * this.random.unit()) };
   }
 
@@ -130,7 +130,7 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
     const { admin } = this.#plan;
     if (admin === undefined || hasCalled || (this.#lagging !== null && random.chance(0.2)))
       return this.#depose(now, leader, effects);
-    // Spare the lagging node, so that the leader depends on it.
+    // Keep the lagging node connected, so that the leader needs it for a quorum.
     const followers = others(context.nodes, [leader, this.#lagging ?? leader]);
     const absent = random.chance(connectedProbability) ? null : random.pick(followers);
     this.#cutOff(now, absent, effects);

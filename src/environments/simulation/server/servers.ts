@@ -403,6 +403,12 @@ export class Servers {
     });
   }
 
+  /** Whether a killed node must start again by itself, with its data. */
+  get survivesKills(): boolean {
+    const { system, deployment } = this.#options;
+    return system.mayNeedRepair !== true && system.survives?.(deployment.options) !== 'nothing';
+  }
+
   nodeWarnings(): readonly NodeWarning[] {
     const deadThreads = [...this.#servers].flatMap(([node, { log }]) => log.findDeadThread(node) ?? []);
     return [...deadThreads, ...this.stalls.warnings.values()];

@@ -25,7 +25,7 @@ const maxLead = seconds(2);
 /** How long a fault lasts after the release, because the thread itself may notice the delay and exit. */
 const reactionTime = milliseconds(100);
 /** How long after the release a deliberate exit is still excused, because an orderly shutdown takes time. */
-const shutdownTime = seconds(10);
+const shutdownTime = seconds(3);
 const maxQuotedLength = 200;
 
 interface HeldThread {
@@ -50,7 +50,7 @@ interface Stall {
 }
 
 export class ThreadStalls {
-  /** The first excused exit of each node. An exit alone does not tell a watchdog from an assertion that a race has broken. */
+  /** The first excused exit of each node. It is a warning, because harness cannot distinguish a watchdog from a failed assertion. */
   readonly warnings: Map<NodeId, NodeWarning> = new Map();
   readonly #timeline: Timeline;
   readonly #stalls = new Map<FaultId, Stall>();
@@ -138,7 +138,8 @@ export class ThreadStalls {
   heal(id: FaultId, _fault: ThreadStall, done: Done<string>): void {
     const stall = this.#stalls.get(id);
     stall?.held?.release();
-    if (stall?.held !== undefined) this.#releasedAt.set(stall.held.node, this.#timeline.now());
+    if (stall?.held !== undefined && stall.exit === undefined)
+      this.#releasedAt.set(stall.held.node, this.#timeline.now());
     const finish = (): void => {
       this.#stalls.delete(id);
       if (stall?.held === undefined) return done(success('no thread was stalled'));
@@ -155,8 +156,9 @@ export class ThreadStalls {
     const isRecent = stall !== undefined || at < (this.#releasedAt.get(node) ?? -Infinity) + shutdownTime;
     if (kind !== 'exited' || !isRecent) return false;
     if (stall !== undefined) stall.exit ??= text;
-    const advice = 'If its log shows a failed assertion and not a watchdog, that is a bug.';
-    const warning = `${node} ${text} after one of its threads had stalled, and was restarted. ${advice}`;
+    this.#releasedAt.delete(node);
+    const advice = 'Check its log: an exit by a watchdog is expected, but a failed assertion is a bug.';
+    const warning = `${node} ${text} after one of its threads had stalled. ${advice}`;
     if (!this.warnings.has(node))
       this.warnings.set(node, { kind: 'exit-after-stall', at, nodes: [node], term: 0, text: warning });
     return true;
