@@ -49,9 +49,21 @@ static void send_descriptor(Thread *thread, int number) {
   call_inject(thread, SYS_close, (const uint64_t[6]){sender});
 }
 
-// Copies a descriptor of the program by passing it over a Unix socket. pidfd_getfd would be simpler, but containers
-// forbid it by default.
+// Returns -1 if pidfd_getfd is missing or forbidden, as it is in containers by default.
+static int take_descriptor(const Thread *thread, int number) {
+  // Older C libraries do not define these numbers.
+  enum { PIDFD_OPEN = 434, PIDFD_GETFD = 438 };
+  const int process = (int)syscall(PIDFD_OPEN, thread->process->pid, 0);
+  if (process < 0) return -1;
+  const int copy = (int)syscall(PIDFD_GETFD, process, number, 0);
+  close(process);
+  return copy;
+}
+
+// Copies a descriptor of the program. The fallback passes it over a Unix socket, which stops the thread six times.
 int descriptor_copy(Thread *thread, int number) {
+  const int taken = take_descriptor(thread, number);
+  if (taken >= 0) return taken;
   send_descriptor(thread, number);
   Transfer transfer = {.header = {.msg_control = transfer.control, .msg_controllen = sizeof transfer.control}};
   if (recvmsg(receiver, &transfer.header, MSG_CMSG_CLOEXEC) < 0 || transfer.header.msg_controllen == 0) fail("recvmsg");
