@@ -324,10 +324,14 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
         if (this.#isAborted || this.#runaways?.shouldReturn === true) return;
       }
     };
+    let pollAtMs = 0;
     while (!this.#isAborted && !isDone() && loop.cutOff?.aborted !== true) {
       this.#watch(runEvents);
       (this.#programs ?? this.#servers)?.scratch.requireSpace();
-      await new Promise((resume) => setImmediate(resume));
+      // A tick also lets all promises settle, and costs far less than a turn of the event loop.
+      const polls = yieldEvery > 1 || performance.now() >= pollAtMs;
+      await new Promise((resume) => (polls ? setImmediate(resume) : process.nextTick(resume)));
+      if (polls) pollAtMs = performance.now() + pollIntervalMs;
       if (loop.abandon?.aborted === true) throw new Interruption('The run was interrupted.');
     }
   }
@@ -549,6 +553,9 @@ function explainRefusedStart(
  * Creates the detector of endless steps. Creates none if the loop yields after every event, as in async tests, because
  * watching each event would be too slow.
  */
+/** How often a simulation of programs or stores lets Node handle signals, timers and I/O. */
+const pollIntervalMs = 5;
+
 const createRunawayDetector = (
   { system, nodes }: Deployment,
   loop: LoopOptions,

@@ -48,6 +48,11 @@ let launcher: Launcher | undefined;
 
 const ownLauncher = (): Launcher => (launcher ??= new Launcher(buildSupervisor()));
 
+let stepCount = 0;
+
+/** Returns the number of steps that the supervised programs of this thread have taken. */
+export const countSteps = (): number => stepCount;
+
 /** Throws an UnsupportedError that names the cause if programs cannot run on virtual time on this machine. */
 export function requireSupervisor(): void {
   ownLauncher();
@@ -135,6 +140,7 @@ export class Supervisor {
   step(now: Now, input: readonly RequestEvent[], answer?: Answerer): SupervisorStep {
     const { monotonic, wall } = (this.#now = now);
     if (this.#channel === null) return { events: [], next: null, end: this.#end };
+    stepCount++;
     const sent = this.#startEvents === null ? input : [...this.#startEvents, ...input];
     this.#startEvents = null;
     const [debug, stall] = [this.#debug, this.#stall];

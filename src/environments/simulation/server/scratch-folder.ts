@@ -1,11 +1,12 @@
 /** A temporary folder for the files of supervised programs. It is removed even if harness is killed. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { mkdirSync, rmSync, statfsSync } from 'node:fs';
+import { accessSync, constants, copyFileSync, linkSync, mkdirSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inTemporary, noSpace } from '../../../core/machine-error.ts';
 import { copyData } from '../../os/copy-data.ts';
 import { makeTemporary } from '../../os/temporary-folder.ts';
+import { countSteps } from '../../supervisor/supervised-process.ts';
 
 /** If less space than this is free, a program's write may have failed. */
 const minFreeBytes = 2 ** 16;
@@ -13,6 +14,8 @@ const minFreeBytes = 2 ** 16;
 export class ScratchFolder {
   readonly #path = makeTemporary(tmpdir(), 'harness-programs-');
   readonly #remover = startRemover(this.#path);
+  /** The value of `countSteps` at the last check for free space. */
+  #checkedAt = -1;
 
   /** Returns the path of a subfolder, which is created if necessary. */
   subfolder(name: string): string {
@@ -26,6 +29,8 @@ export class ScratchFolder {
    * way, and must not be blamed for it.
    */
   requireSpace(): void {
+    if (this.#checkedAt === countSteps()) return;
+    this.#checkedAt = countSteps();
     const { blocks, bfree, bavail, bsize, files, ffree } = statfsSync(this.#path);
     const free = (process.getuid?.() === 0 ? bfree : bavail) * bsize;
     // A file system without a limit reports a total of 0 blocks or files, and is never full.
@@ -41,7 +46,7 @@ export class ScratchFolder {
     try {
       if (directory !== null)
         for (const [node, folder] of nodes)
-          this.#withAccess(() => copyData(folder, join(directory, node, 'data'), isSkipped));
+          this.#withAccess(() => copyData(folder, join(directory, node, 'data'), isSkipped, linkOrCopy));
     } finally {
       this.#withAccess(() => rmSync(this.#path, { recursive: true, force: true, maxRetries: 3 }));
       this.#remover.stdin?.end();
@@ -56,6 +61,16 @@ export class ScratchFolder {
       spawnSync('chmod', ['-R', 'u+rwX', this.#path]);
       task();
     }
+  }
+}
+
+/** A hard link avoids copying large preallocated files, such as write-ahead logs. It fails across file systems. */
+function linkOrCopy(from: string, to: string): void {
+  try {
+    accessSync(from, constants.R_OK);
+    linkSync(from, to);
+  } catch {
+    copyFileSync(from, to);
   }
 }
 
