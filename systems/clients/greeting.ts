@@ -1,4 +1,5 @@
 import { createConnection } from 'node:net';
+import { addAbortSignal } from 'node:stream';
 import { type ConnectionOptions, connect } from 'node:tls';
 import type { Endpoint } from '../../src/protocol/store-node.ts';
 import { connectTimeoutMs } from './login.ts';
@@ -13,13 +14,16 @@ export async function expectGreeting(
   greeting: RegExp,
   tls?: ConnectionOptions,
 ): Promise<void> {
-  const target = { host, port, signal: AbortSignal.timeout(connectTimeoutMs) };
-  const socket = tls === undefined ? createConnection(target) : connect({ ...target, ...tls });
-  socket.write(request);
-  // Leaving the loop closes the socket.
-  for await (const chunk of socket) {
-    if (greeting.test((chunk as Buffer).toString('latin1'))) return;
-    break;
+  const socket = tls === undefined ? createConnection({ host, port }) : connect({ host, port, ...tls });
+  // A signal that exists only after the timeout is much cheaper, and this function runs for every connection.
+  const timer = setTimeout(() => addAbortSignal(AbortSignal.abort(), socket), connectTimeoutMs);
+  try {
+    const response = await new Promise<Buffer | undefined>((resolve, reject) => {
+      socket.on('data', resolve).on('end', resolve).on('error', reject).write(request);
+    });
+    if (!greeting.test(response?.toString('latin1') ?? '')) throw new Error('the port speaks another protocol');
+  } finally {
+    clearTimeout(timer);
+    socket.destroy();
   }
-  throw new Error('the port speaks another protocol');
 }

@@ -18,11 +18,12 @@ export async function poll<T>(within: number, check: () => T | null | Promise<T 
 
 /** Returns the value of the promise, or null if it takes longer than `within` milliseconds. */
 export async function withTimeout<T>(within: number, promise: Promise<T>): Promise<T | null> {
-  const timer = new AbortController();
+  // Aborting a `sleep` would create two errors with stack traces, and clients call this for every connection.
+  let timer: NodeJS.Timeout | undefined;
   try {
-    return await Promise.race([promise, sleep(within, null, { signal: timer.signal }).catch(() => null)]);
+    return await Promise.race([promise, new Promise<null>((resolve) => (timer = setTimeout(resolve, within, null)))]);
   } finally {
-    timer.abort();
+    clearTimeout(timer);
   }
 }
 

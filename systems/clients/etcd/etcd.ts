@@ -42,8 +42,11 @@ const loadEtcd = library('etcd3', () => import('etcd3'), 'etcd3 cockatiel');
 const loadPolicies = library('cockatiel', () => import('cockatiel'), 'etcd3 cockatiel');
 const load = () => Promise.all([loadEtcd(), loadPolicies()]);
 
-/** By default, gRPC shares one TCP connection among all clients of a node, and keeps it after they have closed. */
-const grpcOptions = { 'grpc.use_local_subchannel_pool': 1 };
+/**
+ * By default, gRPC shares one TCP connection among all clients of a node, and keeps it after they have closed. It also
+ * collects statistics for channelz, which cost CPU time.
+ */
+const grpcOptions = { 'grpc.use_local_subchannel_pool': 1, 'grpc.enable_channelz': 0 };
 const limit = () => ({ deadline: Date.now() + connectTimeoutMs });
 
 /** Whether the server lacks or forbids a call. The library keeps the gRPC status only in the message. */
