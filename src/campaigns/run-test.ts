@@ -1,5 +1,6 @@
 /** Plans and runs a single test, and saves it. Shared by all campaigns. */
 import { type Identity, identifyRun } from '../../reports/rows/summary.ts';
+import { traitsOf } from '../core/environment-traits.ts';
 import { inSeconds } from '../core/time.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import type { Progress } from '../run/drive/progress.ts';
@@ -16,6 +17,7 @@ import { type Observer, noteLogs } from './events.ts';
 import { programName, harnessVersion } from './installation.ts';
 import { defaultResultsFolder } from './options.ts';
 import { StatusFile } from './running-tests.ts';
+import { tuneCompiler } from './seeds/shortcuts.ts';
 
 /** Everything that is needed to run the seeds of one plan. */
 export interface Setup extends Pick<RunSettings, 'onProgramLine' | 'keepData' | 'folder'> {
@@ -59,6 +61,7 @@ export async function runTest(
 ): Promise<FinishedRun> {
   const settings = buildRunSettings(setup, test, signal);
   const { plan } = test;
+  if (traitsOf(plan.environment).simulatesHardware) tuneCompiler();
   const { title } = identifyTest(test, repeatCommand(test, settings.program));
   const about = `${plan.environment}, seed ${plan.seed}`;
   using status = new StatusFile(setup.store, { title, about }, inSeconds(plan.timeLimit));
