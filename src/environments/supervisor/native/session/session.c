@@ -33,6 +33,20 @@ static void start(const Event *event) {
   launch_program(&(Launch){(char **)arguments.bytes, (char **)variables.bytes, directory});
 }
 
+static void enable_network(const Event *event) {
+  char *settings = copy_text(event);
+  network_enable(settings);
+  scheduler_set_preemption(event->number);
+  free(settings);
+}
+
+static void send_signal(const Event *event) {
+  if (event->number == 0) session_end(EVENT_SIGNAL, SIGKILL, "");
+  char *pid = copy_text(event);
+  launch_signal((pid_t)strtol(pid, NULL, 10), (int)event->number);
+  free(pid);
+}
+
 static void handle(const Event *event) {
   switch (event->kind) {
   case EVENT_DATA:
@@ -52,13 +66,9 @@ static void handle(const Event *event) {
   case EVENT_UNREACHABLE:
     udp_handle(event);
     break;
-  case EVENT_NETWORK: {
-    char *settings = copy_text(event);
-    network_enable(settings);
-    scheduler_set_preemption(event->number);
-    free(settings);
+  case EVENT_NETWORK:
+    enable_network(event);
     break;
-  }
   case EVENT_STALLS:
     if (event->number == 0)
       filter_watch_output();
@@ -77,13 +87,9 @@ static void handle(const Event *event) {
     free(settings);
     break;
   }
-  case EVENT_SIGNAL: {
-    if (event->number == 0) session_end(EVENT_SIGNAL, SIGKILL, "");
-    char *pid = copy_text(event);
-    launch_signal((pid_t)strtol(pid, NULL, 10), (int)event->number);
-    free(pid);
+  case EVENT_SIGNAL:
+    send_signal(event);
     break;
-  }
   case EVENT_DISK:
     disk_receive(event);
     break;
