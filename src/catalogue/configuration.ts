@@ -16,7 +16,6 @@ import { type Configuration, defineConfig } from '../store-api/define-config.ts'
 import { type DefinedStore, enterStore } from '../store-api/defined-store.ts';
 import { isolated } from '../store-api/isolation.ts';
 import { chooseOrigin } from '../store-api/origin.ts';
-import { labCatalogue, programCatalogue } from './built-in.ts';
 import { type ClientSource, defineBuiltInStore, defineClientStore, findClient, selectClient } from './client-store.ts';
 import { locateProgram } from './node-program-file.ts';
 import { resolveStore } from './resolve-store.ts';
@@ -64,7 +63,7 @@ export function withResolved(loaded: LoadedDefinitions, resolved: Catalogue['sys
 export async function loadDefinitions(given: LoadOptions, own: Catalogue): Promise<LoadedDefinitions> {
   if (given.lab !== undefined) {
     const { source, workload, notes } = await (await import('./lab/prepare.ts')).prepareLab(given);
-    return { ...defineLab(source), workload, notes };
+    return { ...(await defineLab(source)), workload, notes };
   }
   if (given.solution !== undefined) throw new UsageError(`--solution needs a course. Add --lab ${labName}.`);
   const loaded = await loadFiles(given, own);
@@ -87,7 +86,7 @@ async function loadFiles(given: LoadOptions, own: Catalogue, client = selectClie
   );
   if (bin !== undefined && conflict !== undefined)
     throw new UsageError(`--bin selects the program to test. Remove --${conflict}.`);
-  if (bin !== undefined) return defineProgram(locateProgram(bin, args));
+  if (bin !== undefined) return await defineProgram(locateProgram(bin, args));
   const found = given.config ?? defaultConfigFiles.find((name) => existsSync(name));
   const config = found === undefined ? {} : await loadConfiguration(found);
   const system = given.system ?? renameKeys(config.defaults ?? {}, currentFlagName)['system']?.toString();
@@ -133,19 +132,22 @@ async function loadSelectedStore(
   return { store: enterSystem(await loadStore(system)), file: { flag: 'system', path: resolve(system) } };
 }
 
+/** Loads the built-in plugins on demand, because the client process of each simulated store loads this module too. */
+const loadBuiltIn = () => import('./built-in.ts');
+
 /** For an interpreted program, the system is named after the script rather than the interpreter. */
-function defineProgram(command: ProgramSystem['command']): Definitions {
+async function defineProgram(command: ProgramSystem['command']): Promise<Definitions> {
   const name = basename(
     command.args.find((arg) => /^\/.*\.(?:py|rb|[cm]?[jt]s|jar|sh|clj|exs)$/.test(arg)) ?? command.path,
   );
   const source: Source = { flag: 'bin', ...command, defaults: [] };
-  return { source, catalogue: programCatalogue(name, command), system: name, config: {} };
+  return { source, catalogue: (await loadBuiltIn()).programCatalogue(name, command), system: name, config: {} };
 }
 
 /** The source of a saved run has no executable. Its history can be analyzed without one. */
-const defineLab = (source: Source): Definitions => ({
+const defineLab = async (source: Source): Promise<Definitions> => ({
   source,
-  catalogue: labCatalogue(source.executable ?? ''),
+  catalogue: (await loadBuiltIn()).labCatalogue(source.executable ?? ''),
   system: labName,
   config: {},
 });
@@ -194,8 +196,8 @@ export async function loadSavedFiles(
   if (config !== undefined) return await loadFiles(await replaceFile(source, config), own);
   if (source === null) return await loadFiles({}, own);
   // Do not require the node program to exist, because its history can be analyzed without it.
-  if (source.flag === 'bin') return defineProgram({ path: source.path, args: source.args ?? [] });
-  if (source.flag === 'lab') return defineLab(source);
+  if (source.flag === 'bin') return await defineProgram({ path: source.path, args: source.args ?? [] });
+  if (source.flag === 'lab') return await defineLab(source);
   requireSavedFile(source.path);
   // Clear the configuration's default system. The run did not use that default, and it may name a file.
   if (source.flag === 'config') return await loadFiles({ config: source.path, system: '' }, own);
