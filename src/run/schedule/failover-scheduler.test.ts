@@ -70,3 +70,11 @@ test('after a thread has stalled, admin calls leave the leader with only the sta
   const fault = { kind: 'pause', nodes: nodes.slice(2), thread: { call: 'log', text: '', functions: [] } } as const;
   expect(listCutsForCalls({ stalls: [{ at: milliseconds(100), fault }] })).toEqual(new Set(['n1 | n2 n3', '']));
 });
+
+test('the leader gets a call of every admin function before another node gets one', () => {
+  const both: Nemesis = { ...admin, variants: nemesis('admin', ['transfer', 'snapshot']).variants };
+  const { faults } = runFailovers(4, { nemeses: [partition, both] });
+  const calls = faults.filter((one) => one.nemesis === 'admin').map(({ targets }) => targets);
+  expect(new Set(calls.slice(0, 2))).toEqual(new Set(['transfer on n2', 'snapshot on n2']));
+  expect(calls[2]).toMatch(/ on n[13]$/);
+});

@@ -41,12 +41,13 @@ type Stage = { readonly until: Instant } & (
   | { readonly kind: 'writing'; readonly deposed: NodeId; readonly left: number; readonly deadline: Instant }
 );
 
-/** The admin calls of one round. `node` and `name` describe the next call. */
+/** The admin calls of one round. Each node in turn gets a call of every function. */
 interface CallSeries {
   /** The follower that is cut off, if any. */
   readonly absent: NodeId | null;
   readonly node: NodeId;
-  readonly name: string;
+  /** The functions that have yet to be called on `node`. Never empty. */
+  readonly names: readonly string[];
   readonly left: number;
   /** How many calls in a row have timed out. */
   readonly timeouts: number;
@@ -134,15 +135,15 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
     const followers = others(context.nodes, [leader, this.#lagging ?? leader]);
     const absent = random.chance(connectedProbability) ? null : random.pick(followers);
     this.#cutOff(now, absent, effects);
-    const series = { absent, node: leader, name: random.pick(admin.variants).name, left: maxCalls, timeouts: 0 };
+    const series = { absent, node: leader, names: this.#shuffleFunctions(), left: maxCalls, timeouts: 0 };
     this.stage = { kind: 'calling', series, until: this.#after(now, 0.3 * random.unit()) };
   }
 
   #call(now: Instant, series: CallSeries, effects: ScheduleEffects): void {
-    const { node, name, left, timeouts } = series;
+    const { node, names, left, timeouts } = series;
     if (timeouts >= maxTimeouts) return this.#depose(now, node, effects);
     if (left === 0) return this.#inspect(now, true, effects);
-    const nodes = [node];
+    const [nodes, name] = [[node], names[0] as string];
     const planned = { fault: { kind: 'admin', nodes, name }, targets: `${name} on ${node}`, nodes } as const;
     this.stage = null;
     const id = this.tracker.start(now, { nemesis: 'admin', variant: name, ...planned }, (at) => at, effects);
@@ -151,19 +152,23 @@ export class FailoverScheduler extends FaultScheduler<Stage> {
 
   protected override onEnded(now: Instant, { id, confirmation, startAt }: FaultRecord): void {
     if (this.#pendingCall?.id !== id || this.isStopped) return;
-    const { random, context } = this;
+    const { random } = this;
     const last = this.#pendingCall.series;
     const hasTimedOut = confirmation?.ok === false && now > this.#after(startAt, times.slowCall);
-    // The next call goes to another node, because a successful one may have moved the leadership there.
-    const next = hasTimedOut
-      ? { timeouts: last.timeouts + 1 }
-      : {
-          timeouts: 0,
-          node: random.pick(others(context.nodes, [last.absent ?? last.node, last.node])),
-          name: random.chance(0.2) ? random.pick(this.#plan.admin?.variants ?? []).name : last.name,
-        };
+    const next = hasTimedOut ? { timeouts: last.timeouts + 1 } : { timeouts: 0, ...this.#chooseNextCall(last) };
     const series = { ...last, ...next, left: last.left - 1 };
     this.stage = { kind: 'calling', series, until: this.#after(now, 0.02 + 0.06 * random.unit()) };
+  }
+
+  #chooseNextCall({ absent, node, names }: CallSeries): Pick<CallSeries, 'node' | 'names'> {
+    if (names.length > 1) return { node, names: names.slice(1) };
+    // Move on to another node, because a call may have moved the leadership there.
+    const next = this.random.pick(others(this.context.nodes, [absent ?? node, node]));
+    return { node: next, names: this.#shuffleFunctions() };
+  }
+
+  #shuffleFunctions(): readonly string[] {
+    return this.random.shuffle(this.#plan.admin?.variants.map(({ name }) => name) ?? []);
   }
 
   #depose(now: Instant, deposed: NodeId, effects: ScheduleEffects): void {
