@@ -177,8 +177,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     ...readLiveness(request),
     ...readUpgrade(request, selections),
     ...readPrepared(request, system.kind === 'store' && traitsOf(environment.name).simulatesHardware),
-    ...(request.optionalNemeses && { optionalNemeses: request.optionalNemeses }),
-    ...(request.stopsEarly === true ? { stopsEarly: true } : {}),
+    ...readSearchSettings(request),
     ...(claim === undefined ? {} : { claim }),
     ...(request.availability === undefined ? {} : { availability: request.availability }),
   };
@@ -188,6 +187,14 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   validate(test);
   return test;
 }
+
+const readSearchSettings = ({
+  optionalNemeses,
+  stopsEarly,
+}: PlanRequest): Pick<RunPlan, 'optionalNemeses' | 'stopsEarly'> => ({
+  ...(optionalNemeses && { optionalNemeses }),
+  ...(stopsEarly === true && { stopsEarly }),
+});
 
 const givenTimes = ({ timing, timeLimit = Infinity, operationTimeout = Infinity }: PlanRequest): Partial<RunPlan> => ({
   timing,
