@@ -14,6 +14,7 @@ import {
 import { nameActor } from '../../../report/message-trace.ts';
 import type { Disturbance, Shrinkage } from '../../../report/shrinkage.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
+import { tourVariant } from '../../results/marks.ts';
 import { joinNames } from './circumstances.ts';
 import { describeStallSite } from '../../../core/thread-stalls.ts';
 import { describeCallProblem } from '../../../core/disk-calls.ts';
@@ -41,7 +42,8 @@ const maxLinks = 3;
 export function describeCause(shrunk: Shrinkage, faults: readonly LoggedFault[]): string | undefined {
   const needed = faults.filter(({ begin }) => shrunk.neededFaults.includes(begin.id));
   const disturbances = shrunk.neededDisturbances;
-  const untestedFaults = faults.length - needed.length;
+  // The cuts of a tour belong to the check, and are not among the faults of the script.
+  const untestedFaults = faults.filter(({ begin }) => begin.variant !== tourVariant).length - needed.length;
   const untestedDisturbances = shrunk.after.disturbances - disturbances.length;
   const untested = [
     ...(untestedFaults > 0 ? [pluralize(untestedFaults, needed.length > 0 ? 'other fault' : 'fault')] : []),
