@@ -222,7 +222,7 @@ export class Schedule {
         );
       if (stallsThreads(selection))
         return new StallScheduler(
-          { selection, start: now, pace: shortFaults?.pace, stallsRoutineSyncs: selections.some(callsAdmin) },
+          { selection, start: now, pace: shortFaults?.pace },
           this.#context,
           random.fork('stalls'),
         );

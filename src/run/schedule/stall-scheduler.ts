@@ -21,8 +21,6 @@ export interface StallPlan {
   readonly start: Instant;
   /** The time that the store takes to fail over. Default: as measured during the run. */
   readonly pace: Duration | undefined;
-  /** Whether many stalls are at routine syncs. They keep a node from appending to its log, so that admin calls wait for it. */
-  readonly stallsRoutineSyncs: boolean;
 }
 
 /** The scheduler has no stage while it waits for a thread, or for the end of a stall to be confirmed. */
@@ -44,19 +42,12 @@ const times = { rest: 0.3, idle: 1, overdue: 6, write: 0.4, short: [0.2, 1], lon
 const probabilities = { log: 0.15, sync: 0.02 };
 const halvingCount = 12;
 
-/**
- * The probability that the next stall may be at a routine sync, and the probability of that stall at each sync. The latter
- * is low, because a leader syncs each entry first and would otherwise get most stalls.
- */
-const routineSyncs = { allowed: 0.7, perVisit: 0.1 };
-
 /** Most stalls are long, so that the other nodes can replace a stalled leader. */
 const shortProbability = 0.2;
 
 export class StallScheduler extends FaultScheduler<Stage> {
   readonly #plan: StallPlan;
   #hasStalled = false;
-  #allowsRoutineSync = false;
 
   constructor(plan: StallPlan, context: SchedulerContext, random: Random) {
     super(context, random);
@@ -75,10 +66,7 @@ export class StallScheduler extends FaultScheduler<Stage> {
 
   protected endStage(now: Instant, stage: Stage, effects: ScheduleEffects): void {
     this.stage = null;
-    if (stage.kind === 'resting') {
-      this.#allowsRoutineSync = this.#plan.stallsRoutineSyncs && this.random.chance(routineSyncs.allowed);
-      return effects.watchStalls?.((at, candidate) => this.#accepts(at, candidate));
-    }
+    if (stage.kind === 'resting') return effects.watchStalls?.((at, candidate) => this.#accepts(at, candidate));
     effects.replaceKeys?.();
     if (now < stage.end) this.#write(now, stage.node, stage.end, effects);
   }
@@ -97,11 +85,8 @@ export class StallScheduler extends FaultScheduler<Stage> {
     const isCutOff = [...context.active.values()].some(
       ({ fault, nodes }) => fault.kind === 'partition' && nodes.includes(node),
     );
-    const isAllowedSync = this.#allowsRoutineSync && thread.call === 'sync';
-    const isRare = idle >= times.idle * this.#pace;
-    if (!isOverdue && (isCutOff || !(isRare || isAllowedSync))) return false;
-    const atRareSite = probabilities[thread.call] / (1 + count / halvingCount);
-    const probability = isAllowedSync ? routineSyncs.perVisit : isOverdue ? 0.2 : atRareSite;
+    if ((idle < times.idle * this.#pace || isCutOff) && !isOverdue) return false;
+    const probability = isOverdue ? 0.2 : probabilities[thread.call] / (1 + count / halvingCount);
     if (!this.random.chance(probability) || context.isQuiet?.(now) === true) return false;
     const isBounded = this.#plan.selection.exceedsAssumptions !== true;
     return fitsActiveFaults({ kind: 'pause', nodes: [node], thread }, context, isBounded);
