@@ -19,7 +19,7 @@ export function describeReach(
     ...(replacesLeader || system.leadership !== undefined
       ? []
       : [
-          'No seed used the pattern failovers, which floods a leader, stalls threads and calls admin functions. It needs one replication group without fixed roles, whose leader is replaced within 10 s.',
+          'No seed used --fault-pattern failovers (floods of writes, stalled threads and admin calls). That needs one replication group without fixed roles, whose leader is replaced within 10 s.',
         ]),
     ...(missing.length === 0
       ? []

@@ -15,7 +15,7 @@ export async function expectGreeting(
   tls?: ConnectionOptions,
 ): Promise<void> {
   const socket = tls === undefined ? createConnection({ host, port }) : connect({ host, port, ...tls });
-  // A signal that exists only after the timeout is much cheaper, and this function runs for every connection.
+  // Create the signal only on timeout, because `AbortSignal.timeout` is too costly for every connection.
   const timer = setTimeout(() => addAbortSignal(AbortSignal.abort(), socket), connectTimeoutMs);
   try {
     const response = await new Promise<Buffer | undefined>((resolve, reject) => {

@@ -66,7 +66,7 @@ it('judges a store that survives no crash, unless a stall makes its node exit', 
   replaceText(project, 'harness.config.mjs', "survives: 'kill'", "survives: 'nothing'");
   expect((await runStore(project, 'pause:thread', 'mistake=true')).code).toBe(1);
   expect((await runStore(project, 'pause:thread', `watchdog=${constants.signals.SIGABRT}`)).code).toBe(2);
-  expect(readReport(project).outcome.reasons.join()).toContain('does not promise to recover from a crash');
+  expect(readReport(project).outcome.reasons.join()).toContain('does not guarantee a recovery from a crash');
 });
 
 it('blames a node that crashes after a stall', async () => {

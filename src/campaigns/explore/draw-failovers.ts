@@ -23,7 +23,10 @@ export interface FailoverFacts {
 interface FailoverTurn {
   /** The nemeses to add to `partition`. The turn is skipped unless the search may use them all. */
   readonly nemeses: readonly string[];
-  /** The probability of adding thread stalls too. Some seeds must lack them, because a stall excuses an exit of its node. */
+  /**
+   * The probability of adding thread stalls too. Keep it below 1: an exit after a stall is only a warning, so stalls could
+   * hide the crashes that admin calls cause.
+   */
   readonly stalls?: number;
   /** The choices for the number of clients per node, which limits the writes that a cut-off leader gets. */
   readonly clients: readonly number[];

@@ -328,7 +328,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
     while (!this.#isAborted && !isDone() && loop.cutOff?.aborted !== true) {
       this.#watch(runEvents);
       (this.#programs ?? this.#servers)?.scratch.requireSpace();
-      // A tick also lets all promises settle, and costs far less than a turn of the event loop.
+      // `process.nextTick` also lets all promises settle, and costs far less than a turn of the event loop.
       const polls = yieldEvery > 1 || performance.now() >= pollAtMs;
       await new Promise((resume) => (polls ? setImmediate(resume) : process.nextTick(resume)));
       if (polls) pollAtMs = performance.now() + pollIntervalMs;
@@ -516,7 +516,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
   #checkRestart(node: NodeId): void {
     const exit = this.#servers?.stalls.warnings.get(node);
     if (exit === undefined || this.#servers?.survivesKills !== false || this.#failure !== undefined) return;
-    const message = `${exit.text} The run ends here, because the store's definition does not promise to recover from a crash.`;
+    const message = `${exit.text} The run ends here, because the store's definition does not guarantee a recovery from a crash.`;
     this.#fail({ kind: 'environment-error', message });
   }
 
@@ -549,13 +549,13 @@ function explainRefusedStart(
   );
 }
 
+/** How often a simulation of programs or stores lets Node handle signals, timers and I/O. */
+const pollIntervalMs = 5;
+
 /**
  * Creates the detector of endless steps. Creates none if the loop yields after every event, as in async tests, because
  * watching each event would be too slow.
  */
-/** How often a simulation of programs or stores lets Node handle signals, timers and I/O. */
-const pollIntervalMs = 5;
-
 const createRunawayDetector = (
   { system, nodes }: Deployment,
   loop: LoopOptions,

@@ -108,7 +108,7 @@ export interface RunPlan {
   readonly prepared?: true | undefined;
   /**
    * The nemeses that need not inject a fault for the run to pass. A search adds stalls and admin calls without knowing
-   * whether the store has a place to stall at, or whether its admin functions work around a failover.
+   * whether any thread reaches a place to stall at, or whether admin calls succeed during a failover.
    */
   readonly optionalNemeses?: readonly string[] | undefined;
   /** Whether the run ends at the first violation. If so, a scripted run also skips the final reads after a stall. */
