@@ -24,6 +24,29 @@ export interface MessageSite {
   readonly isOpaque?: true | undefined;
 }
 
+/**
+ * What a message does to the data. A reply has the role of its request.
+ *
+ * - `handshake`: a login, a ping, a heartbeat or a session setting.
+ * - `read`: changes nothing and locks nothing. The end of a transaction that has only read is a read too.
+ * - `in-transaction`: has no lasting effect unless a later message commits it.
+ * - `durable`: may change lasting data. A message that cannot be classified has this role.
+ */
+export type MessageRole = 'handshake' | 'read' | 'in-transaction' | 'durable';
+
+/** One occurrence of a site. The same statement may run both inside and outside a transaction, so roles can differ. */
+export interface SeenSite extends MessageSite {
+  readonly role: MessageRole;
+  /** The ids that earlier versions of harness gave this message. Saved scripts and users' commands contain them. */
+  readonly formerIds: readonly string[];
+}
+
+/** Whether `id` is the current or a former id of the message's site. */
+export const isSite = (seen: SeenSite, id: string): boolean => seen.id === id || seen.formerIds.includes(id);
+
+/** Returns the site without the facts of one occurrence, as plans and results store it. */
+export const toStoredSite = ({ role: _role, formerIds: _formerIds, ...site }: SeenSite): MessageSite => site;
+
 export const replyKinds = ['plain', 'empty', 'error'] as const;
 
 export type ReplyKind = (typeof replyKinds)[number];

@@ -16,7 +16,7 @@ import type { Member, OpenQuestions } from '../protocol/members.ts';
 import type { Bug, StoreSystem, System } from '../protocol/system.ts';
 import type { ClientId, MessageCounters, RequestBody, ResponseBody } from '../protocol/wire.ts';
 import type { Fault, FaultKind, Faults, FaultVariant, Link } from './faults.ts';
-import type { MessageSite } from '../core/messages.ts';
+import type { SeenSite } from '../core/messages.ts';
 import type { ProgramDebugger } from './program-process.ts';
 import type { StoreTiming } from '../protocol/store-timing.ts';
 
@@ -77,7 +77,7 @@ export interface SentMessage {
    * The message's sites. A site is a kind of message that a fault can target. A message has several sites if it
    * contains pipelined requests, or the replies to them.
    */
-  readonly sites: readonly MessageSite[];
+  readonly sites: readonly SeenSite[];
   /** The name of the sending host. `to` is the name of the receiving host. */
   readonly from: string;
   readonly to: string;

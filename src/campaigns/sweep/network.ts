@@ -8,10 +8,11 @@ import { groupBy } from '../../core/group-by.ts';
 import {
   type MessageEffect,
   type MessageProblem,
-  type MessageSite,
+  type SeenSite,
   allConnections,
   describeMessageProblem,
   testClients,
+  toStoredSite,
 } from '../../core/messages.ts';
 import { type Duration, instant, milliseconds, seconds } from '../../core/time.ts';
 import type { SentMessage } from '../../environments/environment.ts';
@@ -114,7 +115,7 @@ const scheduleAt = (problem: MessageProblem, links: readonly Link[], at: number,
   until: instant(until),
 });
 
-type Occurrence = SentMessage & { readonly link: Link; readonly site: MessageSite };
+type Occurrence = SentMessage & { readonly link: Link; readonly site: SeenSite };
 
 /** Returns the cases in the order in which they run. */
 export function planMessageCases(setup: Setup, baseline: NetworkBaseline): readonly MessageCase[] {
@@ -131,14 +132,14 @@ export function planMessageCases(setup: Setup, baseline: NetworkBaseline): reado
     listEffects(all[0], mayKill).flatMap((effect) =>
       chooseOccurrences(all).map((one, index) => ({
         ...planCase(baseline, one, all, effect),
-        stage: index === 0 && (!isRoutine(one) || isLostReply(one, effect)) ? (1 as const) : (2 as const),
+        stage: index === 0 && (one.site.role !== 'handshake' || isLostReply(one, effect)) ? (1 as const) : (2 as const),
         rank: 100 * index + rank(one, effect, baseline),
       })),
     ),
   );
   const { reset, request, seconds: time } = baseline;
   const problem = { type: 'message', site: allConnections, effect: 'reset' } as const;
-  const ofAll = { siteId: allConnections.id, stage: 1, problem, seconds: time } as const;
+  const ofAll = { siteId: allConnections.id, formerIds: [], stage: 1, problem, seconds: time } as const;
   const ranked: readonly MessageCase[] = cases.toSorted(
     (one, other) => one.stage - other.stage || one.rank - other.rank,
   );
@@ -168,13 +169,6 @@ function chooseOccurrences(all: readonly Occurrence[]): readonly Occurrence[] {
   return [...distinct.slice(cold.length), ...cold.toReversed()].slice(0, maxOccurrences);
 }
 
-/**
- * Whether the message belongs to a request that changes no data, such as a login or a ping. For these requests, the
- * first stage tests only the loss of the reply.
- */
-const isRoutine = ({ site }: Occurrence): boolean =>
-  /^(?:begin[^;]*$|rollback|login|auth|hello|ping|info|client|select \?$|select$)/i.test(site.request);
-
 const isLostReply = ({ site }: Occurrence, effect: MessageEffect): boolean =>
   effect === 'reset' && site.reply !== undefined;
 
@@ -182,7 +176,7 @@ const isLostReply = ({ site }: Occurrence, effect: MessageEffect): boolean =>
 function rank(one: Occurrence, effect: MessageEffect, { reset }: NetworkBaseline): number {
   const { site, at } = one;
   const byEffect = { reset: site.reply === undefined ? 2 : 0, kill: 1, hold: site.reply === undefined ? 4 : 3 };
-  return byEffect[effect] + (site.reply === 'empty' ? 2.5 : 0) + (isRoutine(one) || at > reset.at ? 10 : 0);
+  return byEffect[effect] + (site.reply === 'empty' ? 2.5 : 0) + (site.role === 'handshake' || at > reset.at ? 10 : 0);
 }
 
 function planCase(
@@ -197,7 +191,14 @@ function planCase(
   const from = at >= reset.at ? Math.max(earliest, reset.at) : earliest;
   const until = at + (effect === 'hold' ? hold : pause);
   const links = [...new Map(all.map(({ link }) => [link.join(), link])).values()];
-  const problem = { type: 'message', site, effect } as const;
+  const problem = { type: 'message', site: toStoredSite(site), effect } as const;
+  const formerIds = [...new Set(all.flatMap((one) => one.site.formerIds))];
   const faults = [...(at >= reset.at ? [reset] : []), scheduleAt(problem, links, from, until)];
-  return { siteId: site.id, problem, request: withFaults(request, faults, until + times.aftermath), seconds: time / 2 };
+  return {
+    siteId: site.id,
+    formerIds,
+    problem,
+    request: withFaults(request, faults, until + times.aftermath),
+    seconds: time / 2,
+  };
 }

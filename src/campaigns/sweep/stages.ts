@@ -24,6 +24,8 @@ export interface StagedCase extends SweepCase {
  */
 export interface MessageCase extends Pick<StagedCase, 'siteId' | 'stage' | 'request' | 'seconds'> {
   readonly problem: MessageProblem;
+  /** The ids that earlier versions of harness gave the site's messages. `--site` and `--skip-site` accept them. */
+  readonly formerIds: readonly string[];
 }
 
 export type PlannedCase = StagedCase | MessageCase;
@@ -91,7 +93,9 @@ const listNames = ({ problem }: AnyCase): readonly string[] =>
     : [`${problem.site.call} ${problem.site.file}`, ...problem.site.functions];
 
 const matches = (one: AnyCase, text: string): boolean =>
-  one.siteId === text || listNames(one).some((name) => name.includes(text));
+  one.siteId === text ||
+  (isMessageCase(one) && one.formerIds.includes(text)) ||
+  listNames(one).some((name) => name.includes(text));
 
 export interface StagePlan {
   readonly stage: Stage;

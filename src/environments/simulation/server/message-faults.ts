@@ -3,7 +3,7 @@
  * affected a message. A node that exits afterward is restarted, so that the run can still check the data.
  */
 import type { NodeId } from '../../../core/ids.ts';
-import { allConnections, describeMessageProblem } from '../../../core/messages.ts';
+import { allConnections, describeMessageProblem, isSite } from '../../../core/messages.ts';
 import type { Observation } from '../../../core/observations.ts';
 import { redact } from '../../../core/secrets.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
@@ -51,7 +51,8 @@ export class MessageFaults implements FaultHandler<MessageFault> {
       done(failure(`no such message was sent within ${formatElapsed(timeout)}`));
     });
     const stop = servers.watchMessages(({ sites, link, from, to }, send) => {
-      if (!sites.some((one) => one.id === site.id) || !links.some((one) => one.join() === link?.join())) return 'send';
+      if (!sites.some((one) => isSite(one, site.id)) || !links.some((one) => one.join() === link?.join()))
+        return 'send';
       stop();
       cancel();
       const [, node] = link as NonNullable<typeof link>;
