@@ -25,6 +25,8 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
   'exit-after-message': ({ exit }) => `After a fault at a message, ${exit.split('\n', 3).join(' ')}`,
   'repeated-call': ({ process, f, node, when }) =>
     `Process ${process} repeated its ${f} with the same id, ${when}, at ${node}.`,
+  'ended-attempt': ({ process, attempt, node, error }) =>
+    `Attempt ${attempt} of process ${process} at ${node} ${error === undefined ? 'succeeded.' : `failed: ${error}`}`,
   'store-remark': ({ text }) => text,
   'pod-restarts': ({ node, count, cause }) =>
     `Kubernetes restarted ${node} ${pluralize(count, 'time')} without a kill, which does not count against the store: ${cause}.`,

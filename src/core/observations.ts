@@ -11,12 +11,21 @@
  * are in nanoseconds.
  */
 import type { NodeId } from './ids.ts';
+import type { Json } from './json.ts';
 import type { NodeWarning } from './node-warnings.ts';
 import type { Instant } from './time.ts';
 
 export type Observation = NodeObservation | EnvironmentFailure | SetupObservation | DriverObservation;
 
 export type Repetition = 'after an error' | 'at the same time' | 'after its reply';
+
+/** The end of one attempt of a call. `attempt` counts from 1. `result` is null if there is an `error`. */
+export interface EndedAttempt {
+  readonly attempt: number;
+  readonly node: NodeId;
+  readonly result: Json;
+  readonly error?: string;
+}
 
 export type ObservationOf<Kind extends Observation['kind']> = Extract<Observation, { kind: Kind }>;
 
@@ -87,6 +96,8 @@ type NodeObservation =
       readonly node: NodeId;
       readonly when: Repetition;
     }
+  /** An attempt of an idempotent call has ended. A successful attempt is reported only if the call was repeated. */
+  | ({ readonly kind: 'ended-attempt'; readonly process: number } & EndedAttempt)
   /** A remark for the report that the store's client has made about the nodes. */
   | { readonly kind: 'store-remark'; readonly text: string }
   /**

@@ -4,7 +4,7 @@
  */
 import type { NodeId, ProcessId } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
-import type { Repetition } from '../core/observations.ts';
+import type { EndedAttempt, Repetition } from '../core/observations.ts';
 import type { Random } from '../core/random.ts';
 import type { Duration, Now } from '../core/time.ts';
 import type { Outcome } from './outcomes.ts';
@@ -65,6 +65,8 @@ export interface ClientEffects {
      * Records that the call was sent again. `within` is how long the receiver remembers the id to deduplicate calls.
      */
     sent(when: Repetition, node: NodeId, within: Duration): void;
+    /** Records how an attempt has ended, because the history has only one outcome for all attempts. */
+    ended(attempt: EndedAttempt): void;
     /**
      * Records the operation's outcome in the history while other attempts may still follow. The client gets no new call
      * until it calls `complete`, and the outcome that it passes to `complete` is ignored.

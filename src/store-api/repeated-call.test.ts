@@ -11,7 +11,7 @@ const reset = { kind: 'undeliverable', when: 'after', why: 'reset' };
 const draws = { atOnce: 0, never: 0.5, later: 0.99 };
 
 /** Runs one increment whose attempts get these responses. Returns what the client did. */
-function call(repeat: keyof typeof draws, responses: readonly object[], within = 60): string {
+function call(repeat: keyof typeof draws, responses: readonly object[], within = 60, ended: object[] = []): string {
   const random = { unit: () => draws[repeat], pick: (items: readonly string[]) => items[1] } as never;
   const nodes = nodeNames(2);
   const timeouts = { attemptTimeout: seconds(1), operationTimeout: seconds(5) };
@@ -27,7 +27,12 @@ function call(repeat: keyof typeof draws, responses: readonly object[], within =
     complete: ({ type }) => void events.push(type),
     setTimer: (timer) => void (timer === 'repeat' && inputs.push({ kind: 'timer', timer })),
     clearTimer() {},
-    repeats: { sent() {}, acknowledge: () => events.push('acknowledged'), settle: () => events.push('settled') },
+    repeats: {
+      sent() {},
+      ended: (attempt) => ended.push(attempt),
+      acknowledge: () => events.push('acknowledged'),
+      settle: () => events.push('settled'),
+    },
   };
   for (const input of inputs) client.step({ wall: instant(0), monotonic: instant(0) }, input, effects);
   expect(new Set(ids)).toEqual(new Set(['0.1']));
@@ -53,4 +58,15 @@ test.each([
 
 test('nothing is repeated when the service may have forgotten the id', () => {
   expect(call('later', [ok], 1)).toBe('n1 acknowledged settled ok');
+});
+
+test('the error of each attempt is recorded, and so is the reply to a repeat', () => {
+  const ended: object[] = [];
+  call('never', [reset, refused, ok], 60, ended);
+  call('never', [ok], 60, ended);
+  expect(ended).toEqual([
+    { attempt: 1, node: 'n1', result: null, error: 'reset' },
+    { attempt: 2, node: 'n2', result: null, error: 'no' },
+    { attempt: 3, node: 'n1', result: null },
+  ]);
 });

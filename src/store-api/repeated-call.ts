@@ -40,7 +40,8 @@ const repeatTimer = 'repeat';
 export class RepeatedCall {
   readonly #options: RepeatedCallOptions;
   readonly #startedAt: Instant;
-  readonly #pending = new Set<Attempt>();
+  /** The attempts in flight, each with its position among the attempts of this call. */
+  readonly #pending = new Map<Attempt, number>();
   #count = 0;
   /** The kind of repeat that is scheduled, or null if the repeat timer is not running. */
   #next: Repetition | null = null;
@@ -77,18 +78,21 @@ export class RepeatedCall {
     const attempt = attempts.open(node, 'effect');
     const left = isLater ? Infinity : this.#startedAt + context.operationTimeout - now;
     this.#next = null;
-    this.#count++;
-    this.#pending.add(attempt);
+    this.#pending.set(attempt, ++this.#count);
     if (when !== null) effects.repeats?.sent(when, node, within);
     effects.setTimer(String(attempt), nanoseconds(Math.min(context.attemptTimeout, left)));
     effects.request(attempt, node, { ...requestOf(call), id, ...(when === 'at the same time' && { overlaps: true }) });
   }
 
   #end(now: Instant, attempt: Attempt, answer: Answer & { readonly isUnsent?: boolean }, effects: ClientEffects): void {
-    if (!this.#pending.delete(attempt)) return;
+    const position = this.#pending.get(attempt);
+    if (position === undefined) return;
+    this.#pending.delete(attempt);
     const { context, attempts, within } = this.#options;
     const node = attempts.nodeOf(attempt);
     effects.clearTimer(String(attempt));
+    const ending = answer.type === 'ok' ? { result: answer.value } : { result: null, error: answer.error.text };
+    if (answer.type !== 'ok' || this.#count > 1) effects.repeats?.ended({ attempt: position, node, ...ending });
     if (answer.type !== 'indefinite') attempts.settleAsDefinite(attempt);
     const schedule = (when: Repetition, delay: number, limit: number): void => {
       // Repeat only in the first half of `within`, so that the attempt arrives while the service still remembers the

@@ -293,6 +293,7 @@ export class Operations {
           append({ ...event, type: 'info', error: { code: null, text: 'an attempt may outlast the time of its id' } });
         });
       },
+      ended: (attempt) => observe?.({ kind: 'ended-attempt', process, ...attempt }),
       acknowledge: (outcome, node) => this.#recordAll(process, current(), (current().acknowledgment = outcome), node),
       settle: () => this.#repeats.settle(current()),
     };

@@ -57,6 +57,7 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'untracked-file': 'console-only',
 
   'repeated-call': 'evidence',
+  'ended-attempt': 'evidence',
   'refused-call': 'evidence',
   'false-suspicion': 'evidence',
   'node-warning': 'evidence',
