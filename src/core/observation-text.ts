@@ -54,10 +54,12 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
     const disk = quoted === undefined ? 'me.folder' : `its volumes (${quoted.join(', ') || 'it has none'})`;
     return `${node} ${wasSynced ? 'synced' : 'wrote'} ${JSON.stringify(path)}, which is outside ${disk}. Power losses and disk faults do not affect that file.`;
   },
+  'shared-file': ({ node, path }) =>
+    `${node} wrote ${JSON.stringify(path)}, which is in a volume that it shares with another service. The simulation cannot apply power losses and disk faults to a shared volume.`,
   'untracked-file': ({ path }) =>
     `Power losses kept all writes to large memory-mapped files, such as ${path}, because the simulation cannot track them.`,
   'unused-volumes': (unused) =>
-    `Disk faults and power losses may have tested nothing, because ${describeVolumeUse(unused)}. Put the data in a volume or list its folder in data, or choose other faults with --nemesis.`,
+    `Disk faults and power losses may have tested nothing, because ${describeVolumeUse(unused)}. ${unused.use === 'shared' ? 'Give each node a volume of its own' : 'Put the data in a volume or list its folder in data'}, or choose other faults with --nemesis.`,
 
   interruption: ({ message }) => message,
   'unsaved-history': ({ error }) => `The saved history is incomplete. ${error}`,
@@ -94,6 +96,8 @@ const describeLimit = (limit: number | undefined): string => (limit === undefine
 
 function describeVolumeUse(unused: ObservationOf<'unused-volumes'>): string {
   if (unused.use === 'unwritten') return 'no node wrote to a volume';
+  if (unused.use === 'shared')
+    return `the simulation cannot apply them to a volume that several services share, such as the one with ${JSON.stringify(unused.path)}`;
   const use = unused.use === 'unsynced' ? 'synced no data in their volumes' : 'wrote to their volumes only at startup';
   return `the nodes ${use}, and wrote other files, such as ${JSON.stringify(unused.path)}`;
 }

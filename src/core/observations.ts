@@ -141,11 +141,13 @@ type SetupObservation =
       readonly wasSynced: boolean;
       readonly volumes: readonly string[] | null;
     }
+  /** A node that had a disk fault or a power loss has written a file in a volume that other services mount too. */
+  | { readonly kind: 'shared-file'; readonly node: string; readonly path: string }
   /** A power loss has left a memory-mapped file intact, because the file is too large to track. */
   | { readonly kind: 'untracked-file'; readonly path: string }
   /** The volumes that got disk faults hold none of the store's data. `path` is a file that the nodes wrote instead. */
   | { readonly kind: 'unused-volumes'; readonly use: 'unwritten' }
-  | { readonly kind: 'unused-volumes'; readonly use: 'unsynced' | 'startup-only'; readonly path: string };
+  | { readonly kind: 'unused-volumes'; readonly use: 'unsynced' | 'startup-only' | 'shared'; readonly path: string };
 
 /**
  * Observations about why the driver could not finish a phase as planned. `limit` is the time that the phase was

@@ -152,14 +152,48 @@ it('jobs, other services, aliases and static addresses work', async () => {
   expect(err).toContain('The simulation left out dashboard');
 }, 600_000);
 
-it('nodes that write to a shared volume are not blamed for having separate copies', async () => {
-  const node = kv('true', ['./data:/var/lib/kv']);
-  using project = example('kv', { services: { kv1: node, kv2: node } });
-  expect((await run(project, '--nemesis none')).report.outcome).toMatchObject({
-    exitCode: 2,
-    headline: expect.stringContaining('refused the sharing'),
-  });
-  expect(() => readFileSync(project.path('data'))).toThrow('ENOENT');
+/** A server that keeps each key in a file of /var/lib/kv, so that replicas which share that folder are linearizable. */
+const fileServer = `import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
+createServer(async (request, response) => {
+  const [body, path] = [await text(request), '/var/lib/kv/key' + request.url.replaceAll('/', '-')];
+  if (request.method === 'GET') return response.end(existsSync(path) ? readFileSync(path) : 'null');
+  writeFileSync(path + process.env.HOSTNAME, body, { flush: true });
+  renameSync(path + process.env.HOSTNAME, path);
+  response.end('null');
+}).listen(8080);`;
+
+function sharing(volume: string, script = 'true'): TempProject {
+  const node = kv(script, [`${volume}:/var/lib/kv`]);
+  const project = example('kv', { services: { kv1: node, kv2: node }, volumes: { data: {} } });
+  writeFileSync(project.path('server.mjs'), fileServer);
+  return project;
+}
+
+it.each(['./data', 'data'])(
+  'nodes that share %s see the same files, which survive kills and are exempt from power losses',
+  async (volume) => {
+    using project = sharing(volume);
+    const { report, repeatable } = await run(project, '--nemesis kill');
+    expect(report.outcome).toMatchObject({ exitCode: 0 });
+    expect((await run(project, '--nemesis kill')).repeatable).toEqual(repeatable);
+    expect((await run(project, '--nemesis power')).report.outcome).toMatchObject({
+      exitCode: 2,
+      reasons: expect.arrayContaining([expect.stringMatching(/tested nothing, .* that several services share/)]),
+    });
+    expect(() => readFileSync(project.path('data'))).toThrow('ENOENT');
+  },
+  600_000,
+);
+
+it('a prepared run starts from the shared volumes of a first start', async () => {
+  using project = sharing('data', '[ -e /var/lib/kv/$$HOSTNAME ] || echo installing; echo >/var/lib/kv/$$HOSTNAME');
+  const faults = [{ fault: { kind: 'kill', nodes: ['n1'] }, begunAt: 1e9, endAt: 2e9 }];
+  writeFileSync(project.path('schedule.json'), JSON.stringify({ timesFrom: 'main-phase', prepared: true, faults }));
+  const { report, repeatable } = await run(project, '--schedule schedule.json');
+  expect(report.outcome).toMatchObject({ exitCode: 0 });
+  expect(Object.values(repeatable).join()).not.toContain('installing');
 }, 600_000);
 
 it.each([
@@ -223,7 +257,6 @@ it.each([
     shell('true'),
   ],
   ['through network_mode', kv('true'), shell('true', { network_mode: 'service:kv' })],
-  ['init shares the volume data with kv', kv('true', ['data:/in']), shell('sleep 1; false', { volumes: ['data:/in'] })],
   ['does not run health checks, so init', kv('false', [], after('init', 'service_healthy')), shell('sleep 999')],
   [
     'The project did not start. The job init has not finished.\nIts log ends with\n    waiting',

@@ -5,13 +5,15 @@ import {
   readFileSync,
   readdirSync,
   realpathSync,
+  rmSync,
+  statSync,
   symlinkSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { seeded } from '../../src/core/random.ts';
 import { findProgram } from '../../src/environments/docker/images/host-programs.ts';
 import { SimulatedNetwork, reliableProfile } from '../../src/environments/simulation/runtime/network.ts';
@@ -41,7 +43,21 @@ const image = {
 
 beforeAll(async () => {
   if (whyNoServers !== null) return;
-  for (const name of ['sh', 'cat', 'chown', 'id', 'ls', 'mkdir', 'rm', 'setpriv', 'sleep', 'stat']) {
+  for (const name of [
+    'sh',
+    'cat',
+    'chown',
+    'flock',
+    'id',
+    'ls',
+    'mkdir',
+    'mv',
+    'rm',
+    'setpriv',
+    'sleep',
+    'stat',
+    'tail',
+  ]) {
     const program = (await findProgram(name)) ?? name;
     cpSync(realpathSync(program), join(root, 'bin', name));
     for (const [library] of (await execa((await findProgram('ldd')) ?? '', [program])).stdout.matchAll(/\/\S+/g))
@@ -60,45 +76,59 @@ afterAll(() => scratch.remove());
 
 let count = 0;
 
-/** Runs each script as one incarnation of a new container. */
-function run(scripts: readonly string[], fields: Partial<ContainerSettings> = {}): { lines: string[]; disk: string } {
-  const folder = scratch.subfolder(`container-${count++}`);
-  const container = new Container({ name: 'n1', hostname: 'kv1', image, folder, hosts: [] });
-  const settings = {
-    entrypoint: null,
-    command: null,
-    environment: {},
-    user: null,
-    workdir: null,
-    mounts: [],
-    ...fields,
-  };
-  const [timeline, random, host] = [
-    new Timeline(null, false),
-    seeded(1),
-    { name: 'n1', address: '10.0.0.1', isNode: false },
-  ];
+/** Returns the containers of one run. They are started together, and each script is one incarnation. */
+function runAll(
+  services: readonly (readonly [scripts: readonly string[], fields: Partial<ContainerSettings>])[],
+  volume?: string,
+): { lines: string[]; containers: readonly Container[] } {
+  const [timeline, random] = [new Timeline(null, false), seeded(1)];
+  const hosts = services.map((_, index) => ({ name: `n${index + 1}`, address: `10.0.0.${index + 1}`, isNode: false }));
   const network = new SimulatedNetwork(timeline, random, reliableProfile, () => {}, {});
-  const streams = new Streams({ hosts: [host], timeline, network, messages: undefined, onData: () => {} });
+  const streams = new Streams({ hosts, timeline, network, messages: undefined, onData: () => {} });
   const lines: string[] = [];
   const log = (line: string): void => void lines.push(line);
-  const service = new AuxiliaryService({
-    host,
-    container,
-    streams,
-    timeline,
-    random,
-    log,
-    onRefusal: log,
-    onEnd: (end) => (end.kind === 'exit' && end.code === 0) || log(JSON.stringify(end)),
+  const started = services.map(([scripts, fields], index) => {
+    const [folder, host] = [scratch.subfolder(`container-${count++}`), hosts[index]!];
+    const container = new Container({ name: host.name, hostname: 'kv1', image, folder, hosts: [] });
+    const defaults = { entrypoint: null, command: null, environment: {}, user: null, workdir: null, mounts: [] };
+    const [settings, remaining] = [{ ...defaults, ...fields }, [...scripts]];
+    const startNext = (): void => {
+      for (const script of remaining.splice(0, 1)) service.start({ ...settings, command: [script] });
+    };
+    const service = new AuxiliaryService({
+      host,
+      container,
+      streams,
+      timeline,
+      random,
+      log,
+      onRefusal: log,
+      onEnd(end) {
+        if (end.kind !== 'exit' || end.code !== 0) log(JSON.stringify(end));
+        startNext();
+      },
+    });
+    container.create(settings, (mount) =>
+      volume !== undefined && mount.target === '/shared' ? { volume, isHandedOver: false } : null,
+    );
+    startNext();
+    return { service, container };
   });
-  container.create(settings);
-  for (const script of scripts) {
-    service.start({ ...settings, command: [script] });
-    for (let steps = 0; steps < 10_000 && timeline.advance();) steps++;
-    service.stop();
-  }
-  return { lines, disk: container.root.disk };
+  for (let steps = 0; steps < 10_000 && timeline.advance();) steps++;
+  for (const { service } of started) service.stop();
+  return { lines, containers: started.map(({ container }) => container) };
+}
+
+function run(scripts: readonly string[], fields: Partial<ContainerSettings> = {}): { lines: string[]; disk: string } {
+  const { lines, containers } = runAll([[scripts, fields]]);
+  return { lines, disk: containers[0]!.root.disk };
+}
+
+/** Runs one container for each script. All of them mount the same folder at /shared. */
+function runSharing(...scripts: readonly string[]): readonly string[] {
+  const mounts = [{ kind: 'bind', source: outside, target: '/shared', isReadOnly: false }] as const;
+  const services = scripts.map((script) => [[script], { mounts, workdir: '/shared' }] as const);
+  return runAll(services, join(scratch.subfolder('shared'), `${count}`)).lines;
 }
 
 it("applies the image's settings and their overrides", () => {
@@ -189,4 +219,48 @@ it('a read-only root or volume rejects writes', () => {
   const script = 'for folder in /old /data /fixed /dev/shm; do ! mkdir $folder/new 2>/dev/null || echo $folder; done';
   const mounts = [{ kind: 'volume', name: 'fixed', target: '/fixed', isReadOnly: true }] as const;
   expect(run([script], { isReadOnly: true, mounts }).lines).toEqual(['/data', '/dev/shm']);
+});
+
+it('containers that share a folder see the writes of each other, with their virtual times', () => {
+  const writer = 'sleep 1; echo second >>own; sleep 1; : >empty; mkdir lock; sleep 1; mv empty lock/moved';
+  const reader = 'sleep 5; cat own; stat -c "%n %Y" own lock/moved lock .';
+  expect(runSharing(writer, reader)).toEqual([
+    'first',
+    'second',
+    'own 1735689601',
+    'lock/moved 1735689602',
+    'lock 1735689603',
+    '. 1735689603',
+  ]);
+  expect([readdirSync(outside), readFileSync(join(outside, 'own'), 'utf8')]).toEqual([['own'], 'first\n']);
+});
+
+it('file locks and inotify work between containers that share a folder', () => {
+  const holder = 'flock own sh -c "sleep 2; echo released"';
+  expect(runSharing(holder, 'sleep 1; flock own sh -c "echo acquired"')).toEqual(['released', 'acquired']);
+  expect(runSharing('sleep 2; echo new >>own; sleep 1; echo late', 'tail -f own')).toEqual(['first', 'new', 'late']);
+});
+
+it('a later run reuses the copy of a large folder, without the changes of the earlier run', () => {
+  vi.stubEnv('XDG_CACHE_HOME', scratch.subfolder('cache'));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const source = scratch.subfolder('large');
+  mkdirSync(join(source, 'modules'));
+  for (let index = 0; index < 1000; index++) writeFileSync(join(source, `modules/${index}`), `${index}\n`);
+  const mounts = [{ kind: 'bind', source, target: '/app', isReadOnly: false }] as const;
+  const runOnce = (script: string) => {
+    const { lines, containers } = runAll([[[script], { mounts, workdir: '/app/modules' }]]);
+    const [{ root: files, folderHashes }] = containers as [Container];
+    const { ino, ctimeMs } = statSync(files.locate('/app/modules/999'));
+    files.releaseCopies();
+    return { lines, hash: folderHashes.get(source), untouchedFile: [ino, ctimeMs] };
+  };
+  const show = 'echo $(cat 1 2 3 4 5) $(ls ..) $(stat -c "%i %Y" 1 999)';
+  const first = runOnce(`${show}; echo 9 >1; mv 2 3; rm 4 5; mkdir -m 0 5 ../new`);
+  expect(first.lines).toEqual([expect.stringMatching(/^1 2 3 4 5 modules /)]);
+  expect(runOnce(show)).toEqual(first);
+  writeFileSync(join(source, 'modules/1'), '7\n');
+  rmSync(join(source, 'modules/2'));
+  const edited = runOnce('cat 1; test ! -e 2');
+  expect(edited).toEqual({ ...first, lines: ['7'], hash: expect.not.stringMatching(first.hash!) });
 });

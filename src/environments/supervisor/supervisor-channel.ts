@@ -40,7 +40,7 @@ export const eventKinds = {
 } as const;
 
 /** The kinds of mounts in an image, numbered as `MountKind` in `native/isolation/isolation.h`. */
-export const mountKinds = { disk: 0, sharedDisk: 1, writable: 2, readOnly: 3, memory: 4 } as const;
+export const mountKinds = { disk: 0, writable: 1, readOnly: 2, memory: 3, shared: 4, sharedReadOnly: 5 } as const;
 
 /** The numbers of the standard streams. Higher numbers are sockets. */
 export const standardStreams = { stdin: 0, stdout: 1, stderr: 2 } as const;

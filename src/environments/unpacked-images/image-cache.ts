@@ -7,12 +7,18 @@ import { cacheFolders, isOwnFolder } from '../os/cache-folders.ts';
 
 const subfolder = 'images';
 
+/** Returns the usable folders of the cache, best first. The simulation also keeps its copies of large mounts there. */
+export const listCaches = (): readonly string[] =>
+  cacheFolders().flatMap((folder) => (isOwnCache(folder) ? join(folder, subfolder) : []));
+
+const isOwnCache = (folder: string): boolean => isOwnFolder(folder) && isOwnFolder(join(folder, subfolder));
+
 /**
  * Returns the folder of an image. If it is missing, `fill` must unpack the image into the given empty folder. Several
  * threads and processes may call this at once.
  */
 export async function cacheImage(digest: string, fill: (folder: string) => Promise<void>): Promise<string> {
-  const cache = cacheFolders().find((folder) => isOwnFolder(folder) && isOwnFolder(join(folder, subfolder)));
+  const cache = cacheFolders().find(isOwnCache);
   if (cache === undefined)
     throw new MachineError(
       `harness cannot keep images in ${cacheFolders().join(' or ')}. Set XDG_CACHE_HOME to a folder of your own.`,

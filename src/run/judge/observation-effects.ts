@@ -54,6 +54,7 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'spared-dependency': 'console-only',
   'unfinished-job': 'console-only',
   'outside-file': 'console-only',
+  'shared-file': 'console-only',
   'untracked-file': 'console-only',
 
   'repeated-call': 'evidence',

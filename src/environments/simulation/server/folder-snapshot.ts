@@ -1,7 +1,7 @@
 /** An in-memory copy of a node's folder. A copy in the temporary folder would be left behind if harness were killed. */
 import * as fs from 'node:fs';
 import { withOwnerAccess } from '../../os/file-access.ts';
-import { isUnchangedCopy, markAsCopy } from './container/container-root.ts';
+import { findStatus, isUnchangedCopy, markAsCopy, removeEntry } from './container/mount-copy.ts';
 
 type Contents =
   | { readonly kind: 'directory' }
@@ -92,16 +92,28 @@ function readChunks(path: Buffer, isSparse: boolean): Chunks {
 
 /**
  * Replaces the contents of the folder with the snapshot. For each entry that has a `status`, calls `onStatus` with the
- * real inode number of the restored entry.
+ * real inode number of the restored entry. The unchanged files of a mount's copy stay in place, because there may be
+ * tens of thousands of them.
  */
 export function restoreSnapshot(
   snapshot: FolderSnapshot,
   folder: string,
   onStatus: (inode: bigint, status: Buffer) => void,
 ): void {
-  fs.rmSync(folder, { recursive: true });
+  const kept = new Set<string>();
+  const wanted = new Map(snapshot.map((entry) => [entry.path, entry]));
+  const keep = (path: string): boolean => {
+    const [real, entry] = [locate(folder, path), wanted.get(path)];
+    if (entry === undefined || !isInPlace(real, entry)) return false;
+    for (const name of entry.contents.kind === 'directory' ? fs.readdirSync(real, 'latin1') : [])
+      if (!keep(`${path}/${name}`)) removeEntry(folder, `.${path}/${name}`);
+    kept.add(path);
+    return true;
+  };
+  if (!keep('')) fs.rmSync(folder, { recursive: true });
   for (const { path, contents } of snapshot) {
     const real = locate(folder, path);
+    if (kept.has(path)) continue;
     if (contents.kind === 'directory') fs.mkdirSync(real);
     else if (contents.kind === 'symlink') fs.symlinkSync(contents.target, real);
     else if (contents.kind === 'link') fs.linkSync(locate(folder, contents.path), real);
@@ -111,8 +123,17 @@ export function restoreSnapshot(
   for (const { path, mode, status, contents } of snapshot.toReversed()) {
     const real = locate(folder, path);
     if (status !== null) onStatus(fs.lstatSync(real, { bigint: true }).ino, status);
-    if (contents.kind !== 'symlink') fs.chmodSync(real, mode);
+    if (contents.kind === 'directory' || (contents.kind !== 'symlink' && !kept.has(path))) fs.chmodSync(real, mode);
   }
+}
+
+/** Whether a directory, or a file that was copied from a mount, already exists as the snapshot has it. */
+function isInPlace(path: Buffer, { mode, contents }: Entry): boolean {
+  const status = findStatus(path);
+  if (contents.kind === 'directory') return status?.isDirectory() === true;
+  if (contents.kind !== 'file' || !contents.isCopy || status?.mode !== mode || !isUnchangedCopy(path)) return false;
+  const bytes = Buffer.concat([...contents.chunks.values()]);
+  return bytes.length === contents.size && bytes.equals(fs.readFileSync(path));
 }
 
 function writeFile(path: Buffer, { size, chunks, isCopy }: Contents & { kind: 'file' }): void {

@@ -10,11 +10,14 @@ import { MachineError } from '../../../core/machine-error.ts';
 import type { Instant } from '../../../core/time.ts';
 import { projectOf } from '../../../protocol/system.ts';
 import type { Deployment } from '../../environment.ts';
+import type { FolderSnapshot } from './folder-snapshot.ts';
 import type { SavedDisk } from './server-disk.ts';
 
 export interface PreparedFolders {
   /** Each node's saved disk, and the number of times that the node started while the folders were prepared. */
   readonly nodes: ReadonlyMap<NodeId, { readonly disk: SavedDisk; readonly incarnations: number }>;
+  /** The volumes that several Compose services mount, by the names of their folders. */
+  readonly sharedVolumes: ReadonlyMap<string, FolderSnapshot>;
   /** When the last node stopped. A prepared run starts its nodes no earlier, or their clocks would go backward. */
   readonly stoppedAt: Instant;
   /** The real paths of the executables that the nodes have started, such as an installer. */

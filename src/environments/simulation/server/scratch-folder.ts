@@ -1,6 +1,6 @@
 /** A temporary folder for the files of supervised programs. It is removed even if harness is killed. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { accessSync, constants, copyFileSync, linkSync, mkdirSync, rmSync, statfsSync } from 'node:fs';
+import { accessSync, constants, copyFileSync, linkSync, mkdirSync, realpathSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inTemporary, noSpace } from '../../../core/machine-error.ts';
@@ -12,10 +12,11 @@ import { countSteps } from '../../supervisor/supervised-process.ts';
 const minFreeBytes = 2 ** 16;
 
 export class ScratchFolder {
-  readonly #path = makeTemporary(tmpdir(), 'harness-programs-');
+  readonly #path = realpathSync(makeTemporary(tmpdir(), 'harness-programs-'));
   readonly #remover = startRemover(this.#path);
   /** The value of `countSteps` at the last check for free space. */
   #checkedAt = -1;
+  readonly #lastTasks: (() => void)[] = [];
 
   /** Returns the path of a subfolder, which is created if necessary. */
   subfolder(name: string): string {
@@ -37,6 +38,11 @@ export class ScratchFolder {
     if ((blocks > 0 && free < minFreeBytes) || (files > 0 && ffree === 0)) throw noSpace(inTemporary(tmpdir()));
   }
 
+  /** Adds a task that may take files out of the folder. It runs after the files of the nodes have been saved. */
+  beforeRemoval(task: () => void): void {
+    this.#lastTasks.push(task);
+  }
+
   /** Removes the folder. If the run has a `directory`, the files of the nodes are copied there first, unless `isSkipped`. */
   remove(
     directory: string | null = null,
@@ -47,6 +53,7 @@ export class ScratchFolder {
       if (directory !== null)
         for (const [node, folder] of nodes)
           this.#withAccess(() => copyData(folder, join(directory, node, 'data'), isSkipped, linkOrCopy));
+      for (const task of this.#lastTasks) task();
     } finally {
       this.#withAccess(() => rmSync(this.#path, { recursive: true, force: true, maxRetries: 3 }));
       this.#remover.stdin?.end();

@@ -37,6 +37,8 @@ export interface ServerDiskOptions {
   readonly folder: string;
   /** Lists the paths of the volumes, if the folder holds those of an image. */
   readonly volumes?: (() => readonly string[]) | undefined;
+  /** Whether a file outside the disk is in a volume that other services mount too. */
+  readonly isShared?: ((path: string) => boolean) | undefined;
   readonly timeline: Timeline;
   /** The random stream for all latencies, and for the data that a power loss discards. */
   readonly random: Random;
@@ -78,6 +80,8 @@ interface DiskUse {
   wasSynced: boolean;
   /** A file outside the disk that the server has synced, or else written. */
   outsidePath: string | null;
+  /** A file in a shared volume that the server has written or synced. */
+  sharedPath: string | null;
   /** The writes that followed `startServing`. A mapped file counts as written. */
   readonly workload: { wasWritten: boolean; outsidePath: string | null };
 }
@@ -88,6 +92,7 @@ export class ServerDisk {
     wasWritten: false,
     wasSynced: false,
     outsidePath: null,
+    sharedPath: null,
     workload: { wasWritten: false, outsidePath: null },
   };
   readonly #written: WrittenBytes;
@@ -212,13 +217,18 @@ export class ServerDisk {
   }
 
   /**
-   * Reports the files whose changes the simulated disk could not track: at most one file outside the disk, and one
-   * memory-mapped file.
+   * Reports the files whose changes the simulated disk could not track: at most one file outside the disk, one in a
+   * shared volume, and one memory-mapped file.
    */
   finalObservations(): readonly Observation[] {
     const { outsidePath } = this.use.workload;
-    const isNew = this.use.hadFault && outsidePath !== null && !this.#observed.has('outside-file');
-    return [...(isNew ? [this.#outsideFile(outsidePath, false)] : []), ...this.#observed.values()];
+    const [{ hadFault, sharedPath }, { node }] = [this.use, this.#options];
+    const isNew = hadFault && outsidePath !== null && !this.#observed.has('outside-file');
+    return [
+      ...(isNew ? [this.#outsideFile(outsidePath, false)] : []),
+      ...(hadFault && sharedPath !== null ? [{ kind: 'shared-file', node, path: redact(sharedPath) } as const] : []),
+      ...this.#observed.values(),
+    ];
   }
 
   /** Discards unsynced changes. The server must be down. */
@@ -327,6 +337,7 @@ export class ServerDisk {
   }
 
   #recordOutside({ path, isSync }: OutsideUse): void {
+    if (this.#options.isShared?.(path) === true) return void (this.use.sharedPath = path);
     if (isSync || this.use.outsidePath === null) this.use.outsidePath = path;
     if (this.#isServing) this.use.workload.outsidePath ??= path;
     if (isSync) this.#observe(this.#outsideFile(path, true));
@@ -391,7 +402,9 @@ export function findUnusedVolumes(disks: readonly ServerDisk[]): readonly Observ
   const isWritten = writes.some(({ wasWritten }) => wasWritten);
   if (isSynced && isWritten) return [];
   const [path] = writes.flatMap(({ outsidePath }) => outsidePath ?? []);
+  const [shared] = uses.flatMap(({ sharedPath }) => sharedPath ?? []);
   if (path !== undefined) return [{ kind, use: isSynced ? 'startup-only' : 'unsynced', path: redact(path) }];
+  if (shared !== undefined) return [{ kind, use: 'shared', path: redact(shared) }];
   return isSynced || isWritten ? [] : [{ kind, use: 'unwritten' }];
 }
 

@@ -40,7 +40,7 @@ import { SetupError, explainStartFailure, queryStore, startStore, startTimeoutOf
 import { NodeStartError, type StartFailure, classifyTimeout } from '../../stores/start-failure.ts';
 import type { NodeStep, StepWatcher } from '../node-step.ts';
 import { type Container, type ServerLaunch, createContainers, toContainerSettings } from './container/container.ts';
-import { isUnchangedCopy } from './container/container-root.ts';
+import { isUnchangedCopy } from './container/mount-copy.ts';
 import { SimulatedProject } from './container/simulated-project.ts';
 import { type StoreImages, imageFolder, listImageFiles } from './container/store-images.ts';
 import { assignAddresses, describeServer } from './server-addresses.ts';
@@ -105,6 +105,8 @@ interface Server {
 }
 
 const unknownRole: Inspection = { role: 'up' };
+/** The name of the folder for the volumes that several services mount, in the run's folder and in its results. */
+const sharedVolumes = 'shared-volumes';
 const readinessInterval = milliseconds(200);
 
 /**
@@ -177,6 +179,7 @@ export class Servers {
         project,
         hosts,
         containers,
+        sharedFolder: this.scratch.subfolder(sharedVolumes),
         streams: this.#streams,
         startTimeout: startTimeoutOf(system),
         loops: new CrashLoops(system, { start: deployment.timing?.current.start, now: () => timeline.now() }),
@@ -275,7 +278,8 @@ export class Servers {
     const nodes = [...this.#servers].map(
       ([id, { disk }]) => [id, { disk: disk.save(), incarnations: node(id).incarnation }] as const,
     );
-    return { nodes: new Map(nodes), stoppedAt: timeline.now(), executed: [...this.#executed] };
+    const shared = this.#project?.saveSharedVolumes() ?? new Map();
+    return { nodes: new Map(nodes), sharedVolumes: shared, stoppedAt: timeline.now(), executed: [...this.#executed] };
   }
 
   /** Makes the node run the new version from its next start on. */
@@ -451,7 +455,7 @@ export class Servers {
     // Save only changed files, because a bind mount may contain the results folder with all earlier runs.
     this.scratch.remove(
       this.#options.deployment.directory,
-      folders,
+      [...folders, [sharedVolumes, this.scratch.subfolder(sharedVolumes)]],
       this.#options.images.size > 0 ? isUnchangedCopy : undefined,
     );
   }
@@ -473,6 +477,7 @@ export class Servers {
       node,
       folder,
       volumes: container && (() => container.root.volumes()),
+      isShared: container && ((path) => container.root.isShared(path)),
       timeline,
       random: chosenStream(deployment.choices, `${node} files`, random.fork(`files ${node}`)),
       send: (event) => this.#server(node).machine?.send(event),

@@ -1,38 +1,36 @@
 /**
- * The files of one simulated container: the folder that the supervisor's `root.c` describes. Every mount is a copy, so
- * a run changes neither the image nor the user's files.
+ * The files of one simulated container: the folder that the supervisor's `root.c` describes. Every mount is a copy, which
+ * several containers may share, so a run changes neither the image nor the user's files.
  */
-import type { Hash } from 'node:crypto';
 import {
-  type Stats,
   chmodSync,
   constants,
-  copyFileSync,
   lstatSync,
   mkdirSync,
   readFileSync,
   readdirSync,
   readlinkSync,
+  renameSync,
   rmSync,
   symlinkSync,
-  utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join, posix } from 'node:path';
+import { dirname, join, posix, relative } from 'node:path';
 import { withOwnerAccess } from '../../../os/file-access.ts';
 import { type RequestEvent, eventKinds, mountKinds } from '../../../supervisor/supervisor-channel.ts';
+import { MountCopy, findStatus } from './mount-copy.ts';
 
 export type MountKind = keyof typeof mountKinds;
 
 /** The limit of Linux on the symbolic links in one path. */
 const maxLinks = 40;
-/** The limits of the simulated disk. */
-const maxCopied = { bytes: 2 ** 30, files: 100_000 };
-/** Only the size of a larger file is hashed, because every run hashes its mounted folders again. */
-const maxHashedBytes = 2 ** 20;
 
-/** The modification time of copied files: the start of the simulated clock. */
-const copyTime = new Date('2025-01-01');
+interface Mount {
+  readonly target: string;
+  readonly kind: MountKind;
+  /** The real path of the mounted file or folder. */
+  readonly source: string;
+}
 
 export class ContainerRoot {
   readonly folder: string;
@@ -40,8 +38,8 @@ export class ContainerRoot {
   readonly disk: string;
   readonly #image: string;
   /** Each mount follows those that contain it. */
-  readonly #mounts: { readonly target: string; readonly kind: MountKind }[] = [];
-  readonly #copied = { bytes: 0, files: 0 };
+  readonly #mounts: Mount[] = [];
+  readonly #copies: MountCopy[] = [];
 
   /** `folder` must be empty. `image` is the folder of the unpacked image. */
   constructor(folder: string, image: string) {
@@ -92,13 +90,60 @@ export class ContainerRoot {
 
   /**
    * Mounts a copy of `source`, a real path on this machine. Mounts an empty folder if the source is null or missing.
-   * Outer mounts must be added first. Adds the copied names and contents to `hash`.
+   * Outer mounts must be added first. `inner` has the targets of all mounts, whose folders need not be copied.
    */
-  mountCopy(path: string, kind: MountKind, source: string | null, hash?: Hash): void {
+  mountCopy(path: string, kind: MountKind, source: string | null, inner: readonly string[] = []): MountCopy | null {
     const real = this.#addMount(path, kind);
     rmSync(real, { recursive: true, force: true });
-    if (source !== null) this.#copy(source, real, hash);
-    if (findStatus(real) === undefined) createFolder(real);
+    const covered = inner.map((target) => posix.relative(path, target)).filter((rest) => !/^(?:\.\.|$)/.test(rest));
+    return this.#fill(
+      real,
+      source,
+      covered.map((rest) => `/${rest}`),
+    );
+  }
+
+  /**
+   * Copies `source` to a volume in the run's folder that several containers use. As in Docker, this happens only if the
+   * volume is still empty.
+   */
+  fillVolume(volume: string, source: string | null): MountCopy | null {
+    const status = findStatus(volume);
+    if (status === undefined) return this.#fill(volume, source, []);
+    const isEmpty = status.isDirectory() && readdirSync(volume).length === 0;
+    return isEmpty && source !== null && findStatus(source)?.isDirectory() ? this.#fill(volume, source, []) : null;
+  }
+
+  /** Moves a real path in the run's folder to this container, and leaves a link in its place. */
+  mountMoved(path: string, kind: MountKind, source: string): void {
+    const real = this.#addMount(path, kind);
+    rmSync(real, { recursive: true, force: true });
+    // Moving a folder needs write access to it and to its parent, which their last user may have taken away.
+    const { mode } = lstatSync(source);
+    chmodSync(source, mode | constants.S_IWUSR);
+    withOwnerAccess(dirname(source), () => {
+      renameSync(source, real);
+      symlinkSync(real, source);
+    });
+    chmodSync(real, mode);
+  }
+
+  /** Mounts a real path in the run's folder, which other containers may mount too. */
+  mountShared(path: string, kind: 'shared' | 'sharedReadOnly', source: string): void {
+    const link = join(this.folder, `shared-${this.#mounts.length}`);
+    this.#mounts.push({ target: this.#resolveTarget(path), kind, source });
+    symlinkSync(relative(this.folder, source), link);
+  }
+
+  /** Whether a path without symbolic links is in a volume that other containers mount too. */
+  isShared(path: string): boolean {
+    return this.#findMount(path)?.kind === 'shared';
+  }
+
+  /** Must be called at the end of the run, so that later runs can reuse the large copies. */
+  releaseCopies(): void {
+    // Inner mounts come first, because their copies are inside those of the outer mounts.
+    for (const copy of this.#copies.splice(0).toReversed()) copy.release();
   }
 
   mountText(path: string, text: string, mode: number): void {
@@ -115,21 +160,26 @@ export class ContainerRoot {
 
   /** Returns the targets of the mounts that are on the simulated disk. */
   volumes(): readonly string[] {
-    return this.#mounts.filter(({ kind }) => isDisk(kind)).map(({ target }) => target);
+    return this.#mounts.filter(({ kind }) => kind === 'disk').map(({ target }) => target);
   }
 
   mountEvents(): readonly RequestEvent[] {
     return this.#mounts.map(({ target, kind }) => ({ kind: eventKinds.mount, number: mountKinds[kind], data: target }));
   }
 
-  /** Returns the path for the mount's source, after creating its parent. */
+  /** Returns the path for the source of a private mount, after creating its parent. */
   #addMount(path: string, kind: MountKind): string {
+    const target = this.#resolveTarget(path);
+    const source = join(kind === 'disk' ? this.disk : join(this.folder, 'files'), target);
+    this.#mounts.push({ target, kind, source });
+    this.#createParents(source);
+    return source;
+  }
+
+  #resolveTarget(path: string): string {
     const target = this.resolve(path);
     if (/^\/(?:$|dev$|proc(?:\/|$))/.test(target)) throw new Error(`nothing can be mounted at ${target}`);
-    this.#mounts.push({ target, kind });
-    const real = this.#realPath(target);
-    this.#createParents(real);
-    return real;
+    return target;
   }
 
   /** Replaces any link on the way. A mount of another kind may have hidden such a link from `resolve`. */
@@ -141,53 +191,22 @@ export class ContainerRoot {
     createFolder(parent);
   }
 
+  #findMount(resolved: string): Mount | undefined {
+    return this.#mounts.findLast(({ target }) => `${resolved}/`.startsWith(`${target}/`));
+  }
+
   #realPath(resolved: string): string {
-    const mount = this.#mounts.findLast(({ target }) => `${resolved}/`.startsWith(`${target}/`));
-    if (mount === undefined) return join(this.#image, resolved);
-    return join(isDisk(mount.kind) ? this.disk : join(this.folder, 'files'), resolved);
+    const mount = this.#findMount(resolved);
+    return mount === undefined ? join(this.#image, resolved) : join(mount.source, resolved.slice(mount.target.length));
   }
 
-  /** Copies links as links, and skips sockets, pipes and devices. */
-  #copy(from: string, to: string, hash: Hash | undefined): void {
-    const status = findStatus(from);
-    // Skip the folders of this run, which a bind mount may contain.
-    if (status === undefined || from === dirname(this.folder)) return;
-    this.#copied.bytes += status.size;
-    if (++this.#copied.files > maxCopied.files || this.#copied.bytes > maxCopied.bytes)
-      throw new Error(`its mounts hold more than 1 GiB or 100,000 files, such as ${from}`);
-    // Another container of this run may have made its files unreadable, so grant access to them during the copy. Do
-    // this only inside the run's folder, because the modes of the user's own files must never change.
-    if (from.startsWith(`${dirname(this.folder)}/`))
-      withOwnerAccess(from, () => this.#copyEntry(from, to, status, hash));
-    else this.#copyEntry(from, to, status, hash);
-  }
-
-  #copyEntry(from: string, to: string, status: Stats, hash: Hash | undefined): void {
-    if (status.isSymbolicLink()) {
-      symlinkSync(readlinkSync(from), to);
-      hash?.update(readlinkSync(to));
-    } else if (status.isFile()) {
-      copyFileSync(from, to, constants.COPYFILE_FICLONE);
-      hash?.update(status.size > maxHashedBytes ? `${status.size}` : readFileSync(from));
-      chmodSync(to, status.mode & 0o777);
-      markAsCopy(to);
-    } else if (status.isDirectory()) {
-      mkdirSync(to);
-      chmodSync(to, (status.mode & 0o1777) | 0o700);
-      for (const name of readdirSync(from).toSorted())
-        this.#copy(join(from, name), join(to, name), hash?.update(`\0${name}\0`));
-    }
+  #fill(path: string, source: string | null, covered: readonly string[]): MountCopy | null {
+    const copy = source === null ? null : new MountCopy({ source, path, runFolder: dirname(this.folder), covered });
+    if (copy !== null) this.#copies.push(copy);
+    createFolder(path);
+    return copy;
   }
 }
-
-/** Whether a file of the disk is a copy that the server has not changed. */
-export const isUnchangedCopy = (path: string | Buffer): boolean => lstatSync(path).mtimeMs === copyTime.getTime();
-
-export const markAsCopy = (path: string | Buffer): void => utimesSync(path, copyTime, copyTime);
-
-const isDisk = (kind: MountKind): boolean => kind === 'disk' || kind === 'sharedDisk';
-
-const findStatus = (path: string): Stats | undefined => lstatSync(path, { throwIfNoEntry: false });
 
 /** Like `writeText`, sets the mode explicitly, so that the run does not depend on the umask. */
 function createFolder(path: string): void {

@@ -1,9 +1,8 @@
 /** Combines an image with the settings of a service or a node, as a container engine does. */
-import { createHash } from 'node:crypto';
-import { existsSync, realpathSync, statSync } from 'node:fs';
+import { realpathSync, statSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { tmpdir } from 'node:os';
-import { posix } from 'node:path';
+import { join, posix } from 'node:path';
 import { clauseOf } from '../../../../core/errors.ts';
 import { inTemporary, isExhausted, machineError } from '../../../../core/machine-error.ts';
 import {
@@ -40,12 +39,12 @@ export interface ContainerOptions {
   readonly hosts: readonly string[];
 }
 
-/** How other services use the volume or the folder of a mount. */
+/** How a container uses a volume or a bind mount that other services mount too. */
 export interface MountUse {
-  /** The real path of the copy that another service passes on. */
-  readonly source?: string | undefined;
-  /** Whether another service would miss the changes to this container's copy. */
-  readonly isShared: boolean;
+  /** The real path of the whole volume in the run's folder. The first container that uses the volume creates it. */
+  readonly volume: string;
+  /** Whether all other services have finished with the volume, so that the container can have it on its own disk. */
+  readonly isHandedOver: boolean;
 }
 
 /** The arguments of `supervise` that describe a server. */
@@ -94,9 +93,15 @@ export class Container {
    * Sets up the container's mounts and files before its first start. Throws a StoreStartError if the container cannot
    * be started with these settings.
    */
-  create(settings: ContainerSettings, findUse: (mount: ComposeMount) => MountUse = () => ({ isShared: false })): void {
+  create(settings: ContainerSettings, findUse: (mount: ComposeMount) => MountUse | null = () => null): void {
     try {
-      for (const mount of this.#listMounts(settings)) this.#mount(mount, findUse(mount));
+      const mounts = this.#listMounts(settings);
+      for (const mount of mounts)
+        this.#mount(
+          mount,
+          findUse(mount),
+          mounts.map(({ target }) => target),
+        );
       for (const [path, text] of Object.entries(settings.files ?? {})) this.root.write(`${imageFolder}/${path}`, text);
       this.launch(settings);
     } catch (error) {
@@ -144,27 +149,25 @@ export class Container {
     return [...byTarget].toSorted(([one], [other]) => one.length - other.length).map(([, mount]) => mount);
   }
 
-  #mount(mount: ComposeMount, { source, isShared }: MountUse): void {
+  #mount(mount: ComposeMount, use: MountUse | null, targets: readonly string[]): void {
     const [{ root }, { target }] = [this, mount];
-    const kind = 'isReadOnly' in mount && mount.isReadOnly ? 'readOnly' : isShared ? 'sharedDisk' : 'disk';
-    switch (mount.kind) {
-      case 'text':
-        return root.mountText(target, mount.text, mount.mode ?? defaultTextMode);
-      case 'tmpfs':
-        return root.mountCopy(target, 'memory', null);
-      case 'volume':
-        if (mount.subpath !== undefined && !existsSync(source ?? ''))
-          throw new Error(`no finished job has created the subpath ${mount.subpath} of its volume ${mount.name}`);
-        return root.mountCopy(target, kind, source ?? root.locateInImage(target));
-      case 'bind': {
-        const own = statSync(mount.source, { throwIfNoEntry: false }) ? realpathSync(mount.source) : null;
-        if (source !== undefined || own === null || !statSync(own).isDirectory())
-          return root.mountCopy(target, kind, source ?? own);
-        const hash = createHash('sha256');
-        root.mountCopy(target, kind, own, hash);
-        this.folderHashes.set(mount.source, hash.digest('hex'));
-      }
-    }
+    if (mount.kind === 'text') return root.mountText(target, mount.text, mount.mode ?? defaultTextMode);
+    if (mount.kind === 'tmpfs') return void root.mountCopy(target, 'memory', null);
+    const kind = mount.isReadOnly === true ? 'readOnly' : 'disk';
+    const original = mount.kind === 'volume' ? root.locateInImage(target) : findSource(mount.source);
+    const hasSubpath = mount.kind === 'volume' && mount.subpath !== undefined;
+    const part = hasSubpath ? locateSubpath(mount, use) : null;
+    const copy =
+      use === null
+        ? root.mountCopy(target, kind, original, targets)
+        : hasSubpath
+          ? null
+          : root.fillVolume(use.volume, original);
+    if (mount.kind === 'bind' && original !== null && copy !== null && statSync(original).isDirectory())
+      this.folderHashes.set(mount.source, copy.hash());
+    if (use === null) return;
+    if (use.isHandedOver) root.mountMoved(target, kind, part ?? use.volume);
+    else root.mountShared(target, kind === 'disk' ? 'shared' : 'sharedReadOnly', part ?? use.volume);
   }
 
   /** A numeric user or group need not be listed in the image. */
@@ -182,6 +185,17 @@ export class Container {
     const [, , uid = '0', primary = '0', , home = '/'] = find('user', '/etc/passwd', user || '0');
     return { uid, gid: group ? (find('group', '/etc/group', group)[2] ?? '0') : primary, home };
   }
+}
+
+const findSource = (path: string): string | null =>
+  statSync(path, { throwIfNoEntry: false }) ? realpathSync(path) : null;
+
+/** Returns the real path of the mounted part of a volume. A symbolic link must not lead out of the volume. */
+function locateSubpath({ name, subpath = '' }: ComposeMount & { kind: 'volume' }, use: MountUse | null): string {
+  const path = use && findSource(join(use.volume, subpath));
+  if (path === null || !`${path}/`.startsWith(`${use?.volume}/`))
+    throw new Error(`no other service has created the subpath ${subpath} of its volume ${name}`);
+  return path;
 }
 
 /** Returns the container of each host, or undefined for a node that runs this machine's programs. */
@@ -209,8 +223,15 @@ export function createContainers(
       ...lines.slice(0, index),
       ...extra.map((one) => `${one.address} ${one.name}`),
     ];
-    return (
-      image && new Container({ name, hostname, image, hosts: ordered, folder: scratch.subfolder(`root-${index}`) })
-    );
+    if (image === undefined) return undefined;
+    const container = new Container({
+      name,
+      hostname,
+      image,
+      hosts: ordered,
+      folder: scratch.subfolder(`root-${index}`),
+    });
+    scratch.beforeRemoval(() => container.root.releaseCopies());
+    return container;
   });
 }

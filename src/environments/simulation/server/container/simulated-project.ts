@@ -1,6 +1,7 @@
 /** Creates the simulated containers of a Compose project, and runs the services that are not nodes. */
 import type { Observation } from '../../../../core/observations.ts';
-import { posix } from 'node:path';
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, join, posix } from 'node:path';
 import { StartupError, UnsupportedError, UsageError } from '../../../../core/errors.ts';
 import type { NodeId } from '../../../../core/ids.ts';
 import type { Random } from '../../../../core/random.ts';
@@ -15,6 +16,8 @@ import { type Activity, CrashLoopError, type CrashLoops } from '../../../stores/
 import { StoreStartError, addStuckServices } from '../../../stores/store-start.ts';
 import { type StartFailure, isTimeout } from '../../../stores/start-failure.ts';
 import type { Timeline } from '../../runtime/timeline.ts';
+import { type FolderSnapshot, restoreSnapshot, takeSnapshot } from '../folder-snapshot.ts';
+import type { PreparedFolders } from '../prepared-folders.ts';
 import { explainServerEnd, toFailure } from '../server-end.ts';
 import type { StreamHost } from '../host-links.ts';
 import type { Streams } from '../streams.ts';
@@ -26,6 +29,9 @@ export interface ProjectOptions {
   /** These two lists are in the order of the services. */
   readonly hosts: readonly StreamHost[];
   readonly containers: readonly (Container | undefined)[];
+  /** An empty folder in the run's folder, for the volumes that several services mount. */
+  readonly sharedFolder: string;
+  readonly prepared: PreparedFolders | undefined;
   readonly streams: Streams;
   readonly timeline: Timeline;
   readonly random: Random;
@@ -45,12 +51,6 @@ interface Member {
   startedAt: number | null;
   /** Whether the service is a node that has answered a client. */
   isReady: boolean;
-}
-
-/** Another service that mounts some of the same files. */
-interface Sharer {
-  readonly other: Member;
-  readonly theirs: ComposeMount;
 }
 
 const pollInterval = milliseconds(100);
@@ -82,10 +82,13 @@ export class SimulatedProject {
   /** The services that were assumed to be healthy. */
   readonly #unchecked = new Set<string>();
   readonly #order: StartOrder;
+  /** The prepared contents of the shared volumes that no container has created yet. */
+  readonly #unrestored: Map<string, FolderSnapshot>;
   #readyAt = Infinity;
 
   constructor(options: ProjectOptions) {
     this.#options = options;
+    this.#unrestored = new Map(options.prepared?.sharedVolumes);
     this.#members = options.project.services.map((service, index) => ({
       service,
       host: options.hosts[index] as StreamHost,
@@ -164,6 +167,12 @@ export class SimulatedProject {
     return Array.from(hashes, ([path, sha256]) => ({ path, sha256 }));
   }
 
+  /** Copies the shared volumes for a prepared run. All services must be down. */
+  saveSharedVolumes(): PreparedFolders['sharedVolumes'] {
+    const { sharedFolder } = this.#options;
+    return new Map(readdirSync(sharedFolder).map((name) => [name, takeSnapshot(join(sharedFolder, name), () => null)]));
+  }
+
   service(node: NodeId): ComposeService {
     return this.#node(node).service;
   }
@@ -211,6 +220,10 @@ export class SimulatedProject {
 
   async #create(member: Member): Promise<void> {
     member.container.create(member.service, (mount) => this.#findUse(member, mount));
+    for (const [name, snapshot] of this.#unrestored) {
+      const volume = join(this.#options.sharedFolder, name);
+      if (existsSync(volume) && this.#unrestored.delete(name)) restoreSnapshot(snapshot, volume, () => {});
+    }
     member.startedAt = this.#options.timeline.now();
   }
 
@@ -229,10 +242,7 @@ export class SimulatedProject {
         if (isDone || isListening || uptime >= maxHealthWait) return (this.#unchecked.add(member.service.name), null);
       } else if (isDone) return null;
       else if (uptime >= startTimeout)
-        return [
-          `${host.name} did not finish within ${inSeconds(startTimeout)} s (startWithin).`,
-          ...this.#describeCopies(member),
-        ].join(' ');
+        return `${host.name} did not finish within ${inSeconds(startTimeout)} s (startWithin).`;
     }
   }
 
@@ -270,7 +280,7 @@ export class SimulatedProject {
     if (delay !== null) timeline.after(delay, () => auxiliary.start(service));
     else if (isSuccess) this.#finished.push(member);
     else {
-      const lines = [text, ...this.#describeCopies(member), ...this.#describeUnchecked(), skipAdvice(service.name)];
+      const lines = [text, ...this.#describeUnchecked(), skipAdvice(service.name)];
       const message = lines.join('\n');
       onFailure(kind === 'spin' ? { kind, node: service.name, message } : { kind: 'environment-error', message });
     }
@@ -293,51 +303,26 @@ export class SimulatedProject {
     ];
   }
 
-  /** Names the volumes in which a service may have missed the changes of another. */
-  #describeCopies(member: Member): readonly string[] {
-    return member.service.mounts.flatMap((mount) => {
-      const writer = this.#listSharers(member, mount).find((sharer) => this.#isWriting(sharer));
-      if (writer === undefined) return [];
-      return `${member.service.name} shares the volume ${sharingKey(mount)} with ${writer.other.service.name}, but in simulation it has a copy that misses later changes.`;
-    });
-  }
-
   #isJob({ service }: Member): boolean {
     return service.node === null && isJob(service, this.#options.project.services);
   }
 
-  /**
-   * Each service has its own copy of a volume. A job starts from the copy of a running service, and passes its own on
-   * to the services that start after it.
-   */
-  #findUse(member: Member, mount: ComposeMount): MountUse {
-    const sharers = this.#listSharers(member, mount);
-    const finished = this.#finished.flatMap((job) => sharers.filter(({ other }) => other === job));
-    const running = this.#isJob(member) ? sharers.filter((one) => this.#isWriting(one) && !this.#isJob(one.other)) : [];
-    const from = [...finished, ...running].findLast(({ theirs }) => contains(theirs, mount));
-    const missesChanges = ({ other, theirs }: Sharer): boolean =>
-      this.#isJob(member)
-        ? !this.#finished.includes(other) && !(this.#waitsFor(other, member) && contains(mount, theirs))
-        : !this.#isJob(other);
-    return {
-      source: from?.other.container.root.locate(
-        posix.join(from.theirs.target, posix.relative(subpath(from.theirs), subpath(mount))),
-      ),
-      isShared: sharers.some(missesChanges),
-    };
-  }
-
-  #listSharers(member: Member, mount: ComposeMount): readonly Sharer[] {
-    return this.#members
-      .flatMap((other) => other.service.mounts.map((theirs) => ({ other, theirs })))
-      .filter(({ other, theirs }) => other !== member && (contains(theirs, mount) || contains(mount, theirs)));
-  }
-
-  /** Whether the service is running and may change its copy. */
-  #isWriting({ other, theirs }: Sharer): boolean {
-    return (
-      other.startedAt !== null && !this.#finished.includes(other) && !('isReadOnly' in theirs && theirs.isReadOnly)
+  /** Returns null if no other service can see or make a change to the mounted files. */
+  #findUse(member: Member, mount: ComposeMount): MountUse | null {
+    const key = sharingKey(mount);
+    const all = this.#members.flatMap((user) => user.service.mounts.map((theirs) => ({ user, theirs })));
+    const index = all.findIndex(({ theirs }) => sharingKey(theirs) === key);
+    const others = all.filter(
+      ({ theirs, user }) => sharingKey(theirs) === key && (user !== member || theirs !== mount),
     );
+    if (key === null || others.length === 0) return null;
+    if (mount.kind === 'bind' && isReadOnly(mount) && others.every(({ theirs }) => isReadOnly(theirs))) return null;
+    return {
+      volume: join(this.#options.sharedFolder, `${index}-${basename(key)}`),
+      isHandedOver:
+        !this.#isJob(member) &&
+        others.every(({ user, theirs }) => !overlap(theirs, mount) || this.#waitsFor(member, user)),
+    };
   }
 
   /** Whether a service starts only after the job has finished. Compose has rejected cyclic dependencies. */
@@ -358,5 +343,7 @@ const sharingKey = (mount: ComposeMount): string | null =>
 const subpath = (mount: ComposeMount): string =>
   posix.join('/', mount.kind === 'volume' ? (mount.subpath ?? '') : '', '/');
 
-const contains = (outer: ComposeMount, inner: ComposeMount): boolean =>
-  sharingKey(outer) !== null && sharingKey(outer) === sharingKey(inner) && subpath(inner).startsWith(subpath(outer));
+const overlap = (one: ComposeMount, other: ComposeMount): boolean =>
+  subpath(one).startsWith(subpath(other)) || subpath(other).startsWith(subpath(one));
+
+const isReadOnly = (mount: ComposeMount): boolean => 'isReadOnly' in mount && mount.isReadOnly;

@@ -78,7 +78,7 @@ bool disk_handle(Thread *thread) {
   if (!disk_tracks_call(call_number(thread))) return false;
   // Discard any extents left over from a failed call.
   disk_discard_saved();
-  bool is_handled = handlers[call_number(thread)](thread);
+  bool is_handled = handlers[call_number(thread)](thread) || (root_has_shared_mount() && shared_handle(thread));
   if (thread->halts_after_call && thread->state == RUNNABLE) {
     thread->yields = true;
     watch_halt();

@@ -19,11 +19,6 @@ static uint32_t digest(const char *bytes, size_t length) {
   return hash;
 }
 
-static void check_shared(int file) {
-  char path[PATH_MAX] = {0};
-  if (readlink(link_to(file).text, path, sizeof path - 1) > 0) root_check_change(path);
-}
-
 void contents_set_full(bool value) { is_full = value; }
 
 static bool has_hole(int file, off_t start, off_t end) {
@@ -70,7 +65,6 @@ long contents_write(int file, const Buffer *data, off_t offset, int options) {
                          .value = digest(data->bytes, count)};
   disk_report(flags & O_DIRECT ? REPORT_DIRECT_WRITE : REPORT_WRITE, report, "");
   mappings_update(before.st_ino, start, end);
-  if (root_is_enabled()) check_shared(file);
   inode_touch_contents(before.st_ino, clock_read(CLOCK_REALTIME));
   disk_count_usage(count);
   return count;

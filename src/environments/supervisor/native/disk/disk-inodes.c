@@ -135,7 +135,7 @@ static Time resolve_time(struct timespec time, Time current) {
 // through the thread's descriptor in /proc.
 static void set_time_in_root(const Thread *thread, const Entry *entry, struct timespec modified) {
   root_touch_status(entry);
-  if (modified.tv_nsec == UTIME_OMIT || !S_ISREG(entry->status.st_mode)) return;
+  if (modified.tv_nsec == UTIME_OMIT || !root_stores_time(entry)) return;
   char link[64];
   snprintf(link, sizeof link, "/proc/%d/fd/%d", thread->tid, (int)argument(thread, 0));
   root_touch(entry->status.st_nlink == 0 ? link : entry->path, resolve_time(modified, 0));

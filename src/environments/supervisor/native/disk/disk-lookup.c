@@ -28,9 +28,9 @@ bool disk_find_path(char *path, bool follow, Entry *entry) {
   *name++ = '\0';
   error = resolve(path, O_DIRECTORY, entry);
   entry->is_in_root = false;
-  if (error != 0) return false;
+  if (error != 0 && error != EXDEV) return false;
   size_t length = strlen(entry->path);
-  return (size_t)snprintf(entry->path + length, PATH_MAX - length, "/%s", name) < PATH_MAX - length;
+  return (size_t)snprintf(entry->path + length, PATH_MAX - length, "/%s", name) < PATH_MAX - length && error == 0;
 }
 
 bool disk_find(const Thread *thread, int directory, int path, bool follow, Entry *entry) {

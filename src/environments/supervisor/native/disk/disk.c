@@ -78,7 +78,6 @@ void disk_save_link(const char *path) {
 
 void disk_report(ReportKind kind, Report report, const char *path) {
   if (is_saved_incomplete) saved.length = 0;
-  if (path[0] == '.') root_check_change(path + 1);
   report.path_length = strlen(path);
   char *bytes = channel_add_event(EVENT_DISK, kind, sizeof report + report.path_length + saved.length);
   bytes = mempcpy(mempcpy(bytes, &report, sizeof report), path, report.path_length);

@@ -51,7 +51,8 @@ typedef bool DiskHandler(Thread *thread);
 typedef struct {
   char path[PATH_MAX]; // Relative to the working directory, without symbolic links.
   bool exists;
-  // Whether a lookup has failed because the file is in an image's root, but not on the disk. `path` is then absolute.
+  // Whether a lookup has failed because the file is in an image's root, but not on the disk. `path` is then absolute,
+  // as it is if only the file's directory exists there.
   bool is_in_root;
   struct stat status;
 } Entry;
@@ -158,10 +159,16 @@ DiskHandler on_disk_set_times, on_disk_set_status, on_disk_set_owner;
 // root-inodes.c
 
 uint64_t root_inode_number(const char *path);
+// Whether the file has a virtual modification time. Of the directories, only those in a shared volume do.
+bool root_stores_time(const Entry *entry);
 Inode root_inode(const Entry *entry);
 // Sets a file's modification time to a virtual time.
 void root_touch(const char *path, Time time);
 void root_touch_status(const Entry *entry);
+
+// shared-times.c
+
+DiskHandler shared_handle;
 
 // disk-outside.c
 

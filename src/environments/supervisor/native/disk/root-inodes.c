@@ -32,9 +32,13 @@ static bool is_real_time(const Entry *entry, Time time) {
          (status.stx_mask & STATX_BTIME) && time >= status.stx_btime.tv_sec * SECOND + status.stx_btime.tv_nsec;
 }
 
+bool root_stores_time(const Entry *entry) {
+  return S_ISREG(entry->status.st_mode) || (S_ISDIR(entry->status.st_mode) && root_is_shared(entry->path));
+}
+
 Inode root_inode(const Entry *entry) {
   Time time = entry->status.st_mtim.tv_sec * SECOND + entry->status.st_mtim.tv_nsec;
-  if (!S_ISREG(entry->status.st_mode) || is_real_time(entry, time)) time = WALL_START;
+  if (!root_stores_time(entry) || is_real_time(entry, time)) time = WALL_START;
   uint64_t number = root_inode_number(entry->path);
   Inode inode = {entry->status.st_ino, number, time, time, time, time, 0};
   size_t slot = number % CHANGE_SLOTS;

@@ -10,10 +10,11 @@
 
 typedef enum {
   MOUNT_DISK,
-  MOUNT_SHARED_DISK, // A copy of a volume that another service mounts too.
   MOUNT_WRITABLE,
   MOUNT_READ_ONLY,
   MOUNT_MEMORY,
+  MOUNT_SHARED, // A volume that another service mounts too.
+  MOUNT_SHARED_READ_ONLY,
 } MountKind;
 
 // These two functions keep their strings.
@@ -29,8 +30,8 @@ const char *root_folder(void);
 // These three functions take an absolute path without symbolic links.
 bool root_contains(const char *path);
 bool root_is_on_disk(const char *path);
-// Reports a refusal if another service should see a change to this file.
-void root_check_change(const char *path);
+bool root_is_shared(const char *path);
+bool root_has_shared_mount(void);
 // Whether /proc/1/fd/1 and /proc/1/fd/2 lead to the output of the program.
 bool root_has_pid1(void);
 

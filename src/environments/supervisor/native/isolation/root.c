@@ -8,7 +8,8 @@
 //   work     the overlay's work folder
 //   root     the overlay's mount point
 //   disk     the sources of the mounts that are on the simulated disk, each under the path of its target
-//   files    the sources of the other mounts, likewise
+//   files    the sources of the other private mounts, likewise
+//   shared-N a relative link to the source of the mount with the index N, if other services mount it too
 #include "isolation.h"
 
 #include <errno.h>
@@ -64,15 +65,19 @@ static MountKind find_kind(const char *path) {
   return MOUNT_WRITABLE;
 }
 
-static bool is_disk(MountKind kind) { return kind == MOUNT_DISK || kind == MOUNT_SHARED_DISK; }
+static bool is_shared(MountKind kind) { return kind == MOUNT_SHARED || kind == MOUNT_SHARED_READ_ONLY; }
 
-bool root_is_on_disk(const char *path) { return is_disk(find_kind(path)); }
+bool root_is_on_disk(const char *path) { return find_kind(path) == MOUNT_DISK; }
+
+bool root_is_shared(const char *path) { return is_shared(find_kind(path)); }
+
+bool root_has_shared_mount(void) {
+  for (size_t i = 0; i < mount_count; i++)
+    if (is_shared(mounts[i].kind)) return true;
+  return false;
+}
 
 bool root_contains(const char *path) { return root_is_enabled() && path[0] == '/' && !contains("/proc", path); }
-
-void root_check_change(const char *path) {
-  if (find_kind(path) == MOUNT_SHARED_DISK) report_refusal("the sharing of a changed volume between services");
-}
 
 static void mount_overlay(void) {
   if (mount("overlay", "root", "overlay", 0, OVERLAY_OPTIONS) != 0)
@@ -137,8 +142,9 @@ static bool attach(const Mount *entry) {
   if (entry->kind == MOUNT_MEMORY) return mount_memory(entry->target);
   char source[32];
   snprintf(source, sizeof source, "/proc/self/fd/%d", entry->source);
+  const bool is_writable = entry->kind != MOUNT_READ_ONLY && entry->kind != MOUNT_SHARED_READ_ONLY;
   return bind_path(source, entry->target) && close(entry->source) == 0 &&
-         (entry->kind != MOUNT_READ_ONLY || make_read_only(entry->target));
+         (is_writable || make_read_only(entry->target));
 }
 
 // Replaces /proc/1 with a folder that has only fd/1 and fd/2, which lead to the container's output.
@@ -160,12 +166,15 @@ void root_enter(void) {
   mount_overlay();
   mount_kernel_files();
   snprintf(folder_link, sizeof folder_link, "/proc/self/fd/%d/.", open(".", O_PATH | O_CLOEXEC));
-  // Look up the sources inside the server's folder and the targets inside its root, so that no symbolic link leads to
-  // the machine's files.
-  if (chroot(".") != 0) fail("chroot");
+  // Look up the sources inside the run's folder and the targets inside the server's root, so that no symbolic link
+  // leads to the machine's files.
+  if (chroot("..") != 0) fail("chroot");
   for (size_t i = 0; i < mount_count; i++) {
     char source[PATH_MAX];
-    snprintf(source, sizeof source, "%s%s", is_disk(mounts[i].kind) ? "disk" : "files", mounts[i].target);
+    if (is_shared(mounts[i].kind))
+      snprintf(source, sizeof source, "shared-%zu", i);
+    else
+      snprintf(source, sizeof source, "%s%s", mounts[i].kind == MOUNT_DISK ? "disk" : "files", mounts[i].target);
     if (mounts[i].kind != MOUNT_MEMORY) mounts[i].source = open(source, O_PATH | O_CLOEXEC);
   }
   if (chroot("root") != 0 || chdir("/") != 0) fail("chroot");

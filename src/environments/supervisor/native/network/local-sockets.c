@@ -6,6 +6,7 @@
 #include <limits.h>
 #include <linux/netlink.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -13,6 +14,7 @@
 typedef struct {
   dev_t device;
   ino_t inode;
+  bool is_shared; // Whether the file is in a volume that another service mounts too.
 } SocketFile;
 
 static Buffer bound_files;
@@ -28,7 +30,9 @@ static bool find_file(const Thread *thread, Address address, socklen_t length, S
   snprintf(path, sizeof path, "/proc/%d/%s/%.*s", thread->tid, name.sun_path[0] == '/' ? "root" : "cwd",
            (int)sizeof name.sun_path, name.sun_path);
   struct stat status;
-  *file = stat(path, &status) == 0 ? (SocketFile){status.st_dev, status.st_ino} : (SocketFile){0};
+  char real[PATH_MAX];
+  const bool is_shared = root_has_shared_mount() && realpath(path, real) != NULL && root_is_shared(real);
+  *file = stat(path, &status) == 0 ? (SocketFile){status.st_dev, status.st_ino, is_shared} : (SocketFile){0};
   return true;
 }
 
@@ -54,6 +58,7 @@ bool local_may_reach(const Thread *thread, Address address, socklen_t length) {
   const SocketFile *bound = (const SocketFile *)bound_files.bytes;
   for (size_t i = 0; i < bound_files.length / sizeof file; i++)
     if (bound[i].device == file.device && bound[i].inode == file.inode) return true;
+  if (file.is_shared) report_refusal("a connection to another service's Unix socket");
   return false;
 }
 

@@ -195,9 +195,14 @@ static bool poll_streams_and_threads(void) {
   return drained;
 }
 
+#define SHARED_POLL_INTERVAL (100 * MILLISECOND)
+
 // Wakes the threads whose wait is over. Returns the earliest deadline that remains.
 static Time wake_threads(void) {
   Time earliest = timers_fire();
+  // Another service may make a descriptor ready through a shared volume, as with inotify. No event announces that.
+  if (root_has_shared_mount() && earliest - clock_now() > SHARED_POLL_INTERVAL)
+    earliest = clock_now() + SHARED_POLL_INTERVAL;
   streams_feed();
   sockets_flush();
   while (poll_streams_and_threads()) continue;
