@@ -47,7 +47,8 @@ export const isSite = (seen: SeenSite, id: string): boolean => seen.id === id ||
 /** Returns the site without the facts of one occurrence, as plans and results store it. */
 export const toStoredSite = ({ role: _role, formerIds: _formerIds, ...site }: SeenSite): MessageSite => site;
 
-export const replyKinds = ['plain', 'empty', 'error'] as const;
+/** `push` is a message that a server sends without a request, such as a delivery. `request` then names the message. */
+export const replyKinds = ['plain', 'empty', 'error', 'push'] as const;
 
 export type ReplyKind = (typeof replyKinds)[number];
 
@@ -75,6 +76,7 @@ export interface MessageProblem {
 export function nameMessage({ id, request, reply }: MessageSite): string {
   if (id === allConnections.id) return request;
   if (reply === undefined) return `request \`${request}\``;
+  if (reply === 'push') return `message \`${request}\``;
   return `${reply === 'plain' ? '' : `${reply} `}reply to \`${request}\``;
 }
 

@@ -4,6 +4,7 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { SentMessage } from '../../environment.ts';
 import { type RequestEvent, type ResponseEvent, eventKinds } from '../../supervisor/supervisor-channel.ts';
 import { type StreamHost, HostLinks, type HostLinksOptions } from './host-links.ts';
+import type { Sessions } from './protocols/protocol.ts';
 import { TcpConversation } from './tcp-conversation.ts';
 import { type Connection, type Fate, TcpEnd } from './tcp-end.ts';
 
@@ -51,6 +52,7 @@ export class Streams {
   /** The ends of each host since its last power loss. Closed ones are included, because they may still retransmit. */
   readonly #ends: ReadonlyMap<StreamHost, TcpEnd[]>;
   readonly #watchers = new Set<MessageWatcher>();
+  readonly #sessions: Sessions = new Map();
   #connections = 0;
 
   constructor(options: StreamsOptions) {
@@ -140,7 +142,8 @@ export class Streams {
     if (target === undefined)
       return incarnation.send({ kind: eventKinds.connected, number: id, data: `${ENETUNREACH}` });
     const { serviceOf, onData } = this.#options;
-    const conversation = serviceOf && host !== target ? new TcpConversation(serviceOf(host), serviceOf(target)) : null;
+    const conversation =
+      serviceOf && host !== target ? new TcpConversation(serviceOf(host), serviceOf(target), this.#sessions) : null;
     const connection: Connection = {
       number: ++this.#connections,
       port: Number(port),

@@ -1,33 +1,25 @@
 /**
- * Names the requests and replies of one TCP connection without their data, so that all messages from one place in a
- * program get the same name. It knows HTTP/1, PostgreSQL and Redis. Other protocols are named by their first words.
+ * Computes the ids that the first release of harness gave the sites of a connection. Saved scripts and users' commands
+ * contain them. The naming in this file has known mistakes, and must not be corrected, since the ids would change.
  */
 import { createHash } from 'node:crypto';
-import type { ReplyKind } from '../../../core/messages.ts';
-import { redact } from '../../../core/secrets.ts';
+import type { ReplyKind } from '../../../../core/messages.ts';
+import { nameByWords, opaqueRequest, startsHttp2, startsTls } from './unknown.ts';
 
-export interface MessageNames {
-  /** Returns the names of the requests that start in these bytes. */
+interface MessageNames {
   requests(bytes: Buffer): readonly string[];
-  /** Returns the kind of the reply in these bytes, or null if they only continue an earlier reply. */
   reply(bytes: Buffer): ReplyKind | null;
 }
 
-/** The name of every request that has no readable part. */
-export const opaqueRequest = 'unreadable data';
-
-/** Only the start of a large message is read. */
 const maxBytes = 65_536;
 
 const textOf = (bytes: Buffer): string => bytes.toString('latin1', 0, maxBytes);
 
-/** Replaces the parts of a path or a key that contain a digit or an at sign, since those are usually data. */
 const hideData = (name: string): string =>
   name.replaceAll(/[^/:]+/g, (part) => (/[\d@]/.test(part) && !/^v\d$/.test(part) ? '*' : part));
 
-const requestLine = /^([A-Z]{3,7}) ([^\s?]+)\S* HTTP\/1/;
+const requestLine = /^([A-Z]{3,7}) ([^\s?]+)(?:\?\S*)? HTTP\/1/;
 
-/** Captures the operation's name in an API that sends all requests to one path: AWS, GraphQL or JSON-RPC. */
 const rpcName = /(?:^x-amz-target: ?\w+\.|"operationName": ?"|"jsonrpc": ?"2\.0",[^{]{0,60}"method": ?")([\w.]+)/im;
 
 const http: MessageNames = {
@@ -42,10 +34,6 @@ const http: MessageNames = {
   },
 };
 
-/**
- * Matches the parts of an SQL statement that are left out of its name: string literals, dollar-quoted strings,
- * comments, numbers, and parameters such as `$1`.
- */
 const sqlData = /'(?:[^']|'')*'|\$([A-Za-z]*)\$.*?\$\1\$|--[^\n]*|\/\*.*?\*\/|(?<![\w"])\$?-?\d[\d.]*/gs;
 
 const normalizeSql = (sql: string): string =>
@@ -54,15 +42,11 @@ const normalizeSql = (sql: string): string =>
     .replaceAll(/\s+/g, ' ')
     .replaceAll(/\?(?:, ?\?)+/g, '?')
     .replaceAll(/\b(savepoint|deallocate) [^ ;]+/gi, '$1 ?')
-    // Remove the `SET LOCAL` statements of a batch. They come first, and would crowd the actual query out of the name.
     .replaceAll(/(?<=; ?)set local [^;]*; ?/gi, '')
     .replaceAll(/^ | ?;? ?$/g, '');
 
-/** Splits bytes into the messages of PostgreSQL's protocol: a type, a length that includes itself, and a body. */
 class Frames {
-  /** The number of bytes of the last frame that have not been written yet. */
   #missing = 0;
-  /** The first bytes of a frame's header, if the last write ended in the middle of that header. */
   #partial = Buffer.alloc(0);
 
   split(written: Buffer): readonly (readonly [type: string, fields: readonly string[]])[] {
@@ -82,14 +66,11 @@ class Frames {
 
 class Postgres implements MessageNames {
   readonly #frames = { requests: new Frames(), replies: new Frames() };
-  /** The prepared statements, by name. */
   readonly #statements = new Map<string, string>();
   #bound = '';
   #hasStarted = false;
 
   requests(bytes: Buffer): readonly string[] {
-    // The first message of a connection is the startup message, which has no type byte, and is named `login`. An 8-byte
-    // request for encryption may come before it, and gets no name.
     if (!this.#hasStarted) return ((this.#hasStarted = bytes.length > 8), this.#hasStarted ? ['login'] : []);
     return this.#frames.requests.split(bytes).flatMap(([type, [first = '', second = '']]) => {
       if (type === 'P') this.#statements.set(first, normalizeSql(second));
@@ -106,7 +87,6 @@ class Postgres implements MessageNames {
   }
 }
 
-/** The Redis commands that are named without their first argument, because it is not a key and may be a password. */
 const keyless = new Set(['AUTH', 'HELLO', 'ECHO', 'PING', 'SELECT']);
 
 function nameCommand([first = '', ...args]: readonly string[]): string {
@@ -114,8 +94,6 @@ function nameCommand([first = '', ...args]: readonly string[]): string {
   const [key = '', keyCount, scriptKey = ''] = args;
   if (command !== 'EVAL' && command !== 'EVALSHA')
     return keyless.has(command) ? command : `${command} ${hideData(key)}`.trim();
-  // Name a script by its SHA-1, so that EVAL and EVALSHA get the same name. Client libraries send a script's text once,
-  // and only its hash from then on.
   const hash = command === 'EVAL' ? createHash('sha1').update(key, 'latin1').digest('hex') : key;
   return `EVAL ${hash.slice(0, 6)} ${keyCount === '0' ? '' : hideData(scriptKey)}`.trim();
 }
@@ -137,56 +115,67 @@ const redis: MessageNames = {
   },
 };
 
-const maxWords = 4;
+const words: MessageNames = { requests: (bytes) => [nameByWords(bytes)], reply: () => 'plain' };
+const opaque: MessageNames = { requests: () => [opaqueRequest], reply: () => 'plain' };
 
-/**
- * Matches a readable word in a message of an unknown protocol. The pattern is strict, so that random bytes rarely
- * match.
- */
-const word = /(?<![A-Za-z\d])(?:[a-z_]{4,}(?:[A-Z][a-z]+)*|[A-Z_]{3,}|[A-Z][a-z]{3,})(?![A-Za-z\d])/g;
-
-/**
- * Matches a message that looks like a login. The message is then named `login`, because its words may include a
- * password.
- */
-const loginSign = /\b(?:pass(?:word)?|auth_?token|(?:AMQ)?PLAIN|SASL)\b/i;
-
-const words: MessageNames = {
-  requests(bytes) {
-    const text = redact(textOf(bytes));
-    const found = loginSign.test(text) ? ['login'] : [...new Set(text.match(word))];
-    return [found.slice(0, maxWords).join(' ') || opaqueRequest];
-  },
-  reply: () => 'plain',
-};
-
-export const opaque: MessageNames = { requests: () => [opaqueRequest], reply: () => 'plain' };
-
-/**
- * The values in bytes 4 and 5 of a PostgreSQL client's first message: 3 is the protocol's major version in a startup
- * message, and 1234 marks a request for encryption.
- */
-const postgresCodes = [3, 1234];
-
-/** Whether a request starts a TLS handshake. */
-export const startsTls = (bytes: Buffer): boolean => bytes[0] === 0x16 && bytes[1] === 3 && bytes[5] === 1;
-
-/**
- * Whether a reply switches the connection from HTTP to another protocol. That is usually WebSocket, whose requests are
- * unreadable, because the client masks its frames.
- */
-export const switchesProtocol = (bytes: Buffer): boolean => bytes.toString('latin1', 0, 12) === 'HTTP/1.1 101';
-
-/**
- * Recognizes the protocol by the first request of a connection. TLS is treated as unreadable, and so is HTTP/2, because
- * its headers are compressed.
- */
-export function recognize(first: Buffer): MessageNames {
+function recognize(first: Buffer): MessageNames {
   const text = textOf(first);
-  if (startsTls(first) || text.startsWith('PRI * HTTP/2')) return opaque;
+  if (startsTls(first) || startsHttp2(first)) return opaque;
   if (requestLine.test(text)) return http;
   if (/^\*\d+\r\n\$/.test(text)) return redis;
   const isPostgres =
-    first.length >= 8 && first.readInt32BE() === first.length && postgresCodes.includes(first.readInt16BE(4));
+    first.length >= 8 && first.readInt32BE() === first.length && [3, 1234].includes(first.readInt16BE(4));
   return isPostgres ? new Postgres() : words;
+}
+
+const toId = (from: string, to: string, name: string, reply?: ReplyKind): string =>
+  createHash('sha256')
+    .update(JSON.stringify([from, to, name, reply]))
+    .digest('hex')
+    .slice(0, 6);
+
+export class FormerIds {
+  readonly #caller: string;
+  readonly #server: string;
+  #names: MessageNames | undefined;
+  #previous = '';
+  #wasEmpty = false;
+  /** The requests of each write that has not reached the server yet. */
+  readonly #inFlight: (readonly string[])[] = [];
+  /** The requests that the server is assumed to be answering. */
+  readonly #asked = new Set<string>();
+  #isAnswered = false;
+
+  constructor(caller: string, server: string) {
+    this.#caller = caller;
+    this.#server = server;
+  }
+
+  request(bytes: Buffer): readonly string[] {
+    if (this.#names === undefined || startsTls(bytes)) this.#names = recognize(bytes);
+    const requests = this.#names.requests(bytes).map((name) => {
+      const previous = `${this.#wasEmpty ? 'an empty ' : ''}${this.#previous}`;
+      [this.#previous, this.#wasEmpty] = [name, false];
+      return /^(?:commit|end|exec)$/i.test(name) && previous !== '' ? `${name} after ${previous}` : name;
+    });
+    this.#inFlight.push(requests);
+    return [...new Set(requests)].map((name) => toId(this.#caller, this.#server, name));
+  }
+
+  arrived(): void {
+    const requests = this.#inFlight.shift() ?? [];
+    if (requests.length === 0) return;
+    if (this.#isAnswered) this.#asked.clear();
+    for (const name of requests) this.#asked.add(name);
+    this.#isAnswered = false;
+  }
+
+  reply(bytes: Buffer): readonly string[] {
+    if (bytes.toString('latin1', 0, 12) === 'HTTP/1.1 101') this.#names = opaque;
+    const kind = this.#names?.reply(bytes) ?? null;
+    if (kind === null) return [];
+    this.#isAnswered = true;
+    if (kind === 'empty' && this.#inFlight.length === 0 && this.#asked.size === 1) this.#wasEmpty = true;
+    return [...this.#asked].map((name) => toId(this.#server, this.#caller, name, kind));
+  }
 }

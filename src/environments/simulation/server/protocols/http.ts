@@ -1,0 +1,87 @@
+/** HTTP/1 (RFC 9112). Every request counts as durable, because a service may change data even on a GET. */
+import {
+  type Message,
+  type Parser,
+  type Protocol,
+  answer,
+  enqueue,
+  hideData,
+  joinWords,
+  readLine,
+} from './protocol.ts';
+
+const requestLine = /^([A-Z]{3,9}) ([^\s?]+)(?:\?\S*)? HTTP\/1/;
+
+/** The headers that affect framing or naming. */
+const header = /^(content-length|content-type|transfer-encoding|expect|x-amz-target):(.*)/i;
+
+/** Each pattern captures the operation's name in an API that sends all requests to one path: GraphQL or JSON-RPC. */
+const operationNames = [
+  /"operationName": ?"(\w+)/,
+  /"query": ?"(?:\\n| )*(?:query|mutation)(?:\\n|[ {])+(\w+)/,
+  /^(?=[^]*"jsonrpc": ?"2\.0")[^]*?"method": ?"([\w./]+)/,
+];
+
+type Headers = ReadonlyMap<string, string>;
+
+function* readHeaders(): Parser<Headers> {
+  const headers = new Map<string, string>();
+  for (let line; (line = yield* readLine()) !== '';) {
+    const [, name, value = ''] = header.exec(line) ?? [];
+    if (name !== undefined) headers.set(name.toLowerCase(), value.trim());
+  }
+  return headers;
+}
+
+/** Returns the start of the body. `defaultLength` applies if the headers give no length. */
+function* readBody(headers: Headers, defaultLength: number): Parser<string> {
+  const maxLength = 65_536;
+  if (!headers.has('transfer-encoding'))
+    return (yield Number(headers.get('content-length') ?? defaultLength)).toString('latin1', 0, maxLength);
+  let body = '';
+  for (let size; (size = Number.parseInt(yield* readLine(), 16)) !== 0; yield 'line')
+    body += (yield size).toString('latin1', 0, maxLength - body.length);
+  yield* readHeaders();
+  return body;
+}
+
+export const http: Protocol = {
+  recognizes: (opening) => requestLine.test(opening.toString('latin1')),
+  open() {
+    const pending: Message[] = [];
+    return {
+      *requests() {
+        for (;;) {
+          const line = yield* readLine();
+          if (line === '') continue;
+          const [, method, path = ''] = requestLine.exec(line) ?? [];
+          if (method === undefined) return;
+          const headers = yield* readHeaders();
+          const target = headers.get('x-amz-target')?.split('.').at(-1);
+          const request = { name: joinWords(method, hideData(path), target), role: 'durable' as const };
+          enqueue(pending, request);
+          // A JSON body may name the operation, so the request's site is at the write that completes the body.
+          const awaitsBody =
+            method === 'POST' && /[/+]json/.test(headers.get('content-type') ?? '') && !headers.has('expect');
+          if (!awaitsBody) yield request;
+          const body = yield* readBody(headers, 0);
+          if (!awaitsBody) continue;
+          request.name = joinWords(request.name, operationNames.map((name) => name.exec(body)?.[1]).find(Boolean));
+          yield request;
+        }
+      },
+      *replies() {
+        for (;;) {
+          const status = Number(/^HTTP\/1\.\d (\d{3})/i.exec(yield* readLine())?.[1]);
+          // Status 101 usually starts a WebSocket, whose requests are unreadable, because the client masks its frames.
+          if (Number.isNaN(status) || status === 101) return;
+          const request = status < 200 ? undefined : pending.shift();
+          if (request !== undefined) yield answer(request, status < 400 ? 'plain' : 'error');
+          const headers = yield* readHeaders();
+          const hasBody = status >= 200 && status !== 204 && status !== 304 && !request?.name.startsWith('HEAD ');
+          if (hasBody) yield* readBody(headers, Infinity);
+        }
+      },
+    };
+  },
+};
