@@ -20,6 +20,7 @@ const service = (
   processes: ['/bin/sh /entrypoint.sh', program],
   listening,
   connectsTo: [],
+  accepted: [],
   port: undefined,
   hasUntriedPorts: false,
   problem: undefined,
@@ -52,6 +53,26 @@ test('gives dependencies only faults, leaves a proxy alone, and awaits a job', (
   expect(outcome(services)).toBe(
     'db1:5432,db2:5432,a-store:2379:faults,b-store:2379:faults=a-store,zk1:2181:faults,seed:job',
   );
+});
+
+test("gives a broker the port that its clients use, and not its peers' or a monitor's", () => {
+  const broker = (name: string, peer: string) =>
+    service(name, 'beam.smp', [4369, 5552, 5672, 25_672], {
+      connectsTo: [peer],
+      accepted: [
+        { port: 4369, from: peer },
+        { port: 5552, from: 'monitor' },
+        { port: 5672, from: 'worker' },
+      ],
+    });
+  const services = [
+    service('web', 'gunicorn', [8000], { port: 8000, dependsOn: ['mq1'] }),
+    broker('mq1', 'mq2'),
+    broker('mq2', 'mq1'),
+    service('worker', 'celery', [], { connectsTo: ['mq1', 'mq2'], restartsAlways: true }),
+    service('monitor', 'prometheus', [9090], { software: 'other' }),
+  ];
+  expect(outcome(services, { quietFor: 60 })).toBe('web:8000,mq1:5672:faults,mq2:5672:faults,worker:faults');
 });
 
 test('takes a replica that only connects to its primary for a node, not for a proxy', () => {

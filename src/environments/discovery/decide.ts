@@ -32,6 +32,8 @@ export interface ObservedMember {
   readonly listening: readonly number[];
   /** The services to which it has opened a connection. */
   readonly connectsTo: readonly string[];
+  /** Its ports to which other services have opened a connection, each with the name of such a service. */
+  readonly accepted: readonly { readonly port: number; readonly from: string }[];
   /** The port on which the store's client works. A service that has such a port is said to answer. */
   readonly port: number | undefined;
   /** Whether the service listens on a port on which the client has not been tried yet. */
@@ -248,11 +250,21 @@ function missingReplicas(
 const listJobs = (services: readonly ObservedMember[]): readonly MemberEntry[] =>
   services.filter(({ state }) => state === 'finished').map(({ name }) => ({ name, use: 'job' }));
 
-const asFaultsOnly = ({ name, listening }: ObservedMember): MemberEntry => ({
-  name,
-  use: 'faults',
-  port: listening[0],
-});
+/**
+ * Returns the entry of a service that gets only faults. Its port shows when the service is ready, so it should be the
+ * port for the service's clients: one to which another kind of service among `nodes` has connected. Other ports may open
+ * much earlier, as that of Erlang's port mapper does in RabbitMQ.
+ */
+function asFaultsOnly(one: ObservedMember, nodes: readonly ObservedMember[]): MemberEntry {
+  const { name, listening, accepted, candidate } = one;
+  const clients = nodes.filter((other) => !areAlike(one, other, ...roleTraits)).map((other) => other.name);
+  const isUsed = (port: number): boolean => accepted.some((use) => use.port === port && clients.includes(use.from));
+  return {
+    name,
+    use: 'faults',
+    port: listening.find((port) => port === candidate?.port || isUsed(port)) ?? listening[0],
+  };
+}
 
 /** Returns the line `NAMES: text.` for the services, or no line if `services` is empty. */
 const explain = (services: readonly { readonly name: string }[], text: string): readonly string[] =>
@@ -266,7 +278,7 @@ function completeList({ services }: Survey): Decision {
   const silent = open.filter(({ port }) => port === undefined);
   const nodes = services.flatMap((one) => {
     if (!open.includes(one)) return one.candidate ?? [];
-    return answering.includes(one) ? asEntry(one) : asFaultsOnly(one);
+    return answering.includes(one) ? asEntry(one) : asFaultsOnly(one, services);
   });
   const jobs = listJobs(services.filter(({ candidate }) => candidate === undefined));
   const reasons = [
@@ -389,7 +401,7 @@ function findBackgroundServices(
  * Assigns one role to each group of services that run the same program. The role is named after the common prefix of
  * their names.
  */
-function assignRoles(services: readonly ObservedMember[]): readonly MemberEntry[] {
+function assignRoles(services: readonly ObservedMember[], nodes: readonly ObservedMember[]): readonly MemberEntry[] {
   const kinds = groupBy(services, (one) => services.find((other) => areAlike(one, other, ...roleTraits)) ?? one);
   const taken = new Set<string>();
   return [...kinds].flatMap(([first, members]) => {
@@ -397,7 +409,7 @@ function assignRoles(services: readonly ObservedMember[]): readonly MemberEntry[
     while (!members.every(({ name }) => name.startsWith(prefix))) prefix = prefix.slice(0, -1);
     const role = [defaultRole(prefix), defaultRole(first.name)].find((name) => name !== '' && !taken.has(name));
     taken.add(role ?? first.name);
-    return members.map((one) => ({ ...asFaultsOnly(one), role: role ?? first.name }));
+    return members.map((one) => ({ ...asFaultsOnly(one, nodes), role: role ?? first.name }));
   });
 }
 
@@ -417,6 +429,7 @@ function classify(group: readonly ObservedMember[], { services }: Survey): Decis
   const background = findBackgroundServices(nodes, others);
   const rest = others.filter((one) => !needed.includes(one) && !background.includes(one) && one.state !== 'finished');
   const jobs = listJobs(others);
+  const all = [...nodes, ...needed, ...background];
   const reasons = [
     ...explain(nodes, `operations and faults (${group.length === 1 ? 'the client works there' : 'same data'})`),
     ...explain(needed, 'faults only (used by the nodes, or managing them)'),
@@ -442,7 +455,12 @@ function classify(group: readonly ObservedMember[], { services }: Survey): Decis
   ];
   return {
     kind: 'found',
-    entries: [...alignNames(nodes).map(asEntry), ...assignRoles(needed), ...workers.map(asFaultsOnly), ...jobs],
+    entries: [
+      ...alignNames(nodes).map(asEntry),
+      ...assignRoles(needed, all),
+      ...workers.map((one) => asFaultsOnly(one, all)),
+      ...jobs,
+    ],
     reasons,
   };
 }

@@ -60,7 +60,8 @@ interface Watched {
   readonly service: Member;
   readonly candidate: Candidate | undefined;
   readonly ports: Map<number, Port>;
-  readonly connectsTo: Set<string>;
+  /** The services to which it has connected, each with the ports that it has used there. */
+  readonly connectsTo: Map<string, Set<number>>;
   listening: readonly number[];
   processes: readonly string[];
 }
@@ -92,7 +93,7 @@ export class Prober {
       service,
       candidate: open.candidates.find(({ name }) => name === service.name),
       ports: new Map(),
-      connectsTo: new Set(),
+      connectsTo: new Map(),
       listening: [],
       processes: [],
     }));
@@ -147,8 +148,8 @@ export class Prober {
       if (other === one || other.service.node === null) continue;
       const address = this.#running.addressOf(other.service.node);
       for (const { port, peerPort } of connections.filter(({ peer }) => peer === address))
-        if (other.ports.has(peerPort)) one.connectsTo.add(other.service.name);
-        else if (listening.includes(port)) other.connectsTo.add(name);
+        if (other.ports.has(peerPort)) addConnection(one, other, peerPort);
+        else if (listening.includes(port)) addConnection(other, one, port);
     }
     for (const port of new Set([...listening, this.#fallbackPort(one)]))
       if (!one.ports.has(port)) one.ports.set(port, await this.#open(name, node, port));
@@ -299,7 +300,10 @@ export class Prober {
       state: state === 'finished' && one.listening.length > 0 ? 'running' : state,
       processes,
       listening: this.#rank(one),
-      connectsTo: [...connectsTo],
+      connectsTo: [...connectsTo.keys()],
+      accepted: this.#watched.flatMap((other) =>
+        Array.from(other.connectsTo.get(name) ?? [], (port) => ({ port, from: nameOf(other) })),
+      ),
       port: isPending ? undefined : working?.port,
       permanent: ports.flatMap(({ port, permanent }) => (permanent ? { port, error: permanent } : [])),
       hasUntriedPorts: ports.some(({ result }) => result === null),
@@ -307,6 +311,10 @@ export class Prober {
         working === undefined ? failed && `on ${failed.port}, ${failed.result}` : this.#markers.problems.get(name),
     };
   }
+}
+
+function addConnection({ connectsTo }: Watched, to: Watched, port: number): void {
+  connectsTo.set(nameOf(to), new Set(connectsTo.get(nameOf(to))).add(port));
 }
 
 async function requireReady(system: StoreSystem, connection: NodeConnection): Promise<void> {

@@ -19,6 +19,7 @@ const service = (name: string, more: Partial<ObservedMember>): ObservedMember =>
   processes: [name],
   listening: [],
   connectsTo: [],
+  accepted: [],
   port: undefined,
   hasUntriedPorts: false,
   problem: undefined,
