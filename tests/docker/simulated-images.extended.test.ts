@@ -88,6 +88,13 @@ it('explore keeps the node count of a Compose file', async () => {
   expect(out + err).toContain('1 valid');
 }, 600_000);
 
+it('a project with one service is swept at its replies', async () => {
+  using project = example('kv', { services: { kv: kv('true') } });
+  const { code, out } = await project.harness(...`sweep network ${compose} --stages 1 --seed 1`.split(' '));
+  expect(out).toMatch(/ ok .* kv to clients: reply to `PUT /);
+  expect(code).toBe(0);
+}, 600_000);
+
 it('a prepared run starts from the volumes of a first start, unless a service is not a node', async () => {
   const installed = kv('[ -e /var/lib/kv/installed ] || echo installing; echo >/var/lib/kv/installed', [
     'data:/var/lib/kv',

@@ -144,7 +144,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   };
   const nemesis = request.nemesis ?? nemesesInSchedule(request.schedule) ?? defaults.nemesis;
   const judged = claim === undefined ? claimsAbout(workload.functions(workloadOptions), claims) : [];
-  const subject = { system, nodes, claims: judged, own: claims };
+  const subject = { system, nodes, claims: judged, own: claims, isFixed: request.schedule !== undefined };
   const { nemeses, selections } = select(nemesis, subject, environment, catalogue);
   const plan: RunPlan = {
     system: system.name,
@@ -311,6 +311,8 @@ interface Subject {
   readonly claims: readonly Claim[];
   /** All claims of the system, ignoring `--claim`. */
   readonly own: readonly Claim[];
+  /** Whether a schedule or a script gives the faults. */
+  readonly isFixed: boolean;
 }
 
 /**
@@ -319,13 +321,14 @@ interface Subject {
  */
 function select(
   nemesis: NemesisList,
-  { system, nodes, claims, own }: Subject,
+  { system, nodes, claims, own, isFixed }: Subject,
   environment: EnvironmentChoice,
   catalogue: Catalogue,
 ): Pick<RunPlan, 'nemeses'> & Pick<Test, 'selections'> {
   const known = nemesesFor(system, catalogue);
   const context = {
     nodeCount: nodes.length,
+    hasFixedFaults: isFixed,
     environment: faultSupport(system, environment),
     system: {
       name: system.name,
@@ -358,14 +361,20 @@ export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
     system: restrictTo(systemFor(system, workload), { bug: plan.bug, values: plan.systemOptions }),
     bug: plan.bug === null ? null : findBug(system, plan.bug),
     workload,
-    selections: readSelection(plan.nemeses, nemeses, plan.nodes.length),
+    selections: readSelection(plan.nemeses, nemeses, plan.nodes.length, hasFixedFaults(plan)),
   };
 }
 
 /** Like `resolve`, for a plan that will run again. Selects only the nemesis variants that the original run had. */
 export function resolveToRun(plan: RunPlan, environment: EnvironmentChoice, catalogue: Catalogue): Test {
   const test = resolve(plan, catalogue);
-  const subject = { system: test.system, nodes: plan.nodes, claims: claimsOf(test), own: ownClaims(test) };
+  const subject = {
+    system: test.system,
+    nodes: plan.nodes,
+    claims: claimsOf(test),
+    own: ownClaims(test),
+    isFixed: hasFixedFaults(plan),
+  };
   const selected = { ...test, selections: select(plan.nemeses, subject, environment, catalogue).selections };
   validateSchedule(selected);
   return selected;

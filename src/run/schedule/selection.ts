@@ -24,6 +24,8 @@ export interface NemesisSelection {
 /** The cluster that a selection is made for. */
 export interface NemesisContext {
   readonly nodeCount: number;
+  /** Whether a schedule or a script gives the faults, so that the nemeses plan none. Default: false. */
+  readonly hasFixedFaults?: boolean;
   readonly environment: {
     readonly name: string;
     readonly faults: ReadonlySet<FaultKind>;
@@ -79,7 +81,8 @@ export function forStore(known: Registry, adminFunctions: readonly string[]): Re
 
 export const callsAdmin = ({ nemesis }: Pick<NemesisSelection, 'nemesis'>): boolean => nemesis.ofAdmin !== undefined;
 
-export const shapesPackets = ({ nemesis }: NemesisSelection): boolean => nemesis.needs.includes('packets');
+export const shapesPackets = ({ nemesis }: Pick<NemesisSelection, 'nemesis'>): boolean =>
+  nemesis.needs.includes('packets');
 
 export const changesMembers = ({ nemesis }: NemesisSelection): boolean => nemesis.needs.includes('membership');
 
@@ -99,7 +102,7 @@ export function parseSelection(
   context: NemesisContext,
 ): readonly NemesisSelection[] {
   const names = listNemeses(list, known, context);
-  const requested = readSelection(names, known, context.nodeCount);
+  const requested = readSelection(names, known, context.nodeCount, context.hasFixedFaults);
   for (const { nemesis, variants } of requested) {
     const named = variants.filter(({ name }) => names.includes(`${nemesis.name}:${name}`));
     const reason =
@@ -136,13 +139,20 @@ export function parseSelection(
 }
 
 /** Like `parseSelection`, but skips the checks of the environment and the system. Used for stored runs. */
-export function readSelection(list: NemesisList, known: Registry, nodeCount: number): readonly NemesisSelection[] {
+export function readSelection(
+  list: NemesisList,
+  known: Registry,
+  nodeCount: number,
+  hasFixedFaults = false,
+): readonly NemesisSelection[] {
   const wanted = new Map<Nemesis, NemesisVariant[]>();
   for (const entry of new Set(list)) {
     const [name = '', variant] = entry.split(/:(.*)/s);
     const nemesis = Object.hasOwn(known, name) ? known[name] : undefined;
     if (nemesis === undefined) throw unknownName('nemesis', name, [everything, ...Object.keys(known)]);
-    const variants = resolveVariants(nemesis, variant, nodeCount);
+    // A planned packet fault needs a link between two nodes, but a fixed one may affect a node's replies to the clients.
+    const needsNoLink = hasFixedFaults && nodeCount === 1 && variant === undefined && shapesPackets({ nemesis });
+    const variants = needsNoLink ? nemesis.variants : resolveVariants(nemesis, variant, nodeCount);
     const kind = variants[0]?.kind;
     const owner = kind === undefined ? nemesis : { ...withoutShortFaults(nemesis), needs: [kind], variants };
     wanted.set(owner, [...(wanted.get(owner) ?? []), ...variants]);
