@@ -54,6 +54,14 @@ it.each<[string, readonly HeaderData[]]>([
   expect(lstatSync(join(folder, 'outside/own')).nlink).toBe(1);
 });
 
+it('rejects absolute paths', async () => {
+  await expect(unpack([{ path: join(folder, 'outside/new') }])).rejects.toThrow('is absolute');
+  await expect(unpack([{ path: 'hard', type: 'Link', linkpath: join(folder, 'outside/own') }])).rejects.toThrow(
+    'is absolute',
+  );
+  expect([readdirSync(join(folder, 'outside')), readdirSync(join(folder, 'root'))]).toEqual([['own'], []]);
+});
+
 it('the cache keeps one complete copy after failed and concurrent attempts, until it is cleaned', async () => {
   const fill = vi.fn<(path: string) => Promise<void>>(async (path) => writeFileSync(join(path, 'file'), ''));
   await expect(cacheImage('abc', () => Promise.reject(new Error('cut off')))).rejects.toThrow('cut off');

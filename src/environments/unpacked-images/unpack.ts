@@ -30,6 +30,8 @@ export async function unpackImages(
 
 const fileTypes = new Set(['File', 'OldFile', 'ContiguousFile', 'Directory']);
 
+const leavesRoot = (path: string): boolean => path.startsWith('/') || path.split('/').includes('..');
+
 /**
  * Unpacks into an empty folder. Drops owners, set-user-ID bits, devices and pipes. Rejects if an entry would be written
  * outside the folder.
@@ -42,6 +44,10 @@ export async function unpackRoot(archive: AsyncIterable<Buffer>, root: string): 
   const modes = new Map<string, number>();
   const errors: Error[] = [];
   const accept = ({ path, type, linkpath = '', mode = 0o755 }: ReadEntry): boolean => {
+    if (leavesRoot(path) || (type === 'Link' && leavesRoot(linkpath))) {
+      errors.push(new Error(`the entry ${JSON.stringify(path)} has a path that is absolute or contains '..'`));
+      return false;
+    }
     const symlinkTarget =
       type === 'SymbolicLink' ? linkpath : type === 'Link' ? symlinks.get(posix.normalize(linkpath)) : undefined;
     if (symlinkTarget !== undefined) symlinks.set(posix.normalize(path), symlinkTarget);
@@ -50,7 +56,9 @@ export async function unpackRoot(archive: AsyncIterable<Buffer>, root: string): 
     return symlinkTarget === undefined && (type === 'Link' || fileTypes.has(type));
   };
   const filter = (_path: string, entry: unknown): boolean => accept(entry as ReadEntry);
-  const unpack = new UnpackSync({ cwd: root, strict: true, preserveOwner: false, filter });
+  // Without `preservePaths`, tar checks every parent folder of every file for a symbolic link, which doubles the time.
+  // No such link exists yet, and `accept` checks the paths.
+  const unpack = new UnpackSync({ cwd: root, strict: true, preserveOwner: false, preservePaths: true, filter });
   unpack.on('error', (error: Error) => errors.push(error));
   for await (const chunk of archive) {
     unpack.write(chunk);
