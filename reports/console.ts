@@ -31,6 +31,7 @@ import {
 } from './incidents.ts';
 import { getMessageNotes } from './message-notes.ts';
 import { notableModels } from './notable-models.ts';
+import { formatRequest, requestCaveat } from './request-lines.ts';
 import { shrinkageLines, shrinkageRow } from './shrinkage.ts';
 import { type Verdict, getReasons, getVerdict } from './verdict.ts';
 import {
@@ -92,11 +93,11 @@ export function summaryText(
 
 const maxVerboseReasons = 12;
 
-const verbatimRows: ReadonlySet<string> = new Set(['output', 'errors', 'by fault', 'report', 'repeat']);
+const verbatimRows: ReadonlySet<string> = new Set(['output', 'errors', 'by fault', 'request', 'report', 'repeat']);
 
 /**
  * Returns the rows that explain a failed run. They are limited so that the whole output takes at most eleven lines, not
- * counting thread stacks. That total includes the verdict, the `report` and `repeat` rows, and the lines that the
+ * counting thread stacks and the request. That total includes the verdict, the `report` and `repeat` rows, and the lines that the
  * command prints itself.
  */
 function failureRows(run: RunReport): readonly Row[] {
@@ -139,8 +140,12 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
     return shown.length === 0 ? [] : [[name, shown]];
   });
   const stacks = stackLines(run);
-  return stacks.length === 0 ? fitted : [...fitted, ['stacks', stacks]];
+  return [...fitted, ...(stacks.length === 0 ? [] : [['stacks', stacks] as const]), ...requestRows(run)];
 }
+
+/** Returns the row with the calls and messages around a message fault or a repeated call, if the run has one. */
+export const requestRows = ({ requestTrace }: RunReport): readonly Row[] =>
+  requestTrace === undefined ? [] : [['request', [requestCaveat, ...formatRequest(requestTrace, 2)]]];
 
 function describeOthers(others: readonly Incident[]): string {
   const nodes = [...new Set(others.flatMap((one) => one.nodes))].toSorted();
@@ -268,6 +273,7 @@ function detailRows(run: RunReport, paint: Paint): readonly Row[] {
     ['clocks', clockLines(run)],
     ['output', outputLines(run)],
     ['stacks', stackLines(run)],
+    ...requestRows(run),
     ['key step', cause?.label === 'key step' ? optionalLine(cause.text) : []],
     ['cause', optionalLine(first?.cause)],
     ['hint', hintLines(run)],

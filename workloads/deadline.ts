@@ -66,8 +66,10 @@ export function judgeReplicas(
 export const worstOf = (results: readonly PropertyResult[]): PropertyResult | undefined =>
   results.find(({ valid }) => valid === false) ?? results.find(({ valid }) => valid !== true) ?? results[0];
 
-export const deadlineHint =
-  'If the service may need longer, for example until a lease expires, raise --set deadline=SECONDS.';
+export const deadlineHint = {
+  hint: 'If the service may need longer, for example until a lease expires, raise --set deadline=SECONDS.',
+  hintNeedsBackgroundWork: true,
+} as const;
 
 export const stillChanging = (problem: string): PropertyResult => ({
   valid: 'unknown',

@@ -172,7 +172,7 @@ function toViolation(
     .toSorted((one, other) => Number(one.type === 'info') - Number(other.type === 'info'))
     .slice(-maxShown);
   const summary = `the invariant "${name}" did not hold: ${message}`;
-  const eventual = isAtomic ? {} : ({ needsFinalPhase: true, hint: deadlineHint } as const);
+  const eventual = isAtomic ? {} : ({ needsFinalPhase: true, ...deadlineHint } as const);
   return {
     valid: false,
     summary,

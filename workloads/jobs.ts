@@ -73,7 +73,7 @@ function checkListing(
     { job, call }: (typeof all)[number],
     name: string,
     fact: string,
-    hint?: string,
+    advice?: { readonly hint: string },
   ): PropertyResult => {
     const verb = { ok: 'accepted', fail: 'refused', info: 'submitted' }[call.type];
     const sentence = `The job ${job}, which was ${verb} at ${formatTime(call.invokedAt)}, ${fact}.`;
@@ -83,7 +83,7 @@ function checkListing(
       offending: last,
       others: [call],
       needsFinalPhase: true,
-      ...(hint && { hint }),
+      ...advice,
     } as const;
     return { valid: false, summary: `the job ${job} ${fact}`, violation: details };
   };
@@ -91,12 +91,9 @@ function checkListing(
   if (refused !== undefined) return violation(refused, 'refused job ran', 'ran all the same');
   const repeated = all.filter(({ count, allowed }) => count > allowed);
   if (isOnce && repeated[0] !== undefined)
-    return violation(
-      repeated[0],
-      'duplicate job',
-      `ran ${repeated[0].count} times`,
-      'If a job may run again, claim at-least-once-jobs.',
-    );
+    return violation(repeated[0], 'duplicate job', `ran ${repeated[0].count} times`, {
+      hint: 'If a job may run again, claim at-least-once-jobs.',
+    });
   const lost = accepted.filter(({ count }) => count === 0);
   if (lost[0] !== undefined) {
     // If no job ran at all, `listDone` may be looking in the wrong place, so do not report lost jobs.

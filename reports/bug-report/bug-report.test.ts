@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it, vi } from 'vitest';
 import type { CallProblem, CallSite } from '../../src/core/disk-calls.ts';
 import { nodeId } from '../../src/core/ids.ts';
 import type { FaultReport, RunPlanSummary } from '../../src/report/run-report.ts';
-import type { BugFacts, TimedCall } from '../../src/report/bug-facts.ts';
+import type { DiskBugFacts, TimedCall } from '../../src/report/bug-facts.ts';
 import { describeStrace } from './strace-recipe.ts';
 
 // Other test files in this thread may have added secrets.
@@ -47,7 +47,7 @@ const fault = (ms: number, kind: string, proof: string, healed: string): FaultRe
   writes: { ok: 0, all: 0, againAfter: null },
 });
 
-const write = (ms: number, key: string, error?: string): BugFacts['operations'][number] => ({
+const write = (ms: number, key: string, error?: string): DiskBugFacts['operations'][number] => ({
   id: ms,
   process: 0,
   f: 'write',
@@ -68,7 +68,7 @@ const hit = call(205, 'write', 'pwrite64', "it's `a` log", {
 });
 const log = (...lines: string[]) => ({ lines, ending: lines });
 
-const facts: BugFacts = {
+const facts: DiskBugFacts = {
   report: {
     outcome: { kind: 'inconclusive', exitCode: 2, headline: '', reasons: [] },
     faults: [fault(200, 'admin', 'compact succeeded on n1', ''), fault(201, 'disk', '', 'n1 kept running')],
@@ -113,7 +113,7 @@ it('reports a node that does not start again, keeps all text literal, and hides 
 });
 
 describe('the strace recipe', () => {
-  const recipe = (problem: Partial<CallProblem>, one: TimedCall, own: Partial<BugFacts> = {}): string =>
+  const recipe = (problem: Partial<CallProblem>, one: TimedCall, own: Partial<DiskBugFacts> = {}): string =>
     describeStrace({
       ...facts,
       problem: { ...facts.problem, ...problem },

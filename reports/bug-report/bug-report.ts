@@ -1,19 +1,29 @@
 /**
- * Renders one case of a disk sweep as Markdown for the store's maintainers, who have neither harness nor the run's
+ * Renders one case of a sweep as Markdown for the maintainers of the store, service or library, who have neither harness nor the run's
  * files.
  */
 import { basename } from 'node:path';
 import { type Operation, effectsOf } from 'knossos-ts';
 import { codeBlock, codeSpan, escapeMarkdown } from '../rows/markdown.ts';
+import { formatRequest, requestCaveat } from '../request-lines.ts';
 import { clip } from '../wording.ts';
 import type { CallEffect } from '../../src/core/disk-calls.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { groupBy } from '../../src/core/group-by.ts';
 import { isErrorLine } from '../../src/core/log-message.ts';
+import type { MessageEffect } from '../../src/core/messages.ts';
 import { formatExactTime } from '../../src/core/time-format.ts';
 import type { FaultReport } from '../../src/report/run-report.ts';
 import { quoteLiteral } from '../../src/core/shell-quote.ts';
-import type { BugFacts, IncarnationLog, NodeStart, TimedCall } from '../../src/report/bug-facts.ts';
+import type {
+  BugFacts,
+  CaseFacts,
+  DiskBugFacts,
+  IncarnationLog,
+  NetworkBugFacts,
+  NodeStart,
+  TimedCall,
+} from '../../src/report/bug-facts.ts';
 import { hideCredentials } from './hide-credentials.ts';
 import { describeStrace } from './strace-recipe.ts';
 
@@ -29,6 +39,8 @@ const limits = {
   allWrites: 15,
   errors: 2,
   logLines: 4,
+  /** A shorter stretch of minor steps is listed, because the reader has no page on which to expand it. */
+  minFolded: 20,
   width: 300,
 };
 
@@ -42,7 +54,56 @@ const faultNames: { readonly [Effect in CallEffect]: string } = {
   short: 'a short',
 };
 
-export function formatBugReport(facts: BugFacts): string {
+const method =
+  'This is one run of the unmodified programs, with a simulated clock, network and disk. The cause was not analyzed.';
+
+export const formatBugReport = (facts: BugFacts): string =>
+  'request' in facts ? formatNetworkReport(facts) : formatDiskReport(facts);
+
+/** How to cause each fault outside the simulation. */
+const recipes: { readonly [Effect in MessageEffect]: string } = {
+  reset: 'drop the marked message and reset the connection at both ends',
+  hold: 'delay the marked message, and all later ones on its connection, for the time shown',
+  kill: 'drop the marked message, kill its receiver with SIGKILL, and start that again',
+};
+
+function formatNetworkReport(facts: NetworkBugFacts): string {
+  const { report, request, claims } = facts;
+  const { title, seen, expected } = describeResult(facts);
+  const faults = report.faults.filter(({ proof }) => proof.held).map(({ targets }) => targets);
+  const cause = faults.length === 0 ? 'a call was repeated with the same id' : faults.join(', and ');
+  const guarantee = `The test assumes the guarantee ${claims.map(codeSpan).join(' and ')}${faults.length === 0 ? ', and that the repeated function is idempotent' : ', also after such a fault'}.`;
+  const effects = new Set(request.flatMap((step) => (step.kind === 'message' ? (step.effect ?? []) : [])));
+  return `${[
+    `# ${escapeMarkdown(report.plan.system)}: ${title} after ${formatNames(faults.at(-1) ?? cause)}`,
+    [
+      `- **Fault:** ${faults.length === 0 ? 'none, but ' : ''}${formatNames(cause)}.`,
+      `- **Seen:** ${seen}`,
+      `- **Expected:** ${report.outcome.exitCode === 1 ? guarantee : expected}`,
+      `- **Version:** ${describeVersion(facts)}`,
+    ].join('\n'),
+    method,
+    '## Steps',
+    ...describeStarts(facts),
+    `These are the calls of the test's clients (\`process N\`), and the messages of the services without their data. \`←\` marks the reply to a request. ${requestCaveat}`,
+    codeBlock(formatRequest(request, limits.minFolded), 'text'),
+    ...Array.from(
+      effects,
+      (effect) => `To inject the fault by hand, put a TCP proxy between the two hosts, and ${recipes[effect]}.`,
+    ),
+    ...describeLogs(facts),
+    ...describeSources(facts),
+  ].join('\n\n')}\n`;
+}
+
+/** Escapes a text whose message names are already in backticks. */
+const formatNames = (text: string): string =>
+  text
+    .split('`')
+    .map((part, index) => (index % 2 === 0 ? escapeMarkdown(part) : codeSpan(part)))
+    .join('');
+
+function formatDiskReport(facts: DiskBugFacts): string {
   const { report, problem, hit, calls } = facts;
   const { title, seen, expected } = describeResult(facts);
   const fault = `${faultNames[problem.effect]} ${codeSpan(hit.systemCall || hit.site.call)} on ${codeSpan(hit.path || '.')}`;
@@ -59,7 +120,7 @@ export function formatBugReport(facts: BugFacts): string {
       `- **Expected:** ${expected}`,
       `- **Version:** ${describeVersion(facts)}`,
     ].join('\n'),
-    'This is one run of the unmodified programs, with a simulated clock, network and disk. The cause was not analyzed.',
+    method,
     '## Steps',
     ...describeStarts(facts),
     describeWorkload(facts),
@@ -88,7 +149,7 @@ function describeResult({
   report,
   claims,
   survivesPowerLoss,
-}: BugFacts): Record<'title' | 'seen' | 'expected', string> {
+}: CaseFacts): Record<'title' | 'seen' | 'expected', string> {
   const { outcome, incidents: [incident] = [], refusedToStart = [], faults } = report;
   const guarantee = `The test assumes ${claims.length === 0 ? '' : `the guarantee ${claims.map(codeSpan).join(' and ')}, and `}that acknowledged writes survive ${survivesPowerLoss ? 'a power loss' : 'a kill'}.`;
   if (outcome.exitCode === 1) {
@@ -98,14 +159,14 @@ function describeResult({
     const [sentence = ''] = (incident?.summary ?? outcome.headline).split('\n');
     return {
       title: escapeMarkdown(incident?.anomaly ?? 'failure'),
-      seen: escapeMarkdown(sentence) + extent,
+      seen: formatNames(sentence) + extent,
       expected: guarantee,
     };
   }
   if (refusedToStart.length > 0)
     return {
       title: 'no restart',
-      seen: `${refusedToStart.join(', ')} did not start again, although the disk worked by then. Whether a manual repair recovers the data was not tested.`,
+      seen: `${refusedToStart.join(', ')} did not start again, although the fault had ended by then. Whether a manual repair recovers the data was not tested.`,
       expected:
         'The node starts again. This is a bug only if the store is meant to recover from such a fault by itself.',
     };
@@ -118,7 +179,7 @@ function describeResult({
   };
 }
 
-function describeVersion({ report: { versions }, binaries }: BugFacts): string {
+function describeVersion({ report: { versions }, binaries }: CaseFacts): string {
   if (typeof versions.store === 'string') return escapeMarkdown(versions.store);
   const distinct = [...groupBy(binaries, ({ sha256 }) => sha256).values()].slice(0, 3);
   return [
@@ -145,7 +206,7 @@ function formatStart({
   return [`mkdir -p ${folder} && ${isRelative === true ? '' : `cd ${folder} && `}${words}`];
 }
 
-function describeStarts({ starts, isProgram, isPrepared, sources }: BugFacts): readonly string[] {
+function describeStarts({ starts, isProgram, isPrepared, sources }: CaseFacts): readonly string[] {
   const how = starts.some(({ service }) => service !== undefined)
     ? 'the Compose project with empty volumes'
     : 'each node in a shell of its own, with an empty data folder';
@@ -179,7 +240,7 @@ const isWrite = (one: Operation): boolean => !effectsOf(one).readOnly;
 const hasFewWrites = (operations: readonly Operation[]): boolean =>
   operations.filter(isWrite).length <= limits.allWrites;
 
-function describeWorkload({ operations, hit, report: { plan }, sources }: BugFacts): string {
+function describeWorkload({ operations, hit, report: { plan }, sources }: CaseFacts): string {
   const before = operations.filter(({ invokedAt }) => invokedAt <= hit.at);
   const keys = new Set(before.flatMap(({ key }) => (key === null ? [] : JSON.stringify(key)))).size;
   const bytes = Number(plan.workloadOptions['value-bytes'] ?? 0);
@@ -201,7 +262,7 @@ function describeOperation({
   type,
   node,
   error = 'no reply',
-}: BugFacts['operations'][number]): string {
+}: CaseFacts['operations'][number]): string {
   const call = `${f}(${[key, input].flatMap((value) => (value === null ? [] : JSON.stringify(value))).join(', ')})`;
   const isEcho = input !== null && JSON.stringify(output) === JSON.stringify(input);
   const outcome =
@@ -228,7 +289,7 @@ function listFaultSteps(
   return kind === 'disk' ? restart : [[begunAt, `kill -9 ${nodes.join(', ')}`], ...restart];
 }
 
-function listSteps({ report, operations, hit }: BugFacts): readonly string[] {
+function listSteps({ report, operations, hit }: DiskBugFacts): readonly string[] {
   const { faults, incidents: [incident] = [], refusedToStart = [] } = report;
   const evidence = incident !== undefined && 'operations' in incident.evidence ? incident.evidence.operations : [];
   const later = operations.filter(({ completedAt }) => completedAt >= hit.at);
@@ -285,7 +346,7 @@ function describeCall({ systemCall, site: { call }, path, target, size, start, e
   return `${systemCall || call} ${path || '.'}${details[call]}${outcome === undefined ? '' : `  <-- ${outcome}`}`;
 }
 
-function describeLogs({ logs, report, hit }: BugFacts): readonly string[] {
+function describeLogs({ logs, report, hit }: CaseFacts): readonly string[] {
   const empty: IncarnationLog = { lines: [], ending: [] };
   const [first = empty, ...later] = logs;
   const hasEnded = report.faults.some(({ effects = [] }) =>
@@ -326,7 +387,7 @@ function excerptClient(code: string, names: ReadonlySet<string>): string {
   return members.flatMap(([text, , name = '']) => (names.has(name) ? text : [])).join('\n');
 }
 
-function describeSources({ sources, operations, isProgram }: BugFacts): readonly string[] {
+function describeSources({ sources, operations, isProgram }: CaseFacts): readonly string[] {
   const called = new Set(operations.map(({ f }) => f));
   const blocks = Object.entries(sources).flatMap(([name, code]) => {
     const excerpt = name === 'client' && code.split('\n').length > maxFunctionLines ? excerptClient(code, called) : '';

@@ -13,6 +13,8 @@ test.each([
   ['{ "token": "one two", "a": 1 }', '{ "token": "[redacted]", "a": 1 }'],
   ['started with password=hunter2, port=1', 'started with password=[redacted], port=1'],
   ['ENCRYPTION_KEY=abc', 'ENCRYPTION_KEY=[redacted]'],
+  ['APP_KEY: abc', 'APP_KEY: [redacted]'],
+  ['{ masterKey: "abc", key: "k1" }', '{ masterKey: "[redacted]", key: "k1" }'],
   ['postgres://app:hunter2@db/x', 'postgres://app:[redacted]@db/x'],
   ['authorization: Bearer abc.def.ghi', 'authorization: Bearer [redacted]'],
   ['const token = String(1 + 1);', 'const token = String(1 + 1);'],

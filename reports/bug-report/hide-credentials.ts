@@ -14,7 +14,9 @@ const assignment =
   /(["']?)(?<![\w-])([\w-]+)(["']? *[:=] *|["'], *(?=["'])|["']? +(?![:=]))(?=("[^"\n]*"|'[^'\n]*'|[^\s"',;()]+(?![^\s"',;)])))/g;
 
 const isCredential = (name: string): boolean =>
-  isSecretName(name) || /(?:encryption|private|access)[-_]?key$/i.test(name);
+  isSecretName(name) ||
+  /(?:encryption|private|access|master|signing)[-_]?key$/i.test(name) ||
+  /^[A-Z\d_]+_KEY$/.test(name);
 
 export function hideCredentials(text: string): string {
   const masked = text

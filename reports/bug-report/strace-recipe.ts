@@ -2,9 +2,9 @@
 import { basename } from 'node:path';
 import { codeBlock, codeSpan } from '../rows/markdown.ts';
 import { quoteLiteral } from '../../src/core/shell-quote.ts';
-import type { BugFacts } from '../../src/report/bug-facts.ts';
+import type { DiskBugFacts } from '../../src/report/bug-facts.ts';
 
-type Input = Pick<BugFacts, 'problem' | 'hit' | 'calls' | 'trigger' | 'starts' | 'isPrepared'>;
+type Input = Pick<DiskBugFacts, 'problem' | 'hit' | 'calls' | 'trigger' | 'starts' | 'isPrepared'>;
 
 function whyImpossible({ problem: { effect }, hit: { systemCall, site } }: Input): string | null {
   if (effect === 'short')

@@ -11,6 +11,7 @@ import { faultsSection } from './faults.ts';
 import { html } from './markup.ts';
 import { getMessageNotes } from '../message-notes.ts';
 import { messagesSection } from './messages/section.ts';
+import { requestSection } from './request.ts';
 import { ringSection } from './ring.ts';
 import { runSection } from './run-section.ts';
 import { stacksSection } from './stacks.ts';
@@ -33,10 +34,10 @@ export function page(run: RunReport, history: readonly HistoryEvent[]): string {
     script: pageScript,
     skipLink: 'Skip to the verdict',
     breadcrumb: `${system} · ${plan.workload}`,
-    main: html`${verdictSection(run, history)} ${ringSection(run)}
+    main: html`${verdictSection(run, history)} ${requestSection(run)} ${ringSection(run)}
     ${getMessageNotes(run).map((note) => html`<p class="sub">${note}</p>`)} ${stacksSection(run)}
     ${messagesSection(run, history)} ${faultsSection(run)} ${incidentsSection(run, history)} ${runSection(run)}
-    ${plotsSection(run, all)} ${operationsSection(run, history, all)}`,
+    ${run.requestTrace === undefined && plotsSection(run, all)} ${operationsSection(run, history, all)}`,
     footer: html`This page is self-contained and works offline.
       <span
         >harness ${run.versions.harness} · report schema ${run.schema} · <span class="mono">${run.name}</span></span

@@ -32,7 +32,9 @@ export interface MessageSite {
  * - `in-transaction`: has no lasting effect unless a later message commits it.
  * - `durable`: may change lasting data. A message that cannot be classified has this role.
  */
-export type MessageRole = 'handshake' | 'read' | 'in-transaction' | 'durable';
+export const messageRoles = ['handshake', 'read', 'in-transaction', 'durable'] as const;
+
+export type MessageRole = (typeof messageRoles)[number];
 
 /** One occurrence of a site. The same statement may run both inside and outside a transaction, so roles can differ. */
 export interface SeenSite extends MessageSite {

@@ -1,7 +1,14 @@
 /** Runs `harness sweep`, prints its events and its result, and records the result. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { bugReportFile, formatBugReport, outcomeLabels, statusMark, summarizeRun } from '../../reports/index.ts';
+import {
+  bugReportFile,
+  formatBugReport,
+  outcomeLabels,
+  requestRows,
+  statusMark,
+  summarizeRun,
+} from '../../reports/index.ts';
 import type { Observer } from '../campaigns/events.ts';
 import { writeShardResult } from '../campaigns/explore/shard-result.ts';
 import { defaultResultsFolder } from '../campaigns/options.ts';
@@ -176,11 +183,14 @@ function formatResult(result: SweepResult, outcome: RunOutcome): string {
     return [
       `${statusMark(outcome)} ${outcome.headline}`,
       ...[...failures].flatMap((one) => formatSavedFailure(one, runCommand)),
+      ...formatBugReportPath(shrunk.run.folder?.path, baseline.folder?.path),
     ].join('\n');
   }
   if (baseline.report.outcome.exitCode !== 0) {
     const report = baseline.folder === null ? [] : [field('report', `${baseline.folder.path}/index.html`)];
-    return [formatVerdict({ outcome, failures: [] }), ...report].join('\n');
+    const request = requestRows(baseline.report).map(([label, lines]) => field(label, lines.join('\n')));
+    const bugReport = formatBugReportPath(baseline.folder?.path);
+    return [formatVerdict({ outcome, failures: [] }), ...request, ...report, ...bugReport].join('\n');
   }
   const details = (first: CaseResult): readonly string[] => {
     const own = saved.filter((one) => one.first === first);

@@ -191,6 +191,8 @@ export interface PropertyViolation {
   readonly needsFinalPhase?: true;
   /** Advice in full sentences. It names a setting that would explain the anomaly, or a weaker claim that allows it. */
   readonly hint?: string;
+  /** Set if the hint applies only to a service that works in the background. */
+  readonly hintNeedsBackgroundWork?: true;
   /** Set if the only anomaly is an update that had not arrived by the end of the run. More time might resolve it. */
   readonly isOverdue?: true;
 }

@@ -1,9 +1,10 @@
 /**
- * The facts of one case of a disk sweep, from which `reports/bug-report/` writes a report for the store's maintainers.
+ * The facts of one case of a sweep, from which `reports/bug-report/` writes a report for the store's maintainers.
  */
 import type { Operation } from 'knossos-ts';
 import type { CallProblem, ObservedCall } from '../core/disk-calls.ts';
 import type { NodeId } from '../core/ids.ts';
+import type { RequestTrace } from './request-trace.ts';
 import type { Binary, RunReport } from './run-report.ts';
 
 export interface TimedCall extends ObservedCall {
@@ -41,7 +42,24 @@ export interface IncarnationLog {
   readonly ending: readonly string[];
 }
 
-export interface BugFacts {
+export type BugFacts = DiskBugFacts | NetworkBugFacts;
+
+export interface DiskBugFacts extends CaseFacts {
+  readonly problem: CallProblem;
+  /** The first call that the fault has affected. It is one of `calls`. */
+  readonly hit: TimedCall;
+  /** All disk calls of `hit.node`. */
+  readonly calls: readonly TimedCall[];
+  readonly trigger: Trigger;
+}
+
+export interface NetworkBugFacts extends CaseFacts {
+  readonly request: RequestTrace;
+}
+
+export interface CaseFacts {
+  /** The node and the time of the fault. Without a fault, those of the repeated call. */
+  readonly hit: { readonly node: string; readonly at: number };
   readonly report: Pick<RunReport, 'outcome' | 'incidents' | 'faults' | 'refusedToStart' | 'plan' | 'versions'>;
   readonly isProgram: boolean;
   /** Whether the nodes started from copies of data folders in which the store was already installed. */
@@ -49,12 +67,6 @@ export interface BugFacts {
   readonly claims: readonly string[];
   /** Whether acknowledged writes must survive a power loss. They must always survive a kill. */
   readonly survivesPowerLoss: boolean;
-  readonly problem: CallProblem;
-  /** The first call that the fault has affected. It is one of `calls`. */
-  readonly hit: TimedCall;
-  /** All disk calls of `hit.node`. */
-  readonly calls: readonly TimedCall[];
-  readonly trigger: Trigger;
   readonly starts: readonly NodeStart[];
   /** The store's executables. Scripts and the shell are left out. */
   readonly binaries: readonly Binary[];

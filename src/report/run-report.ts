@@ -20,6 +20,7 @@ import type { ClockOffset, FalseSuspicion, Incident, RoleChange } from './incide
 import type { MessageTrace } from './message-trace.ts';
 import type { NodeStacks } from './node-stacks.ts';
 import type { VerdictReason } from './reasons.ts';
+import type { RequestTrace } from './request-trace.ts';
 import type { Shrinkage } from './shrinkage.ts';
 import type { FaultEffect } from '../core/fault-effects.ts';
 
@@ -80,6 +81,8 @@ export interface RunReport {
   readonly incidents?: readonly Incident[];
   /** The messages that led to the first incident, or an example from a pass. Set only for saved simulations. */
   readonly messageTrace?: MessageTrace;
+  /** Set for a saved simulation of a service with a message fault or a repeated call. Omitted from results.json. */
+  readonly requestTrace?: RequestTrace;
   /** Where the nodes' threads waited, with the clearest evidence first. Set only for a saved run that stalled. */
   readonly stacks?: readonly NodeStacks[];
   /** Set if this run is the result of shrinking another run. */
@@ -273,6 +276,8 @@ export interface Refutation extends Evidence<Edge | TransactionEdge> {
   readonly needsFinalPhase?: true;
   /** A setting or a weaker claim that would explain the anomaly. */
   readonly hint?: string;
+  /** Set if the hint applies only to a service that works in the background. */
+  readonly hintNeedsBackgroundWork?: true;
 }
 
 /**

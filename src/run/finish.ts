@@ -5,6 +5,13 @@ import { MachineError } from '../core/machine-error.ts';
 import { waitingFor } from '../core/waits.ts';
 import type { ReportFiles, Reporter } from '../report/reporter.ts';
 import type { RunReport } from '../report/run-report.ts';
+import { isIdleBetweenCalls, traceRequest } from './explain/request/request-trace.ts';
+import {
+  type RecordedMessage,
+  formatSentMessages,
+  readSentMessages,
+  sentMessagesFile,
+} from './explain/request/sent-messages.ts';
 import { readStacks } from './explain/stacks/run-stacks.ts';
 import {
   type MessageSource,
@@ -47,6 +54,7 @@ export async function finish(
   limits: CheckLimits,
   folder: RunFolder | null,
   messages: MessageSource = async () => folder && readMessages(folder.path),
+  sent: readonly RecordedMessage[] | null = folder && readSentMessages(folder.path),
 ): Promise<FinishedRun> {
   using _ = waitingFor('the history to be checked', 'run');
   const { events } = recording;
@@ -72,7 +80,11 @@ export async function finish(
   const files =
     script === undefined ? runFiles : [{ path: scriptFile, summary: 'the script that repeats this run' }, ...runFiles];
   const logs = createLogReader(folder?.path ?? null, nodes, recording.startedAt, (text) => warnings.push(text));
-  const analyzed = await analyze(recording, limits, logs);
+  const analyzed = await analyze(
+    { ...recording, isIdle: sent !== null && isIdleBetweenCalls(events, sent) },
+    limits,
+    logs,
+  );
   warnings.push(...listWarnings(marksOf(events), analyzed, recording.test.plan));
   const messageTrace =
     folder &&
@@ -85,10 +97,16 @@ export async function finish(
   if (messageTrace !== null) save(messagesFile, () => formatMessages(messageTrace));
   const traceFiles = messageTrace === null ? [] : [{ path: messagesFile, summary: 'the messages of the diagram' }];
   const report = messageTrace === null ? analyzed : { ...analyzed, messageTrace };
+  const requestTrace = sent && traceRequest(analyzed.incidents?.[0], events, sent);
+  if (sent !== null && requestTrace !== null) {
+    save(sentMessagesFile, () => formatSentMessages(sent));
+    traceFiles.push({ path: sentMessagesFile, summary: 'the requests and replies of the services' });
+  }
   const saved = saveError === null ? folder : null;
   return {
     report: {
       ...report,
+      ...(requestTrace && { requestTrace }),
       ...(folder && (await readStacks(folder.path, analyzed, logs))),
       files: saved === null ? [] : [...files, ...traceFiles, ...listLogFiles(saved.path, nodes)],
     },

@@ -3,13 +3,16 @@ import type { HistoryEvent } from 'knossos-ts';
 import { traitsOf } from '../core/environment-traits.ts';
 import { StartupError, UnsupportedError, UsageError } from '../core/errors.ts';
 import type { Environment, ObservedMessage } from '../environments/environment.ts';
+import { isMessageFault } from '../environments/faults.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import { membersOf } from '../protocol/system.ts';
 import type { RunReport } from '../report/run-report.ts';
+import { type RecordedMessage, recordMessages } from './explain/request/sent-messages.ts';
 import { captureMessages, observeOpening } from './explain/trace/capture.ts';
 import type { MessageSource } from './explain/trace/message-trace.ts';
 import { type FinishedRun, finish } from './finish.ts';
 import { describeUnrepeatable, realTimeCommand } from './plan/command.ts';
+import { listFaults } from './plan/scheduled-faults.ts';
 import { requireSecrets } from './plan/secret-options.ts';
 import { record } from './record.ts';
 import { listLogFiles } from './results/node-logs.ts';
@@ -21,7 +24,7 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
   requireSecrets(settings.test.plan);
   const files = new RunFiles(settings);
   try {
-    const { observed, messageSource } = observeMessages(settings);
+    const { observed, messageSource, sent } = observeMessages(settings);
 
     // Deploy the cluster, and drive it through its phases.
     const { inputs, warnings, saveError, ...recorded } = await record(observed, files);
@@ -30,7 +33,7 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
     // Check the history, explain its failures, and save the results.
     const recording = { ...files.identity, ...recorded, torn: false };
     const folder = saveError === null ? files.folder : null;
-    const finished = await finish(recording, settings.limits, folder, messageSource(recorded.events));
+    const finished = await finish(recording, settings.limits, folder, messageSource(recorded.events), sent);
 
     // Clean up.
     const undeleted = files.applyKeepData(isCleanPass(finished.report));
@@ -72,12 +75,19 @@ const isCleanPass = ({ outcome, warnings = [] }: RunReport): boolean => outcome.
 function observeMessages(settings: RunSettings): {
   observed: RunSettings;
   messageSource: (events: readonly HistoryEvent[]) => MessageSource;
+  sent: readonly RecordedMessage[] | null;
 } {
   const { environment, test, resultsFolder } = settings;
   const isSupervised = traitsOf(environment.name).simulatesHardware && capabilitiesOf(test.system).isSupervised;
   const opening = isSupervised && resultsFolder !== null ? [] : undefined;
+  const { system, plan } = test;
+  const hasRequests =
+    system.kind === 'store' && (system.repeatsCalls === true || listFaults(plan).some(isMessageFault));
+  const sent = opening !== undefined && hasRequests ? [] : null;
+  const recording = sent === null ? environment : recordMessages(environment, sent);
   return {
-    observed: opening === undefined ? settings : { ...settings, environment: observeOpening(environment, opening) },
+    sent,
+    observed: opening === undefined ? settings : { ...settings, environment: observeOpening(recording, opening) },
     messageSource: (events) => repeating(settings, events, opening),
   };
 }

@@ -119,6 +119,48 @@ export const tablesStyle: string = css`
     font-size: 12px;
     white-space: pre-wrap;
   }
+  .request {
+    padding: 8px 0;
+    font: 12.5px/1.5 var(--mono);
+  }
+  .request ol {
+    margin: 0;
+    padding: 0;
+    list-style: none;
+  }
+  .request :is(li, summary, p) {
+    padding: 3px 18px;
+    color: var(--ink-2);
+  }
+  .request li {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 2ch;
+    overflow-wrap: anywhere;
+  }
+  .request li > :nth-child(1) {
+    width: 10ch;
+    text-align: right;
+  }
+  .request li > :nth-child(2) {
+    width: 32ch;
+  }
+  .request li > :nth-child(3) {
+    flex: 1 30ch;
+  }
+  .request li:not([data-step='message']) {
+    color: var(--ink);
+    background: var(--sunk);
+  }
+  .request li[data-step='marked'] {
+    background: var(--bad-soft);
+  }
+  .request b {
+    color: var(--bad);
+  }
+  .request summary {
+    cursor: pointer;
+  }
   .folds {
     margin-top: 20px;
     overflow: clip;

@@ -11,7 +11,14 @@ import { imageFolder } from '../../environments/simulation/server/container/stor
 import { describeServer } from '../../environments/simulation/server/server-addresses.ts';
 import { hasRelativePath, scriptName } from '../../environments/simulation/server/server-command.ts';
 import { launchNode, membersOf, projectOf } from '../../protocol/system.ts';
-import type { BugFacts, NodeStart, TimedCall, Trigger } from '../../report/bug-facts.ts';
+import type {
+  CaseFacts,
+  DiskBugFacts,
+  NetworkBugFacts,
+  NodeStart,
+  TimedCall,
+  Trigger,
+} from '../../report/bug-facts.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { type Test, survivalOf, systemOptionsOf } from '../../run/plan/plan.ts';
@@ -24,18 +31,48 @@ const maxCrashLines = 16;
  * Collects the facts for the bug report of a run. `all` has the disk calls of all nodes. Returns null if the fault
  * affected no call.
  */
-export async function collectBugFacts(
+export async function collectDiskFacts(
   test: Test,
-  { report, history, folder }: FinishedRun,
+  run: FinishedRun,
   problem: CallProblem,
   all: readonly TimedCall[],
-): Promise<BugFacts | null> {
+): Promise<DiskBugFacts | null> {
+  const { report } = run;
   const affected = all.filter(({ injected }) => injected !== undefined);
   const crashed = report.faults.flatMap(({ effects = [] }) => effects).filter(({ kind }) => kind === 'crashed');
   const ended = [...(report.refusedToStart ?? []), ...crashed.map(({ node }) => node)];
   const hit = affected.find(({ node }) => ended.includes(node)) ?? affected[0];
   if (hit === undefined) return null;
   const calls = all.filter(({ node }) => node === hit.node);
+  const facts = await collectCaseFacts(test, run, hit);
+  return { ...facts, problem, hit, calls, trigger: findTrigger(hit, calls, facts.operations, run) };
+}
+
+/** Collects the facts for the bug report of a message fault or a repeated call. Returns null if the run has neither. */
+export async function collectNetworkFacts(test: Test, run: FinishedRun): Promise<NetworkBugFacts | null> {
+  const { requestTrace: request, faults } = run.report;
+  if (request?.[0] === undefined) return null;
+  const effects = faults.flatMap((fault) => fault.effects ?? []);
+  const fault = request.findLast((step) => step.kind === 'message' && step.effect !== undefined);
+  const repeat = request.find((step) => step.kind === 'repeat' && step.isKey === true);
+  // Quote the log of the service that made the request, because its code has to handle the fault.
+  const caller = fault?.kind === 'message' ? (fault.sites[0]?.reply === undefined ? fault.from : fault.to) : undefined;
+  const nodes = [
+    effects.find(({ kind }) => kind === 'crashed')?.node,
+    caller,
+    effects.at(-1)?.node,
+    repeat?.kind === 'repeat' ? repeat.node : undefined,
+  ];
+  const node = nodes.find((one) => test.plan.nodes.includes(one as NodeId)) ?? '';
+  const facts = await collectCaseFacts(test, run, { node, at: (fault ?? request[0]).at });
+  return { ...facts, request };
+}
+
+async function collectCaseFacts(
+  test: Test,
+  { report, history, folder }: FinishedRun,
+  hit: CaseFacts['hit'],
+): Promise<CaseFacts> {
   const operations = pairOperations(history).map((one) => ({ ...one, ...findError(history, one) }));
   const logs: string[][] = [[]];
   const logged = report.refusedToStart?.[0] ?? hit.node;
@@ -57,10 +94,7 @@ export async function collectBugFacts(
     isPrepared: test.plan.prepared === true,
     claims: report.models.filter(({ claimed }) => claimed).map(({ model }) => model),
     survivesPowerLoss: survivalOf(test) === 'power',
-    problem,
     hit,
-    calls,
-    trigger: findTrigger(hit, calls, operations, { report, history }),
     starts: test.plan.nodes.map((node) => describeStart(test, node)),
     binaries: binaries.filter(({ path }) => path !== shell && !scriptName.test(path) && !/\.ya?ml$/.test(path)),
     operations,
@@ -129,10 +163,14 @@ const maxFileBytes = 8192;
  * Returns the source code to quote: the test's short script and Compose files, and the functions of the store's
  * definition that the run called. A function is left out if one of those files contains it.
  */
-function listSources({ system }: Test, { versions: { binaries = [] }, faults }: RunReport): BugFacts['sources'] {
+function listSources(
+  { system, plan: { source } }: Test,
+  { versions: { binaries = [] }, faults }: RunReport,
+): CaseFacts['sources'] {
   const store = system.kind === 'store' ? system : undefined;
   const named = [...(system.kind === 'program' ? [system.command.path] : []), ...binaries.map(({ path }) => path)];
-  const paths = [...(projectOf(system)?.files ?? []), ...named.filter((path) => scriptName.test(path))];
+  const client = source?.flag === 'client' && source.client === undefined ? [source.path] : [];
+  const paths = [...(projectOf(system)?.files ?? []), ...client, ...named.filter((path) => scriptName.test(path))];
   const files = paths.flatMap((path) => {
     const text = ignoreErrors(() => readFileSync(path, 'utf8'));
     return text === null || text.length > maxFileBytes ? [] : [[basename(path), text] as const];

@@ -18,7 +18,7 @@ import { type Observer, note } from '../events.ts';
 import { unsavedRun } from '../explore/calibration.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { type Setup, planTest, runTest, savingSettings } from '../run-test.ts';
-import { collectBugFacts } from './bug-facts.ts';
+import { collectDiskFacts, collectNetworkFacts } from './bug-facts.ts';
 import { listening } from './listing.ts';
 
 /** Asks the observer to write the report for the store's maintainers into the folder of a saved case. */
@@ -50,32 +50,37 @@ export async function saveCase(
   const hasProblem = listCallProblems(test.plan).length > 0;
   // To explain a failure, harness simulates the run a second time, in a deployment without a directory. Ignore that
   // deployment, or each disk call would be listed twice.
-  const environment = listening(grace.abandoning, ({ directory }) =>
-    hasProblem && directory !== null ? { onCall: (call) => calls.push(call) } : {},
-  );
+  const environment = hasProblem
+    ? listening(grace.abandoning, ({ directory }) => (directory === null ? {} : { onCall: (call) => calls.push(call) }))
+    : grace.abandoning;
   const chosen = { ...setup.chosen, environment };
   const own = { ...setup, request: { ...request, schedule }, chosen, folder };
   // Ctrl-C must not cut this run short, because a partial run would have a different verdict.
   const run = await runTest(own, planTest(own, request.seed), new AbortController().signal);
   await setup.observer.writeReports(run, 'seed');
-  await writeBugReport(setup, run, async () => ({ test: planTest(own, request.seed), calls }));
+  await writeBugReport(
+    setup,
+    run,
+    () => planTest(own, request.seed),
+    async () => calls,
+  );
   return run;
 }
 
 /**
  * Writes a bug report for a shrunk run, which is short enough to list all its writes. Shrinking does not record disk
- * calls, so the run is simulated once more.
+ * calls, so a run with a disk fault is simulated once more.
  */
 export async function reportShrunkCase(setup: SweepSetup, shrunk: FinishedRun, signal: AbortSignal): Promise<void> {
   const { folder } = shrunk;
   if (folder === null || signal.aborted) return;
-  await writeBugReport(setup, shrunk, async () => {
-    const test = resolve(readStoredPlan(folder.path).plan, setup.catalogue);
+  const readTest = (): Test => resolve(readStoredPlan(folder.path).plan, setup.catalogue);
+  await writeBugReport(setup, shrunk, readTest, async (test) => {
     using grace = new GracePeriod(signal, test.system);
     const calls: TimedCall[] = [];
     const environment = listening(grace.abandoning, () => ({ onCall: (call) => calls.push(call) }));
     await runOnce({ ...unsavedRun, test, environment, signal: new AbortController().signal });
-    return { test, calls };
+    return calls;
   });
 }
 
@@ -86,12 +91,15 @@ export async function reportShrunkCase(setup: SweepSetup, shrunk: FinishedRun, s
 async function writeBugReport(
   { observer }: SweepSetup,
   run: FinishedRun,
-  observe: () => Promise<{ readonly test: Test; readonly calls: readonly TimedCall[] }>,
+  getTest: () => Test,
+  listCalls: (test: Test) => Promise<readonly TimedCall[]>,
 ): Promise<void> {
   try {
-    const { test, calls } = await observe();
+    const test = getTest();
     const [problem] = listCallProblems(test.plan);
-    const facts = problem && (await collectBugFacts(test, run, problem, calls));
+    const facts = await (problem === undefined
+      ? collectNetworkFacts(test, run)
+      : collectDiskFacts(test, run, problem, await listCalls(test)));
     if (facts && run.folder) observer.emit({ type: 'bug-facts-collected', facts, folder: run.folder });
   } catch (error) {
     note(observer, `The bug report could not be written. ${messageOf(error)}`);

@@ -26,7 +26,7 @@ import { listCases } from './list-cases.ts';
 import type { Listing } from './listing.ts';
 import { planMessageCases, runNetworkBaseline } from './network.ts';
 import { type CaseResult, type StageResult, type SweepResults, countSites, toCaseResult } from './results.ts';
-import { type BugFactsEvent, type SweepSetup, saveCase, saveOnlyPlan } from './save-case.ts';
+import { type BugFactsEvent, type SweepSetup, reportShrunkCase, saveCase, saveOnlyPlan } from './save-case.ts';
 import { type Stage, type StagePlan, type PlannedCase, planStages } from './stages.ts';
 
 /** The progress events of a sweep. Their `seconds` and `secondsLeft` are estimates of wall-clock time. */
@@ -124,7 +124,7 @@ async function runFirst(setup: Setup, options: SweepOptions, signal: AbortSignal
 }
 
 async function shrinkBaseline(
-  setup: Setup,
+  setup: SweepSetup,
   first: Listing,
   run: FinishedRun,
   signal: AbortSignal,
@@ -139,7 +139,9 @@ async function shrinkBaseline(
     pool,
     budget: 'explore',
   } as const;
-  return await shrinkFailure(setup, found, signal);
+  const shrunk = await shrinkFailure(setup, found, signal);
+  if (shrunk !== null) await reportShrunkCase(setup, shrunk.run, signal);
+  return shrunk;
 }
 
 async function runStages(

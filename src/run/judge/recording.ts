@@ -30,6 +30,8 @@ export interface Recording {
   readonly events: readonly HistoryEvent[];
   /** Whether the last line of the history was incomplete and ignored. */
   readonly torn: boolean;
+  /** Whether the run's messages show that the service does no work between the calls of its clients. */
+  readonly isIdle?: boolean;
   /** Set if another tool recorded the history. The plan then describes only the workload and the claim. */
   readonly imported?: CoverageInput['imported'] & { readonly hasFinalFlags: boolean };
 }

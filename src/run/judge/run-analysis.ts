@@ -94,7 +94,7 @@ export async function analyze(
   const { notes: differences, ...differing } = reportDifference(test, marks, counted);
   const remarks = endedAtStall(plan, findings) ? [] : collectNotes(recording, injected, ending);
   const shrunk = findShrinkage(plan, end?.trace?.hash);
-  const found = { ...conditions, models, findings, operations, marks, shrunk, readLogs };
+  const found = { ...conditions, models, findings, operations, marks, shrunk, readLogs, isIdle: recording.isIdle };
   const divergence = { peeks: replicas?.divergent ?? [], divergence: replicas?.found.refutation?.sentence };
   const failures = { ...found, ...divergence, missed: measureMissedWrites(test, injected, models, limits) };
   const { incidents, roles, missed } = await explainFailures(test, failures, clocks);

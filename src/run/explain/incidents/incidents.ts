@@ -83,6 +83,8 @@ export interface Failures {
   readonly divergence?: string | undefined;
   /** All stale reads and lost writes of the history. Default: none. */
   readonly missed?: MissedWrites | null;
+  /** See `Recording.isIdle`. */
+  readonly isIdle?: boolean | undefined;
   /** Set if the run is the result of shrinking. */
   readonly shrunk?: Shrinkage | undefined;
   readonly readLogs: ReadLogs;
@@ -269,7 +271,10 @@ export function commonWindow([first, ...others]: Group): Symptom['window'] {
   return { from: Math.max(first.window.from, ...others.map(({ window }) => window.from)), to: first.window.to };
 }
 
-export interface RunContext extends Pick<Failures, 'falseSuspicions' | 'byzantine' | 'operations' | 'marks'> {
+export interface RunContext extends Pick<
+  Failures,
+  'falseSuspicions' | 'byzantine' | 'operations' | 'marks' | 'isIdle'
+> {
   readonly aftermaths: Aftermaths;
   readonly faults: readonly LoggedFault[];
   readonly shards: GroupHistory;
@@ -335,7 +340,7 @@ function buildIncident(
   const warning = suggestWarning(context.warnings, window.to, shard);
   const hints = [
     violation && describeRepeats(context.marks, first, shrunk !== undefined),
-    first.hint,
+    first.hintNeedsBackgroundWork === true && context.isIdle === true ? undefined : first.hint,
     violation && context.likelyCause?.(violation),
     warning && warningAdvice[warning.kind],
   ].filter((hint) => hint !== undefined);

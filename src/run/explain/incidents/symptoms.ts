@@ -31,6 +31,7 @@ export interface Symptom extends Pick<
   readonly anomaly: string | undefined;
   /** See `Refutation.hint`. */
   readonly hint?: string | undefined;
+  readonly hintNeedsBackgroundWork?: true | undefined;
   /** See `Incident.lostWrites`. Default: none. */
   readonly lost?: readonly Operation[];
   /**
@@ -118,7 +119,7 @@ export function cycleSymptom(
 ): Symptom | null {
   const at = refutation === undefined ? undefined : findOffendingOperation(refutation);
   if (refutation === undefined || at === undefined) return null;
-  const { operations, verified, anomaly, name, hint } = refutation;
+  const { operations, verified, anomaly, name, hint, hintNeedsBackgroundWork } = refutation;
   const names = new Set(effectsOf(at).keys.map(valueId));
   const from = name === undefined ? lastSuccess(at, names, all) : earliestCause(refutation, all);
   const reasons = explainCycle(refutation);
@@ -126,6 +127,7 @@ export function cycleSymptom(
   return {
     sentence: summarize(refutation, evidence),
     hint,
+    hintNeedsBackgroundWork,
     anomaly:
       name ??
       (anomaly === undefined ? nameKeyAnomaly(at, historyOf(at.key)) : nameTransactionAnomaly(anomaly, refutation)),
