@@ -9,7 +9,7 @@ import { formatRequest } from '../../reports/request-lines.ts';
 import { nodeId } from '../../src/core/ids.ts';
 import type { MessageRole, SeenSite } from '../../src/core/messages.ts';
 import { instant } from '../../src/core/time.ts';
-import type { Fault } from '../../src/environments/faults.ts';
+import type { Fault, MessageFault } from '../../src/environments/faults.ts';
 import { isIdleBetweenCalls, traceRequest } from '../../src/run/explain/request/request-trace.ts';
 import {
   type RecordedMessage,
@@ -53,16 +53,20 @@ const messages = [
 ];
 
 /** The fault names its site by a former id, as an old script does. */
-const lostCommit: Fault = {
+const lostCommit: MessageFault = {
   kind: 'packets',
   links: [],
   weather: { type: 'message', effect: 'reset', site: { id: 'old COMMIT', from: 'db', to: 'wiki', request: 'COMMIT' } },
 };
 
-function history(fault: Fault, faultAt = 53.5): readonly HistoryEvent[] {
-  const mark = (time: number, one: Mark) => markEvent(instant(time * ms), one);
+const mark = (time: number, one: Mark) => markEvent(instant(time * ms), one);
+
+type Event = Omit<HistoryEvent, 'index'>;
+
+function history(fault: Fault, faultAt = 53.5, more: readonly Event[] = []): readonly HistoryEvent[] {
   const call = { process: 0, f: 'write', key: 'k', value: 1 };
-  const events: readonly Omit<HistoryEvent, 'index'>[] = [
+  const events: readonly Event[] = [
+    ...more,
     mark(0, { mark: 'begin', id: 1, nemesis: '', variant: '', targets: '', nodes: [], fault }),
     { ...call, time: 0, type: 'invoke' },
     mark(faultAt, { mark: 'begun', id: 1, kind: fault.kind, held: true, text: '' }),
@@ -91,6 +95,46 @@ it('keeps every statement on the page, and escapes it', () => {
   const page = String(requestSection({ requestTrace }));
   expect(page.match(/SELECT \d+/g)).toHaveLength(70);
   expect(page).toContain('UPDATE &lt;page&gt;');
+});
+
+/** A write of process 1 to a key of its own, with one statement. */
+const otherCall = { process: 1, f: 'write', key: 'other', value: 2 };
+const other = {
+  events: [
+    { ...otherCall, time: 60 * ms, type: 'invoke' },
+    { ...otherCall, time: 62 * ms, type: 'ok' },
+  ],
+  messages: [...exchange(53, 'COMMIT', 'durable'), ...exchange(61, 'INSERT other', 'durable')],
+} as const;
+
+const listWithOther = (fault: Fault, marks: readonly Mark[], times: readonly number[]): string => {
+  const more = [...other.events, ...marks.map((one, index) => mark(times[index] ?? 0, one))];
+  const sent = [...other.messages, ...exchange(54, 'ROLLBACK', 'read')];
+  return formatRequest(traceRequest(undefined, history(fault, 53.5, more), sent) ?? [], 2).join('\n');
+};
+
+it('folds the messages of another call that runs between two attempts', () => {
+  const node = nodeId('n1');
+  const attempts: readonly Mark[] = [
+    {
+      mark: 'observation',
+      observation: { kind: 'ended-attempt', process: 0, attempt: 1, node, result: null, error: 'reset' },
+    },
+    {
+      mark: 'observation',
+      observation: { kind: 'repeated-call', process: 0, f: 'write', key: 'k', node, when: 'after an error' },
+    },
+  ];
+  expect(listWithOther(lostCommit, attempts, [55, 70])).toMatch(
+    /attempt 1 fails: reset\n.* 1 other call, 1 message\n.* repeats /,
+  );
+});
+
+it('shows a write during a hold even if it has another key, as the operations of `defineService` do', () => {
+  const hold: Fault = { ...lostCommit, weather: { ...lostCommit.weather, effect: 'hold' } };
+  expect(listWithOther(hold, [{ mark: 'end', id: 1, kind: 'packets' }], [75])).toMatch(
+    /calls write\("other", 2\)\n.*INSERT other/,
+  );
 });
 
 it('lists no request if the run has another kind of fault', () => {

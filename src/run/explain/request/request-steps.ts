@@ -19,6 +19,11 @@ export type TracedFault = MessageProblem & Interval;
 
 export const isRepeated = ({ steps }: TracedCall): boolean => steps.some(({ kind }) => kind === 'repeat');
 
+/** Whether an attempt of the call is in flight. None is while the client waits to repeat it. */
+export const isAttempting = (at: number, { steps }: TracedCall): boolean =>
+  steps.filter((step) => step.kind !== 'result' && step.at <= at).length >
+  steps.filter((step) => step.kind === 'result' && step.at < at).length;
+
 export const hasTarget = ({ site }: TracedFault): boolean => site.id !== allConnections.id;
 
 /** Whether the message answers a request. A server's push does not. */

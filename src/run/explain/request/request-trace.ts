@@ -11,6 +11,7 @@ import {
   type TracedCall,
   type TracedFault,
   hasTarget,
+  isAttempting,
   isRepeated,
   isReply,
   isWithin,
@@ -93,19 +94,18 @@ function findAffected(
     return call === undefined ? [] : [...only, call];
   }
   const atFault = ({ from }: TracedFault): readonly TracedCall[] => {
-    const inFlight = calls.filter((call) => isWithin(from, call));
+    const inFlight = calls.filter((call) => isAttempting(from, call));
     if (inFlight.length > 0) return (inFlight.some(isWrite) ? inFlight.filter(isWrite) : inFlight).slice(-limits.calls);
     return only.length > 0 ? [] : calls.filter((call) => isWrite(call) && call.from <= from).slice(-1);
   };
   return [...only, ...faults.flatMap(atFault)];
 }
 
-/** Returns the first write to the same key that another client made during a hold, preferably an acknowledged one. */
+/** Returns the first write that another client made during a hold, preferably an acknowledged one to the same key. */
 function findMeanwhile(calls: readonly TracedCall[], affected: readonly TracedCall[], hold: TracedFault) {
   const held = affected.find((call) => isWithin(hold.from, call));
-  const writes = calls.filter(
-    (call) => isWrite(call) && isWithin(call.from, hold) && !affected.includes(call) && haveSameKey(call, held),
-  );
+  const all = calls.filter((call) => isWrite(call) && isWithin(call.from, hold) && !affected.includes(call));
+  const writes = all.some((call) => haveSameKey(call, held)) ? all.filter((call) => haveSameKey(call, held)) : all;
   return writes.find(({ operation, to }) => operation.type === 'ok' && to <= hold.to) ?? writes.slice(0, 1);
 }
 
@@ -132,8 +132,8 @@ function markKeySteps(steps: readonly RequestStep[], { affected, meanwhile, faul
   const anchors = steps.flatMap((step, index) => (isFault(step) ? index : []));
   const isHeld = (at: number): boolean => faults.some((fault) => fault.effect === 'hold' && isWithin(at, fault));
   const locate = ({ at }: RequestStep): 'during' | 'meanwhile' | 'between' | null => {
-    if (!isHeld(at) && affected.some((call) => isWithin(at, call))) return 'during';
-    if (meanwhile.some((call) => isWithin(at, call))) return 'meanwhile';
+    if (!isHeld(at) && affected.some((call) => isAttempting(at, call))) return 'during';
+    if (meanwhile.some((call) => isAttempting(at, call))) return 'meanwhile';
     return busy.some((period) => isWithin(at, period)) ? null : 'between';
   };
   const messages = steps.flatMap((step, index) => {
@@ -183,6 +183,6 @@ export function isIdleBetweenCalls(events: readonly HistoryEvent[], messages: re
     sites.some((site) => site.role !== 'handshake' && !isReply(site)) &&
     !busy.some((period) => isWithin(at, period));
   if (messages.some(isOwnRequest)) return false;
-  const hitsCall = ({ from }: TracedFault): boolean => calls.some((call) => isWithin(from, call));
+  const hitsCall = ({ from }: TracedFault): boolean => calls.some((call) => isAttempting(from, call));
   return (faults.length > 0 || calls.some(isRepeated)) && faults.filter(hasTarget).every(hitsCall);
 }
