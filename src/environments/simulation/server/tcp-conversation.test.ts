@@ -61,15 +61,15 @@ test("PostgreSQL's messages are named by their statement, without its data", () 
     'reply to `login`',
     'request `BEGIN`',
     'reply to `BEGIN`',
-    'request `UPDATE t1 SET n = n - ? WHERE id IN (?)`',
-    'empty reply to `UPDATE t1 SET n = n - ? WHERE id IN (?)`',
-    'request `COMMIT after an empty UPDATE t1 SET n = n - ? WHERE id IN (?)`',
-    'error reply to `COMMIT after an empty UPDATE t1 SET n = n - ? WHERE id IN (?)`',
+    'request `UPDATE t1 SET n = n - ? WHERE id = ?`',
+    'empty reply to `UPDATE t1 SET n = n - ? WHERE id = ?`',
+    'request `COMMIT after an empty UPDATE t1 SET n = n - ? WHERE id = ?`',
+    'error reply to `COMMIT after an empty UPDATE t1 SET n = n - ? WHERE id = ?`',
     'request `BEGIN`',
     'reply to `BEGIN`',
-    'request `UPDATE t1 SET n = n - ? WHERE id IN (?)`',
-    'reply to `UPDATE t1 SET n = n - ? WHERE id IN (?)`',
-    'request `COMMIT after UPDATE t1 SET n = n - ? WHERE id IN (?)`',
+    'request `UPDATE t1 SET n = n - ? WHERE id = ?`',
+    'reply to `UPDATE t1 SET n = n - ? WHERE id = ?`',
+    'request `COMMIT after UPDATE t1 SET n = n - ? WHERE id = ?`',
   ]);
 });
 

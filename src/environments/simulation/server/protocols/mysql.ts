@@ -130,11 +130,11 @@ class Mysql implements Parsers {
   }
 
   *replies(): Parser {
+    // The greeting gets no site, because a probe of the server's port receives it too.
     const { body: greeting } = yield* readPacket();
     const at = greeting.indexOf(0) + 14;
     this.#capabilities = greeting.readUInt16LE(at) | (greeting.readUInt16LE(at + 5) << 16);
     this.#extended = greeting.readInt32LE(at + 14);
-    yield { name: 'greeting', role: 'handshake', reply: 'push' };
     for (;;) {
       const { body } = yield* readPacket();
       const [next] = this.#pending;

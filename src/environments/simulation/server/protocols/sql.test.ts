@@ -46,6 +46,8 @@ test.each([
     'INSERT INTO t VALUES (?)',
   ],
   ['mysql', 'SET STATEMENT max_statement_time=30 FOR SELECT a FROM t LIMIT 5, 10', 'SELECT a FROM t LIMIT ?'],
+  ['mysql', 'SELECT a FROM t WHERE b IN (1, 2) AND c NOT IN (3, 4)', 'SELECT a FROM t WHERE b = ? AND c NOT IN (?)'],
+  ['mysql', 'INSERT INTO t SELECT 1 UNION SELECT 2 UNION SELECT 3', 'INSERT INTO t SELECT ?'],
   ['mysql', '/*!40101 SET NAMES utf8 */', 'SET NAMES utf8'],
 ] as const)('the name of a statement has no data: %s %s', (dialect, query, name) => {
   expect(parseSql(query, dialect).join('; ')).toBe(name);

@@ -28,6 +28,9 @@ const rewrites: readonly (readonly [RegExp, string])[] = [
   [/\barray\[\??\](?:::\w+\[\])?/gi, '?'],
   [/(\([^()]*(?:\([^()]*\)[^()]*)*\))(?:(?:, | or )\1)+/gi, '$1'],
   [/( when [^?]{0,200}\?\)? then [^?]{0,20}\?(?: as \w+\))?)\1+/gi, '$1'],
+  [/(?: union (?:all )?select \?(?![^ ;)]| (?!union )))+/gi, ''],
+  // Query builders write a list of one item as an equality.
+  [/(?<!\bnot) in \(\?\)/gi, ' = ?'],
   [/(?<![\w.])([\w.]+ ?= ?\?)(?: or \1)+/gi, '$1'],
   // ORMs number their savepoints, cursors, prepared statements and temporary tables.
   [/\b(savepoint|rollback to(?! savepoint)|current of) [^ ;]+/gi, '$1 ?'],
