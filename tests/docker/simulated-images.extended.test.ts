@@ -194,6 +194,18 @@ it.each(['./data', 'data'])(
   600_000,
 );
 
+it("a start that needs another service's Unix socket names the refused call", async () => {
+  const volumes = ['data:/sockets'];
+  using project = example('kv', {
+    services: {
+      kv: kv(`sleep 2; node -e "net.connect('/sockets/db').end()"`, volumes),
+      db: shell(`exec node -e "net.createServer().listen('/sockets/db')"`, { volumes }),
+    },
+    volumes: { data: {} },
+  });
+  await expect(run(project, '--nemesis none')).rejects.toThrow("refused a connection to another service's Unix socket");
+}, 600_000);
+
 it('a prepared run starts from the shared volumes of a first start', async () => {
   using project = sharing('data', '[ -e /var/lib/kv/$$HOSTNAME ] || echo installing; echo >/var/lib/kv/$$HOSTNAME');
   const faults = [{ fault: { kind: 'kill', nodes: ['n1'] }, begunAt: 1e9, endAt: 2e9 }];
