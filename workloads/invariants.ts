@@ -50,6 +50,7 @@ const create = (own: OwnChecks): Workload => ({
   decides: [],
   property: { name: 'invariants', check: (history, finalFrom) => checkInvariants(own, history, finalFrom) },
   generator: () => ownCalls(own, 1),
+  sharesState: true,
   finalWait: deadlineOf,
   final: ({ values }) => readAtDeadline(Object.keys(own.invariants).map(read), values),
 });

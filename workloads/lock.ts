@@ -95,10 +95,11 @@ class LockCalls implements Generator {
     this.#nextOwner = nextOwner;
   }
 
-  next({ free, random }: GeneratorContext): GeneratorStep {
+  next({ free, random, keyEpoch }: GeneratorContext): GeneratorStep {
     const { releaseProbability, nonOwnerProbability } = this.#plan;
-    const { key, state: owners } = this.#keys.draw(random, 0);
-    const keys = this.#keys.use(key, owners);
+    const current = this.#keys.inEpoch(keyEpoch);
+    const { key, state: owners } = current.draw(random, 0);
+    const keys = current.use(key, owners);
     if (random.chance(releaseProbability)) {
       for (const { owner, thread } of owners) {
         const own = free.find(({ index }) => index === thread);

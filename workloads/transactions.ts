@@ -79,10 +79,10 @@ class Transactions implements Generator {
     this.#keys = keys;
   }
 
-  next({ free, random }: GeneratorContext): GeneratorStep {
+  next({ free, random, keyEpoch }: GeneratorContext): GeneratorStep {
     const { process } = random.pick(free);
     const parts: Json[] = [];
-    let keys = this.#keys;
+    let keys = this.#keys.inEpoch(keyEpoch);
     for (let left = 1 + random.below(this.#settings.maxParts); left > 0; left--) {
       const [part, after] = this.#draw(keys, random);
       parts.push(part);

@@ -75,8 +75,8 @@ export interface MessageProblem {
 }
 
 /** Returns a phrase such as ``reply to `COMMIT` ``. */
-export function nameMessage({ id, request, reply }: MessageSite): string {
-  if (id === allConnections.id) return request;
+export function nameMessage({ from, request, reply }: MessageSite): string {
+  if (from === '') return request;
   if (reply === undefined) return `request \`${request}\``;
   if (reply === 'push') return `message \`${request}\``;
   return `${reply === 'plain' ? '' : `${reply} `}reply to \`${request}\``;

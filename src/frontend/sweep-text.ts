@@ -1,9 +1,10 @@
-/** Formats the cost and the result of a sweep: its findings, and a table of the sites and their outcomes. */
+/** Formats the plan and the result of a sweep: its findings, and a table of the sites and their outcomes. */
 import { printable } from 'knossos-ts';
 import { statusMark } from '../../reports/index.ts';
-import type { SweepOptions } from '../campaigns/options.ts';
 import type { Scope } from '../campaigns/sweep/cases.ts';
+import type { CaseEffect } from '../campaigns/sweep/message-target.ts';
 import {
+  type CaseIdentity,
   type CaseOutcome,
   type CaseResult,
   type SweepResults,
@@ -13,16 +14,15 @@ import {
   isUnstarted,
   listFindings,
 } from '../campaigns/sweep/results.ts';
-import type { StageCost } from '../campaigns/sweep/sweep.ts';
 import { pluralize } from '../core/format.ts';
 import { groupBy } from '../core/group-by.ts';
-import { type MessageEffect, describeSite, messageEffects } from '../core/messages.ts';
-import { formatEstimate } from '../core/time-format.ts';
+import { describeSite, messageEffects } from '../core/messages.ts';
 import { field } from './campaign-text.ts';
 
 const diskColumns = ['kill', 'power', 'ENOSPC', 'EIO', 'short'] as const;
 
-const columnOf: { readonly [Effect in CaseResult['effect']]: (typeof diskColumns)[number] | MessageEffect } = {
+const columnOf: { readonly [Effect in CaseResult['effect']]: (typeof diskColumns)[number] | CaseEffect } = {
+  none: 'none',
   reset: 'reset',
   hold: 'hold',
   kill: 'kill',
@@ -44,7 +44,7 @@ const cells: { readonly [Name in Cell]: readonly [word: string, meaning?: string
   refused: ['down', 'the node refused to start again'],
   undecided: ['?', 'no verdict'],
   unstarted: ['start', 'the node refused to start after a fault in its first start, so there was no data to check'],
-  missed: ['missed', 'the call or message was not repeated'],
+  missed: ['missed', 'not reached, because the call or message was not repeated'],
   exited: ['exit', 'the node exited, but lost no data'],
   passed: ['ok'],
 };
@@ -59,36 +59,12 @@ const scopeNames: { readonly [Name in Scope]: string } = {
 };
 
 const maxRemarks = 8;
+const maxSitesOfFinding = 4;
 
 const nameCase = (one: CaseResult): string => (isMessageResult(one) ? one.effect : nameDiskCase(one));
 
 const nameDiskCase = ({ effect, persists, failsRetry, atStart, scope }: DiskResult): string =>
   `${persists === true ? 'persistent ' : ''}${effect === 'power-data' ? 'power (names kept)' : columnOf[effect]}${failsRetry === true ? ' followed by ENOSPC' : ''}${atStart === true ? ' at the first start' : ''} ${scopeNames[scope]}`;
-
-const stageNames = {
-  disk: ['every call site', 'more faults, previous calls and sets of nodes', 'the first start'],
-  network: ['every kind of message', 'more messages of each kind, and more faults at handshakes'],
-};
-
-export function formatCosts(stages: readonly StageCost[], options: SweepOptions): string {
-  const lines = stages.map(({ stage, cases, sites, seconds, isSkipped }) => {
-    const cost =
-      cases === 0
-        ? 'no case in this shard'
-        : `${pluralize(cases, 'case')} at ${pluralize(sites, 'site')}, about ${formatEstimate(seconds)}`;
-    return field(`stage ${stage}`, `${stageNames[options.kind][stage - 1]}: ${cost}${isSkipped ? ' (skipped)' : ''}`);
-  });
-  if (options.kind === 'disk' && stages.some(({ isPrepared }) => isPrepared))
-    lines.push(
-      'The store is installed once. Stages 1 and 2 start from copies of its data folders, and stage 3 from empty ones.',
-    );
-  const [first, second] = stages.filter(({ isSkipped }) => !isSkipped);
-  const advice = second === undefined ? '' : ` To stop after it, add --stages ${first?.stage}.`;
-  const limit = options.for === undefined ? advice : ` The sweep ends after ${options.for.text}.`;
-  return first === undefined
-    ? ''
-    : [...lines, `Running stage ${first.stage}, the most promising cases first.${limit}`].join('\n');
-}
 
 const reactionNames: { readonly [Outcome in CaseOutcome]?: string } = {
   crashed: 'Crash: ',
@@ -114,33 +90,73 @@ export const formatFindings = (
     formatFinding(first, results),
     field(first.outcome === 'failed' ? 'verdict' : 'reaction', printable(first.text)),
     ...details(first),
-    field('site', `${first.siteId}; with ${[...new Set([first, ...others].map(nameCase))].join(', ')}`),
+    ...formatSites([first, ...others]),
   ]);
+
+/** Names the sites of a finding. The table lists them all. */
+function formatSites(finding: readonly CaseResult[]): readonly string[] {
+  const sites = [...groupBy(finding, ({ siteId }) => siteId).values()];
+  const lines = sites.slice(0, maxSitesOfFinding).map((own, index) => {
+    const [first] = own;
+    const faults = [...new Set(own.map(nameCase))].join(', ');
+    const text = `${first.siteId}${first.effect === 'none' ? '' : `; with ${faults}`}`;
+    return index === 0 ? field('site', text) : field('also at', `${text}: ${describeTarget(first)}`);
+  });
+  const more = sites.length - lines.length;
+  return more === 0 ? lines : [...lines, field('also at', `${pluralize(more, 'other site')}, which the table shows`)];
+}
 
 const findWorst = (cases: readonly CaseResult[]): CaseResult | undefined =>
   cellNames.flatMap((name) => cases.find((one) => cellOf(one) === name) ?? [])[0];
 
 const severity = (own: readonly CaseResult[]): number => Math.min(...own.map((one) => cellNames.indexOf(cellOf(one))));
 
-const describeCall = ({ site }: DiskResult): string =>
-  `${site.call} ${site.file || '.'}  ${site.functions.slice(0, 3).join(' < ')}`;
+const describeTarget = (one: CaseIdentity): string =>
+  printable(
+    'message' in one
+      ? describeSite(one.message)
+      : `${one.site.call} ${one.site.file || '.'}  ${one.site.functions.slice(0, 3).join(' < ')}`,
+  ).trim();
+
+/** Formats a table with a row for each site, and a column for each fault. `cell` describes the cases of one cell. */
+function formatTable<Case extends CaseIdentity>(
+  sites: readonly (readonly [Case, ...Case[]])[],
+  cell: (cases: readonly Case[]) => string,
+): readonly string[] {
+  const isNetwork = sites.some(([first]) => 'message' in first);
+  const none = sites.flat().some(({ effect }) => effect === 'none') ? ['none'] : [];
+  const columns = isNetwork ? [...messageEffects, ...none] : diskColumns;
+  const rows = sites.map((own) => [
+    own[0].siteId,
+    ...columns.map((name) => cell(own.filter((one) => columnOf[one.effect] === name)) || '-'),
+    describeTarget(own[0]),
+  ]);
+  return [['site', ...columns, isNetwork ? 'message' : 'call'], ...rows].map((row) =>
+    `  ${row.map((text) => text.padEnd(8)).join('')}`.trimEnd(),
+  );
+}
+
+/** Formats the cases that a sweep would run. */
+export const formatPlan = (cases: readonly CaseIdentity[]): readonly string[] => [
+  '',
+  ...formatTable([...groupBy(cases, ({ siteId }) => siteId).values()], (own) =>
+    [...new Set(own.map(({ stage }) => stage))].join(),
+  ),
+  '  Each cell names the stages that have a case with this fault at this site.',
+];
 
 /** Each cell has the worst outcome of its cases. The sites with the worst outcomes come first. */
 export function formatSiteTable(cases: readonly CaseResult[]): readonly string[] {
   const sites = [...groupBy(cases, ({ siteId }) => siteId).values()].toSorted(
     (one, other) => severity(one) - severity(other),
   );
-  const isNetwork = cases.some(isMessageResult);
-  const columns = isNetwork ? messageEffects : diskColumns;
-  const worst = sites.map((own) =>
-    columns.map((name) => findWorst(own.filter((one) => columnOf[one.effect] === name))),
-  );
-  const rows = sites.map(([first], index) => [
-    first.siteId,
-    ...(worst[index] ?? []).map((one) => (one === undefined ? '-' : cells[cellOf(one)][0])),
-    printable(isMessageResult(first) ? describeSite(first.message) : describeCall(first)).trim(),
-  ]);
-  const shown = worst.flat().filter((one) => one !== undefined);
+  const shown: CaseResult[] = [];
+  const table = formatTable(sites, (own) => {
+    const worst = findWorst(own);
+    if (worst === undefined) return '';
+    shown.push(worst);
+    return cells[cellOf(worst)][0];
+  });
   const legend = cellNames
     .filter((name) => cells[name].length > 1 && shown.some((one) => cellOf(one) === name))
     .map((name) => `${cells[name].join(': ')}. `);
@@ -148,9 +164,7 @@ export function formatSiteTable(cases: readonly CaseResult[]): readonly string[]
   const remarks = [...groupBy(remarkable, ({ text }) => text.replaceAll(/\d+/g, '')).values()].slice(0, maxRemarks);
   return [
     '',
-    ...[['site', ...columns, isNetwork ? 'message' : 'call'], ...rows].map((row) =>
-      `  ${row.map((cell) => cell.padEnd(8)).join('')}`.trimEnd(),
-    ),
+    ...table,
     `  ${legend.join('')}-: not applicable, or not run.`,
     ...(remarks.length === 0 ? [] : ['']),
     ...remarks.map(([one]) => `  ${one.siteId}  ${nameCase(one)}: ${printable(one.text)}`),

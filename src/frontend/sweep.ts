@@ -11,23 +11,25 @@ import {
 } from '../../reports/index.ts';
 import type { Observer } from '../campaigns/events.ts';
 import { writeShardResult } from '../campaigns/explore/shard-result.ts';
-import { defaultResultsFolder } from '../campaigns/options.ts';
 import { formatRunCommand } from '../campaigns/run-test.ts';
 import { seedResult } from '../campaigns/seeds/seed-result.ts';
 import { emptyTotals } from '../campaigns/seeds/seed-totals.ts';
 import {
   type CaseResult,
   type SweepResults,
+  countSites,
   failsSweep,
+  identifyCase,
   isFinding,
   isMessageResult,
   judgeSweep,
 } from '../campaigns/sweep/results.ts';
+import type { PlannedCase } from '../campaigns/sweep/stages.ts';
 import { type SweepEvent, type SweepResult, sweep } from '../campaigns/sweep/sweep.ts';
 import { describeMembers } from '../catalogue/resolve-store.ts';
 import { formatCount, pluralize } from '../core/format.ts';
 import { groupBy } from '../core/group-by.ts';
-import { formatEstimate, formatRunTime } from '../core/time-format.ts';
+import { formatRunTime } from '../core/time-format.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 import type { RunSummary } from '../report/run-summary.ts';
 import { formatShard } from '../run/plan/shard.ts';
@@ -35,11 +37,12 @@ import { field, formatSavedFailure, formatVerdict, locateShrunkRun, savedFailure
 import { type SearchView, prepareSearch } from './explore.ts';
 import type { SweepArguments } from './options/run-flags.ts';
 import { type Invocation, sweepCommandLine } from './options/work-flags.ts';
-import type { Result } from './result.ts';
+import { type Result, bareResult } from './result.ts';
 import { showSeed } from './run-reports.ts';
 import { recordedOutcome, runResult } from './run-result.ts';
 import { campaignRemarks, showEvents } from './show-events.ts';
-import { formatCosts, formatFinding, formatFindings, formatSiteTable } from './sweep-text.ts';
+import { SweepProgress, isStageEvent } from './sweep-progress.ts';
+import { formatFindings, formatPlan, formatSiteTable } from './sweep-text.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 
 type View = SearchView<SweepArguments>;
@@ -60,7 +63,8 @@ async function runSweep(view: View, signal: AbortSignal): Promise<Result> {
   const { options, definitions, terminal, rows, workFlags } = view;
   const { shard } = options;
   const result = await sweep(options, definitions, await observe(view), signal);
-  const { setup, results, baseline, saved, shrunk, seconds } = result;
+  const { setup, results, baseline, saved, shrunk, seconds, listed } = result;
+  if (listed !== undefined) return showList(listed, view);
   const outcome = judge(result, options);
   const repeat = sweepCommandLine(workFlags, { seed: setup.request.seed, shard: shard && formatShard(shard) });
   const [worst] = saved;
@@ -88,7 +92,7 @@ async function runSweep(view: View, signal: AbortSignal): Promise<Result> {
   if (shard !== undefined) {
     const none = { wanted: 0, keepGoing: true, checksDeterminism: false, totals: emptyTotals, commands: {} };
     // A shard may also have no cases because there are more shards than cases.
-    const hasStarted = results.planned > 0 || (baseline.report.outcome.exitCode === 0 && !signal.aborted);
+    const hasStarted = results.planned > 0 || (result.hasBaselinePassed && !signal.aborted);
     const neverWorked = hasStarted ? undefined : outcome;
     writeShardResult(setup.store, rows.id, {
       schema: 1,
@@ -101,6 +105,15 @@ async function runSweep(view: View, signal: AbortSignal): Promise<Result> {
   }
   const record = await rows.end(outcome.exitCode, (whole) => (shard === undefined ? whole : { ...whole, shard }));
   return { ...runResult(recordedOutcome(outcome, record), shrunk?.run ?? shown, setup.store), repeatCommand: repeat };
+}
+
+function showList(cases: readonly PlannedCase[], { options, terminal }: View): Result {
+  const headline = `Listed ${pluralize(cases.length, 'case')} at ${pluralize(countSites(cases), 'site')}. No case was run.`;
+  const data = { schema: 1, cases: cases.map(identifyCase) };
+  terminal.print(
+    options.json === true ? JSON.stringify(data, null, 2) : [...formatPlan(data.cases), '', headline].join('\n'),
+  );
+  return bareResult({ exitCode: 0, headline, reasons: [] });
 }
 
 /**
@@ -117,9 +130,9 @@ export function sweepRow(row: RunSummary, { cases }: SweepResults, outcome: RunO
   return { ...whole, kind, exitCode, seeds, holds: [], brief: outcomeLabels[kind], sentence: reasons[0] ?? headline };
 }
 
-function judge({ baseline, results }: SweepResult, { kind }: SweepArguments): RunOutcome {
+function judge({ baseline, hasBaselinePassed, results }: SweepResult, { kind }: SweepArguments): RunOutcome {
   const { outcome } = baseline.report;
-  if (outcome.exitCode === 0) return judgeSweep(results);
+  if (hasBaselinePassed) return judgeSweep(results);
   const headline = `The sweep did not start, because its first run, which has no ${kind === 'network' ? '' : 'disk '}fault, did not pass. ${outcome.headline}`;
   return { ...outcome, headline };
 }
@@ -128,26 +141,12 @@ async function observe({ options, definitions, terminal, rows }: View): Promise<
   const { json } = options;
   const announce = json === true ? terminal.note : (text: string) => rows.print(text);
   const show = await showEvents(terminal, { progressEvery: rows.progressEvery });
-  const progress = { stage: 1, done: 0, total: 0, next: 0, found: 0 };
-  const onCase = ({ result, secondsLeft }: SweepEvent & { type: 'case-finished' }): void => {
-    progress.done++;
-    if (result.folder !== undefined) {
-      progress.found++;
-      terminal.note(`${formatFinding(result, options)} (case ${progress.done}, site ${result.siteId})`);
-      terminal.note(field('saved', join(options.store ?? defaultResultsFolder, result.folder)));
-    }
-    if (performance.now() < progress.next || progress.done === progress.total) return;
-    progress.next = performance.now() + Math.max(rows.progressEvery, 30_000);
-    const { stage, done, total, found } = progress;
-    terminal.note(
-      `Stage ${stage}: ${formatCount(done)} of ${pluralize(total, 'case')}, ${pluralize(found, 'result')}, about ${formatEstimate(secondsLeft)} left`,
-    );
-  };
+  const progress = new SweepProgress(options, terminal, announce, rows.progressEvery);
   return {
     emit(event) {
       if (event.type === 'planned') {
         const { plan, system } = event.test;
-        rows.removeOldFiles();
+        if (options.list !== true) rows.removeOldFiles();
         const first = `Sweeping ${plan.system} in simulation, with seed ${plan.seed}.`;
         for (const line of [
           first,
@@ -156,19 +155,9 @@ async function observe({ options, definitions, terminal, rows }: View): Promise<
           ...campaignRemarks(event.test),
         ])
           announce(line);
-      } else if (event.type === 'listed') announce(formatCosts(event.stages, options));
-      else if (event.type === 'stage-started') {
-        const { stage, cases: total, seconds } = event.cost;
-        if (progress.total > 0)
-          announce(`Running stage ${stage}: ${pluralize(total, 'case')}, about ${formatEstimate(seconds)}.`);
-        Object.assign(progress, { stage, total, done: 0, found: 0, next: performance.now() + 2 * rows.progressEvery });
-      } else if (event.type === 'case-finished') onCase(event);
-      else if (event.type === 'bug-facts-collected') event.folder.write(bugReportFile, formatBugReport(event.facts));
-      else if (event.type !== 'stage-ended') show(event);
-      else {
-        const outcome = judgeSweep(event.results);
-        announce(`${statusMark(outcome)} Stage ${event.stage}: ${outcome.headline}`);
-      }
+      } else if (event.type === 'bug-facts-collected') event.folder.write(bugReportFile, formatBugReport(event.facts));
+      else if (isStageEvent(event)) progress.show(event);
+      else show(event);
     },
     writeReports: (run, role) => showSeed({ terminal, json, reports: definitions.config.reports }, null, run, role),
   };
@@ -186,7 +175,7 @@ function formatResult(result: SweepResult, outcome: RunOutcome): string {
       ...formatBugReportPath(shrunk.run.folder?.path, baseline.folder?.path),
     ].join('\n');
   }
-  if (baseline.report.outcome.exitCode !== 0) {
+  if (!result.hasBaselinePassed) {
     const report = baseline.folder === null ? [] : [field('report', `${baseline.folder.path}/index.html`)];
     const request = requestRows(baseline.report).map(([label, lines]) => field(label, lines.join('\n')));
     const bugReport = formatBugReportPath(baseline.folder?.path);

@@ -39,13 +39,14 @@ class ChangesAndReads implements Generator {
     this.#keys = keys;
   }
 
-  next({ free, random }: GeneratorContext): GeneratorStep {
+  next({ free, random, keyEpoch }: GeneratorContext): GeneratorStep {
     const { readFraction, hotFraction = 0, readers, read, change } = this.#plan;
     const { index, process } = random.pick(free);
-    const { key, state: issued } = this.#keys.draw(random, hotFraction);
+    const keys = this.#keys.inEpoch(keyEpoch);
+    const { key, state: issued } = keys.draw(random, hotFraction);
     const reads = index < readers || random.chance(readFraction);
     const count = reads ? issued : issued + 1;
     const call = reads ? { f: read, key, value: null } : { f: change.f, key, value: change.input(count, random) };
-    return { kind: 'call', process, call, rest: new ChangesAndReads(this.#plan, this.#keys.use(key, count)) };
+    return { kind: 'call', process, call, rest: new ChangesAndReads(this.#plan, keys.use(key, count)) };
   }
 }

@@ -71,6 +71,11 @@ export interface Workload {
    * phase is extended by this amount.
    */
   finalWait?(values: OptionValues): Duration;
+  /**
+   * Set if a final read depends on all earlier operations, whichever keys they had. The operations of one period can
+   * then not be checked apart from the others.
+   */
+  readonly sharesState?: true;
   /** Returns a copy of the workload that is adapted to the system. Needed if the system defines its own operations. */
   forSystem?(system: PublicSystem): Workload;
 }

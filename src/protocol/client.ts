@@ -17,7 +17,13 @@ export interface Call {
   /** The key to operate on. A `txn` uses `noKey`, because each of its parts has its own key. */
   readonly key: string;
   readonly value: Json;
+  /** For an idempotent function: whether and when to repeat the call although no attempt fails. Default: at random. */
+  readonly repeat?: PlannedRepeat | undefined;
 }
+
+export const plannedRepeats = ['never', 'at the same time', 'after its reply'] as const;
+
+export type PlannedRepeat = (typeof plannedRepeats)[number];
 
 /** Identifies an attempt by the `msg_id` of its request. A process never reuses an id. */
 export type Attempt = number;

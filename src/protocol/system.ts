@@ -325,6 +325,8 @@ interface SystemBase {
   roleOf?(node: NodeId): string;
   /** Whether clients may connect to the node. Default: true for all nodes. */
   servesClients?(node: NodeId): boolean;
+  /** The functions whose calls the client may repeat with the same id. Default: none. */
+  readonly idempotent?: readonly string[];
   /** Groups the nodes into zones, each of which can fail as a whole (`kill:zone`). Default: there are no zones. */
   zones?(nodes: readonly NodeId[]): readonly (readonly NodeId[])[];
   /**

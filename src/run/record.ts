@@ -120,6 +120,7 @@ export async function record(settings: RunSettings, files?: RunFiles): Promise<R
       journal,
       choices,
       recorder,
+      director: settings.director,
       remarks: found?.remarks,
       signal,
       onProgress: (progress) => {

@@ -1,5 +1,6 @@
 /** The input of a run. */
 import type { Deployment, Environment } from '../environments/environment.ts';
+import type { Director } from './drive/director.ts';
 import type { Progress } from './drive/progress.ts';
 import type { CheckLimits } from './judge/model-reports.ts';
 import type { Test } from './plan/plan.ts';
@@ -31,6 +32,8 @@ export interface RunSettings {
   readonly limits: CheckLimits;
   /** Records the run as a script. Simulation only. */
   readonly recorder?: ScriptRecorder | undefined;
+  /** Makes the calls and faults of the main phase, and ends it. The plan must have a schedule without faults. */
+  readonly director?: Director | undefined;
   readonly signal: AbortSignal;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   readonly onProgramLine?: Deployment['onProgramLine'];

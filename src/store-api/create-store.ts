@@ -107,6 +107,7 @@ export function createStore<C extends StoreClient>(
     isReady: (opened) => isReady(store, asConnection(opened)),
     ...adaptHooks(store),
     client: (context) => new RoutingClient(context, context.nodes.filter(servesClients), store.idempotent),
+    idempotent: Object.entries(store.idempotent ?? {}).flatMap(([name, time]) => (time === undefined ? [] : name)),
     claims({ values }, nodes) {
       checkNodeCount(store, nodes.length);
       return storeClaims(store, operations, values);

@@ -7,7 +7,7 @@ import type { NodeId } from '../core/ids.ts';
 import type { Repetition } from '../core/observations.ts';
 import { type Duration, type Instant, milliseconds, nanoseconds } from '../core/time.ts';
 import type { Attempts } from '../protocol/attempts.ts';
-import type { Attempt, Call, ClientContext, ClientEffects, ClientInput } from '../protocol/client.ts';
+import type { Attempt, Call, ClientContext, ClientEffects, ClientInput, PlannedRepeat } from '../protocol/client.ts';
 import { type Answer, requestOf } from '../protocol/key-value.ts';
 import type { Outcome } from '../protocol/outcomes.ts';
 import { readAnswer } from './store-answer.ts';
@@ -37,6 +37,9 @@ const firstBackoff = milliseconds(100);
 const laterDelay = { min: milliseconds(2), max: milliseconds(2_000) };
 const repeatTimer = 'repeat';
 
+const chooseRepeat = (draw: number): PlannedRepeat =>
+  draw < probabilities.atOnce ? 'at the same time' : draw > 1 - probabilities.later ? 'after its reply' : 'never';
+
 export class RepeatedCall {
   readonly #options: RepeatedCallOptions;
   readonly #startedAt: Instant;
@@ -55,10 +58,10 @@ export class RepeatedCall {
 
   step(now: Instant, input: ClientInput, effects: ClientEffects): void {
     if (input.kind === 'invoke') {
-      const draw = this.#options.context.random.unit();
-      this.#repeatsLater = draw > 1 - probabilities.later;
+      const { repeat = chooseRepeat(this.#options.context.random.unit()) } = this.#options.call;
+      this.#repeatsLater = repeat === 'after its reply';
       this.#send(now, null, effects);
-      if (draw < probabilities.atOnce) this.#send(now, 'at the same time', effects);
+      if (repeat === 'at the same time') this.#send(now, 'at the same time', effects);
     } else if (input.kind === 'timer' && input.timer === repeatTimer) this.#send(now, this.#next, effects);
     else this.#end(now, input.kind === 'timer' ? Number(input.timer) : input.attempt, this.#read(input), effects);
   }

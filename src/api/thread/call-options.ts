@@ -5,11 +5,16 @@ import type { FlagValues, Flags } from '../../frontend/options/flag.ts';
 import { optionName } from '../../frontend/options/values.ts';
 import type { CallRequest } from '../call-thread.ts';
 
-/** Returns the flags by option name. `--json` has no option, because a call returns its result. */
+/** The flags that have no option, because they replace the result that a call returns with other output. */
+const consoleFlags = new Set(['json', 'list']);
+
+/** Returns the flags by option name. */
 export const listOptions = (flags: Flags): ReadonlyMap<string, string> =>
   new Map(
     Object.keys(flags)
-      .filter((flag) => (flags[flag]?.isHidden !== true || flags[flag].isFormerOption === true) && flag !== 'json')
+      .filter(
+        (flag) => (flags[flag]?.isHidden !== true || flags[flag].isFormerOption === true) && !consoleFlags.has(flag),
+      )
       .map((flag) => [optionName(flag), flag]),
   );
 

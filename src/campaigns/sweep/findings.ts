@@ -1,22 +1,30 @@
 /**
  * Saves the first case of each finding of a sweep, and shrinks the first failure. A finding is one kind of bad outcome
- * at one site.
+ * at one place (see `identifyFinding`).
  */
+import type { FinishedRun } from '../../run/finish.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';
 import { planTest } from '../run-test.ts';
 import { type SavedRun, saveRuns } from '../seeds/campaign.ts';
 import type { SeedPool } from '../seeds/seed-pool.ts';
-import type { SeedResult } from '../seeds/seed-result.ts';
+import { type SeedResult, seedResult } from '../seeds/seed-result.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { type CaseResult, caseOutcomes, identifyFinding, isFinding } from './results.ts';
 import { type SweepSetup, reportShrunkCase, saveCase, saveOnlyPlan } from './save-case.ts';
-import type { PlannedCase } from './stages.ts';
 
 export interface SavedCase extends SavedRun {
   readonly first: CaseResult;
-  readonly request: PlannedCase['request'];
+  readonly request: PlanRequest;
   readonly folder: RunFolder;
 }
+
+/**
+ * Returns the result that a saved run must have repeated before it is shrunk. A script has the same history as the boot
+ * that it records, but not the same trace, so it is its own reference.
+ */
+export const resultToShrink = ({ script }: PlanRequest, original: SeedResult, saved: FinishedRun): SeedResult =>
+  script === undefined ? original : seedResult(saved, []);
 
 export class SavedFindings implements AsyncDisposable {
   readonly #setup: SweepSetup;
@@ -38,7 +46,7 @@ export class SavedFindings implements AsyncDisposable {
    * case is returned unchanged. The plan is written at once, so that the case can be replayed even if the sweep is
    * interrupted.
    */
-  add({ request }: PlannedCase, one: CaseResult, result: SeedResult): CaseResult {
+  add(request: PlanRequest, one: CaseResult, result: SeedResult): CaseResult {
     if (!isFinding(one) || this.#saved.has(identifyFinding(one))) return one;
     const folder = saveOnlyPlan(this.#setup, request);
     const saved = { first: { ...one, folder: folder.name }, request, folder, result, run: null, error: null };
@@ -74,7 +82,8 @@ export class SavedFindings implements AsyncDisposable {
   async shrinkFirst(pool: SeedPool): Promise<ShrunkFailure | null> {
     const [saved] = this.list();
     if (saved?.first.outcome !== 'failed' || saved.run === null) return null;
-    const { first, request, result, run } = saved;
+    const { first, request, run } = saved;
+    const result = resultToShrink(request, saved.result, run);
     const { plan } = planTest({ ...this.#setup, request }, request.seed);
     const name = `the failure at site ${first.siteId}`;
     const shrunk = await shrinkFailure(this.#setup, { name, result, run, plan, pool, budget: 'explore' }, this.#signal);

@@ -9,6 +9,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { mainPhaseStart, marksOf } from '../../run/results/marks.ts';
 import { run } from '../../run/run.ts';
+import type { RunSettings } from '../../run/settings.ts';
 import { note } from '../events.ts';
 import { unsavedRun } from '../explore/calibration.ts';
 import { GracePeriod } from '../grace-period.ts';
@@ -52,7 +53,7 @@ export const listening = (
   },
 });
 
-interface ListingPlan {
+interface ListingPlan extends Pick<RunSettings, 'director' | 'recorder'>, Pick<Listeners, 'onMessage'> {
   /**
    * Builds the run's request. It is called a second time after the store has started, because the choice of workload
    * depends on the functions that the connected client has.
@@ -66,7 +67,7 @@ interface ListingPlan {
 
 export async function runListing(
   setup: Setup,
-  { request, end, listsCalls = false, listsMessages = false }: ListingPlan,
+  { request, end, listsCalls = false, listsMessages = false, onMessage, ...directing }: ListingPlan,
   signal: AbortSignal,
 ): Promise<Listing> {
   const completed = (): Test => planTest({ ...setup, request: request() }, setup.request.seed);
@@ -81,9 +82,10 @@ export async function runListing(
   };
   const environment = listening(grace.cuttingOff, () => ({
     onCall: listsCalls ? (call) => add(calls, call) : undefined,
-    onMessage: listsMessages ? (message) => add(messages, message) : undefined,
+    onMessage: listsMessages ? (message) => add(messages, message) : onMessage,
   }));
-  const runWith = (logFolder?: string) => run({ ...unsavedRun, test, completed, environment, logFolder, signal });
+  const runWith = (logFolder?: string) =>
+    run({ ...unsavedRun, ...directing, test, completed, environment, logFolder, signal });
   const finished = await (test.system.kind === 'store' ? withStartLogs(setup, 'sweep', runWith) : runWith());
   const mainAt = mainPhaseStart(marksOf(finished.history)) ?? Infinity;
   const rebase = <T extends { readonly at: number }>(list: readonly T[]): readonly T[] =>

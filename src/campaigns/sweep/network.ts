@@ -1,20 +1,18 @@
 /**
- * The cases of a network sweep. A first run, the baseline, lists the messages between the services. Each case repeats
- * the baseline with one fault at one message. The baseline resets all connections once, so that it also lists the
- * messages that the services send only when they recover.
+ * The cases of stages 2 and 3 of a network sweep. A run with concurrent clients, the baseline, lists the messages between
+ * the services. Each case repeats the baseline with one fault at one message. The baseline resets all connections once,
+ * so that it also lists the messages that the services send only when they recover.
  */
-import { UsageError } from '../../core/errors.ts';
 import { groupBy } from '../../core/group-by.ts';
 import {
   type MessageEffect,
   type MessageProblem,
   type SeenSite,
   allConnections,
-  describeMessageProblem,
   testClients,
   toStoredSite,
 } from '../../core/messages.ts';
-import { type Duration, instant, milliseconds, seconds } from '../../core/time.ts';
+import { type Duration, instant, seconds } from '../../core/time.ts';
 import type { SentMessage } from '../../environments/environment.ts';
 import type { Link } from '../../environments/faults.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
@@ -25,26 +23,18 @@ import type { NetworkSweepOptions } from '../options.ts';
 import { type Setup, planTest } from '../run-test.ts';
 import { pause, withFaults, withLoad } from './baseline.ts';
 import { type Listing, canPrepare, runListing, tryBaseline } from './listing.ts';
+import { defaultHold, defaultListingTime, lead, toMessageFault, withTimeouts } from './message-fault.ts';
+import { concurrentCalls } from './message-target.ts';
 import type { MessageCase } from './stages.ts';
-
-/** How many seconds a message is delayed by default. This outlasts the common lease of 30 s. */
-const defaultHold = 35;
 
 const times = {
   /**
    * Messages before this time are poor targets, because the first operations only open connections and find no data.
    */
   warmUp: seconds(1),
-  /** The default length of the workload before all connections are reset, in seconds. */
-  steady: 10,
   recovery: seconds(3),
   /** How long the clients go on after a fault. */
   aftermath: seconds(2),
-  /**
-   * A fault is armed up to this long before its message, so that it still precedes the message when shrinking shifts
-   * the timing.
-   */
-  lead: milliseconds(300),
 };
 
 /**
@@ -74,8 +64,7 @@ export async function runNetworkBaseline(
   { hold = defaultHold }: Pick<NetworkSweepOptions, 'hold'>,
   signal: AbortSignal,
 ): Promise<NetworkBaseline> {
-  const { seed, timeLimit = times.steady, attemptTimeout = hold + 10 } = setup.request;
-  const { operationTimeout = Math.max(attemptTimeout, hold + 10) } = setup.request;
+  const { seed, timeLimit = defaultListingTime } = setup.request;
   const { nodes } = planTest(setup, seed).plan;
   const resetAt = seconds(timeLimit);
   const links = nodes.flatMap((from) => nodes.map((to): Link => [from, to]));
@@ -83,7 +72,7 @@ export async function runNetworkBaseline(
   const list = (faults: readonly ScriptedFault[], prepared?: true): Promise<Listing> => {
     const end = resetAt + (faults.length === 0 ? 0 : times.recovery);
     const request = (): PlanRequest => {
-      const base = { ...withLoad(setup, load), attemptTimeout, operationTimeout, prepared, timeLimit };
+      const base = { ...withTimeouts(withLoad(setup, load), hold), prepared, timeLimit };
       return faults.length === 0 ? base : withFaults(base, faults, end);
     };
     return runListing(setup, { request, end, listsMessages: true, listsCalls: prepared === undefined }, signal);
@@ -94,7 +83,7 @@ export async function runNetworkBaseline(
   if (faults.length === 0 && hasPassed(empty))
     note(
       setup.observer,
-      'The messages of reconnecting are not swept, because a run with a reset of all connections did not pass.',
+      'Stages 2 and 3 leave out the messages of reconnecting, because a run with a reset of all connections did not pass.',
     );
   const slower =
     'The cases start from empty data folders, which is slower, because a run from prepared ones did not pass.';
@@ -106,44 +95,42 @@ export async function runNetworkBaseline(
 const hasPassed = ({ run }: Listing): boolean => run.report.outcome.exitCode === 0;
 
 const scheduleAt = (problem: MessageProblem, links: readonly Link[], at: number, until: number): ScriptedFault => ({
-  nemesis: 'packets',
-  variant: 'message',
-  targets: describeMessageProblem(problem),
-  nodes: [...new Set(links.flat())].toSorted(),
-  fault: { kind: 'packets', links, weather: problem },
+  ...toMessageFault(problem, links),
   at: instant(at),
   until: instant(until),
 });
 
 type Occurrence = SentMessage & { readonly link: Link; readonly site: SeenSite };
 
-/** Returns the cases in the order in which they run. */
+/** Returns the cases in the order in which they run. If the baseline has not passed, it is the only case. */
 export function planMessageCases(setup: Setup, baseline: NetworkBaseline): readonly MessageCase[] {
+  const { reset, request, seconds: time } = baseline;
+  if (!hasPassed(baseline)) {
+    const problem = { type: 'message', site: concurrentCalls, effect: 'none' } as const;
+    return [{ siteId: concurrentCalls.id, formerIds: [], stage: 2, problem, request, seconds: time }];
+  }
   const occurrences = baseline.messages.flatMap(({ link, ...message }) =>
     link === null || message.at <= 0 ? [] : message.sites.map((site) => ({ ...message, link, site })),
   );
   const sites = [...groupBy(occurrences, ({ site }) => site.id).values()].filter(
     ([{ site }]) => site.from !== testClients,
   );
-  if (sites.length === 0) throw new UsageError('The nodes sent no message over TCP, so there is nothing to sweep.');
   const mayKill = survivalOf(planTest(setup, setup.request.seed)) !== 'nothing';
-  if (!mayKill) note(setup.observer, 'No node is killed, because the data need not survive that.');
   const cases = sites.flatMap((all) =>
     listEffects(all[0], mayKill).flatMap((effect) =>
       chooseOccurrences(all).map((one, index) => ({
         ...planCase(baseline, one, all, effect),
-        stage: index === 0 && (one.site.role !== 'handshake' || isLostReply(one, effect)) ? (1 as const) : (2 as const),
+        stage: index === 0 && (one.site.role !== 'handshake' || isLostReply(one, effect)) ? (2 as const) : (3 as const),
         rank: 100 * index + rank(one, effect, baseline),
       })),
     ),
   );
-  const { reset, request, seconds: time } = baseline;
   const problem = { type: 'message', site: allConnections, effect: 'reset' } as const;
-  const ofAll = { siteId: allConnections.id, formerIds: [], stage: 1, problem, seconds: time } as const;
+  const ofAll = { siteId: allConnections.id, formerIds: [], stage: 2, problem, seconds: time } as const;
   const ranked: readonly MessageCase[] = cases.toSorted(
     (one, other) => one.stage - other.stage || one.rank - other.rank,
   );
-  return ranked.toSpliced(ranked.filter(({ stage }) => stage === 1).length, 0, {
+  return ranked.toSpliced(ranked.filter(({ stage }) => stage === 2).length, 0, {
     ...ofAll,
     request: withFaults(request, [reset], reset.at + times.recovery),
   });
@@ -185,7 +172,7 @@ function planCase(
   all: readonly Occurrence[],
   effect: MessageEffect,
 ): Omit<MessageCase, 'stage'> {
-  const earliest = Math.max(0, at - times.lead, all.findLast((one) => one.at < at)?.at ?? 0) + 1;
+  const earliest = Math.max(0, at - lead, all.findLast((one) => one.at < at)?.at ?? 0) + 1;
   // If the message comes after the reset of all connections, arm its fault no earlier than the reset. A case's result
   // describes the run's last fault, which must be the fault at the message.
   const from = at >= reset.at ? Math.max(earliest, reset.at) : earliest;

@@ -2,7 +2,7 @@
 import type { CallProblem, CallSite } from '../../core/disk-calls.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
-import type { MessageEffect, MessageSite } from '../../core/messages.ts';
+import type { MessageSite } from '../../core/messages.ts';
 import { formatEstimate } from '../../core/time-format.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
@@ -11,6 +11,7 @@ import type { SweepReaction } from '../options.ts';
 import { minConclusiveFraction } from '../seeds/batch.ts';
 import { type SeedResult, isConclusive, isFailing } from '../seeds/seed-result.ts';
 import type { Scope } from './cases.ts';
+import { type CaseEffect, concurrentCalls } from './message-target.ts';
 import { type PlannedCase, type Stage, isMessageCase } from './stages.ts';
 
 /**
@@ -31,7 +32,9 @@ export interface DiskResult extends CommonResult, Pick<CallProblem, 'effect' | '
 
 interface MessageResult extends CommonResult {
   readonly message: MessageSite;
-  readonly effect: MessageEffect;
+  readonly effect: CaseEffect;
+  /** For a case of the first stage: its position among those of all shards. */
+  readonly order?: number;
 }
 
 export const isMessageResult = (one: CaseResult): one is MessageResult => 'message' in one;
@@ -85,21 +88,31 @@ export interface SweepResults {
   readonly failOn?: readonly SweepReaction[] | undefined;
 }
 
+type Verdict = Pick<CommonResult, 'outcome' | 'kind' | 'fault' | 'text' | 'folder'>;
+
+/** The site and the fault of a case. */
+export type CaseIdentity = Omit<DiskResult, keyof Verdict> | Omit<MessageResult, keyof Verdict>;
+
 export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
-  const { siteId, stage } = one;
   const { kind, headline, reasons, affectedCall } = result;
-  const { evidence: fault = null, reaction = '', effects = [] } = affectedCall ?? {};
+  const withoutFault = one.problem.effect === 'none' ? one.problem.site.request : null;
+  const { evidence: fault = withoutFault, reaction = '', effects = [] } = affectedCall ?? {};
   const [outcome, text] = ((): readonly [CaseOutcome, string] => {
     if (isFailing(result)) return ['failed', headline];
     if (result.refusedToStart === true) return ['refused', result.excusedError ?? headline];
     if (fault === null) return ['missed', reasons[0] ?? ''];
-    if (!(isMessageCase(one) ? hasCheckedClaims(result) : isConclusive(result)))
+    if (!(isMessageCase(one) && one.siteId !== concurrentCalls.id ? hasCheckedClaims(result) : isConclusive(result)))
       return ['undecided', reasons[0] ?? headline];
     const ending = (['crashed', 'exited'] as const).find((name) => effects.some((found) => found.kind === name));
     return [ending ?? 'passed', reaction];
   })();
-  const common = { stage, outcome, kind, fault, text };
-  if (isMessageCase(one)) return { siteId, message: one.problem.site, effect: one.problem.effect, ...common };
+  return { ...identifyCase(one), outcome, kind, fault, text };
+}
+
+export function identifyCase(one: PlannedCase): CaseIdentity {
+  const { siteId, stage } = one;
+  const order = 'order' in one && { order: one.order };
+  if (isMessageCase(one)) return { siteId, message: one.problem.site, effect: one.problem.effect, stage, ...order };
   const { site, effect, persists, failsRetry, atStart } = one.problem;
   const { call, file, functions } = site;
   const options = {
@@ -108,14 +121,14 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
     ...(failsRetry && { failsRetry }),
     ...(atStart && { atStart }),
   };
-  return { siteId, site: { call, file, functions }, ...options, scope: one.scope, ...common };
+  return { siteId, site: { call, file, functions }, ...options, scope: one.scope, stage };
 }
 
 /**
  * Whether a network case was checked well enough to count. A case is short, so it need not have a successful call of
  * every client function; the baseline has already shown that each one works.
  */
-const hasCheckedClaims = ({ kind, undecidable, coverage, cause }: SeedResult): boolean =>
+export const hasCheckedClaims = ({ kind, undecidable, coverage, cause }: SeedResult): boolean =>
   kind === 'valid' ||
   (cause?.kind === 'coverage' &&
     undecidable.length === 0 &&
@@ -135,12 +148,16 @@ export const isFinding = (one: CaseResult): boolean => findingOutcomes.includes(
 
 /**
  * Returns a key that is equal for the cases of one finding. A failure's key includes its headline, so that a stale read
- * does not hide a lost write at the same site.
+ * does not hide a lost write. One bug of a service usually shows at many of its messages, so the cases at the messages
+ * between the same two services count as one place.
  */
-export const identifyFinding = ({ outcome, siteId, text }: CaseResult): string =>
-  `${outcome} ${siteId} ${outcome === 'failed' ? text : ''}`;
+export function identifyFinding(one: CaseResult): string {
+  const hasServices = isMessageResult(one) && one.message.from !== '';
+  const place = hasServices ? [one.message.from, one.message.to].toSorted() : one.siteId;
+  return JSON.stringify([one.outcome, place, one.outcome === 'failed' ? one.text : '']);
+}
 
-/** The cases with the same result at one site. */
+/** The cases with the same result at one place. */
 export type Finding = readonly [first: CaseResult, ...CaseResult[]];
 
 /** Returns the findings with the worst outcome first, and otherwise in the order of their first cases. */
@@ -163,7 +180,7 @@ export const failsSweep = ({ outcome }: CaseResult, { failOn = [] }: Pick<SweepR
 /** Returns a phrase such as `crashed at 7 sites and refused to start again at 1 site`, which may be empty. */
 function describeReactions(findings: readonly Finding[]): string {
   const phrases = Object.values(reactions).flatMap(({ outcome, verb }) => {
-    const count = findings.filter(([first]) => first.outcome === outcome).length;
+    const count = countSites(findings.filter(([first]) => first.outcome === outcome).flat());
     return count === 0 ? [] : `${verb} at ${pluralize(count, 'site')}`;
   });
   return phrases.join(' and ');
@@ -178,8 +195,10 @@ function describeStages({ cases, stages = [], selectsSites, shard }: SweepResult
     const numbers = own.map(({ stage }) => stage);
     const isOne = numbers.length === 1;
     const name = isOne ? `Stage ${numbers[0]}` : `Stages ${numbers.slice(0, -1).join(', ')} and ${numbers.at(-1)}`;
-    const planned = pluralize(sum(own.map((one) => one.planned)), 'case');
-    if (status === 'skipped') return `${name} ${isOne ? 'was' : 'were'} not run (${planned}).`;
+    // The later stages of a network sweep list their cases only when they start.
+    const planned = sum(own.map((one) => one.planned));
+    const count = planned === 0 ? '' : ` (${pluralize(planned, 'case')})`;
+    if (status === 'skipped') return `${name} ${isOne ? 'was' : 'were'} not run${count}.`;
     return `${name} ${isOne ? 'is' : 'are'} ${status}${status === 'complete' ? part : ''}.`;
   });
 }
@@ -230,7 +249,10 @@ function judgeCases(results: SweepResults, gap: string | undefined): RunOutcome 
     );
   // One network case with the verdict `unknown` is enough to make the sweep inconclusive, because it may hide a bug.
   // For example, an invariant may have been violated at the deadline, while the checked value was still changing.
-  const unknown = cases.find((one) => isMessageResult(one) && one.outcome === 'undecided' && one.kind === 'unknown');
+  // So is an undecided baseline of the later stages, because none of their cases could then run.
+  const unknown = cases
+    .filter(isMessageResult)
+    .find((one) => one.outcome === 'undecided' && (one.kind === 'unknown' || one.siteId === concurrentCalls.id));
   if (unknown !== undefined && decided >= minConclusiveFraction)
     reasons.push(`Site ${unknown.siteId}: ${unknown.text}`);
   const opaque = cases.filter(isMessageResult).find(({ message }) => message.isOpaque === true)?.message;
@@ -266,6 +288,8 @@ function explainNoCase({ stages = [], selectsSites, shard }: SweepResults): stri
   return selectsSites === true ? 'no site is left in the selection. Select more sites' : 'the first run listed none';
 }
 
+const orderOf = (one: CaseResult): number => (isMessageResult(one) ? one.order : undefined) ?? Number.MAX_SAFE_INTEGER;
+
 interface ShardOfSweep {
   readonly sweep?: SweepResults | undefined;
   /** The verdict of a shard that stopped before it listed its cases. Its `sweep.planned` is then 0. */
@@ -289,7 +313,7 @@ export function mergeSweeps(
   // Compare only the shards that listed their cases.
   const isMixed = new Set(shards.flatMap(({ sweep, neverWorked }) => (neverWorked ? [] : [sweep?.listId]))).size > 1;
   const results: SweepResults = {
-    cases: sweeps.flatMap(({ cases }) => cases),
+    cases: sweeps.flatMap(({ cases }) => cases).toSorted((one, other) => orderOf(one) - orderOf(other)),
     planned: sum(sweeps.map(({ planned }) => planned)),
     isOutOfTime: sweeps.some(({ isOutOfTime }) => isOutOfTime),
     stages: Array.from(stages, ([stage, own]) => {

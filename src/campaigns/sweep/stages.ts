@@ -1,9 +1,11 @@
 /** Divides the cases of a sweep into stages, orders them, and selects those that a command asks for. */
 import { createHash } from 'node:crypto';
 import { UsageError } from '../../core/errors.ts';
-import { type MessageProblem, describeSite } from '../../core/messages.ts';
+import { describeSite } from '../../core/messages.ts';
 import type { SweepOptions } from '../options.ts';
 import type { SweepCase } from './cases.ts';
+import { type MessageTarget, concurrentCalls } from './message-target.ts';
+import { type PackedCase, isPackedCase } from './packed/cases.ts';
 
 /**
  * The stages of a disk sweep. Stage 1 covers every call site that is reached after the nodes' first start. Stage 2 has
@@ -19,20 +21,18 @@ export interface StagedCase extends SweepCase {
 }
 
 /**
- * A case of a network sweep. Stage 1 tests one message of each site (a kind of message between two services), and stage
- * 2 has the remaining cases.
+ * A case of a network sweep that has a run of its own. Stage 2 tests one message of each site (a kind of message between
+ * two services), and stage 3 has the remaining cases.
  */
-export interface MessageCase extends Pick<StagedCase, 'siteId' | 'stage' | 'request' | 'seconds'> {
-  readonly problem: MessageProblem;
-  /** The ids that earlier versions of harness gave the site's messages. `--site` and `--skip-site` accept them. */
-  readonly formerIds: readonly string[];
-}
+export interface MessageCase extends MessageTarget, Pick<StagedCase, 'stage' | 'request'> {}
 
-export type PlannedCase = StagedCase | MessageCase;
+export type SeparateCase = StagedCase | MessageCase;
 
-type AnyCase = SweepCase | MessageCase;
+export type PlannedCase = SeparateCase | PackedCase;
 
-export const isMessageCase = (one: AnyCase): one is MessageCase => one.problem.type === 'message';
+type AnyCase = SweepCase | MessageCase | PackedCase;
+
+export const isMessageCase = (one: AnyCase): one is MessageCase | PackedCase => one.problem.type === 'message';
 
 /** A case's rank grows by this much for each earlier case that has the same kind of call and the same file or stack. */
 const repetitionPenalty = 0.25;
@@ -105,30 +105,56 @@ export interface StagePlan {
   readonly isSkipped: boolean;
 }
 
+type Selection = Pick<SweepOptions, 'site' | 'skipSite' | 'shard' | 'stages'>;
+
+/** Returns the first of `texts` that matches no case. */
+export const findUnknownSite = (all: readonly AnyCase[], texts: readonly string[] = []): string | undefined =>
+  texts.find((text) => !all.some((one) => matches(one, text)));
+
+export const unknownSite = (text: string, advice = ''): UsageError =>
+  new UsageError(
+    `No site matches "${text}". Give a site from the table that --list prints, or a part of the text beside it.${advice}`,
+  );
+
+/** The most cases that share a boot. A longer boot would save little, and could not be spread over shards. */
+const maxCasesPerBoot = 100;
+
+/**
+ * Divides packed cases into groups, each of which starts with a boot of its own. The cases take turns, so that the sites
+ * of first use, of which a boot reaches only a few, are spread over all groups.
+ */
+export function groupIntoBoots(cases: readonly PackedCase[]): readonly (readonly PackedCase[])[] {
+  const count = Math.ceil(cases.length / maxCasesPerBoot);
+  return Array.from({ length: count }, (_, group) => cases.filter((_one, index) => index % count === group));
+}
+
+/** @throws UsageError unless the disk cases can be swept with this selection. */
+export function checkDiskCases(all: readonly SweepCase[], { site = [], skipSite = [] }: Selection): void {
+  if (all.length === 0)
+    throw new UsageError(
+      'The nodes changed no file in their data folders, so there is nothing to sweep. Keep the data in me.folder, or in a volume of a Compose project.',
+    );
+  const unknown = findUnknownSite(all, [...site, ...skipSite]);
+  if (unknown !== undefined) throw unknownSite(unknown);
+}
+
 /**
  * Applies `--site`, `--skip-site`, `--shard` and `--stages`. Returns the stages that have cases in any shard, and a
  * hash of the cases of all shards.
  */
 export function planStages(
   all: readonly AnyCase[],
-  { site, skipSite = [], shard, stages = Infinity }: Pick<SweepOptions, 'site' | 'skipSite' | 'shard' | 'stages'>,
+  { site, skipSite = [], shard, stages = Infinity }: Selection,
 ): { readonly plans: readonly StagePlan[]; readonly listId: string } {
-  if (all.length === 0)
-    throw new UsageError(
-      'The nodes changed no file in their data folders, so there is nothing to sweep. Keep the data in me.folder, or in a volume of a Compose project.',
-    );
-  const unknown = [...(site ?? []), ...skipSite].find((text) => !all.some((one) => matches(one, text)));
-  if (unknown !== undefined)
-    throw new UsageError(
-      `No site matches "${unknown}". Give a site from the table of a sweep, or a part of the text beside it.`,
-    );
   // Select the sites before assigning stages. Otherwise a crash at a selected site could be postponed as the duplicate
-  // of a crash that is not run.
+  // of a crash that is not run. Without the baseline of the later stages, no selected site of theirs was tested.
   const wanted = all.filter(
-    (one) => (site?.some((text) => matches(one, text)) ?? true) && !skipSite.some((text) => matches(one, text)),
+    (one) =>
+      (one.siteId === concurrentCalls.id || (site?.some((text) => matches(one, text)) ?? true)) &&
+      !skipSite.some((text) => matches(one, text)),
   );
   const selected = [
-    ...wanted.filter(isMessageCase),
+    ...wanted.filter(isMessageCase).map((one, order) => (isPackedCase(one) ? { ...one, order } : one)),
     ...assignStages(wanted.flatMap((one) => (isMessageCase(one) ? [] : one))),
   ];
   const [first] = selected;

@@ -69,7 +69,7 @@ export type ExploreArguments = Selection &
   ExploreOptions &
   FormerSweepOptions &
   Omit<RunArguments, 'quorumChurn' | 'churnProfile'> & { readonly env?: 'sim' };
-type SweepOutput = OutputOptions & JsonOptions & { readonly env?: 'sim' };
+type SweepOutput = OutputOptions & JsonOptions & { readonly env?: 'sim'; readonly list?: boolean };
 export type DiskSweepArguments = Selection & DiskSweepOptions & SweepOutput;
 export type NetworkSweepArguments = StoreSelection & NetworkSweepOptions & SweepOutput;
 export type SweepArguments = Selection & SweepOptions & SweepOutput;
@@ -333,7 +333,7 @@ const sweepFlags = <Own extends Flags>(
     ...compose,
     config: withPath('FILE', `configuration with your own stores; ${someDefaults}`),
   }),
-  ...inGroup('Cases', sweptCases),
+  ...inGroup('Cases', { ...sweptCases, list: toggle('list the sites and their cases, and run none of them') }),
   ...own,
   ...inGroup('Load', {
     'time-limit': withTime(help.timeLimit),
@@ -368,9 +368,9 @@ export const diskSweepFlags = (choices: Choices): FlagsFor<DiskSweepArguments> =
 
 export const networkSweepFlags = (choices: Choices): FlagsFor<NetworkSweepArguments> =>
   sweepFlags(choices, inGroup('Cases', { hold }), {
-    timeLimit: 'length of the workload before all connections are reset, in virtual time (default 10s)',
-    concurrency: '2n',
-    rate: '10',
+    timeLimit: 'how long to wait for rare messages, such as those of a periodic task, in virtual time (default 10s)',
+    concurrency: '2n; stage 1 makes one call at a time',
+    rate: '10; not used in stage 1',
     nodeCount: "the store's own number, or 3",
   });
 

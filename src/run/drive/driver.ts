@@ -43,6 +43,7 @@ import { checkFailovers } from '../script/recorded-failure.ts';
 import type { ScriptRecorder } from '../script/recorder.ts';
 import { type Position, faultsIn } from '../script/script.ts';
 import { ConvergenceCheck } from './convergence.ts';
+import type { Director } from './director.ts';
 import { DurabilityCheck, owesFullRecovery } from './durability.ts';
 import { EventRecorder } from './event-recorder.ts';
 import { FaultInjector, createSchedule } from './fault-injector.ts';
@@ -72,6 +73,7 @@ export interface DriveOptions {
   /** The source of the simulation's random choices. Must be the same object that the cluster was deployed with. */
   readonly choices?: Choices | undefined;
   readonly recorder?: ScriptRecorder | undefined;
+  readonly director?: Director | undefined;
   /** Remarks that the store's client has made. The driver records them in the history. */
   readonly remarks?: readonly string[] | undefined;
   /** Aborting heals the faults and ends the run early. */
@@ -128,6 +130,7 @@ class Driver {
   readonly #recorder: ScriptRecorder | undefined;
   /** Null unless the run follows a script. */
   readonly #player: ScriptPlayer | null;
+  readonly #director: Director | undefined;
   /** The current round of the liveness phase. */
   #liveness: Liveness | null = null;
   #tour: Tour | null = null;
@@ -168,6 +171,7 @@ class Driver {
     this.#world = world;
     this.#journal = journal;
     this.#recorder = recorder;
+    this.#director = options.director;
     this.#signal = signal;
     this.#onProgress = onProgress ?? (() => {});
     this.#finish = finish;
@@ -318,7 +322,7 @@ class Driver {
         this.#final?.ended(operation);
       },
     };
-    return createOperations(this.#test, this.#cluster.nodes, hooks, this.#player ?? undefined);
+    return createOperations(this.#test, this.#cluster.nodes, hooks, this.#player ?? this.#director);
   }
 
   #position(): Position {
@@ -402,7 +406,8 @@ class Driver {
     const active = this.#injector.active.map(
       ({ nemesis, targets }) => `${nemesis} ${renamePrimary(targets, this.#test.system.vocabulary)}`,
     );
-    const left = this.#phase === 'main' ? Math.max(0, inSeconds(since(this.#world.now(), this.#deadline))) : 0;
+    const isTimed = this.#phase === 'main' && this.#director === undefined;
+    const left = isTimed ? Math.max(0, inSeconds(since(this.#world.now(), this.#deadline))) : 0;
     this.#onProgress({ phase: this.#phase, counts: this.#operations.counts, active, left });
   }
 
@@ -506,6 +511,15 @@ class Driver {
     this.#operations.start(() => this.#settled());
     this.#injector.start();
     if (this.#player === null) this.#endMainAfter(length);
+    this.#director?.direct({
+      test: this.#test,
+      world: this.#world,
+      injector: this.#injector,
+      journal: this.#journal,
+      poll: () => this.#operations.poll(),
+      isOver: () => this.#phase !== 'main',
+      endMain: () => this.#startLiveness(),
+    });
   }
 
   #endMainAfter(time: Duration): void {

@@ -88,7 +88,7 @@ export class ScriptPlayer implements Generator {
       return {
         kind: 'call',
         process: thread.process,
-        call: { f: call.f, key: call.key, value: call.value },
+        call: { f: call.f, key: call.key, value: call.value, ...(call.repeat && { repeat: call.repeat }) },
         rest: this,
       };
     }

@@ -55,6 +55,7 @@ import { readSecrets } from './secret-options.ts';
 import { validate, validateSchedule } from './validate.ts';
 import { restrictTo, defaultWorkload, usualWorkload } from './workload-support.ts';
 import { defaultsForSystem } from './timing.ts';
+import type { Script } from '../script/script.ts';
 import type { Timing } from '../../protocol/store-timing.ts';
 
 /** The command-line options of a run. Undefined fields get their defaults. */
@@ -85,6 +86,8 @@ export interface PlanRequest {
   /** The name in `--fault-pattern`. */
   readonly faultPattern?: string | undefined;
   readonly schedule?: PlannedSchedule | undefined;
+  /** Replaces the nemeses and the workload's generator. A sweep saves the cases of its first stage this way. */
+  readonly script?: Script | undefined;
   /** In seconds. */
   readonly attemptTimeout?: number | undefined;
   /** In seconds. */
@@ -144,7 +147,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   };
   const nemesis = request.nemesis ?? nemesesInSchedule(request.schedule) ?? defaults.nemesis;
   const judged = claim === undefined ? claimsAbout(workload.functions(workloadOptions), claims) : [];
-  const subject = { system, nodes, claims: judged, own: claims, isFixed: request.schedule !== undefined };
+  const subject = { system, nodes, claims: judged, own: claims, isFixed: readFixedFaults(request) !== undefined };
   const { nemeses, selections } = select(nemesis, subject, environment, catalogue);
   const plan: RunPlan = {
     system: system.name,
@@ -164,7 +167,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     rate: checkNumber('--rate', request.rate ?? defaults.rate, ...rateLimits),
     timeLimit: seconds(timeLimit),
     nemesisInterval: seconds(checkDuration('nemesis-interval', nemesisInterval)),
-    pattern: request.schedule === undefined ? { kind: 'long' } : { kind: 'schedule', schedule: request.schedule },
+    pattern: readFixedFaults(request) ?? { kind: 'long' },
     ...(request.assertions === false ? { assertions: false } : {}),
     seed: checkInteger('--seed', request.seed, 0, Number.MAX_SAFE_INTEGER),
     attemptTimeout: seconds(checkDuration('attempt-timeout', request.attemptTimeout ?? defaults.attemptTimeout)),
@@ -187,6 +190,9 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   validate(test);
   return test;
 }
+
+const readFixedFaults = ({ schedule, script }: PlanRequest): RunPlan['pattern'] | undefined =>
+  script === undefined ? schedule && { kind: 'schedule', schedule } : { kind: 'script', script };
 
 const readSearchSettings = ({
   optionalNemeses,

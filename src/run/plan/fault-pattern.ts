@@ -28,7 +28,7 @@ const defaultQuorumChanges = 40;
 
 /**
  * Returns the requested fault pattern, or the default. On entry, the pattern in `test.plan` is provisional: either long
- * faults or a schedule. `isAll` means that `--nemesis` includes `all`.
+ * faults, a schedule or a script. `isAll` means that `--nemesis` includes `all`.
  */
 export function choosePattern(test: Test, request: PatternRequest, isAll: boolean): PlannedPattern {
   const { plan } = test;

@@ -48,12 +48,7 @@ export function validate(test: Test): void {
   validateSchedule(test);
   validateOperations(test);
   workload.check?.(plan.workloadOptions);
-  if (
-    isFaulty(test) &&
-    paceIn(plan) === undefined &&
-    plan.pattern.kind !== 'schedule' &&
-    plan.nemesisInterval >= plan.timeLimit
-  )
+  if (isFaulty(test) && paceIn(plan) === undefined && !hasFixedFaults(plan) && plan.nemesisInterval >= plan.timeLimit)
     throw new UsageError(
       `With --nemesis-interval ${inSeconds(plan.nemesisInterval)} and --time-limit ${inSeconds(plan.timeLimit)}, few ` +
         'or no faults would be injected. Shorten the interval or raise the time limit.',

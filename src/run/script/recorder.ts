@@ -87,8 +87,9 @@ export class ScriptRecorder implements Choices {
   }
 
   /** Must be called for every call of a client. */
-  call(position: Position, process: number, { f, key, value }: Call): void {
-    this.#add({ ...position, type: 'call', client: process % this.#plan.concurrency, f, key, value });
+  call(position: Position, process: number, { f, key, value, repeat }: Call): void {
+    const client = process % this.#plan.concurrency;
+    this.#add({ ...position, type: 'call', client, f, key, value, ...(repeat && { repeat }) });
   }
 
   /** Must be called for every mark of the history. */

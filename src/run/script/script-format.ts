@@ -1,5 +1,6 @@
 /** The JSON form of a script. */
 import * as v from 'valibot';
+import { plannedRepeats } from '../../protocol/client.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Instant } from '../../core/time.ts';
 import type { Fault } from '../../environments/faults.ts';
@@ -66,6 +67,7 @@ export const scriptSchema: v.GenericSchema<unknown, Script> = v.strictObject({
         f: v.string(),
         key: v.string(),
         value,
+        repeat: v.optional(v.picklist(plannedRepeats)),
       }),
       v.strictObject({ ...position, type: v.literal('inject'), id: count, ...description, fault }),
       v.strictObject({ ...position, type: v.literal('heal'), id: count }),

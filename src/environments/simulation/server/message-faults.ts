@@ -23,8 +23,8 @@ export class MessageFaults implements FaultHandler<MessageFault> {
   readonly #nodes: NodeFaults;
   /** The functions that heal the active kills and holds, by fault. A connection reset needs no healing. */
   readonly #healings = new Map<FaultId, (done: Done<string>) => void>();
-  /** The first exit of each node after a fault. */
-  readonly #exits = new Map<NodeId, Observation>();
+  /** The first exit of each node after each fault. */
+  readonly #exits = new Map<`${FaultId} ${NodeId}`, Observation>();
   /** The last fault that has affected a message. */
   #last: FaultId | null = null;
 
@@ -79,8 +79,9 @@ export class MessageFaults implements FaultHandler<MessageFault> {
   exited(node: NodeId, exit: string): void {
     if (this.#last === null) return;
     this.#servers.expectRecovery(node);
-    if (!this.#exits.has(node))
-      this.#exits.set(node, { kind: 'exit-after-message', node, fault: this.#last, exit: redact(exit) });
+    const key = `${this.#last} ${node}` as const;
+    if (!this.#exits.has(key))
+      this.#exits.set(key, { kind: 'exit-after-message', node, fault: this.#last, exit: redact(exit) });
   }
 
   #kill(id: FaultId, node: NodeId): void {

@@ -1,0 +1,80 @@
+/** Runs the baseline of a disk sweep or of a network sweep, and plans the stages from what it lists. */
+import type { FinishedRun } from '../../run/finish.ts';
+import type { PlanRequest } from '../../run/plan/expand.ts';
+import { survivalOf } from '../../run/plan/plan.ts';
+import { note } from '../events.ts';
+import type { DiskSweepOptions, NetworkSweepOptions, SweepOptions } from '../options.ts';
+import type { Setup } from '../run-test.ts';
+import { runBaseline } from './baseline.ts';
+import { listCases } from './list-cases.ts';
+import { concurrentCalls } from './message-target.ts';
+import { planMessageCases, runNetworkBaseline } from './network.ts';
+import { hasPassed } from './packed/boot.ts';
+import { planPackedCases } from './packed/cases.ts';
+import { type FirstBoot, runFirstBoot } from './packed/first-boot.ts';
+import {
+  type PlannedCase,
+  type StagePlan,
+  checkDiskCases,
+  findUnknownSite,
+  planStages,
+  unknownSite,
+} from './stages.ts';
+
+export interface FirstRun {
+  readonly run: FinishedRun;
+  /** The request that repeats the run. */
+  readonly request: PlanRequest;
+  readonly hasPassed: boolean;
+  /** Null in a disk sweep. */
+  readonly boot: FirstBoot | null;
+  /** May be called only if the run has passed. */
+  readonly planStages: () => Promise<ReturnType<typeof planStages>>;
+  /**
+   * Set if the options ask for stages that need a baseline of their own. That baseline has concurrent clients, and is
+   * costly for a slow application, so it runs only when the first stage has ended.
+   */
+  readonly planLaterStages?: () => Promise<readonly StagePlan[]>;
+}
+
+export const runFirst = (setup: Setup, options: SweepOptions, signal: AbortSignal): Promise<FirstRun> =>
+  options.kind === 'network' ? listMessages(setup, options, signal) : listDiskCalls(setup, options, signal);
+
+async function listDiskCalls(setup: Setup, options: DiskSweepOptions, signal: AbortSignal): Promise<FirstRun> {
+  const whole = await runBaseline(setup, signal);
+  const { run, request } = whole;
+  const plan = async (): ReturnType<FirstRun['planStages']> => {
+    const cases = await listCases(setup, whole, options, signal);
+    checkDiskCases(cases, options);
+    return planStages(cases, options);
+  };
+  return { run, request, hasPassed: run.report.outcome.exitCode === 0, boot: null, planStages: plan };
+}
+
+async function listMessages(setup: Setup, options: NetworkSweepOptions, signal: AbortSignal): Promise<FirstRun> {
+  const boot = await runFirstBoot(setup, options, signal);
+  const hasLaterStages = options.stages !== 1;
+  // Some messages occur only with concurrent clients, so a site is unknown only once all stages have been listed.
+  const checkSites = (cases: readonly PlannedCase[]): void => {
+    const [selected, skipped] = [options.site, options.skipSite].map((texts) => findUnknownSite(cases, texts));
+    const advice = hasLaterStages ? '' : ' If only concurrent clients cause that message, remove --stages 1.';
+    if (selected !== undefined) throw unknownSite(selected, advice);
+    if (skipped !== undefined) note(setup.observer, `No site matches "${skipped}" of --skip-site.`);
+  };
+  const planFirstStage = async (): ReturnType<FirstRun['planStages']> => {
+    const cases = planPackedCases(boot);
+    if (survivalOf(boot.test) === 'nothing')
+      note(setup.observer, 'No node is killed, because the data need not survive that.');
+    if (!hasLaterStages) checkSites(cases);
+    return planStages(cases, options);
+  };
+  const planLaterStages = async (): Promise<readonly StagePlan[]> => {
+    note(setup.observer, 'Listing the messages of concurrent clients, for stages 2 and 3.');
+    const cases = planMessageCases(setup, await runNetworkBaseline(setup, options, signal));
+    if (cases[0]?.siteId !== concurrentCalls.id) checkSites([...planPackedCases(boot), ...cases]);
+    return planStages(cases, options).plans;
+  };
+  const { run, request } = boot;
+  const later = hasLaterStages && { planLaterStages };
+  return { run, request, hasPassed: hasPassed(boot), boot, planStages: planFirstStage, ...later };
+}

@@ -1,0 +1,26 @@
+/** What all cases of a network sweep have in common, whether they share a boot or run on their own. */
+import { type MessageEffect, type MessageSite, describeMessageProblem } from '../../core/messages.ts';
+
+/** `none` means that the case injects no fault. The `request` of its site then says what the clients do instead. */
+export type CaseEffect = MessageEffect | 'none';
+
+export interface MessageTarget {
+  readonly siteId: string;
+  /** The ids that earlier versions of harness gave the site's messages. `--site` and `--skip-site` accept them. */
+  readonly formerIds: readonly string[];
+  readonly problem: { readonly type: 'message'; readonly site: MessageSite; readonly effect: CaseEffect };
+  /** The estimated wall-clock time. */
+  readonly seconds: number;
+}
+
+/** Stands for the first run of the later stages. It becomes a case if it does not pass. */
+export const concurrentCalls: MessageSite = {
+  id: 'load',
+  from: '',
+  to: '',
+  request: 'several clients called at once, without a fault',
+};
+
+/** Returns a clause that says what happens in a case. */
+export const describeCase = ({ problem: { site, effect } }: Pick<MessageTarget, 'problem'>): string =>
+  effect === 'none' ? site.request : describeMessageProblem({ site, effect });

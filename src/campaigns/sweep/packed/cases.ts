@@ -1,0 +1,130 @@
+/**
+ * Plans the cases of the first stage of a network sweep. These cases are packed: many of them run one after another in
+ * one boot of the system, because a boot of a real application costs far more than a case.
+ */
+import { createHash } from 'node:crypto';
+import { UsageError } from '../../../core/errors.ts';
+import { groupBy } from '../../../core/group-by.ts';
+import {
+  type MessageEffect,
+  type MessageSite,
+  type SeenSite,
+  allConnections,
+  testClients,
+  toStoredSite,
+} from '../../../core/messages.ts';
+import type { SentMessage } from '../../../environments/environment.ts';
+import type { PlannedRepeat } from '../../../protocol/client.ts';
+import { type Test, survivalOf } from '../../../run/plan/plan.ts';
+import type { MessageTarget } from '../message-target.ts';
+
+/**
+ * The situations through which each boot takes the system. If a site occurs in several, it gets its faults in the one
+ * that comes first in this list, because the earlier ones are cheaper to repeat.
+ *
+ * - `steady`: a call on a key that has been used before.
+ * - `idle`: no call is in progress.
+ * - `reconnect`: the first calls after a reset of all connections.
+ * - `first`: the first calls after the boot, or on a new key.
+ */
+export const moments = ['steady', 'idle', 'reconnect', 'first'] as const;
+
+export type Moment = (typeof moments)[number];
+
+/** One occurrence of a site. */
+export interface Sighting {
+  readonly site: SeenSite;
+  readonly moment: Moment;
+  readonly message: SentMessage;
+}
+
+export interface PackedCase extends MessageTarget {
+  readonly stage: 1;
+  /** The case's position among those of all shards. */
+  readonly order?: number;
+  /** When the case's message is sent. Null if the case waits for no message. */
+  readonly moment: Moment | null;
+  /** Set if the fault must hit an occurrence of the site that may change durable data. */
+  readonly isDurable: boolean;
+  /** Set if the case has no fault, and instead repeats the calls of an idempotent function. */
+  readonly repeats?: { readonly f: string; readonly when: PlannedRepeat };
+}
+
+export const isPackedCase = (one: object): one is PackedCase => 'moment' in one;
+
+/** Whether the message's receiver is a node. The test's clients and the other services cannot be killed. */
+export const hasNodeAsReceiver = ({ to, link }: SentMessage): boolean => to === link?.[1];
+
+interface Listed {
+  readonly test: Test;
+  readonly sightings: readonly Sighting[];
+  /** The wall-clock time of the run that listed the sites, and the number of its rounds of calls. */
+  readonly seconds: number;
+  readonly rounds: number;
+}
+
+/** Returns the cases with those first that are most likely to show a bug. */
+export function planPackedCases({ test, sightings, ...listed }: Listed): readonly PackedCase[] {
+  if (sightings.length === 0) throw new UsageError('The nodes sent no message over TCP, so there is nothing to sweep.');
+  const mayKill = survivalOf(test) !== 'nothing';
+  const seconds = { boot: listed.seconds, round: listed.seconds / (listed.rounds + roundsPerBoot) };
+  const common = { stage: 1, formerIds: [], moment: null, isDurable: false, seconds: 2 * seconds.round } as const;
+  const atSites = [...groupBy(sightings, ({ site }) => site.id).values()].flatMap((all): readonly PackedCase[] => {
+    const durable = all.filter(({ site }) => site.role === 'durable');
+    const targets = durable.length > 0 ? durable : all;
+    const moment = moments.find((name) => targets.some((one) => one.moment === name)) ?? 'first';
+    const site = toStoredSite(all[0].site);
+    const formerIds = [...new Set(all.flatMap((one) => one.site.formerIds))];
+    const isKillable = mayKill && site.reply !== undefined && durable.some(({ message }) => hasNodeAsReceiver(message));
+    // Delaying a reply to the test's client would change nothing.
+    const isHeld = durable.length > 0 && site.to !== testClients;
+    const effects: readonly MessageEffect[] = ['reset', ...(isKillable ? kill : []), ...(isHeld ? hold : [])];
+    return effects.map((effect) => ({
+      ...common,
+      siteId: site.id,
+      formerIds,
+      problem: { type: 'message', site, effect },
+      moment,
+      isDurable: durable.length > 0,
+      seconds: common.seconds + seconds.boot * (moment === 'first' ? bootsPerCase.first : bootsPerCase[effect]),
+    }));
+  });
+  const repeats = listRepeats(test).map((one): PackedCase => {
+    const site = toRepeatSite(one);
+    return { ...common, siteId: site.id, problem: { type: 'message', site, effect: 'none' }, repeats: one };
+  });
+  const problem = { type: 'message', site: allConnections, effect: 'reset' } as const;
+  const ranked = atSites.toSorted((one, other) => rank(one) - rank(other));
+  return [...repeats, ...ranked, { ...common, siteId: allConnections.id, problem }];
+}
+
+const [kill, hold] = [['kill'], ['hold']] as const;
+
+/** The estimated cost of a case besides its calls, as a fraction of a boot. One boot reaches few sites of first use. */
+const bootsPerCase = { first: 0.3, kill: 0.15, hold: 0.1, reset: 0.005 };
+
+/** Starting and stopping the system is assumed to cost as much as this many rounds of calls. */
+const roundsPerBoot = 30;
+
+/** Most known bugs appear when the reply to a durable write is lost. */
+function rank({ problem: { site, effect }, moment, isDurable }: PackedCase): number {
+  const byEffect = { none: 0, reset: site.reply === undefined ? 2 : 0, kill: 1, hold: 3 };
+  return byEffect[effect] + (site.reply === 'empty' ? 2.5 : 0) + (isDurable ? 0 : 10) + (moment === 'steady' ? 0 : 20);
+}
+
+type Repeats = NonNullable<PackedCase['repeats']>;
+
+const listRepeats = ({ system, workload, plan }: Test): readonly Repeats[] =>
+  workload
+    .functions(plan.workloadOptions)
+    .filter((f) => system.idempotent?.includes(f) === true)
+    .flatMap((f) => (['after its reply', 'at the same time'] as const).map((when) => ({ f, when })));
+
+function toRepeatSite({ f, when }: Repeats): MessageSite {
+  const request = `a call of \`${f}\` was repeated ${when}, with the same id`;
+  const id = createHash('sha256')
+    .update(JSON.stringify([f, when]))
+    .digest('hex')
+    .slice(0, 6);
+  return { id, from: '', to: '', request };
+}

@@ -1,0 +1,65 @@
+/** The first boot of a network sweep. It has no cases, and lists the messages between the services. */
+import { UsageError } from '../../../core/errors.ts';
+import { seconds } from '../../../core/time.ts';
+import { keyType } from '../../../run/judge/consistency.ts';
+import type { PlanRequest } from '../../../run/plan/expand.ts';
+import { note } from '../../events.ts';
+import type { NetworkSweepOptions } from '../../options.ts';
+import { type Setup, planTest } from '../../run-test.ts';
+import { withLoad } from '../baseline.ts';
+import { canPlan } from '../listing.ts';
+import { defaultHold, defaultListingTime, withTimeouts } from '../message-fault.ts';
+import type { BootPlan } from './boot-program.ts';
+import { type Boot, hasPassed, runBoot } from './boot.ts';
+
+export interface FirstBoot extends Boot {
+  /** The request and the plan of the other boots. */
+  readonly base: PlanRequest;
+  readonly plan: Omit<BootPlan, 'cases'>;
+}
+
+/** A hold needs a client for the held call, and some for the calls that compete with it. */
+const minClients = 4;
+
+/**
+ * Starts from prepared data folders and resets all connections once. If that boot does not pass, it is repeated without
+ * the reset, and then from empty folders.
+ */
+export async function runFirstBoot(
+  setup: Setup,
+  { hold = defaultHold }: Pick<NetworkSweepOptions, 'hold'>,
+  signal: AbortSignal,
+): Promise<FirstBoot> {
+  const times = { idle: seconds(setup.request.timeLimit ?? defaultListingTime), hold: seconds(hold) };
+  const list = async (prepared: true | undefined, listsReconnect: boolean): Promise<FirstBoot> => {
+    const request = (): PlanRequest => ({ ...withTimeouts(withSerialLoad(setup), hold), prepared });
+    const boot = await runBoot(setup, request, { ...times, cases: [], rounds: null, listsReconnect }, signal);
+    return { ...boot, base: request(), plan: { ...times, rounds: boot.rounds } };
+  };
+  const isFinal = (boot: FirstBoot | null): boot is FirstBoot => boot !== null && (signal.aborted || hasPassed(boot));
+  const canPrepare = canPlan({ ...setup, request: { ...setup.request, prepared: true } });
+  const prepared = canPrepare ? await list(true, true).catch(ignoreUsageError) : null;
+  if (isFinal(prepared)) return prepared;
+  const plain = await list(undefined, false);
+  if (!hasPassed(plain) || signal.aborted) return plain;
+  const withReset = await list(undefined, true);
+  if (!isFinal(withReset))
+    note(
+      setup.observer,
+      'The messages of reconnecting are not swept, because a run with a reset of all connections did not pass.',
+    );
+  else if (canPrepare)
+    note(setup.observer, 'Each boot starts from empty data folders, because a run from prepared ones did not pass.');
+  return isFinal(withReset) ? withReset : plain;
+}
+
+const ignoreUsageError = (error: unknown): null | Promise<never> =>
+  error instanceof UsageError ? null : Promise.reject(error);
+
+/** One key is in use at a time, so that all calls of a case meet. A transaction needs two. */
+function withSerialLoad(setup: Setup): PlanRequest {
+  const { workload, plan } = planTest(setup, setup.request.seed);
+  const settings = { keys: keyType(workload) === undefined ? 2 : 1, 'operations-per-key': 1_000 };
+  const concurrency = `${Math.max(2, Math.ceil(minClients / plan.nodes.length))}n`;
+  return withLoad({ ...setup, request: { ...setup.request, concurrency } }, { rate: 10, concurrency, settings });
+}

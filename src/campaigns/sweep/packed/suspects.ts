@@ -1,0 +1,130 @@
+/**
+ * Finds the cases of a boot that may have done harm. A run's verdict names only one violation, so each case's operations
+ * are checked apart from the others. The result is only a suspicion: a run of the case on its own decides.
+ */
+import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
+import { keysOfCall } from '../../../generators/final-reads.ts';
+import type { Property } from '../../../generators/workload.ts';
+import type { Call } from '../../../protocol/client.ts';
+import { claimedProperty, modelReports } from '../../../run/judge/model-reports.ts';
+import { checkProperty, checkSettlement } from '../../../run/judge/property.ts';
+import type { Test } from '../../../run/plan/plan.ts';
+import { marksOf } from '../../../run/results/marks.ts';
+import { trialLimits } from '../../shrink/trial.ts';
+import type { CaseRecord } from './boot-program.ts';
+import type { Boot } from './boot.ts';
+
+export interface Suspects {
+  readonly records: readonly CaseRecord[];
+  /** Whether the other cases were checked apart from these, so that they have passed even if the boot has not. */
+  readonly areOthersChecked: boolean;
+}
+
+export async function findSuspects({ test, run, records }: Boot): Promise<Suspects> {
+  const { history, report } = run;
+  const property = claimedProperty(test);
+  const finalFrom = marksOf(history).find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index;
+  const parts = finalFrom === undefined ? null : separateCases(test, history, records, finalFrom);
+  const isMasked = test.workload.sharesState === true && property !== undefined;
+  const harmful = new Set(isMasked ? findMaskedViolations(test, property, operationsIn(history), records) : []);
+  let isExplained = false;
+  for (const [record, events] of parts ?? [])
+    if (await violatesClaim(test, events)) {
+      harmful.add(record);
+      isExplained = true;
+    }
+  const hasCrashed = ({ faults }: CaseRecord): boolean =>
+    report.faults.slice(...faults).some(({ effects = [] }) => effects.some(({ kind }) => kind === 'crashed'));
+  return {
+    records: records.filter((one) => harmful.has(one) || !one.hasSettled || hasCrashed(one)),
+    areOthersChecked: isExplained && report.findings.length === 0 && records.at(-1)?.hasSettled === true,
+  };
+}
+
+const keysOf = ({ f, key, value }: HistoryEvent): readonly string[] => keysOfCall({ f, key: key ?? '', value } as Call);
+
+/**
+ * Returns a history for each case, with its calls and the final reads that concern them. Returns null if the cases
+ * cannot be separated, because they share state or keys.
+ */
+function separateCases(
+  { workload }: Test,
+  history: readonly HistoryEvent[],
+  records: readonly CaseRecord[],
+  finalFrom: number,
+): ReadonlyMap<CaseRecord, readonly HistoryEvent[]> | null {
+  if (workload.sharesState === true) return null;
+  const parts = new Map<CaseRecord, readonly HistoryEvent[]>();
+  const usedKeys = new Set<string>();
+  const hasKeys = workload.finalWait === undefined;
+  for (const record of records) {
+    const own = history.slice(record.from, record.to).filter(({ process }) => process !== 'nemesis');
+    const keys = new Set(own.filter(({ type }) => type === 'invoke').flatMap(keysOf));
+    if (hasKeys && [...keys].some((key) => usedKeys.has(key))) return null;
+    for (const key of keys) usedKeys.add(key);
+    const isKept = new Map<HistoryEvent['process'], boolean>();
+    const final = history.slice(finalFrom + 1).filter((event) => {
+      if (event.type === 'invoke') isKept.set(event.process, !hasKeys || keysOf(event).some((key) => keys.has(key)));
+      return isKept.get(event.process) === true;
+    });
+    const events = [...own, history[finalFrom] as HistoryEvent, ...final];
+    parts.set(
+      record,
+      events.map((event, index) => ({ ...event, index })),
+    );
+  }
+  return parts;
+}
+
+/** `events` must have one mark, which starts the final phase. */
+async function violatesClaim(test: Test, events: readonly HistoryEvent[]): Promise<boolean> {
+  const [operations, finalFrom] = [operationsIn(events), events.findIndex(({ process }) => process === 'nemesis')];
+  const { property } = checkProperty({ property: claimedProperty(test) }, operations, finalFrom, false);
+  const eventual = checkSettlement(test.workload, operations, true, finalFrom);
+  const models = await modelReports({ test, events, faults: [], limits: trialLimits, property, ...eventual });
+  return models.some(({ judged, valid }) => judged && valid === false);
+}
+
+/**
+ * Finds the violations that earlier indeterminate operations would hide. An invariant must allow for both outcomes of
+ * such an operation. If it had no effect, it therefore leaves room for a later operation to take effect twice. This
+ * function gives each indeterminate operation an outcome with which the invariants hold after its case, and checks the
+ * later cases against that. If both outcomes fit, either may hide a violation, so there is one pass for each.
+ */
+function findMaskedViolations(
+  { workload }: Test,
+  property: Property,
+  operations: readonly Operation[],
+  records: readonly CaseRecord[],
+): readonly CaseRecord[] {
+  const updates = operations.filter(({ f }) => workload.updates?.includes(f) === true);
+  const passes = [
+    ['fail', 'ok'],
+    ['ok', 'fail'],
+  ] as const;
+  return passes.flatMap((outcomes) => {
+    const resolved = new Map<Operation, Operation>();
+    return records.filter(({ to, checkedFrom }) => {
+      const calls = updates.filter(({ called }) => called < checkedFrom);
+      const reads = operations.filter(({ called }) => called > checkedFrom && called < to);
+      const holds = (): boolean | null => {
+        try {
+          return (
+            property.check([...calls.map((one) => resolved.get(one) ?? one), ...reads], checkedFrom).valid !== false
+          );
+        } catch {
+          // The user's check may need the result of an operation that was only assumed to have succeeded.
+          return null;
+        }
+      };
+      const isViolated = holds() === false;
+      if (isViolated) resolved.clear();
+      for (const call of calls.filter((one) => one.type === 'info' && !resolved.has(one))) {
+        const fits = (type: Operation['type']): boolean =>
+          resolved.set(call, { ...call, type, returned: call.called }) && holds() === true;
+        if (!outcomes.some(fits)) resolved.delete(call);
+      }
+      return isViolated;
+    });
+  });
+}

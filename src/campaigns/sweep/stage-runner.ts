@@ -1,0 +1,167 @@
+/** Runs the stages of a sweep in order, estimates their time, and collects their results. */
+import { messageOf } from '../../core/errors.ts';
+import { type Observer, note } from '../events.ts';
+import { runInOrder } from '../seeds/run-in-order.ts';
+import type { SeedPool } from '../seeds/seed-pool.ts';
+import type { SeedResult } from '../seeds/seed-result.ts';
+import type { SavedFindings } from './findings.ts';
+import { isPackedCase } from './packed/cases.ts';
+import { type PackedEvent, PackedStage, type PackedStageOptions } from './packed/stage.ts';
+import {
+  type CaseResult,
+  type StageResult,
+  type SweepResults,
+  countSites,
+  isFinding,
+  toCaseResult,
+} from './results.ts';
+import { type PlannedCase, type SeparateCase, type Stage, type StagePlan, groupIntoBoots } from './stages.ts';
+
+/** The progress of the stages. The `seconds` and `secondsLeft` are estimates of wall-clock time. */
+export type StageEvent =
+  | PackedEvent
+  | { readonly type: 'listed'; readonly stages: readonly StageCost[] }
+  | { readonly type: 'stage-started'; readonly cost: StageCost }
+  | { readonly type: 'case-finished'; readonly result: CaseResult; readonly secondsLeft: number }
+  /**
+   * Carries the results of this stage alone. The last stage that runs has no such event, because the verdict follows
+   * it.
+   */
+  | { readonly type: 'stage-ended'; readonly stage: Stage; readonly results: SweepResults };
+
+export interface StageCost extends Pick<StagePlan, 'stage' | 'isSkipped'> {
+  readonly cases: number;
+  readonly sites: number;
+  readonly seconds: number;
+  /** Whether some cases skip the store's installation, by starting from copies of already initialized data folders. */
+  readonly isPrepared: boolean;
+}
+
+export interface StageRunnerOptions extends Pick<SweepResults, 'failOn'>, Omit<PackedStageOptions, 'first'> {
+  /** The boot that has listed the packed cases. Null in a disk sweep. */
+  readonly first: PackedStageOptions['first'] | null;
+  readonly pool: SeedPool;
+  readonly jobs: number;
+  readonly findings: SavedFindings;
+  readonly observer: Observer<StageEvent>;
+}
+
+export class StageRunner {
+  /** The results of the cases that have run, in their planned order. */
+  readonly cases: CaseResult[] = [];
+  readonly #options: StageRunnerOptions;
+  readonly #plans: StagePlan[] = [];
+  /** The ratio of measured to estimated time for the separate runs so far. It corrects the estimates of later stages. */
+  readonly #pace: { measured: number; estimated: number };
+
+  constructor(options: StageRunnerOptions) {
+    this.#options = options;
+    this.#pace = { measured: 1 / options.jobs, estimated: 1 };
+  }
+
+  /** The state of each stage that `run` has been given. */
+  get stages(): readonly StageResult[] {
+    return this.#plans.map((plan) => {
+      const { stage, cases, isSkipped } = plan;
+      const left = cases.slice(this.cases.filter((one) => one.stage === stage).length);
+      if (isSkipped || left.length === 0)
+        return { stage, planned: cases.length, status: isSkipped ? 'skipped' : 'complete' };
+      const secondsLeft = this.#estimate({ ...plan, cases: left }).seconds;
+      return { stage, planned: cases.length, status: 'incomplete', secondsLeft };
+    });
+  }
+
+  /** Returns whether the sweep may go on. `hasMore` says that further stages will be planned after these. */
+  async run(plans: readonly StagePlan[], hasMore: boolean): Promise<boolean> {
+    const { observer, failOn, isOutOfTime, signal } = this.#options;
+    this.#plans.push(...plans);
+    observer.emit({ type: 'listed', stages: plans.map((plan) => this.#estimate(plan)) });
+    const wanted = plans.filter((plan) => !plan.isSkipped && plan.cases.length > 0);
+    for (const plan of wanted) {
+      observer.emit({ type: 'stage-started', cost: this.#estimate(plan) });
+      const cases = [
+        ...(await this.#runPacked(plan.cases)),
+        ...(await this.#runSeparately(plan.cases.filter(isSeparateCase))),
+      ];
+      this.cases.push(...cases);
+      const results = { cases, planned: plan.cases.length, isOutOfTime: isOutOfTime?.() === true, failOn };
+      if (cases.length < results.planned || results.isOutOfTime || signal.aborted) return false;
+      if (hasMore || plan !== wanted.at(-1)) observer.emit({ type: 'stage-ended', stage: plan.stage, results });
+    }
+    return true;
+  }
+
+  #estimate({ cases, ...plan }: StagePlan): StageCost {
+    const separate = cases.filter(isSeparateCase);
+    const { measured, estimated } = this.#pace;
+    const boots = groupIntoBoots(cases.filter(isPackedCase)).length * (this.#options.first?.seconds ?? 0);
+    return {
+      ...plan,
+      cases: cases.length,
+      sites: countSites(cases),
+      seconds: separate.length === 0 ? boots + sumEstimates(cases) : (sumEstimates(cases) * measured) / estimated,
+      isPrepared: separate.some(({ request }) => request.prepared === true),
+    };
+  }
+
+  /**
+   * The findings are saved only at the end, in the planned order. Each is thus shown by its most promising case,
+   * whichever boot reached that, and whether or not the sweep has shards.
+   */
+  async #runPacked(all: readonly PlannedCase[]): Promise<readonly CaseResult[]> {
+    const { first, findings } = this.#options;
+    const cases = all.filter(isPackedCase);
+    if (first === null || cases.length === 0) return [];
+    const stage = new PackedStage({ ...this.#options, first });
+    try {
+      for (const group of groupIntoBoots(cases)) await stage.run(group);
+    } catch (error) {
+      this.#reportError(
+        error,
+        [...stage.results.values()].some(({ result }) => isFinding(result)),
+      );
+    }
+    const results = cases
+      .flatMap((one) => stage.results.get(one) ?? [])
+      .map(({ request, result, run }) => findings.add(request, result, run));
+    await findings.finish();
+    return results;
+  }
+
+  /** Returns one result per case, in order. The list ends early if the time is up or a case cannot be run. */
+  async #runSeparately(cases: readonly SeparateCase[]): Promise<readonly CaseResult[]> {
+    const { pool, findings, observer, isOutOfTime, signal } = this.#options;
+    if (cases.length === 0) return [];
+    const results: CaseResult[] = [];
+    const start = performance.now();
+    const total = sumEstimates(cases);
+    let done = 0;
+    const caseOf = (index: number): SeparateCase => cases[index] as SeparateCase;
+    const onResult = (run: SeedResult, index: number): void => {
+      const result = findings.add(caseOf(index).request, toCaseResult(caseOf(index), run), run);
+      results.push(result);
+      done += caseOf(index).seconds;
+      observer.emit({ type: 'case-finished', result, secondsLeft: (secondsSince(start) * (total - done)) / done });
+    };
+    const onError = (error: unknown): void => this.#reportError(error, true);
+    const runners = pool.runners((index) => caseOf(index).request, undefined, { signal });
+    await runInOrder({ first: 0, count: cases.length, isOutOfTime, onResult, onError }, runners, signal).catch(
+      (error: unknown) => this.#reportError(error, findings.list().length > 0),
+    );
+    this.#pace.measured += secondsSince(start);
+    this.#pace.estimated += done;
+    return results;
+  }
+
+  /** If the sweep already has findings, the error is only a note, so that the findings are still shown. */
+  #reportError(error: unknown, hasFindings: boolean): void {
+    if (!hasFindings) throw error;
+    note(this.#options.observer, `The remaining cases could not be run. ${messageOf(error)}`);
+  }
+}
+
+const isSeparateCase = (one: PlannedCase): one is SeparateCase => !isPackedCase(one);
+
+export const secondsSince = (start: number): number => (performance.now() - start) / 1000;
+
+const sumEstimates = (cases: readonly PlannedCase[]): number => cases.reduce((sum, { seconds }) => sum + seconds, 0);
