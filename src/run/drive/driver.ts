@@ -406,8 +406,8 @@ class Driver {
     const active = this.#injector.active.map(
       ({ nemesis, targets }) => `${nemesis} ${renamePrimary(targets, this.#test.system.vocabulary)}`,
     );
-    const isTimed = this.#phase === 'main' && this.#director === undefined;
-    const left = isTimed ? Math.max(0, inSeconds(since(this.#world.now(), this.#deadline))) : 0;
+    const end = this.#director === undefined ? this.#deadline : instant(Infinity);
+    const left = this.#phase === 'main' ? Math.max(0, inSeconds(since(this.#world.now(), end))) : 0;
     this.#onProgress({ phase: this.#phase, counts: this.#operations.counts, active, left });
   }
 

@@ -33,4 +33,4 @@ export const describeTimeLeft = (left: number): string =>
  * Describes the progress as a phrase that completes "waiting for", such as "the final reads (9 ok, 0 fail, 1 info)".
  */
 export const describeProgress = ({ phase, left, counts: { ok, fail, info } }: Progress): string =>
-  `${awaited[phase]} (${phase === 'main' ? `${describeTimeLeft(left)}; ` : ''}${ok} ok, ${fail} fail, ${info} info)`;
+  `${awaited[phase]} (${phase === 'main' && left < Infinity ? `${describeTimeLeft(left)}; ` : ''}${ok} ok, ${fail} fail, ${info} info)`;
