@@ -14,7 +14,7 @@ import { type Cancel, type Duration, milliseconds, nanoseconds, seconds } from '
 import { hasMembers } from '../../../protocol/origin.ts';
 import type { NodeContext, Protocol, ProtocolTypes } from '../../../protocol/protocol.ts';
 import type { NodeLaunch, NodeAddresses } from '../../../protocol/store-node.ts';
-import { type StoreSystem, portsOf, projectOf } from '../../../protocol/system.ts';
+import { type StoreSystem, portsOf, isStateless, projectOf } from '../../../protocol/system.ts';
 import { ProgramLog } from '../program/program-log.ts';
 import { wakeTimer } from '../program/program-node.ts';
 import { supervise } from '../../supervisor/supervised-process.ts';
@@ -203,7 +203,7 @@ export class Servers {
     };
     this.control = new Control(this.world);
     this.#restartHook = new RestartHook(this.world, (node) => this.#server(node).machine !== null);
-    this.#poller = new StatusPoller(timeline, this.control, (node) => this.#onStatus(node));
+    this.#poller = new StatusPoller(timeline, this.control, isStateless(system), (node) => this.#onStatus(node));
     this.protocol = { name: system.name, start: (_now, context) => this.#startIncarnation(context) };
   }
 

@@ -13,9 +13,10 @@ import type { Control } from '../../stores/control.ts';
 
 /**
  * The polling intervals. A poll costs as much CPU time as an operation, so polls are frequent only while a change of
- * leader is likely.
+ * leader is likely. A stateless service has no leader, so its polls become rare once all nodes have responded for one
+ * `calm` period. They would otherwise be most of the cost of waiting for a lease or a deadline.
  */
-const periods = { settled: milliseconds(500), unsettled: milliseconds(200) };
+const periods = { settled: milliseconds(500), unsettled: milliseconds(200), calm: milliseconds(3_000) };
 const tickInterval = milliseconds(100);
 
 interface Polled {
@@ -32,8 +33,11 @@ export class StatusPoller {
   readonly #nodes = new Map<NodeId, Polled>();
   /** The nodes whose last response had a role, such as leader or follower. */
   readonly #withRoles = new Set<NodeId>();
+  readonly #isStateless: boolean;
+  #unsettledAt = 0;
 
-  constructor(timeline: Timeline, control: Control, onResult: (node: NodeId) => void) {
+  constructor(timeline: Timeline, control: Control, isStateless: boolean, onResult: (node: NodeId) => void) {
+    this.#isStateless = isStateless;
     this.#timeline = timeline;
     this.#control = control;
     this.#onResult = onResult;
@@ -58,8 +62,10 @@ export class StatusPoller {
     const results = [...this.#nodes.values()].map(({ result }) => result);
     const leaders = results.filter((result) => result.ok && isLeading(result.value)).length;
     const isSettled = this.#withRoles.size > 0 ? leaders === 1 : results.every(({ ok }) => ok);
-    for (const [node, polled] of this.#nodes)
-      if (now - polled.polledAt >= (isSettled ? periods.settled : periods.unsettled)) void this.#poll(node, polled);
+    if (!isSettled) this.#unsettledAt = now;
+    const isCalm = this.#isStateless && now - this.#unsettledAt >= periods.calm;
+    const period = periods[isCalm ? 'calm' : isSettled ? 'settled' : 'unsettled'];
+    for (const [node, polled] of this.#nodes) if (now - polled.polledAt >= period) void this.#poll(node, polled);
     this.#timeline.after(tickInterval, () => this.#tick());
   }
 
