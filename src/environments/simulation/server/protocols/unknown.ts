@@ -37,7 +37,9 @@ export function openUnknown(isReadable: boolean): Parsers {
       for (;;) {
         const bytes = yield 'write';
         isOpaque ||= startsTls(bytes) || startsHttp2(bytes);
-        const request: Message = { name: isOpaque ? opaqueRequest : nameByWords(bytes), role: 'durable' };
+        // Redis also accepts its commands as plain lines, and the argument of `AUTH` is a password.
+        const words = /^auth /i.test(bytes.toString('latin1', 0, 5)) ? 'login' : nameByWords(bytes);
+        const request: Message = { name: isOpaque ? opaqueRequest : words, role: 'durable' };
         if (isAnswered) asked.clear();
         isAnswered = false;
         if (asked.size < 16) asked.set(request.name, request);
