@@ -17,17 +17,23 @@ function install(project: ApiProject, name: string): void {
   for (const other of Object.keys(dependencies)) install(project, other);
 }
 
-it('the regression test of the wallet fails with its bug, and passes with the fix', async () => {
-  const engine = await requireEngine();
-  const images = `NODE_IMAGE=${await exampleImage(engine, 'NODE_IMAGE')} REDIS_IMAGE=${await exampleImage(engine, 'REDIS_IMAGE')}`;
-  using project = new ApiProject();
-  cpSync(join(root, 'examples/compose/wallet'), project.folder, { recursive: true });
-  install(project, 'ioredis');
-  const run = (fixed: string) => project.shell(`${images} FIXED=${fixed} node_modules/.bin/vitest run wallet 2>&1`);
+const failures = {
+  wallet: "redis's reply to `INCRBY wallet:*` was lost",
+  tickets: "api was killed before it got redis's reply to `HSETNX seats`",
+};
 
-  expect(await run('')).toMatchObject({
-    code: 1,
-    out: expect.stringContaining("redis's reply to `INCRBY wallet:*` was lost"),
-  });
-  expect(await run('1')).toMatchObject({ code: 0 });
-}, 1_500_000);
+it.each(Object.entries(failures))(
+  'the test of the example %s fails, and passes with the fix',
+  async (name, failure) => {
+    const engine = await requireEngine();
+    const images = `NODE_IMAGE=${await exampleImage(engine, 'NODE_IMAGE')} REDIS_IMAGE=${await exampleImage(engine, 'REDIS_IMAGE')}`;
+    using project = new ApiProject();
+    cpSync(join(root, 'examples/compose', name), project.folder, { recursive: true });
+    install(project, 'ioredis');
+    const run = (fixed: string) => project.shell(`${images} FIXED=${fixed} node_modules/.bin/vitest run ${name} 2>&1`);
+
+    expect(await run('')).toMatchObject({ code: 1, out: expect.stringContaining(failure) });
+    expect(await run('1')).toMatchObject({ code: 0 });
+  },
+  1_500_000,
+);

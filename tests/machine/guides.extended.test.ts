@@ -82,9 +82,9 @@ describe("on a user's machine", needs(whyNoMachine), () => {
     expect(await run(folder, simulation)).toEqual(ends(254, 'kv has a mount of type image at /redis'));
   });
 
-  it("the sweep of the guide to services finds the wallet's bug, and its fix passes", async () => {
-    const [folder, sweep] = [join(project, 'wallet'), findCommand('docs/services.md', 'sweep network')];
-    expect(await run(folder, sweep)).toEqual(ends(1, "redis's reply to `INCRBY wallet:*` was lost"));
+  it('the sweep of the guide to services finds the bug of its example, and the fix passes', async () => {
+    const [folder, sweep] = [join(project, 'tickets'), findCommand('docs/services.md', 'sweep network')];
+    expect(await run(folder, sweep)).toEqual(ends(1, "api was killed before it got redis's reply to `HSETNX seats`"));
     expect(existsSync(join(folder, 'store/latest/index.html'))).toBe(true);
     expect(await run(folder, `FIXED=1 ${sweep} --site 'redis to api'`)).toMatchObject({ code: 0 });
   });

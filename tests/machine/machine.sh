@@ -124,7 +124,7 @@ clone() {
     cd harness && npm ci && npm pack --silent --pack-destination ../project/vendor
     cd ../project && npm init -y && npm install ./vendor/*.tgz ioredis pg
     cp -r node_modules/harness-ts/examples/compose/* .
-    npm install --prefix wallet/api'
+    npm install --prefix tickets/api'
 }
 
 # enter COMMAND...: replaces this script with a command inside the machine.
