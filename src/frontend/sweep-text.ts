@@ -33,13 +33,15 @@ const columnOf: { readonly [Effect in CaseResult['effect']]: (typeof diskColumns
   short: 'short',
 };
 
-type Cell = CaseOutcome | 'unstarted';
+type Cell = CaseOutcome | 'unstarted' | 'unconfirmed';
 
-const cellOf = (one: CaseResult): Cell => (isUnstarted(one) ? 'unstarted' : one.outcome);
+const cellOf = (one: CaseResult): Cell =>
+  isUnstarted(one) ? 'unstarted' : one.isUnconfirmed === true ? 'unconfirmed' : one.outcome;
 
 /** The word that the table shows for each outcome of a case, and its meaning. The worst outcome comes first. */
 const cells: { readonly [Name in Cell]: readonly [word: string, meaning?: string] } = {
   failed: ['FAIL'],
+  unconfirmed: ['alike', 'failed like a case above, but was not run on its own, which --site SITE does'],
   crashed: ['crash', 'the node crashed, but lost no data'],
   refused: ['down', 'the node refused to start again'],
   undecided: ['?', 'no verdict'],

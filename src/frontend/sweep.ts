@@ -20,6 +20,7 @@ import {
   countSites,
   failsSweep,
   identifyCase,
+  identifyFinding,
   isFinding,
   isMessageResult,
   judgeSweep,
@@ -28,7 +29,6 @@ import type { PlannedCase } from '../campaigns/sweep/stages.ts';
 import { type SweepEvent, type SweepResult, sweep } from '../campaigns/sweep/sweep.ts';
 import { describeMembers } from '../catalogue/resolve-store.ts';
 import { formatCount, pluralize } from '../core/format.ts';
-import { groupBy } from '../core/group-by.ts';
 import { formatRunTime } from '../core/time-format.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 import type { RunSummary } from '../report/run-summary.ts';
@@ -69,9 +69,7 @@ async function runSweep(view: View, signal: AbortSignal): Promise<Result> {
   const repeat = sweepCommandLine(workFlags, { seed: setup.request.seed, shard: shard && formatShard(shard) });
   const [worst] = saved;
   if (options.json === true) {
-    const failures = saved.filter(({ first }) => first.outcome === 'failed');
-    const bySite = groupBy(failures, ({ first }) => first.siteId);
-    const runs = Object.fromEntries(Array.from(bySite, ([site, [{ folder }]]) => [site, folder.path]));
+    const runs = locateRunsBySite(result);
     const shrunkRun = locateShrunkRun(setup.store, shrunk?.summary) ?? null;
     const whole = { schema: 1, seed: setup.request.seed, outcome, ...results, saved: runs, shrunk: shrunkRun, seconds };
     terminal.print(JSON.stringify(whole, null, 2));
@@ -105,6 +103,16 @@ async function runSweep(view: View, signal: AbortSignal): Promise<Result> {
   }
   const record = await rows.end(outcome.exitCode, (whole) => (shard === undefined ? whole : { ...whole, shard }));
   return { ...runResult(recordedOutcome(outcome, record), shrunk?.run ?? shown, setup.store), repeatCommand: repeat };
+}
+
+/** Returns the folder of a saved run for each site with a failure. The sites of one finding share their run. */
+function locateRunsBySite({ results, saved }: SweepResult): { readonly [site: string]: string } {
+  const entries = results.cases.flatMap((one) => {
+    const own = saved.find(({ first }) => identifyFinding(first) === identifyFinding(one));
+    return one.outcome === 'failed' && own !== undefined ? [[one.siteId, own.folder.path] as const] : [];
+  });
+  // The first failure at a site takes precedence.
+  return Object.fromEntries(entries.toReversed());
 }
 
 function showList(cases: readonly PlannedCase[], { options, terminal }: View): Result {

@@ -82,7 +82,7 @@ function observeMessages(settings: RunSettings): {
   const opening = isSupervised && resultsFolder !== null ? [] : undefined;
   const { system, plan } = test;
   const hasRequests =
-    system.kind === 'store' && (system.repeatsCalls === true || listFaults(plan).some(isMessageFault));
+    system.kind === 'store' && ((system.idempotent ?? []).length > 0 || listFaults(plan).some(isMessageFault));
   const sent = opening !== undefined && hasRequests ? [] : null;
   const recording = sent === null ? environment : recordMessages(environment, sent);
   return {

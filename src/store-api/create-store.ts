@@ -192,7 +192,6 @@ function describeStore<C extends StoreClient>(
   | 'settings'
   | 'likelyCause'
   | 'sources'
-  | 'repeatsCalls'
 > {
   const { name, title, vocabulary, usualPorts, usualClaims, summary = `The store ${name}.` } = store;
   return {
@@ -211,7 +210,6 @@ function describeStore<C extends StoreClient>(
     settings: (values, claim, functions) => listSettings(store, values, claim, functions),
     likelyCause: (violation, { values }) => findLikelyCause(store, violation, values),
     sources: () => listSources(store),
-    repeatsCalls: store.idempotent !== undefined,
   };
 }
 

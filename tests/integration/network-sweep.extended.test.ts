@@ -1,4 +1,6 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import type { SweepResults } from '../../src/campaigns/sweep/results.ts';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
 import { ApiProject } from './api-project.ts';
@@ -11,9 +13,14 @@ describe('a network sweep', { timeout: 600_000, ...needs(whyNoServers) }, () => 
   it('names the swept message, also if it closely follows the reset of all connections', async () => {
     using project = smallService();
     const flags =
-      'sweep network --seed 2 --stages 1 --time-limit 1 --hold 3 --no-shrink --system counter --set mistake=retry';
-    const { out } = await project.harness(...flags.split(' '), '--site', 'reply to `GET /add');
+      'sweep network --seed 2 --stages 2 --time-limit 1 --hold 3 --no-shrink --system counter --set mistake=retry';
+    const { out } = await project.harness(...flags.split(' '), '--json=all.json', '--site', 'reply to `GET /add');
+    const { sweep } = JSON.parse(readFileSync(project.path('all.json'), 'utf8')) as { sweep: SweepResults };
 
+    expect(sweep.cases.filter(({ stage, outcome }) => stage === 2 && outcome === 'failed')).toMatchObject([
+      { effect: 'reset', fault: expect.stringContaining("db's reply to `GET /add") },
+    ]);
+    expect(out).toContain('Stages 1 and 2 are complete');
     expect(out).toMatch(/incident +After db's reply to `GET \/add/);
   }, 300_000);
 
@@ -53,7 +60,7 @@ describe('a network sweep', { timeout: 600_000, ...needs(whyNoServers) }, () => 
 
   it('needs no fault to find a service that ignores ids', async () => {
     using project = smallService();
-    const { code, out } = await sweepService(project, '--system idempotent --set mistake=retry', add);
+    const { code, out } = await sweepService(project, '--system idempotent --set mistake=retry', 'was repeated');
     expect(code).toBe(1);
     expect(out).toMatch(/Process \d+ repeated its increment with the same id/);
   });

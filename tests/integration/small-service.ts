@@ -17,5 +17,6 @@ export async function sweepService(project: TempProject, flags: string, site: st
   const common = 'sweep network --seed 1 --stages 1 --time-limit 2 --hold 3 --json=all.json';
   const run = await project.harness(...`${common} ${flags}`.split(' '), '--site', site);
   const { sweep } = JSON.parse(readFileSync(project.path('all.json'), 'utf8')) as { sweep: SweepResults };
-  return { ...run, outcomes: Object.fromEntries(sweep.cases.map(({ effect, outcome }) => [effect, outcome])) };
+  const outcomes = Object.fromEntries(sweep.cases.map(({ effect, outcome }) => [effect, outcome]));
+  return { ...run, results: sweep, outcomes };
 }

@@ -9,9 +9,8 @@ import { runBaseline } from './baseline.ts';
 import { listCases } from './list-cases.ts';
 import { concurrentCalls } from './message-target.ts';
 import { planMessageCases, runNetworkBaseline } from './network.ts';
-import { hasPassed } from './packed/boot.ts';
 import { planPackedCases } from './packed/cases.ts';
-import { type FirstBoot, runFirstBoot } from './packed/first-boot.ts';
+import { type FirstBoot, hasListedSites, runFirstBoot } from './packed/first-boot.ts';
 import {
   type PlannedCase,
   type StagePlan,
@@ -76,5 +75,5 @@ async function listMessages(setup: Setup, options: NetworkSweepOptions, signal: 
   };
   const { run, request } = boot;
   const later = hasLaterStages && { planLaterStages };
-  return { run, request, hasPassed: hasPassed(boot), boot, planStages: planFirstStage, ...later };
+  return { run, request, hasPassed: hasListedSites(boot), boot, planStages: planFirstStage, ...later };
 }

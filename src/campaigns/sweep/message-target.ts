@@ -24,3 +24,9 @@ export const concurrentCalls: MessageSite = {
 /** Returns a clause that says what happens in a case. */
 export const describeCase = ({ problem: { site, effect } }: Pick<MessageTarget, 'problem'>): string =>
   effect === 'none' ? site.request : describeMessageProblem({ site, effect });
+
+/**
+ * Returns a key that is equal for the sites between the same two services. One bug of a service usually shows at many of
+ * its messages, so such sites count as one place.
+ */
+export const placeOf = ({ id, from, to }: MessageSite): string => (from === '' ? id : [from, to].toSorted().join(' '));

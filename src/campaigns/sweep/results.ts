@@ -11,7 +11,7 @@ import type { SweepReaction } from '../options.ts';
 import { minConclusiveFraction } from '../seeds/batch.ts';
 import { type SeedResult, isConclusive, isFailing } from '../seeds/seed-result.ts';
 import type { Scope } from './cases.ts';
-import { type CaseEffect, concurrentCalls } from './message-target.ts';
+import { type CaseEffect, concurrentCalls, placeOf } from './message-target.ts';
 import { type PlannedCase, type Stage, isMessageCase } from './stages.ts';
 
 /**
@@ -52,6 +52,8 @@ interface CommonResult {
   readonly fault: string | null;
   /** The headline of a failure, or the reason for another outcome. */
   readonly text: string;
+  /** Set if the case failed in a boot that it shared, like another case that has failed in a run of its own. */
+  readonly isUnconfirmed?: true;
   /** The saved run's path in the results folder. Only the first case of each finding is saved. */
   readonly folder?: string;
 }
@@ -88,7 +90,7 @@ export interface SweepResults {
   readonly failOn?: readonly SweepReaction[] | undefined;
 }
 
-type Verdict = Pick<CommonResult, 'outcome' | 'kind' | 'fault' | 'text' | 'folder'>;
+type Verdict = Pick<CommonResult, 'outcome' | 'kind' | 'fault' | 'text' | 'isUnconfirmed' | 'folder'>;
 
 /** The site and the fault of a case. */
 export type CaseIdentity = Omit<DiskResult, keyof Verdict> | Omit<MessageResult, keyof Verdict>;
@@ -148,12 +150,10 @@ export const isFinding = (one: CaseResult): boolean => findingOutcomes.includes(
 
 /**
  * Returns a key that is equal for the cases of one finding. A failure's key includes its headline, so that a stale read
- * does not hide a lost write. One bug of a service usually shows at many of its messages, so the cases at the messages
- * between the same two services count as one place.
+ * does not hide a lost write. A place is a call site, or the messages between two services.
  */
 export function identifyFinding(one: CaseResult): string {
-  const hasServices = isMessageResult(one) && one.message.from !== '';
-  const place = hasServices ? [one.message.from, one.message.to].toSorted() : one.siteId;
+  const place = isMessageResult(one) ? placeOf(one.message) : one.siteId;
   return JSON.stringify([one.outcome, place, one.outcome === 'failed' ? one.text : '']);
 }
 
@@ -215,7 +215,7 @@ export function judgeSweep(results: SweepResults, gap?: string): RunOutcome {
 }
 
 function judgeCases(results: SweepResults, gap: string | undefined): RunOutcome {
-  const { cases, planned, isOutOfTime } = results;
+  const { cases, planned } = results;
   const ran = `${cases.length === planned ? '' : `${formatCount(cases.length)} of `}${pluralize(planned, 'case')}`;
   const sites = pluralize(countSites(cases), cases.some(isMessageResult) ? 'site' : 'call site');
   const findings = listFindings(cases);
@@ -237,8 +237,7 @@ function judgeCases(results: SweepResults, gap: string | undefined): RunOutcome 
   const open = cases.filter(({ outcome }) => outcome === 'undecided' || outcome === 'missed');
   const unstarted = cases.filter(isUnstarted);
   const decided = 1 - open.length / Math.max(1, cases.length - unstarted.length);
-  const why =
-    gap ?? (cases.length === planned ? undefined : isOutOfTime ? describeCut(results) : `Only ${ran} were run.`);
+  const why = gap ?? describeGap(results, ran);
   const reasons = why === undefined ? [] : [why];
   if (cases.length > 0 && unstarted.length === cases.length)
     reasons.push('In every case, a node refused to start after a fault at its first start, so no data was checked.');
@@ -267,6 +266,14 @@ function judgeCases(results: SweepResults, gap: string | undefined): RunOutcome 
   const unjudged = open.length + unstarted.length;
   const rest = unjudged === 0 ? '' : ` ${formatCount(unjudged)} of the cases had no verdict.`;
   return { kind: 'valid', exitCode: 0, headline: `No failure in ${ran} at ${sites}${but}.${rest}`, reasons };
+}
+
+/** Says why the sweep has ended early, unless that is allowed. `ran` counts the cases that have run. */
+function describeGap(results: SweepResults, ran: string): string | undefined {
+  const { cases, planned, isOutOfTime, stages = [] } = results;
+  if (cases.length < planned) return isOutOfTime ? describeCut(results) : `Only ${ran} were run.`;
+  const unlisted = stages.find(({ status }) => status === 'incomplete');
+  return unlisted === undefined || isOutOfTime ? undefined : `The sweep ended before stage ${unlisted.stage}.`;
 }
 
 /**

@@ -15,7 +15,7 @@ import {
   isFinding,
   toCaseResult,
 } from './results.ts';
-import { type PlannedCase, type SeparateCase, type Stage, type StagePlan, groupIntoBoots } from './stages.ts';
+import { type PlannedCase, type SeparateCase, type Stage, type StagePlan } from './stages.ts';
 
 /** The progress of the stages. The `seconds` and `secondsLeft` are estimates of wall-clock time. */
 export type StageEvent =
@@ -94,12 +94,12 @@ export class StageRunner {
   #estimate({ cases, ...plan }: StagePlan): StageCost {
     const separate = cases.filter(isSeparateCase);
     const { measured, estimated } = this.#pace;
-    const boots = groupIntoBoots(cases.filter(isPackedCase)).length * (this.#options.first?.seconds ?? 0);
+    const boot = this.#options.first?.seconds ?? 0;
     return {
       ...plan,
       cases: cases.length,
       sites: countSites(cases),
-      seconds: separate.length === 0 ? boots + sumEstimates(cases) : (sumEstimates(cases) * measured) / estimated,
+      seconds: separate.length === 0 ? boot + sumEstimates(cases) : (sumEstimates(cases) * measured) / estimated,
       isPrepared: separate.some(({ request }) => request.prepared === true),
     };
   }
@@ -113,14 +113,8 @@ export class StageRunner {
     const cases = all.filter(isPackedCase);
     if (first === null || cases.length === 0) return [];
     const stage = new PackedStage({ ...this.#options, first });
-    try {
-      for (const group of groupIntoBoots(cases)) await stage.run(group);
-    } catch (error) {
-      this.#reportError(
-        error,
-        [...stage.results.values()].some(({ result }) => isFinding(result)),
-      );
-    }
+    const hasFindings = (): boolean => [...stage.results.values()].some(({ result }) => isFinding(result));
+    await stage.run(cases).catch((error: unknown) => this.reportError(error, hasFindings()));
     const results = cases
       .flatMap((one) => stage.results.get(one) ?? [])
       .map(({ request, result, run }) => findings.add(request, result, run));
@@ -143,10 +137,10 @@ export class StageRunner {
       done += caseOf(index).seconds;
       observer.emit({ type: 'case-finished', result, secondsLeft: (secondsSince(start) * (total - done)) / done });
     };
-    const onError = (error: unknown): void => this.#reportError(error, true);
+    const onError = (error: unknown): void => this.reportError(error, true);
     const runners = pool.runners((index) => caseOf(index).request, undefined, { signal });
     await runInOrder({ first: 0, count: cases.length, isOutOfTime, onResult, onError }, runners, signal).catch(
-      (error: unknown) => this.#reportError(error, findings.list().length > 0),
+      (error: unknown) => this.reportError(error),
     );
     this.#pace.measured += secondsSince(start);
     this.#pace.estimated += done;
@@ -154,7 +148,7 @@ export class StageRunner {
   }
 
   /** If the sweep already has findings, the error is only a note, so that the findings are still shown. */
-  #reportError(error: unknown, hasFindings: boolean): void {
+  reportError(error: unknown, hasFindings: boolean = this.#options.findings.list().length > 0): undefined {
     if (!hasFindings) throw error;
     note(this.#options.observer, `The remaining cases could not be run. ${messageOf(error)}`);
   }

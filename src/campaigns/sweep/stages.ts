@@ -116,18 +116,6 @@ export const unknownSite = (text: string, advice = ''): UsageError =>
     `No site matches "${text}". Give a site from the table that --list prints, or a part of the text beside it.${advice}`,
   );
 
-/** The most cases that share a boot. A longer boot would save little, and could not be spread over shards. */
-const maxCasesPerBoot = 100;
-
-/**
- * Divides packed cases into groups, each of which starts with a boot of its own. The cases take turns, so that the sites
- * of first use, of which a boot reaches only a few, are spread over all groups.
- */
-export function groupIntoBoots(cases: readonly PackedCase[]): readonly (readonly PackedCase[])[] {
-  const count = Math.ceil(cases.length / maxCasesPerBoot);
-  return Array.from({ length: count }, (_, group) => cases.filter((_one, index) => index % count === group));
-}
-
 /** @throws UsageError unless the disk cases can be swept with this selection. */
 export function checkDiskCases(all: readonly SweepCase[], { site = [], skipSite = [] }: Selection): void {
   if (all.length === 0)
@@ -147,18 +135,19 @@ export function planStages(
   { site, skipSite = [], shard, stages = Infinity }: Selection,
 ): { readonly plans: readonly StagePlan[]; readonly listId: string } {
   // Select the sites before assigning stages. Otherwise a crash at a selected site could be postponed as the duplicate
-  // of a crash that is not run. Without the baseline of the later stages, no selected site of theirs was tested.
+  // of a crash that is not run. A failed baseline of the later stages always counts, because none of their
+  // sites could then be tested.
   const wanted = all.filter(
     (one) =>
-      (one.siteId === concurrentCalls.id || (site?.some((text) => matches(one, text)) ?? true)) &&
-      !skipSite.some((text) => matches(one, text)),
+      one.siteId === concurrentCalls.id ||
+      ((site?.some((text) => matches(one, text)) ?? true) && !skipSite.some((text) => matches(one, text))),
   );
   const selected = [
     ...wanted.filter(isMessageCase).map((one, order) => (isPackedCase(one) ? { ...one, order } : one)),
     ...assignStages(wanted.flatMap((one) => (isMessageCase(one) ? [] : one))),
   ];
   const [first] = selected;
-  if (first !== undefined && first.stage > stages)
+  if (first !== undefined && !isMessageCase(first) && first.stage > stages)
     throw new UsageError(
       `The first case of these call sites is in stage ${first.stage}. Raise --stages, or remove it.`,
     );

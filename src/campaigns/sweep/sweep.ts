@@ -5,7 +5,7 @@
  */
 import { availableParallelism } from 'node:os';
 import { type Definitions, listReadySystems } from '../../catalogue/configuration.ts';
-import { StartupError, UsageError } from '../../core/errors.ts';
+import { Interruption, StartupError, UsageError } from '../../core/errors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Test, survivalOf } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
@@ -65,6 +65,7 @@ export async function sweep(
   const common = { setup, baseline: first.run, hasBaselinePassed: true };
   if (options.list === true) {
     const all = [...plans, ...((await first.planLaterStages?.()) ?? [])];
+    if (signal.aborted) throw new Interruption('Interrupted before the cases were listed.');
     const listed = all.flatMap((plan) => (plan.isSkipped ? [] : plan.cases));
     return { ...common, results: noResults, saved: [], shrunk: null, listed, seconds: secondsSince(start) };
   }
@@ -75,7 +76,9 @@ export async function sweep(
   const running = { setup, pool, jobs, findings, observer, failOn, isOutOfTime, signal };
   const runner = new StageRunner({ ...running, first: first.boot });
   const goesOn = await runner.run(plans, first.planLaterStages !== undefined);
-  const later = goesOn ? await first.planLaterStages?.() : undefined;
+  const later = goesOn
+    ? await first.planLaterStages?.().catch((error: unknown) => runner.reportError(error))
+    : undefined;
   if (later !== undefined && !signal.aborted) await runner.run(later, false);
   // The later stages of a network sweep have no list of cases unless they have started.
   const unlisted = first.boot === null || (later !== undefined && !signal.aborted) ? [] : stageNumbers.slice(1);

@@ -7,7 +7,7 @@ export interface Progress {
   readonly counts: { readonly ok: number; readonly fail: number; readonly info: number };
   /** Descriptions of the active faults, such as `partition n3 | n1 n2 n4 n5`. */
   readonly active: readonly string[];
-  /** Seconds remaining in the main phase. */
+  /** Seconds remaining in the main phase. Infinity if a director ends that phase. */
   readonly left: number;
 }
 

@@ -35,6 +35,8 @@ export interface BootPlan {
 /** A case that has run. Its period starts where that of the previous case ends. */
 export interface CaseRecord {
   readonly case: PackedCase;
+  /** The moment at which the case's message was sent, if it has one. */
+  readonly moments: readonly Moment[];
   /** The range of the period's events in the history. */
   readonly from: number;
   readonly to: number;
@@ -82,13 +84,15 @@ export class BootProgram {
   readonly #controls: RunControls;
   readonly #plan: BootPlan;
   readonly #pending: Set<PackedCase>;
-  /** Whether the system finishes its work in the background. Such workloads have no keys. */
+  /** The time that the system has for its background work, if the workload allows for any. It then has no keys. */
   readonly #deadline: Duration | undefined;
   /** Null while a case is being checked. */
   #moment: Moment | null = null;
   #roundsOnKey = 0;
   #isWarm = false;
   #lastCall: SentCall | null = null;
+  /** The case that has had its fault, but has no record yet. */
+  #current: PackedCase | null = null;
   #isStopped = false;
 
   constructor(controls: RunControls, plan: BootPlan) {
@@ -110,8 +114,18 @@ export class BootProgram {
 
   *run(): Steps {
     yield* this.#plan.rounds === null ? this.#list() : this.#runCases(this.#plan.rounds);
-    // A run in which no job ever ran, or no call succeeded outside a fault, would be inconclusive.
-    if (!this.#isStopped) yield* this.#round();
+    // A run in which no call succeeded outside a fault, or no job ever ran, would be inconclusive. But a further call
+    // could also repair what the last case has left undone, for example by waking a worker.
+    const last = this.records.at(-1);
+    const needsJob = last?.moments[0] === 'first' && this.#controls.test.workload.sharesState !== true;
+    const hasClosed = this.rounds > 0;
+    if (!this.#isStopped && !hasClosed && (last?.hasSettled !== false || needsJob)) yield* this.#round();
+  }
+
+  /** Must be called when the run has ended. A case can end it early, for example by making a service spin. */
+  close(): void {
+    const one = this.#current ?? this.faults.fired;
+    if (one !== null) this.#record(one, one.moments, { hasSettled: false, checkedFrom: Infinity });
   }
 
   *#list(): Steps {
@@ -137,7 +151,8 @@ export class BootProgram {
     // A slow worker may send its steady messages only once the clients are idle.
     yield* this.#repeat(['idle', 'steady'], () => this.#idle());
     yield* this.#repeat(['reconnect'], () => this.#reconnect());
-    for (const one of this.#select(null)) if (!this.#isStopped) yield* this.#runWithoutMessage(one);
+    for (const one of this.#pending)
+      if (one.moments.length === 0 && !this.#isStopped) yield* this.#runWithoutMessage(one);
   }
 
   /** Repeats the steps for as long as they reach a pending case of these moments. */
@@ -148,8 +163,10 @@ export class BootProgram {
     }
   }
 
-  #select(...wanted: readonly (Moment | null)[]): readonly PackedCase[] {
-    return this.#isStopped ? [] : [...this.#pending].filter(({ moment }) => wanted.includes(moment));
+  #select(...wanted: readonly Moment[]): readonly PackedCase[] {
+    return this.#isStopped
+      ? []
+      : [...this.#pending].filter(({ moments }) => wanted.some((one) => moments.includes(one)));
   }
 
   /**
@@ -183,10 +200,11 @@ export class BootProgram {
     }
     const one = faults.fired;
     [this.#moment, faults.armed, faults.fired] = [null, [], null];
+    this.#current = one;
     if (one === null) return false;
     yield* one.problem.effect === 'hold' ? this.#hold() : [pause];
     yield* this.#heal();
-    yield* this.#complete(one);
+    yield* this.#complete(one, one.moments.includes(moment) ? [moment] : one.moments);
     return true;
   }
 
@@ -236,7 +254,7 @@ export class BootProgram {
     yield nanoseconds(hold - end);
     const held = this.#lastCall?.call;
     const again = held === undefined ? [] : [{ f: held.f, value: held.value }];
-    const wishes = [...again, ...this.clients.functions.map((f) => ({ f }))];
+    const wishes = [...again, ...this.clients.functions.flatMap((f) => (f === held?.f ? [] : { f }))];
     for (const wish of wishes) {
       this.clients.call(wish);
       yield nanoseconds(Math.floor(end / wishes.length));
@@ -250,17 +268,18 @@ export class BootProgram {
 
   *#runWithoutMessage(one: PackedCase): Steps {
     const { repeats } = one;
+    this.#current = one;
     yield* this.#round();
     if (repeats === undefined) yield* this.#resetAllConnections();
     else for (let count = 0; count < repeatedCalls; count++) yield* this.#call({ f: repeats.f, repeat: repeats.when });
     if (repeats === undefined) yield* this.#round();
-    yield* this.#complete(one);
+    yield* this.#complete(one, []);
   }
 
   /** Lets the system recover from a case, and records the case. Stops the boot if later cases could not be trusted. */
-  *#complete(one: PackedCase): Steps {
+  *#complete(one: PackedCase, moments: readonly Moment[]): Steps {
     const { journal, test } = this.#controls;
-    const { to: from = 0, faults: [, firstFault] = [0, 0] } = this.records.at(-1) ?? {};
+    const from = this.records.at(-1)?.to ?? 0;
     yield one.isDurable ? times.aftermath : times.gap;
     const check = this.#deadline === undefined ? this.#awaitService(one) : this.#awaitWork(from, this.#deadline);
     const { hasSettled, checkedFrom } = yield* check;
@@ -270,15 +289,21 @@ export class BootProgram {
     if (!hasSettled && this.#deadline !== undefined && test.workload.sharesState !== true && this.#pending.size > 1) {
       const next = journal.events.length;
       isUsable =
-        one.moment === 'first' || ((yield* this.#round()) && (yield* this.#awaitWork(next, this.#deadline)).hasSettled);
+        moments[0] === 'first' || ((yield* this.#round()) && (yield* this.#awaitWork(next, this.#deadline)).hasSettled);
     }
-    const faults = [firstFault, this.faults.count] as const;
-    this.records.push({ case: one, from, to: journal.events.length, faults, checkedFrom, hasSettled });
-    this.#pending.delete(one);
+    this.#record(one, moments, { hasSettled, checkedFrom });
     this.#plan.onCase?.(one);
     this.#isStopped = this.#pending.size > 0 && (!isUsable || this.#plan.shouldStop?.() === true);
     this.rounds = 0;
     this.#replaceKeys();
+  }
+
+  #record(one: PackedCase, moments: readonly Moment[], check: Check): void {
+    const last = this.records.at(-1);
+    const [from, to] = [last?.to ?? 0, this.#controls.journal.events.length];
+    this.records.push({ case: one, moments, from, to, faults: [last?.faults[1] ?? 0, this.faults.count], ...check });
+    this.#pending.delete(one);
+    this.#current = null;
   }
 
   /** Reads the case's key until the system serves again. After a durable message, it then writes the key again too. */

@@ -17,7 +17,7 @@ import { type BootPlan, BootProgram } from './boot-program.ts';
 import { perform } from './pacing.ts';
 
 /** Whether the boot has checked the claims, and found no violation. */
-export const hasPassed = ({ run }: Boot): boolean => hasCheckedClaims(seedResult(run, []));
+export const hasKeptClaims = ({ run }: Boot): boolean => hasCheckedClaims(seedResult(run, []));
 
 export interface Boot extends Pick<BootProgram, 'records' | 'sightings' | 'rounds'> {
   readonly test: Test;
@@ -55,7 +55,9 @@ export async function runBoot(
   };
   const startedAt = performance.now();
   const onMessage = (message: SentMessage): void => program?.observe(message);
+  // The program collects the messages itself, so the listing covers no time.
   const { run } = await runListing(setup, { request: directed, end: 0, onMessage, director, recorder }, signal);
+  program?.close();
   const script = {
     ...(program?.faults.armEarlier(recorder.script()) ?? recorder.script()),
     needsSuccess: true as const,

@@ -19,17 +19,14 @@ import { type Test, survivalOf } from '../../../run/plan/plan.ts';
 import type { MessageTarget } from '../message-target.ts';
 
 /**
- * The situations through which each boot takes the system. If a site occurs in several, it gets its faults in the one
- * that comes first in this list, because the earlier ones are cheaper to repeat.
+ * The situations through which each boot takes the system.
  *
+ * - `first`: the first calls after the boot, or on a new key.
  * - `steady`: a call on a key that has been used before.
  * - `idle`: no call is in progress.
  * - `reconnect`: the first calls after a reset of all connections.
- * - `first`: the first calls after the boot, or on a new key.
  */
-export const moments = ['steady', 'idle', 'reconnect', 'first'] as const;
-
-export type Moment = (typeof moments)[number];
+export type Moment = 'first' | 'steady' | 'idle' | 'reconnect';
 
 /** One occurrence of a site. */
 export interface Sighting {
@@ -42,15 +39,18 @@ export interface PackedCase extends MessageTarget {
   readonly stage: 1;
   /** The case's position among those of all shards. */
   readonly order?: number;
-  /** When the case's message is sent. Null if the case waits for no message. */
-  readonly moment: Moment | null;
+  /**
+   * When the case waits for its message. Empty if it waits for none. `first` is listed only if the message occurs at no
+   * other moment, because a first use may take a new boot.
+   */
+  readonly moments: readonly Moment[];
   /** Set if the fault must hit an occurrence of the site that may change durable data. */
   readonly isDurable: boolean;
   /** Set if the case has no fault, and instead repeats the calls of an idempotent function. */
   readonly repeats?: { readonly f: string; readonly when: PlannedRepeat };
 }
 
-export const isPackedCase = (one: object): one is PackedCase => 'moment' in one;
+export const isPackedCase = (one: object): one is PackedCase => 'moments' in one;
 
 /** Whether the message's receiver is a node. The test's clients and the other services cannot be killed. */
 export const hasNodeAsReceiver = ({ to, link }: SentMessage): boolean => to === link?.[1];
@@ -68,11 +68,11 @@ export function planPackedCases({ test, sightings, ...listed }: Listed): readonl
   if (sightings.length === 0) throw new UsageError('The nodes sent no message over TCP, so there is nothing to sweep.');
   const mayKill = survivalOf(test) !== 'nothing';
   const seconds = { boot: listed.seconds, round: listed.seconds / (listed.rounds + roundsPerBoot) };
-  const common = { stage: 1, formerIds: [], moment: null, isDurable: false, seconds: 2 * seconds.round } as const;
+  const common = { stage: 1, formerIds: [], moments: [], isDurable: false, seconds: 2 * seconds.round } as const;
   const atSites = [...groupBy(sightings, ({ site }) => site.id).values()].flatMap((all): readonly PackedCase[] => {
     const durable = all.filter(({ site }) => site.role === 'durable');
     const targets = durable.length > 0 ? durable : all;
-    const moment = moments.find((name) => targets.some((one) => one.moment === name)) ?? 'first';
+    const later = [...new Set(targets.flatMap(({ moment }) => (moment === 'first' ? [] : moment)))];
     const site = toStoredSite(all[0].site);
     const formerIds = [...new Set(all.flatMap((one) => one.site.formerIds))];
     const isKillable = mayKill && site.reply !== undefined && durable.some(({ message }) => hasNodeAsReceiver(message));
@@ -84,9 +84,9 @@ export function planPackedCases({ test, sightings, ...listed }: Listed): readonl
       siteId: site.id,
       formerIds,
       problem: { type: 'message', site, effect },
-      moment,
+      moments: later.length > 0 ? later : ['first'],
       isDurable: durable.length > 0,
-      seconds: common.seconds + seconds.boot * (moment === 'first' ? bootsPerCase.first : bootsPerCase[effect]),
+      seconds: common.seconds + seconds.boot * (later.length === 0 ? bootsPerCase.first : bootsPerCase[effect]),
     }));
   });
   const repeats = listRepeats(test).map((one): PackedCase => {
@@ -107,9 +107,11 @@ const bootsPerCase = { first: 0.3, kill: 0.15, hold: 0.1, reset: 0.005 };
 const roundsPerBoot = 30;
 
 /** Most known bugs appear when the reply to a durable write is lost. */
-function rank({ problem: { site, effect }, moment, isDurable }: PackedCase): number {
+function rank({ problem: { site, effect }, moments, isDurable }: PackedCase): number {
   const byEffect = { none: 0, reset: site.reply === undefined ? 2 : 0, kill: 1, hold: 3 };
-  return byEffect[effect] + (site.reply === 'empty' ? 2.5 : 0) + (isDurable ? 0 : 10) + (moment === 'steady' ? 0 : 20);
+  return (
+    byEffect[effect] + (site.reply === 'empty' ? 2.5 : 0) + (isDurable ? 0 : 10) + (moments.includes('steady') ? 0 : 20)
+  );
 }
 
 type Repeats = NonNullable<PackedCase['repeats']>;

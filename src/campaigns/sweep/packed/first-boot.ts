@@ -1,5 +1,7 @@
 /** The first boot of a network sweep. It has no cases, and lists the messages between the services. */
+import { operationsIn } from 'knossos-ts';
 import { UsageError } from '../../../core/errors.ts';
+import { groupBy } from '../../../core/group-by.ts';
 import { seconds } from '../../../core/time.ts';
 import { keyType } from '../../../run/judge/consistency.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
@@ -10,7 +12,7 @@ import { withLoad } from '../baseline.ts';
 import { canPlan } from '../listing.ts';
 import { defaultHold, defaultListingTime, withTimeouts } from '../message-fault.ts';
 import type { BootPlan } from './boot-program.ts';
-import { type Boot, hasPassed, runBoot } from './boot.ts';
+import { type Boot, hasKeptClaims, runBoot } from './boot.ts';
 
 export interface FirstBoot extends Boot {
   /** The request and the plan of the other boots. */
@@ -18,12 +20,21 @@ export interface FirstBoot extends Boot {
   readonly plan: Omit<BootPlan, 'cases'>;
 }
 
+/**
+ * Whether the other boots can build on this one. It is too short for the usual minimum number of successful calls, but
+ * each function must have worked once. Otherwise its messages would be missing from the sweep.
+ */
+export function hasListedSites(boot: Boot): boolean {
+  const calls = groupBy(operationsIn(boot.run.history), ({ f }) => f);
+  return hasKeptClaims(boot) && [...calls.values()].every((own) => own.some(({ type }) => type === 'ok'));
+}
+
 /** A hold needs a client for the held call, and some for the calls that compete with it. */
 const minClients = 4;
 
 /**
- * Starts from prepared data folders and resets all connections once. If that boot does not pass, it is repeated without
- * the reset, and then from empty folders.
+ * Starts from prepared data folders and resets all connections once. If that boot does not pass, it is repeated from
+ * empty folders, and then without the reset.
  */
 export async function runFirstBoot(
   setup: Setup,
@@ -36,23 +47,25 @@ export async function runFirstBoot(
     const boot = await runBoot(setup, request, { ...times, cases: [], rounds: null, listsReconnect }, signal);
     return { ...boot, base: request(), plan: { ...times, rounds: boot.rounds } };
   };
-  const isFinal = (boot: FirstBoot | null): boot is FirstBoot => boot !== null && (signal.aborted || hasPassed(boot));
+  const isFinal = (boot: FirstBoot): boolean => signal.aborted || hasListedSites(boot);
   const canPrepare = canPlan({ ...setup, request: { ...setup.request, prepared: true } });
   const prepared = canPrepare ? await list(true, true).catch(ignoreUsageError) : null;
-  if (isFinal(prepared)) return prepared;
+  if (prepared !== null && isFinal(prepared)) return prepared;
+  const empty = await list(undefined, true);
+  if (isFinal(empty)) {
+    if (prepared !== null && !signal.aborted) note(setup.observer, startsEmpty);
+    return empty;
+  }
   const plain = await list(undefined, false);
-  if (!hasPassed(plain) || signal.aborted) return plain;
-  const withReset = await list(undefined, true);
-  if (!isFinal(withReset))
-    note(
-      setup.observer,
-      'The messages of reconnecting are not swept, because a run with a reset of all connections did not pass.',
-    );
-  else if (canPrepare)
-    note(setup.observer, 'Each boot starts from empty data folders, because a run from prepared ones did not pass.');
-  return isFinal(withReset) ? withReset : plain;
+  if (hasListedSites(plain)) note(setup.observer, omitsReconnecting);
+  return plain;
 }
 
+const startsEmpty = 'Each boot starts from empty data folders, because a run from prepared ones did not pass.';
+const omitsReconnecting =
+  'The messages of reconnecting are not swept, because a run with a reset of all connections did not pass.';
+
+/** Some projects cannot be prepared. Any other mistake shows again in the boot from empty folders. */
 const ignoreUsageError = (error: unknown): null | Promise<never> =>
   error instanceof UsageError ? null : Promise.reject(error);
 

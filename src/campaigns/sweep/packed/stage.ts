@@ -7,9 +7,10 @@ import type { PlanRequest } from '../../../run/plan/expand.ts';
 import type { Observer } from '../../events.ts';
 import type { Setup } from '../../run-test.ts';
 import { type SeedResult, isFailing, seedResult } from '../../seeds/seed-result.ts';
+import { placeOf } from '../message-target.ts';
 import { type CaseResult, isFinding, toCaseResult } from '../results.ts';
 import type { CaseRecord } from './boot-program.ts';
-import { type Boot, hasPassed, runBoot } from './boot.ts';
+import { type Boot, hasKeptClaims, runBoot } from './boot.ts';
 import type { PackedCase } from './cases.ts';
 import type { FirstBoot } from './first-boot.ts';
 import { findSuspects } from './suspects.ts';
@@ -42,15 +43,21 @@ export class PackedStage {
   readonly results: Map<PackedCase, PackedResult> = new Map();
   readonly #options: PackedStageOptions;
   readonly #tried = new Set<PackedCase>();
+  /** The most promising case that is a finding on its own, by its place and symptom. */
+  readonly #confirmed = new Map<string | undefined, PackedResult>();
   #boots = 0;
 
   constructor(options: PackedStageOptions) {
     this.#options = options;
   }
 
+  get #isOutOfTime(): boolean {
+    return this.#options.isOutOfTime?.() === true;
+  }
+
   /** Boots until every case has run, or until a boot reaches none of the remaining ones. */
   async run(cases: readonly PackedCase[]): Promise<void> {
-    for (let left = cases; left.length > 0 && this.#options.isOutOfTime?.() !== true;) {
+    for (let left = cases; left.length > 0 && !this.#isOutOfTime;) {
       const boot = await this.#boot(left);
       if (boot === null) return;
       if (boot.records.length === 0) {
@@ -74,18 +81,20 @@ export class PackedStage {
       this.#tried.add(one);
     };
     const plan = { ...first.plan, cases, onCase, shouldStop: suspect === undefined ? isOutOfTime : undefined };
-    const boot = await runBoot(setup, () => first.base, plan, signal);
+    const boot = await runBoot(setup, () => first.base, plan, signal).catch((error: unknown) =>
+      signal.aborted ? null : Promise.reject(error),
+    );
     return signal.aborted ? null : boot;
   }
 
   async #judge(boot: Boot): Promise<void> {
-    const { records: suspects, areOthersChecked } = await findSuspects(boot);
+    const { records: suspects, violations, crashes, areOthersChecked } = await findSuspects(boot);
     const others = boot.records.filter((one) => !suspects.includes(one));
-    const haveOthersPassed = hasPassed(boot) || areOthersChecked;
+    const haveOthersPassed = hasKeptClaims(boot) || areOthersChecked;
     if (haveOthersPassed) for (const record of others) this.#record(record.case, boot, record, passed);
-    for (const { case: one } of suspects) {
-      const own = await this.#boot([one], one);
-      if (own !== null) this.#recordOwnRun(one, own);
+    for (const record of suspects.toSorted((one, other) => orderOf(one.case) - orderOf(other.case))) {
+      const crash = haveOthersPassed && record.hasSettled ? crashes.get(record) : undefined;
+      await this.#confirm(record, boot, violations.get(record) ?? crash);
     }
     if (!haveOthersPassed) {
       // Without a suspect, find the case that did the harm by bisection.
@@ -94,33 +103,64 @@ export class PackedStage {
       await this.run(cases.slice(0, half));
       await this.run(cases.slice(half));
     }
-    await this.#explainFailure(boot, suspects);
+    const harmful = suspects.filter((one) => violations.has(one) || !one.hasSettled);
+    if (isFailing(boot.run.report.outcome)) await this.#explainFailure(boot, harmful);
   }
 
-  /** Reports a boot whose failure none of its cases causes alone. */
-  async #explainFailure(boot: Boot, suspects: readonly CaseRecord[]): Promise<void> {
-    const outcomeOf = (record: CaseRecord): string | undefined => this.results.get(record.case)?.result.outcome;
-    if (!isFailing(boot.run.report.outcome) || boot.records.some((one) => outcomeOf(one) === undefined)) return;
-    const innocent = boot.records.filter((one) => outcomeOf(one) !== 'failed');
-    const isUnexplained = innocent.length === boot.records.length;
-    const blamed = suspects.find((one) => innocent.includes(one)) ?? (isUnexplained ? innocent.at(-1) : undefined);
-    if (blamed === undefined) return;
-    // The run needs no case after the blamed one, unless the failure shows only with it.
-    const needed = innocent.slice(0, innocent.indexOf(blamed) + 1).map((one) => one.case);
-    const shorter = needed.length === boot.records.length ? boot : await this.#boot(needed, blamed.case);
-    const shown = [shorter, isUnexplained ? boot : null].find((one) => one && isFailing(one.run.report.outcome));
-    if (shown === null || shown === undefined) return;
-    const record = shown.records.find((one) => one.case === blamed.case) ?? shown.records.at(-1);
-    const { result, ...rest } = this.#record(record?.case ?? blamed.case, shown, record);
-    const others = shown.records.length - 1;
-    const fault = others < 1 ? result.fault : `${result.fault}, in a run with ${pluralize(others, 'other case')}`;
-    this.results.set(rest.one, { ...rest, result: { ...result, fault } });
-    this.#options.observer.emit({ type: 'case-confirmed', result: { ...result, fault } });
+  /**
+   * Runs a suspect on its own. One bug often shows in many cases, and a boot for each would take longer than the rest of
+   * the stage. A case therefore needs none if a more promising case has confirmed the same symptom at the same place.
+   */
+  async #confirm(record: CaseRecord, boot: Boot, symptom: string | undefined): Promise<void> {
+    const one = record.case;
+    const key = symptom && JSON.stringify([placeOf(one.problem.site), symptom]);
+    const alike = this.#confirmed.get(key);
+    if (alike !== undefined && orderOf(alike.one) < orderOf(one)) {
+      const { kind, headline, cause, undecidable, coverage } = alike.run;
+      const packed = this.#record(one, boot, record, { kind, headline, cause, undecidable, coverage });
+      if (isFailing(alike.run)) this.results.set(one, { ...packed, result: { ...packed.result, isUnconfirmed: true } });
+      return;
+    }
+    // When the time is up, one finding is enough.
+    if (this.#isOutOfTime && [...this.results.values()].some(({ result }) => isFinding(result))) return;
+    const own = await this.#boot([{ ...one, moments: record.moments }], one);
+    if (own === null) return;
+    const packed = this.#recordOwnRun(one, own);
+    if (key !== undefined && isFinding(packed.result)) this.#confirmed.set(key, packed);
   }
 
-  #recordOwnRun(one: PackedCase, boot: Boot): void {
-    const { result } = this.#record(one, boot, boot.records[0]);
-    if (isFinding(result)) this.#options.observer.emit({ type: 'case-confirmed', result });
+  /**
+   * Reports the failures of a boot that no case causes alone. `harmful` has the cases in which harm was seen. If such a
+   * case has passed on its own, it runs again together with the earlier cases that have passed too.
+   */
+  async #explainFailure(boot: Boot, harmful: readonly CaseRecord[]): Promise<void> {
+    const hasFailed = (record: CaseRecord): boolean => this.results.get(record.case)?.result.outcome === 'failed';
+    for (const record of harmful) {
+      if (hasFailed(record) || this.#isOutOfTime) continue;
+      const needed = boot.records.slice(0, boot.records.indexOf(record) + 1).filter((one) => !hasFailed(one));
+      if (needed.length < 2) continue;
+      const cases = needed.map((one) => one.case);
+      const shared = needed.length === boot.records.length ? boot : await this.#boot(cases, record.case);
+      if (shared !== null && isFailing(shared.run.report.outcome)) this.#recordSharedRun(record.case, shared);
+    }
+    const blamed = harmful[0] ?? boot.records.at(-1);
+    if (blamed !== undefined && !boot.records.some(hasFailed)) this.#recordSharedRun(blamed.case, boot);
+  }
+
+  #recordSharedRun(one: PackedCase, boot: Boot): void {
+    const record = boot.records.find((other) => other.case === one);
+    const packed = this.#record(one, boot, record);
+    const others = boot.records.length - (record === undefined ? 0 : 1);
+    const fault = packed.result.fault && `${packed.result.fault}, in a run with ${pluralize(others, 'other case')}`;
+    const result = others === 0 ? packed.result : { ...packed.result, fault };
+    this.results.set(one, { ...packed, result });
+    this.#options.observer.emit({ type: 'case-confirmed', result });
+  }
+
+  #recordOwnRun(one: PackedCase, boot: Boot): PackedResult {
+    const packed = this.#record(one, boot, boot.records[0]);
+    if (isFinding(packed.result)) this.#options.observer.emit({ type: 'case-confirmed', result: packed.result });
+    return packed;
   }
 
   /** `record` is undefined if the boot has not reached the case. */
@@ -137,6 +177,8 @@ export class PackedStage {
     return packed;
   }
 }
+
+const orderOf = ({ order = 0 }: PackedCase): number => order;
 
 const passed = { kind: 'valid', reasons: [], cause: undefined, findings: [] } as const;
 

@@ -3,9 +3,11 @@
  * are checked apart from the others. The result is only a suspicion: a run of the case on its own decides.
  */
 import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
+import type { NodeId } from '../../../core/ids.ts';
 import { keysOfCall } from '../../../generators/final-reads.ts';
 import type { Property } from '../../../generators/workload.ts';
 import type { Call } from '../../../protocol/client.ts';
+import type { ModelReport } from '../../../report/run-report.ts';
 import { claimedProperty, modelReports } from '../../../run/judge/model-reports.ts';
 import { checkProperty, checkSettlement } from '../../../run/judge/property.ts';
 import type { Test } from '../../../run/plan/plan.ts';
@@ -16,6 +18,10 @@ import type { Boot } from './boot.ts';
 
 export interface Suspects {
   readonly records: readonly CaseRecord[];
+  /** The names of the violations that a case's own operations show. */
+  readonly violations: ReadonlyMap<CaseRecord, string>;
+  /** The nodes that exited in a case. */
+  readonly crashes: ReadonlyMap<CaseRecord, string>;
   /** Whether the other cases were checked apart from these, so that they have passed even if the boot has not. */
   readonly areOthersChecked: boolean;
 }
@@ -25,19 +31,29 @@ export async function findSuspects({ test, run, records }: Boot): Promise<Suspec
   const property = claimedProperty(test);
   const finalFrom = marksOf(history).find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index;
   const parts = finalFrom === undefined ? null : separateCases(test, history, records, finalFrom);
-  const isMasked = test.workload.sharesState === true && property !== undefined;
-  const harmful = new Set(isMasked ? findMaskedViolations(test, property, operationsIn(history), records) : []);
-  let isExplained = false;
-  for (const [record, events] of parts ?? [])
-    if (await violatesClaim(test, events)) {
-      harmful.add(record);
-      isExplained = true;
-    }
-  const hasCrashed = ({ faults }: CaseRecord): boolean =>
-    report.faults.slice(...faults).some(({ effects = [] }) => effects.some(({ kind }) => kind === 'crashed'));
+  const sharesState = test.workload.sharesState === true && property !== undefined;
+  const masked = sharesState ? findMaskedViolations(test, property, operationsIn(history), records) : [];
+  const violations = new Map<CaseRecord, string>();
+  for (const [record, events] of parts ?? []) {
+    const name = await nameViolations(test, events);
+    if (name !== '') violations.set(record, name);
+  }
+  // A broken invariant ends the boot, so the boot's verdict is about its last case.
+  const [last, verdict] = [records.at(-1), nameViolated(report.models)];
+  if (sharesState && last?.hasSettled === false && verdict !== '') violations.set(last, verdict);
+  const crashes = new Map<CaseRecord, string>();
+  for (const record of records) {
+    const effects = report.faults.slice(...record.faults).flatMap((fault) => fault.effects ?? []);
+    const nodes = effects.flatMap((effect) => (effect.kind === 'crashed' ? effect.node : []));
+    if (nodes.length > 0) crashes.set(record, nodes.map((node) => test.system.roleOf?.(node as NodeId) ?? node).join());
+  }
   return {
-    records: records.filter((one) => harmful.has(one) || !one.hasSettled || hasCrashed(one)),
-    areOthersChecked: isExplained && report.findings.length === 0 && records.at(-1)?.hasSettled === true,
+    records: records.filter(
+      (one) => violations.has(one) || masked.includes(one) || !one.hasSettled || crashes.has(one),
+    ),
+    violations,
+    crashes,
+    areOthersChecked: violations.size > 0 && report.findings.length === 0 && last?.hasSettled === true,
   };
 }
 
@@ -76,14 +92,20 @@ function separateCases(
   return parts;
 }
 
-/** `events` must have one mark, which starts the final phase. */
-async function violatesClaim(test: Test, events: readonly HistoryEvent[]): Promise<boolean> {
+/** Returns an empty string if the events satisfy the claims. They must have one mark, which starts the final phase. */
+async function nameViolations(test: Test, events: readonly HistoryEvent[]): Promise<string> {
   const [operations, finalFrom] = [operationsIn(events), events.findIndex(({ process }) => process === 'nemesis')];
   const { property } = checkProperty({ property: claimedProperty(test) }, operations, finalFrom, false);
   const eventual = checkSettlement(test.workload, operations, true, finalFrom);
-  const models = await modelReports({ test, events, faults: [], limits: trialLimits, property, ...eventual });
-  return models.some(({ judged, valid }) => judged && valid === false);
+  return nameViolated(await modelReports({ test, events, faults: [], limits: trialLimits, property, ...eventual }));
 }
+
+const nameViolated = (models: readonly ModelReport[]): string =>
+  models
+    .flatMap(({ model, judged, valid, refutation }) =>
+      judged && valid === false ? `${model} ${refutation?.name}` : [],
+    )
+    .join();
 
 /**
  * Finds the violations that earlier indeterminate operations would hide. An invariant must allow for both outcomes of
