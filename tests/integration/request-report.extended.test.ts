@@ -80,7 +80,7 @@ process attempt 2 succeeds
     const { out } = await project.harness(...flags, 'request `GET /set');
 
     expect(stepsIn(out)).toMatch(
-      /FAULT: delayed\nprocess calls increment\n[^]*GET \/set\/\*\/\* ← reply\n[^]*increment succeeds\n[^]*message is delivered\n[^]*VIOLATION/,
+      /FAULT: delayed\n[^]*process calls increment\n[^]*GET \/set\/\*\/\* ← reply\n[^]*increment succeeds\n[^]*message is delivered\n[^]*VIOLATION/,
     );
   });
 

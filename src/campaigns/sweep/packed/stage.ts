@@ -77,7 +77,7 @@ export class PackedStage {
     if (signal.aborted) return null;
     observer.emit({ type: 'boot-started', number: ++this.#boots, cases: cases.length, ...(suspect && { suspect }) });
     const onCase = (one: PackedCase): void => {
-      if (!this.#tried.has(one)) observer.emit({ type: 'case-tried', one });
+      if (suspect === undefined && !this.#tried.has(one)) observer.emit({ type: 'case-tried', one });
       this.#tried.add(one);
     };
     const plan = { ...first.plan, cases, onCase, shouldStop: suspect === undefined ? isOutOfTime : undefined };
