@@ -198,6 +198,13 @@ test('gives faults to the workers of an application, without waiting for them to
   expect(outcome(withJob, { quietFor: 999 })).toBe(entries);
 });
 
+test('finds the workers of an application whose replicas are separate services', () => {
+  const api = (name: string) => service(name, 'node api.js', [8080], { port: 8080, connectsTo: ['db'] });
+  const worker = service('worker', 'node worker.js', [], { connectsTo: ['db'], restartsAlways: true });
+  const services = [api('api1'), api('api2'), service('db', 'redis-server', [6379], { software: 'redis' }), worker];
+  expect(outcome(services, { quietFor: 6 })).toBe('api1:8080,api2:8080,db:6379:faults,worker:faults');
+});
+
 const exporter = service('exporter', 'exporter', [], { software: 'exporter', state: 'failed', isLooping: true });
 
 test.each<[string, ObservedMember, string]>([

@@ -382,18 +382,21 @@ const findWorkers = (
   findBackgroundServices(nodes, services).filter(({ restartsAlways }) => restartsAlways === true);
 
 /**
- * If all nodes are replicas of one service, they are taken to be the user's application. This function then returns the
- * application's background services: those that listen on no port, but connect to a server that the nodes need, such as
- * their database.
+ * If all nodes have the same image and command, they are taken to be replicas of the user's application. This function
+ * then returns the application's background services: those that listen on no port, but connect to a server that the
+ * nodes need, such as their database.
  */
 function findBackgroundServices(
   nodes: readonly ObservedMember[],
   services: readonly ObservedMember[],
 ): readonly ObservedMember[] {
-  const servers = new Set(nodes.map(({ service }) => service)).size === 1 ? findNeeded(nodes, services) : [];
+  const [first] = nodes;
+  if (first === undefined || !nodes.every((one) => areAlike(one, first, 'image', 'command'))) return [];
+  const servers = findNeeded(nodes, services);
+  const isStartingReplica = (one: ObservedMember): boolean =>
+    one.service === first.service || (nodes.length > 1 && areAlike(one, first, 'image', 'command'));
   return services.filter(
-    (one) =>
-      mayBeJob(one) && one.service !== nodes[0]?.service && servers.some(({ name }) => one.connectsTo.includes(name)),
+    (one) => mayBeJob(one) && !isStartingReplica(one) && servers.some(({ name }) => one.connectsTo.includes(name)),
   );
 }
 
