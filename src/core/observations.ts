@@ -86,7 +86,14 @@ type NodeObservation =
     }
   | { readonly kind: 'policy-restarts'; readonly service: string; readonly count: number; readonly exit: string }
   /** A node exited after a fault had affected a message, and was restarted. `fault` is the id of that fault. */
-  | { readonly kind: 'exit-after-message'; readonly node: NodeId; readonly fault: number; readonly exit: string }
+  | {
+      readonly kind: 'exit-after-message';
+      readonly node: NodeId;
+      readonly fault: number;
+      readonly exit: string;
+      /** Set if the exit code was 0. Some workers leave it to their restart policy to reconnect. */
+      readonly isClean?: true;
+    }
   /** A client sent a call of an idempotent function again, with the same id, to `node`. */
   | {
       readonly kind: 'repeated-call';

@@ -17,9 +17,12 @@ import { type ProgramEnd, maxOutputBytes } from './program-process.ts';
 export class ProgramError extends Error {
   override readonly name: string = 'ProgramError';
   readonly kind: 'protocol' | 'exit' | 'unsupported' | 'spin';
+  /** Whether the program has exited with code 0. */
+  readonly isClean: boolean;
 
-  constructor(kind: ProgramError['kind'], message: string) {
+  constructor(kind: ProgramError['kind'], message: string, isClean = false) {
     super(message);
+    this.isClean = isClean;
     this.kind = kind;
   }
 }

@@ -36,7 +36,7 @@ const columnOf: { readonly [Effect in CaseResult['effect']]: (typeof diskColumns
 type Cell = CaseOutcome | 'unstarted' | 'unconfirmed';
 
 const cellOf = (one: CaseResult): Cell =>
-  isUnstarted(one) ? 'unstarted' : one.isUnconfirmed === true ? 'unconfirmed' : one.outcome;
+  isUnstarted(one) ? 'unstarted' : one.isUnconfirmed === true && one.outcome === 'failed' ? 'unconfirmed' : one.outcome;
 
 /** The word that the table shows for each outcome of a case, and its meaning. The worst outcome comes first. */
 const cells: { readonly [Name in Cell]: readonly [word: string, meaning?: string] } = {

@@ -50,6 +50,12 @@ describe('a network sweep', { timeout: 600_000, ...needs(whyNoServers) }, () => 
     expect(out).toContain('exited with code 3');
   });
 
+  it('does not call an exit with code 0 a crash', async () => {
+    using project = smallService();
+    const { code, outcomes } = await sweepService(project, '--system counter --set mistake=quit --fail-on crash', add);
+    expect([code, outcomes]).toEqual([0, { ...passed, reset: 'exited' }]);
+  });
+
   it('shrinks a broken invariant to one fault and one operation', async () => {
     using project = smallService();
     const { code, out } = await sweepService(project, '--system shop --set mistake=retry,deadline=1', add);

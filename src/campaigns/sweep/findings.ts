@@ -47,7 +47,7 @@ export class SavedFindings implements AsyncDisposable {
    * interrupted.
    */
   add(request: PlanRequest, one: CaseResult, result: SeedResult): CaseResult {
-    if (!isFinding(one) || this.#saved.has(identifyFinding(one))) return one;
+    if (!isFinding(one) || one.isUnconfirmed === true || this.#saved.has(identifyFinding(one))) return one;
     const folder = saveOnlyPlan(this.#setup, request);
     const saved = { first: { ...one, folder: folder.name }, request, folder, result, run: null, error: null };
     this.#saved.set(identifyFinding(one), { ...saved, unfinished: folder });

@@ -8,9 +8,6 @@ import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
 /** How many seconds a message is delayed by default. This outlasts the common lease of 30 s. */
 export const defaultHold = 35;
 
-/** The default of `--time-limit`: for how many seconds a run that lists the sites waits for more of them. */
-export const defaultListingTime = 10;
-
 /**
  * A fault is armed up to this long before its message, so that it still precedes the message when shrinking shifts the
  * timing.

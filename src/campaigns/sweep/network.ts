@@ -23,7 +23,7 @@ import type { NetworkSweepOptions } from '../options.ts';
 import { type Setup, planTest } from '../run-test.ts';
 import { pause, withFaults, withLoad } from './baseline.ts';
 import { type Listing, canPrepare, runListing, tryBaseline } from './listing.ts';
-import { defaultHold, defaultListingTime, lead, toMessageFault, withTimeouts } from './message-fault.ts';
+import { defaultHold, lead, toMessageFault, withTimeouts } from './message-fault.ts';
 import { concurrentCalls } from './message-target.ts';
 import type { MessageCase } from './stages.ts';
 
@@ -32,6 +32,8 @@ const times = {
    * Messages before this time are poor targets, because the first operations only open connections and find no data.
    */
   warmUp: seconds(1),
+  /** The default length of the workload before all connections are reset, in seconds. */
+  steady: 10,
   recovery: seconds(3),
   /** How long the clients go on after a fault. */
   aftermath: seconds(2),
@@ -64,7 +66,7 @@ export async function runNetworkBaseline(
   { hold = defaultHold }: Pick<NetworkSweepOptions, 'hold'>,
   signal: AbortSignal,
 ): Promise<NetworkBaseline> {
-  const { seed, timeLimit = defaultListingTime } = setup.request;
+  const { seed, timeLimit = times.steady } = setup.request;
   const { nodes } = planTest(setup, seed).plan;
   const resetAt = seconds(timeLimit);
   const links = nodes.flatMap((from) => nodes.map((to): Link => [from, to]));

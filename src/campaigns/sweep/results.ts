@@ -52,7 +52,7 @@ interface CommonResult {
   readonly fault: string | null;
   /** The headline of a failure, or the reason for another outcome. */
   readonly text: string;
-  /** Set if the case failed in a boot that it shared, like another case that has failed in a run of its own. */
+  /** Set if the outcome is from a shared boot, because another case has had the same in a run of its own. */
   readonly isUnconfirmed?: true;
   /** The saved run's path in the results folder. Only the first case of each finding is saved. */
   readonly folder?: string;
@@ -164,7 +164,9 @@ export type Finding = readonly [first: CaseResult, ...CaseResult[]];
 export const listFindings = (cases: readonly CaseResult[]): readonly Finding[] =>
   findingOutcomes.flatMap((outcome) => [
     ...groupBy(
-      cases.filter((one) => one.outcome === outcome && isFinding(one)),
+      cases
+        .filter((one) => one.outcome === outcome && isFinding(one))
+        .toSorted((one, other) => Number(one.isUnconfirmed === true) - Number(other.isUnconfirmed === true)),
       identifyFinding,
     ).values(),
   ]);

@@ -524,7 +524,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
     this.#clients.reset(node);
     const at = this.#timeline.now();
     if (error instanceof ProgramError) {
-      if (error.kind === 'exit' && this.faults.excuseExit(node, error.message)) return this.#checkRestart(node);
+      if (error.kind === 'exit' && this.faults.excuseExit(node, error)) return this.#checkRestart(node);
       const { kind, message } = error;
       if (kind !== 'unsupported' && kind !== 'spin') this.#findings.push({ kind, node, at, text: message });
       else if (this.#failure === undefined)

@@ -32,6 +32,7 @@ import { LinkFaults } from './link-faults.ts';
 import { NodeFaults } from './node-faults.ts';
 import { PacketFaults } from './packet-faults.ts';
 import type { FaultHandler, SimulatedParts } from './parts.ts';
+import type { ProgramError } from '../program-error.ts';
 import { MessageFaults } from './server/message-faults.ts';
 import { ServerDiskFaults } from './server/server-disk-faults.ts';
 import { createServerMembership } from './server/server-membership.ts';
@@ -126,9 +127,9 @@ export class SimulatedFaults implements Faults {
    * Must be called when a node's program has exited. Returns true if the node will restart, because a fault explains
    * the exit or a restart policy covers it.
    */
-  excuseExit(node: NodeId, text: string): boolean {
+  excuseExit(node: NodeId, { message: text, isClean }: ProgramError): boolean {
     this.#calls?.exited(node, text);
-    this.#messages?.exited(node, text);
+    this.#messages?.exited(node, text, isClean);
     if (this.#serverMembers?.mayExit(node) === true) return true;
     if (this.#serverDisks?.excuseExit(node) === true) return true;
     if (this.#parts.servers?.stalls.explainsExit(node, text) === true) this.#parts.servers.expectRecovery(node);

@@ -368,7 +368,8 @@ export const diskSweepFlags = (choices: Choices): FlagsFor<DiskSweepArguments> =
 
 export const networkSweepFlags = (choices: Choices): FlagsFor<NetworkSweepArguments> =>
   sweepFlags(choices, inGroup('Cases', { hold }), {
-    timeLimit: 'how long to wait for rare messages, such as those of a periodic task, in virtual time (default 10s)',
+    timeLimit:
+      'how long to wait for rare messages, such as those of a periodic task, in virtual time (default 31s, and 10s in stages 2 and 3)',
     concurrency: '2n; stage 1 makes one call at a time',
     rate: '10; not used in stage 1',
     nodeCount: "the store's own number, or 3",

@@ -50,13 +50,13 @@ export function faultLog(marks: readonly MarkEvent[]): readonly LoggedFault[] {
       });
       continue;
     }
-    for (const { fault: id, node, exit } of mark.mark === 'remark'
+    for (const { fault: id, node, exit, isClean } of mark.mark === 'remark'
       ? ofKind(mark.observations ?? [], 'exit-after-message')
       : []) {
       const fault = faults.get(id);
       if (fault === undefined) continue;
       const healed = { ...fault.healed, text: exit.split('\n', 3).join(' ') };
-      faults.set(id, { ...fault, healed, effects: [...fault.effects, { kind: 'crashed', node }] });
+      faults.set(id, { ...fault, healed, effects: [...fault.effects, { kind: isClean ? 'exited' : 'crashed', node }] });
     }
     if (mark.mark !== 'begun' && mark.mark !== 'end' && mark.mark !== 'ended') continue;
     const fault = faults.get(mark.id);

@@ -180,6 +180,8 @@ export class BootProgram {
     const isFirst = this.#roundsOnKey === 0;
     const cases = isFirst ? onNewKey : [...first, ...steady];
     if (yield* this.#attempt(isFirst ? 'first' : 'steady', cases, this.#round())) return;
+    // Every later case follows a check of the invariants, whose reads may fill caches. So does the first one.
+    if (isFirst && this.#controls.test.workload.sharesState === true) yield* this.#awaitWork(0, nanoseconds(0));
     this.rounds++;
     this.#roundsOnKey++;
   }

@@ -10,7 +10,7 @@ import type { NetworkSweepOptions } from '../../options.ts';
 import { type Setup, planTest } from '../../run-test.ts';
 import { withLoad } from '../baseline.ts';
 import { canPlan } from '../listing.ts';
-import { defaultHold, defaultListingTime, withTimeouts } from '../message-fault.ts';
+import { defaultHold, withTimeouts } from '../message-fault.ts';
 import type { BootPlan } from './boot-program.ts';
 import { type Boot, hasKeptClaims, runBoot } from './boot.ts';
 
@@ -29,6 +29,9 @@ export function hasListedSites(boot: Boot): boolean {
   return hasKeptClaims(boot) && [...calls.values()].every((own) => own.some(({ type }) => type === 'ok'));
 }
 
+/** The default of `--time-limit`, in seconds. It outlasts the common periods of heartbeats and cleanup tasks. */
+const defaultIdleTime = 31;
+
 /** A hold needs a client for the held call, and some for the calls that compete with it. */
 const minClients = 4;
 
@@ -41,7 +44,7 @@ export async function runFirstBoot(
   { hold = defaultHold }: Pick<NetworkSweepOptions, 'hold'>,
   signal: AbortSignal,
 ): Promise<FirstBoot> {
-  const times = { idle: seconds(setup.request.timeLimit ?? defaultListingTime), hold: seconds(hold) };
+  const times = { idle: seconds(setup.request.timeLimit ?? defaultIdleTime), hold: seconds(hold) };
   const list = async (prepared: true | undefined, listsReconnect: boolean): Promise<FirstBoot> => {
     const request = (): PlanRequest => ({ ...withTimeouts(withSerialLoad(setup), hold), prepared });
     const boot = await runBoot(setup, request, { ...times, cases: [], rounds: null, listsReconnect }, signal);

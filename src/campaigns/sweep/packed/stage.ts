@@ -88,13 +88,13 @@ export class PackedStage {
   }
 
   async #judge(boot: Boot): Promise<void> {
-    const { records: suspects, violations, crashes, areOthersChecked } = await findSuspects(boot);
+    const { records: suspects, violations, crashed, areOthersChecked } = await findSuspects(boot);
     const others = boot.records.filter((one) => !suspects.includes(one));
     const haveOthersPassed = hasKeptClaims(boot) || areOthersChecked;
     if (haveOthersPassed) for (const record of others) this.#record(record.case, boot, record, passed);
     for (const record of suspects.toSorted((one, other) => orderOf(one.case) - orderOf(other.case))) {
-      const crash = haveOthersPassed && record.hasSettled ? crashes.get(record) : undefined;
-      await this.#confirm(record, boot, violations.get(record) ?? crash);
+      const hasOnlyCrashed = haveOthersPassed && record.hasSettled && crashed.includes(record);
+      await this.#confirm(record, boot, violations.get(record) ?? (hasOnlyCrashed ? 'crash' : undefined));
     }
     if (!haveOthersPassed) {
       // Without a suspect, find the case that did the harm by bisection.
@@ -109,16 +109,17 @@ export class PackedStage {
 
   /**
    * Runs a suspect on its own. One bug often shows in many cases, and a boot for each would take longer than the rest of
-   * the stage. A case therefore needs none if a more promising case has confirmed the same symptom at the same place.
+   * the stage. A case therefore needs none if another has confirmed the same symptom at the same place. A failure
+   * is reported with its most promising case, so that one is always confirmed.
    */
   async #confirm(record: CaseRecord, boot: Boot, symptom: string | undefined): Promise<void> {
     const one = record.case;
     const key = symptom && JSON.stringify([placeOf(one.problem.site), symptom]);
     const alike = this.#confirmed.get(key);
-    if (alike !== undefined && orderOf(alike.one) < orderOf(one)) {
+    if (alike !== undefined && (orderOf(alike.one) < orderOf(one) || !isFailing(alike.run))) {
       const { kind, headline, cause, undecidable, coverage } = alike.run;
       const packed = this.#record(one, boot, record, { kind, headline, cause, undecidable, coverage });
-      if (isFailing(alike.run)) this.results.set(one, { ...packed, result: { ...packed.result, isUnconfirmed: true } });
+      this.results.set(one, { ...packed, result: { ...packed.result, isUnconfirmed: true } });
       return;
     }
     // When the time is up, one finding is enough.

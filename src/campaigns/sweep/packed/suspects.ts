@@ -3,7 +3,6 @@
  * are checked apart from the others. The result is only a suspicion: a run of the case on its own decides.
  */
 import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
-import type { NodeId } from '../../../core/ids.ts';
 import { keysOfCall } from '../../../generators/final-reads.ts';
 import type { Property } from '../../../generators/workload.ts';
 import type { Call } from '../../../protocol/client.ts';
@@ -20,8 +19,8 @@ export interface Suspects {
   readonly records: readonly CaseRecord[];
   /** The names of the violations that a case's own operations show. */
   readonly violations: ReadonlyMap<CaseRecord, string>;
-  /** The nodes that exited in a case. */
-  readonly crashes: ReadonlyMap<CaseRecord, string>;
+  /** The cases in which a node has crashed. */
+  readonly crashed: readonly CaseRecord[];
   /** Whether the other cases were checked apart from these, so that they have passed even if the boot has not. */
   readonly areOthersChecked: boolean;
 }
@@ -41,18 +40,15 @@ export async function findSuspects({ test, run, records }: Boot): Promise<Suspec
   // A broken invariant ends the boot, so the boot's verdict is about its last case.
   const [last, verdict] = [records.at(-1), nameViolated(report.models)];
   if (sharesState && last?.hasSettled === false && verdict !== '') violations.set(last, verdict);
-  const crashes = new Map<CaseRecord, string>();
-  for (const record of records) {
-    const effects = report.faults.slice(...record.faults).flatMap((fault) => fault.effects ?? []);
-    const nodes = effects.flatMap((effect) => (effect.kind === 'crashed' ? effect.node : []));
-    if (nodes.length > 0) crashes.set(record, nodes.map((node) => test.system.roleOf?.(node as NodeId) ?? node).join());
-  }
+  const crashed = records.filter(({ faults }) =>
+    report.faults.slice(...faults).some(({ effects = [] }) => effects.some(({ kind }) => kind === 'crashed')),
+  );
   return {
     records: records.filter(
-      (one) => violations.has(one) || masked.includes(one) || !one.hasSettled || crashes.has(one),
+      (one) => violations.has(one) || masked.includes(one) || !one.hasSettled || crashed.includes(one),
     ),
     violations,
-    crashes,
+    crashed,
     areOthersChecked: violations.size > 0 && report.findings.length === 0 && last?.hasSettled === true,
   };
 }

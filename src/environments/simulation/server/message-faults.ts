@@ -76,12 +76,18 @@ export class MessageFaults implements FaultHandler<MessageFault> {
    * Records a node's exit if a fault has already affected a message, so that the node gets restarted. Must be called
    * whenever a node exits, before the simulation decides whether to restart it.
    */
-  exited(node: NodeId, exit: string): void {
+  exited(node: NodeId, exit: string, isClean: boolean): void {
     if (this.#last === null) return;
     this.#servers.expectRecovery(node);
     const key = `${this.#last} ${node}` as const;
     if (!this.#exits.has(key))
-      this.#exits.set(key, { kind: 'exit-after-message', node, fault: this.#last, exit: redact(exit) });
+      this.#exits.set(key, {
+        kind: 'exit-after-message',
+        node,
+        fault: this.#last,
+        exit: redact(exit),
+        ...(isClean && { isClean }),
+      });
   }
 
   #kill(id: FaultId, node: NodeId): void {

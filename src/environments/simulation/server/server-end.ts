@@ -16,7 +16,8 @@ export function toFailure(node: NodeId, end: ProgramEnd, log: string, isInImage:
 
 export function explainServerEnd(node: NodeId, end: ProgramEnd, output: string, isInImage: boolean): ProgramError {
   const failure = toFailure(node, end, output, isInImage);
-  if (failure !== null) return new ProgramError('exit', describeProblem(node, failure));
+  if (failure !== null)
+    return new ProgramError('exit', describeProblem(node, failure), end.kind === 'exit' && end.code === 0);
   // Report too much log output as a limitation of the simulation, and not as a protocol violation.
   const reason = `it wrote more than ${maxOutputBytes / 2 ** 20} MiB of output within a second`;
   return explainEnd(
