@@ -61,10 +61,9 @@ export class SweepProgress {
         return note(`Boot ${number}: ${printable(purpose)}`);
       }
       case 'case-confirmed':
-        state.found++;
         return note(`${formatFinding(event.result, options)} (site ${event.result.siteId})`);
       case 'case-tried':
-        return this.#count(`, in boot ${state.boot}`);
+        return this.#count(` tried, now in boot ${state.boot}`);
       case 'case-finished': {
         const { result, secondsLeft } = event;
         if (result.folder !== undefined) {
@@ -72,7 +71,7 @@ export class SweepProgress {
           note(`${formatFinding(result, options)} (case ${state.done + 1}, site ${result.siteId})`);
           note(field('saved', join(options.store ?? defaultResultsFolder, result.folder)));
         }
-        return this.#count(`, about ${formatEstimate(secondsLeft)} left`);
+        return this.#count(`, ${pluralize(state.found, 'result')}, about ${formatEstimate(secondsLeft)} left`);
       }
     }
   }
@@ -89,10 +88,8 @@ export class SweepProgress {
     const state = this.#state;
     if (++state.done === state.total || performance.now() < state.next) return;
     state.next = performance.now() + Math.max(this.#every, minInterval);
-    const { stage, done, total, found } = state;
-    this.#terminal.note(
-      `Stage ${stage}: ${formatCount(done)} of ${pluralize(total, 'case')}, ${pluralize(found, 'result')}${ending}`,
-    );
+    const { stage, done, total } = state;
+    this.#terminal.note(`Stage ${stage}: ${formatCount(done)} of ${pluralize(total, 'case')}${ending}`);
   }
 }
 
