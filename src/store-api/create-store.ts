@@ -107,7 +107,6 @@ export function createStore<C extends StoreClient>(
     isReady: (opened) => isReady(store, asConnection(opened)),
     ...adaptHooks(store),
     client: (context) => new RoutingClient(context, context.nodes.filter(servesClients), store.idempotent),
-    idempotent: Object.entries(store.idempotent ?? {}).flatMap(([name, time]) => (time === undefined ? [] : name)),
     claims({ values }, nodes) {
       checkNodeCount(store, nodes.length);
       return storeClaims(store, operations, values);
@@ -192,6 +191,7 @@ function describeStore<C extends StoreClient>(
   | 'settings'
   | 'likelyCause'
   | 'sources'
+  | 'idempotent'
 > {
   const { name, title, vocabulary, usualPorts, usualClaims, summary = `The store ${name}.` } = store;
   return {
@@ -210,6 +210,7 @@ function describeStore<C extends StoreClient>(
     settings: (values, claim, functions) => listSettings(store, values, claim, functions),
     likelyCause: (violation, { values }) => findLikelyCause(store, violation, values),
     sources: () => listSources(store),
+    idempotent: Object.entries(store.idempotent ?? {}).flatMap(([f, time]) => (time === undefined ? [] : f)),
   };
 }
 
