@@ -69,10 +69,16 @@ const recipes: { readonly [Effect in MessageEffect]: string } = {
 
 function formatNetworkReport(facts: NetworkBugFacts): string {
   const { report, request, claims } = facts;
-  const { title, seen, expected } = describeResult(facts);
+  const { title: anomaly, seen, expected } = describeResult(facts);
+  // The anomaly of a service's own check is the name of its invariant, which states what should have been true.
+  const isInvariant = report.models.some(({ model, valid }) => model === 'invariants' && valid === false);
+  const title = isInvariant ? `the invariant "${anomaly}" is broken` : anomaly;
+  const assumed = isInvariant
+    ? `that the invariant "${anomaly}" holds`
+    : `the guarantee ${claims.map(codeSpan).join(' and ')}`;
   const faults = report.faults.filter(({ proof }) => proof.held).map(({ targets }) => targets);
   const cause = faults.length === 0 ? 'a call was repeated with the same id' : faults.join(', and ');
-  const guarantee = `The test assumes the guarantee ${claims.map(codeSpan).join(' and ')}${faults.length === 0 ? ', and that the repeated function is idempotent' : ', also after such a fault'}.`;
+  const guarantee = `The test assumes ${assumed}${faults.length === 0 ? ', and that the repeated function is idempotent' : ', also after such a fault'}.`;
   const effects = new Set(request.flatMap((step) => (step.kind === 'message' ? (step.effect ?? []) : [])));
   return `${[
     `# ${escapeMarkdown(report.plan.system)}: ${title} after ${formatNames(faults.at(-1) ?? cause)}`,
@@ -210,7 +216,9 @@ function describeStarts({ starts, isProgram, isPrepared, sources }: CaseFacts): 
   const how = starts.some(({ service }) => service !== undefined)
     ? 'the Compose project with empty volumes'
     : 'each node in a shell of its own, with an empty data folder';
-  const again = isPrepared ? ' Once the nodes are set up, stop them with SIGTERM, and start them again.' : '';
+  const again = isPrepared
+    ? ' Once the nodes are set up, stop them with SIGTERM, and start them again. The test did that only to reuse the installation.'
+    : '';
   const protocol = isProgram ? " Each node speaks Maelstrom's protocol on its standard input and output." : '';
   const scripts = Object.keys(sources).filter((name) =>
     starts.some(({ command }) => command.some((word) => basename(word) === name)),

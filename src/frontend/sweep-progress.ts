@@ -61,7 +61,8 @@ export class SweepProgress {
         return note(`Boot ${number}: ${printable(purpose)}`);
       }
       case 'case-confirmed':
-        return note(`${formatFinding(event.result, options)} (site ${event.result.siteId})`);
+        note(`${formatFinding(event.result, options)} (site ${event.result.siteId})`);
+        return note(field(event.result.outcome === 'failed' ? 'verdict' : 'reaction', printable(event.result.text)));
       case 'case-tried':
         return this.#count(` tried, now in boot ${state.boot}`);
       case 'case-finished': {

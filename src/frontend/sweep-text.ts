@@ -141,10 +141,10 @@ function formatTable<Case extends CaseIdentity>(
 /** Formats the cases that a sweep would run. */
 export const formatPlan = (cases: readonly CaseIdentity[]): readonly string[] => [
   '',
+  'Each cell has the numbers of the stages that try this fault at this site.',
   ...formatTable([...groupBy(cases, ({ siteId }) => siteId).values()], (own) =>
     [...new Set(own.map(({ stage }) => stage))].join(),
   ),
-  '  Each cell names the stages that have a case with this fault at this site.',
 ];
 
 /** Each cell has the worst outcome of its cases. The sites with the worst outcomes come first. */

@@ -14,7 +14,7 @@ const buyAtomically = `
 /** Returns false if another order has the seat. */
 async function buy(seat, order) {
   if (process.env.FIXED) return (await redis.eval(buyAtomically, 0, seat, order)) === 1;
-  // The bug: if the process dies between the two writes, the seat stays taken, but nobody has bought it.
+  // The bug: if the process dies between the two writes, the seat stays taken, but it has no order.
   await redis.hsetnx('seats', seat, order);
   if ((await redis.hget('seats', seat)) !== order) return false;
   await redis.hset('orders', order, seat);
