@@ -71,7 +71,7 @@ function formatNetworkReport(facts: NetworkBugFacts): string {
   const { report, request, claims } = facts;
   const { title: anomaly, seen, expected } = describeResult(facts);
   // The anomaly of a service's own check is the name of its invariant, which states what should have been true.
-  const isInvariant = report.models.some(({ model, valid }) => model === 'invariants' && valid === false);
+  const isInvariant = report.incidents?.[0]?.models.includes('invariants') === true;
   const title = isInvariant ? `the invariant "${anomaly}" is broken` : anomaly;
   const assumed = isInvariant
     ? `that the invariant "${anomaly}" holds`
