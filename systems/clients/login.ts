@@ -32,6 +32,10 @@ export interface Authentication<T> {
   open(login: Login, address: StoreAddress, tls: TlsSettings | undefined): Promise<T>;
   /** Whether the server has rejected the credentials. */
   isDenied(error: unknown): boolean;
+  /** If a denial shows that the server rejects the client's address, returns what the user must change. */
+  adviseAddress?(denial: unknown): string | null;
+  /** A sentence for servers that may report a rejected address exactly like a wrong password. */
+  readonly addressCaveat?: string;
 }
 
 /**
@@ -64,6 +68,11 @@ export function authenticate<T>(method: Authentication<T>): (address: StoreAddre
         if (!method.isDenied(error)) throw error;
         denial ??= error;
       }
+    const [server, reason] = [address.service ?? address.node, redact(clauseOf(denial))];
+    const change = method.adviseAddress?.(denial) ?? null;
+    // Redis continues its error with a page of advice.
+    const unwelcome = `${server} does not accept connections from harness's address (${reason.split('. ')[0]}). ${change}`;
+    if (change !== null) throw asLoginRejection(new Rejection(unwelcome));
     const names = ['user', 'password', 'database'].filter((name) => name in address.options);
     const settings = names.map((name) => `${name}=${name === 'password' ? 'TEXT' : 'NAME'}`).join();
     // Suggest --secret only on Kubernetes, where `logins` is set. The flag is needed because an operator such as
@@ -74,10 +83,10 @@ export function authenticate<T>(method: Authentication<T>): (address: StoreAddre
     const lacking =
       tls === undefined ? 'tls=true if it demands TLS' : 'tlsCert=FILE,tlsKey=FILE if it demands a certificate';
     const orTls = tls?.cert === undefined && 'tls' in address.options ? `, or add --set ${lacking}` : '';
-    const rejected = `${address.service ?? address.node} rejected the login (${redact(clauseOf(denial))}).`;
+    const caveat = method.addressCaveat === undefined ? '' : `. ${method.addressCaveat}`;
     const isAlone = acceptedIn === address.run && !accepted.has(address.url);
     const remedy = isAlone ? ' Another node has accepted it, so check the users of this one' : advice + orTls;
-    throw asLoginRejection(new Rejection(rejected + remedy));
+    throw asLoginRejection(new Rejection(`${server} rejected the login (${reason}).${remedy}${caveat}`));
   };
 }
 

@@ -43,6 +43,7 @@ const connect = authenticate<AmqpSession>({
   ),
   fallback: { user: 'guest', password: 'guest' },
   isDenied: (error) => messageOf(error).includes('ACCESS-REFUSED'),
+  addressCaveat: 'RabbitMQ also rejects the user guest from other hosts, unless it has loopback_users = none',
   async open({ user: username = '', password = '', database }, { host: hostname, port, options }, tls) {
     const end = new AbortController();
     const stop = (error?: unknown): void => end.abort(error ?? new Error('the connection was closed'));

@@ -79,6 +79,9 @@ export const connect: (address: StoreAddress) => Promise<Session> = authenticate
   },
   // Access is denied to the database or the server, or from this host. 1698 is an account for the Unix socket only.
   isDenied: (error) => [1044, 1045, 1130, 1698].includes(errnoOf(error)),
+  adviseAddress: (error) =>
+    errnoOf(error) === 1130 ? "Create an account for any host, such as 'root'@'%', and grant it access" : null,
+  addressCaveat: "The account must also exist for harness's address, as 'NAME'@'%' does",
 });
 
 /**

@@ -74,6 +74,11 @@ export const connect: (address: StoreAddress) => Promise<Client> = authenticate(
   isDenied: (error) =>
     /^(?:28|3D000)/.test(codeOf(error)) ||
     /client password must be|authentication failed|no such (?:user|database)/.test(String(error)),
+  // The server checks pg_hba.conf before any password. Missing TLS gives the same error, but `open` has tried TLS too.
+  adviseAddress: (error) =>
+    String(error).includes('pg_hba.conf')
+      ? 'Allow it in pg_hba.conf, as with "host all all all scram-sha-256". If that file allows only another user or database, add --set user=NAME,database=NAME'
+      : null,
 });
 
 /** A serialization failure, a deadlock, a lock timeout and a missing table. Each of them aborts the transaction. */

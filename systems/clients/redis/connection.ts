@@ -92,7 +92,8 @@ export const connect: (address: StoreAddress) => Promise<Connection> = authentic
       clearTimeout(timer);
     }
   },
-  isDenied: (error) => /NOAUTH|WRONGPASS|invalid password/.test(String(error)),
+  isDenied: (error) => /NOAUTH|WRONGPASS|invalid password|protected mode/.test(String(error)),
+  adviseAddress: (error) => (/protected mode/.test(String(error)) ? 'Start it with --protected-mode no' : null),
 });
 
 /** The errors with which a server rejects a command before it executes it. */
