@@ -3,9 +3,17 @@
  * prints nothing itself, and has no effect on a run.
  */
 
+export interface WaitStatus {
+  /** A phrase that follows "waiting for" and the subject. Waits with the same phrase are reported together. */
+  readonly text: string;
+  readonly subject?: string;
+  /** Errors and advice. Each gets its own line, and is printed only once. */
+  readonly details?: readonly string[];
+}
+
 export interface Wait {
-  /** Returns a phrase that follows "waiting for", or null if the wait has nothing to say at the moment. */
-  readonly describe: () => string | null;
+  /** Returns the status or only its text, or null if the wait has nothing to say at the moment. */
+  readonly describe: () => WaitStatus | string | null;
   /**
    * Determines which waits are reported:
    * - `problem` marks something like a crash loop, and hides all other waits. A command's first problem is reported

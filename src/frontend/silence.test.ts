@@ -42,7 +42,7 @@ test('a long start names its most specific waits every 10 s', () => {
   pass(10);
   expect(lines).toEqual([
     'After 10 s, still waiting for the nodes to start',
-    'After 20 s, still waiting for n1 to become ready: connection refused\n  and for init to finish',
+    'After 20 s, still waiting for n1 to become ready: connection refused, and for init to finish',
   ]);
 });
 
@@ -76,4 +76,23 @@ test('the other waits are named again once a problem is over', () => {
   wait(() => null, 'problem');
   pass(11);
   expect(lines).toEqual(['After 10 s, still waiting for n1 to become ready']);
+});
+
+test('nodes in the same state share a phrase, and each error is printed once', () => {
+  let attempt = 0;
+  for (const subject of ['n1', 'n2'])
+    wait(() => ({ subject, text: 'to become ready', details: [`${subject}: connection ${++attempt} was denied`] }));
+  pass(75);
+  expect(lines).toEqual([
+    expect.stringMatching(/^After 10 s, still waiting for n1, n2 to become ready\n {2}n1: connection \d+ was denied$/),
+    'After 70 s, still waiting for n1, n2 to become ready',
+  ]);
+});
+
+test('a long line is cut after two lines of a terminal, and its full text is printed once', () => {
+  const text = `api to stay up: ${'very '.repeat(40)}long`;
+  wait(text);
+  pass(75);
+  const [first, second] = [10, 70].map((time) => `${`After ${time} s, still waiting for ${text}`.slice(0, 159)}…`);
+  expect(lines).toEqual([`${first}\n  ${text}`, second]);
 });

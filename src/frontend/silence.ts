@@ -1,5 +1,6 @@
 /** Prints what a command is waiting for. This happens after a period without output, or when a problem appears. */
-import { type Wait, listWaits } from '../core/waits.ts';
+import { groupBy } from '../core/group-by.ts';
+import { type Wait, type WaitStatus, listWaits } from '../core/waits.ts';
 
 /**
  * How long a command must have been silent before a wait is reported, in seconds. Waiting for a phase of a run is
@@ -16,7 +17,13 @@ const problemDelay = 1;
 /** The silence after which an unchanged report is repeated, in seconds. */
 const repeatAfter = 60;
 
-const maxShown = 3;
+/** Two lines of a terminal. */
+const maxLength = 160;
+
+/** A detail that differs from an earlier one only in its numbers, such as a time or a connection ID, is not new. */
+const withoutNumbers = (text: string): string => text.replaceAll(/\d+/g, '');
+
+const toStatus = (status: WaitStatus | string): WaitStatus => (typeof status === 'string' ? { text: status } : status);
 
 let printedAt = 0;
 
@@ -32,6 +39,7 @@ export function reportWaits(note: (text: string) => void): Disposable {
   // and meet the same problem each time.
   let hasReportedProblem = false;
   let reported = '';
+  const printed = new Set<string>();
   const timer = setInterval(() => {
     const now = performance.now();
     const secondsOf = (wait: Wait): number => (now - (firstSeen.get(wait) ?? now)) / 1000;
@@ -46,13 +54,18 @@ export function reportWaits(note: (text: string) => void): Disposable {
     // A problem hides the other waits, which are usually its consequences.
     const groups = [problems, waits.filter(({ kind }) => kind === undefined), waits];
     const described = groups.map((group) => group.flatMap(({ describe }) => describe() ?? []));
-    const texts = [...new Set(described.find((group) => group.length > 0))];
-    if (texts.length === 0) return;
-    const more = texts.length > maxShown ? [`${texts.length - maxShown} more`] : [];
-    const list = [...texts.slice(0, maxShown), ...more].join('\n  and for ');
-    if (list === reported && silence < repeatAfter) return;
+    const statuses = (described.find((group) => group.length > 0) ?? []).map(toStatus);
+    const list = [...groupBy(statuses, ({ text }) => text)]
+      .map(([text, same]) => `${same.flatMap(({ subject }) => subject ?? []).join(', ')} ${text}`.trim())
+      .join(', and for ');
+    const full = `After ${Math.round(secondsOf(due))} s, still waiting for ${list}`;
+    const line = full.length > maxLength ? `${full.slice(0, maxLength - 1)}…` : full;
+    const news = statuses
+      .flatMap(({ text, details }) => details ?? (line.includes(text) ? [] : text))
+      .filter((detail) => !printed.has(withoutNumbers(detail)) && printed.add(withoutNumbers(detail)));
+    if (list === '' || (list === reported && news.length === 0 && silence < repeatAfter)) return;
     reported = list;
-    note(`After ${Math.round(secondsOf(due))} s, still waiting for ${list}`);
+    note([line, ...news].join('\n  '));
     breakSilence();
   }, 1000).unref();
   return { [Symbol.dispose]: () => clearInterval(timer) };

@@ -37,7 +37,9 @@ function outcome(services: readonly ObservedMember[], more: Partial<Survey> = {}
   const groups = [services.filter(({ port }) => port !== undefined).map(({ name }) => name)];
   const decision = decide({ services, groups, isListed: false, changedAt: 5, quietFor: 0, startWithin: 300, ...more });
   if (decision.kind === 'found') return decision.entries.map(formatEntry).join();
-  return decision.kind === 'wait' ? `wait: ${decision.reason}` : `error: ${decision.message}`;
+  return decision.kind === 'wait'
+    ? `wait: ${[decision.reason, ...decision.details].join('. ')}`
+    : `error: ${decision.message}`;
 }
 
 test('gives dependencies only faults, leaves a proxy alone, and awaits a job', () => {
@@ -85,7 +87,7 @@ test('waits for managers to find each other, and gives them faults', () => {
   expect([
     outcome([...pair, watcher('w1', ['db1']), watcher('w2', ['db1'])]),
     outcome([...pair, watcher('w1', ['db1', 'w2']), watcher('w2', ['db1'])]),
-  ]).toEqual(['wait: w1 listens on 26379; w2 listens on 26379', 'db1:5432,db2:5432,w1:26379:faults,w2:26379:faults']);
+  ]).toEqual(['wait: w1, w2 (listening)', 'db1:5432,db2:5432,w1:26379:faults,w2:26379:faults']);
 });
 
 test('does not wait for a dashboard or an idle tool', () => {
@@ -171,7 +173,7 @@ test('stops at a rejected login, and at another store unless a service may still
     No node has accepted a login. If the store needs more than 15 s to get past this, add --timing start=60s.",
       "error: dcs:80 speaks the etcd protocol, which the client does not. Use --client etcd, or give another port.
     If the store needs more than 15 s to get past this, add --timing start=60s.",
-      "wait: dcs listens on 80; patroni listens on 80",
+      "wait: dcs, patroni (listening)",
     ]
   `);
 });
@@ -219,4 +221,16 @@ test.each<[string, ObservedMember, string]>([
 
 test('a crash loop ends the discovery once the other services have listened for a minute without answering', () => {
   expect(outcome([exporter, service('db', 'db', [5432])], { quietFor: 60 }).split(':')[0]).toBe('error');
+});
+
+test('a wait groups the services by state, leads with an error, and keeps its text apart', () => {
+  const services = ['app', 'monitor', 'node1', 'node2'].map((name) =>
+    name === 'monitor' ? service(name, 'db', [5432], { problem: 'on 5432, denied' }) : service(name, 'db', []),
+  );
+  expect(decide({ services, groups: null, isListed: false, changedAt: 5, quietFor: 0, startWithin: 300 })).toEqual({
+    kind: 'wait',
+    reason: 'monitor (client error); app, node1, node2 (no reachable port)',
+    details: ['monitor listens on 5432 (on 5432, denied)'],
+    needsMarkers: false,
+  });
 });

@@ -67,7 +67,7 @@ export interface Survey {
 
 export type Decision =
   /** `needsMarkers` is set once no further service is expected to answer. */
-  | { readonly kind: 'wait'; readonly reason: string; readonly needsMarkers: boolean }
+  | { readonly kind: 'wait'; readonly reason: string; readonly details: string[]; readonly needsMarkers: boolean }
   /** `failed` names a service whose exit is the cause. */
   | { readonly kind: 'error'; readonly message: string; readonly failed?: string | undefined }
   | { readonly kind: 'found'; readonly entries: readonly MemberEntry[]; readonly reasons: readonly string[] };
@@ -86,9 +86,8 @@ export function decide(survey: Survey): Decision {
   if (answering.length === 0 && services.some(({ candidate }) => candidate?.isOpen)) return awaitFirstAnswer(survey);
   const silent = services.filter((one) => !answering.includes(one));
   const awaited = silent.filter((one) => quietFor < timeoutOf(one, answering, survey));
-  const advice = quietFor > timeouts.strong && !isListed ? `. To test without waiting, use ${asFlag(answering)}` : '';
-  if (awaited.length > 0)
-    return { kind: 'wait', reason: awaited.map(describe).join('; ') + advice, needsMarkers: false };
+  const advice = quietFor > timeouts.strong && !isListed ? [`To test without waiting, use ${asFlag(answering)}`] : [];
+  if (awaited.length > 0) return awaitServices(awaited, false, advice);
   const missing = silent.filter((one) => isReplica(one, answering, isListed));
   if (missing.length > 0) return missingReplicas(missing, answering, survey);
   if (isListed) return completeList(survey);
@@ -110,6 +109,21 @@ export function describe({ name, state, listening, problem, candidate, isLooping
   if (candidate === undefined) return `${name} is still running`;
   if (listening.length === 0) return `${name} listens on no port that other containers can reach`;
   return `${name} listens on ${listening.join(', ')}${problem === undefined ? '' : ` (${problem.replace(/\n.*/s, '')})`}`;
+}
+
+function summarize({ state, listening, problem, candidate, isLooping }: ObservedMember): string {
+  if (isLooping === true) return 'crash loop';
+  if (state !== 'running') return state === 'waiting' ? 'not started' : 'exited';
+  if (candidate === undefined) return 'still running';
+  return listening.length === 0 ? 'no reachable port' : problem === undefined ? 'listening' : 'client error';
+}
+
+/** Groups the services by their state. Services with an error come first. */
+function awaitServices(services: readonly ObservedMember[], needsMarkers: boolean, advice: string[] = []): Decision {
+  const failing = services.filter(({ problem, state }) => problem !== undefined || state === 'failed');
+  const groups = [...groupBy([...new Set([...failing, ...services])], summarize)];
+  const reason = groups.map(([state, same]) => `${names(same)} (${state})`).join('; ');
+  return { kind: 'wait', reason, details: [...failing.map(describe), ...advice], needsMarkers };
 }
 
 const mayAnswer = (one: ObservedMember): boolean =>
@@ -141,13 +155,13 @@ function awaitFirstAnswer(survey: Survey): Decision {
   const permanent = explainPermanent(candidates.filter((one) => one.state === 'running' && !isIdle(one)));
   if (permanent !== null) return { kind: 'error', message: permanent };
   const hasHope = candidates.some(({ state }) => state === 'waiting' || state === 'running');
-  const states = services.filter((one) => one.candidate !== undefined || one.state === 'running').map(describe);
+  const shown = services.filter((one) => one.candidate !== undefined || one.state === 'running');
   const listening = candidates.filter((one) => one.listening.length > 0);
   const mayNeedJob =
     findLooping(services) === undefined && quietFor > timeouts.strong && suggestJob(listening, survey) !== '';
-  const hint = mayNeedJob ? '. If a manual step forms the cluster, add it as a job (docs/compose.md)' : '';
-  if (hasHope && quietFor < startWithin) return { kind: 'wait', reason: states.join('; ') + hint, needsMarkers: false };
-  const lines = states.map((state) => `  ${state}.\n`).join('');
+  const hint = mayNeedJob ? ['If a manual step forms the cluster, add it as a job (docs/compose.md)'] : [];
+  if (hasHope && quietFor < startWithin) return awaitServices(shown, false, hint);
+  const lines = shown.map((one) => `  ${describe(one)}.\n`).join('');
   const advice = hasHope
     ? 'Check the client and its credentials. A read of a missing key must return null.'
     : 'A node must keep running in the foreground. Check the commands of the services.';
@@ -292,7 +306,7 @@ function completeList({ services }: Survey): Decision {
 const uses = (one: ObservedMember, { name }: ObservedMember): boolean =>
   one.connectsTo.includes(name) || one.dependsOn.includes(name);
 
-const awaitMarkers = (reason: string): Decision => ({ kind: 'wait', reason, needsMarkers: true });
+const awaitMarkers = (reason: string): Decision => ({ kind: 'wait', reason, details: [], needsMarkers: true });
 
 function chooseGroup(answering: readonly ObservedMember[], survey: Survey): Decision {
   const { quietFor, changedAt, startWithin } = survey;
@@ -310,7 +324,7 @@ function chooseGroup(answering: readonly ObservedMember[], survey: Survey): Deci
   const longTimeout = Math.min(startWithin, Math.max(timeouts.strong, changedAt));
   const stuck = outside.filter((one) => !groups.flat().includes(one));
   const late = members.length === 0 ? stuck : stuck.filter((one) => isReplica(one, members));
-  if (late.length > 0 && quietFor < longTimeout) return awaitMarkers(late.map(describe).join('; '));
+  if (late.length > 0 && quietFor < longTimeout) return awaitServices(late, true);
   if (members.length === 0) {
     const lines = late.map((one) => `  ${describe(one)}.\n`).join('');
     const message = `No service returns a value that was written to it:\n${lines}Check the client, or list the nodes with ${asFlag(late)}.${suggestJob(late, survey)}`;
@@ -334,7 +348,7 @@ function chooseGroup(answering: readonly ObservedMember[], survey: Survey): Deci
     return { kind: 'error', message };
   }
   const unclear = stuck.filter((one) => quietFor < timeoutOf(one, members, survey));
-  return unclear.length > 0 ? awaitMarkers(unclear.map(describe).join('; ')) : classify(members, survey);
+  return unclear.length > 0 ? awaitServices(unclear, true) : classify(members, survey);
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Watches running services until their nodes are known. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError } from '../../core/errors.ts';
+import type { WaitStatus } from '../../core/waits.ts';
 import { formatEntry } from '../../protocol/member-entries.ts';
 import type { Discovery } from '../environment.ts';
 import type { CrashLoops } from '../stores/crash-loops.ts';
@@ -10,7 +11,7 @@ import type { Prober } from './prober.ts';
 export interface WatchOptions extends Pick<Survey, 'isListed' | 'startWithin' | 'mayLackJob'> {
   readonly loops: CrashLoops;
   /** Receives the reason why the nodes are not known yet. */
-  onStatus(text: string): void;
+  onStatus(status: WaitStatus): void;
   /** Called if the exit of this service ends the discovery. It may throw a better error. */
   onExit?(service: string): void;
 }
@@ -56,7 +57,7 @@ export async function watchProject(prober: Prober, options: WatchOptions, signal
       if (decision.failed !== undefined) options.onExit?.(decision.failed);
       throw new UsageError(decision.message);
     }
-    options.onStatus(decision.reason);
+    options.onStatus({ text: `the nodes to be found: ${decision.reason}`, details: decision.details });
     if (decision.needsMarkers) await prober.advanceMarkers();
     await sleep(Math.min(1000, roundIntervalMs + 20 * elapsed()), null, { signal });
   }

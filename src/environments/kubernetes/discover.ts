@@ -1,7 +1,7 @@
 /** Finds the nodes among the pods of a namespace, as for a Compose project. */
 import type { NodeId } from '../../core/ids.ts';
 import { inSeconds, seconds } from '../../core/time.ts';
-import { waitingFor } from '../../core/waits.ts';
+import { type WaitStatus, waitingFor } from '../../core/waits.ts';
 import { type Member, namedMember } from '../../protocol/members.ts';
 import { type StoreSystem, memberNameOf, membersOf } from '../../protocol/system.ts';
 import { Prober, type RunningMembers } from '../discovery/prober.ts';
@@ -33,10 +33,10 @@ export async function discover(
   signal: AbortSignal,
 ): Promise<Discovery> {
   const { system, options, open, start } = request;
-  let status = '';
+  let status: WaitStatus | null = null;
   let found: Discovery | undefined;
   try {
-    using _ = waitingFor(() => (status === '' ? null : `the nodes to be found: ${status}`));
+    using _ = waitingFor(() => status);
     await Promise.all(membersOf(system).map(({ name }) => session.requireVisible(name)));
     using loops = watchCrashLoops(kubectl, session, system, start, true);
     const prober = new Prober(reachPods(session, system), { ...request, system: session.gateway.adapt(system) });
@@ -45,7 +45,7 @@ export async function discover(
       startWithin: inSeconds(start ?? system.declaredStartWithin ?? defaultWait),
       mayLackJob: false,
       loops,
-      onStatus: (text: string) => void (status = text),
+      onStatus: (latest: WaitStatus) => void (status = latest),
     };
     const removeData = async (): Promise<void> => {
       if (!prober.hasWritten) return;

@@ -8,7 +8,7 @@ import { type NodeId, serviceLabel } from '../../core/ids.ts';
 import { findMissingProgram } from '../../core/log-lines.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Duration, inMilliseconds, inSeconds, milliseconds, seconds } from '../../core/time.ts';
-import { waitingFor } from '../../core/waits.ts';
+import { type WaitStatus, waitingFor } from '../../core/waits.ts';
 import { isJob } from '../../protocol/members.ts';
 import { hasMembers } from '../../protocol/origin.ts';
 import {
@@ -106,7 +106,7 @@ export async function startStore(start: StoreStart, signal: AbortSignal): Promis
   if (system.inspectsAfterSetUp === true) for (const node of nodes) await awaitStatus(start, node, signal);
 }
 
-const maxReasonLength = 160;
+const maxReasonLength = 400;
 
 export function titleOf(system: StoreSystem, node: string): string {
   const member = memberNameOf(system, node);
@@ -117,8 +117,9 @@ export function titleOf(system: StoreSystem, node: string): string {
  * Describes the wait for a node in a progress message. `why` is the error of the node's last check. Returns null if no
  * check has failed yet, because the node may still be waiting for a dependency.
  */
-function describeWait(system: StoreSystem, node: NodeId, goal: string, why: string | null = null): string | null {
-  return why && `${titleOf(system, node)} ${goal}: ${why.replace(/\n.*/s, '').slice(0, maxReasonLength)}`;
+function describeWait(system: StoreSystem, node: NodeId, goal: string, why?: string | null): WaitStatus | null {
+  const details = [`${titleOf(system, node)}: ${why?.replace(/\n.*/s, '').slice(0, maxReasonLength)}`];
+  return why ? { subject: node, text: goal, details } : null;
 }
 
 async function setUp({ system, control, isRestart, hasFailed }: StoreStart, node: NodeId | undefined): Promise<void> {

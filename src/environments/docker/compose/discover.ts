@@ -4,7 +4,7 @@ import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError, ignoreErrors, isUsageError, messageOf } from '../../../core/errors.ts';
 import { inSeconds } from '../../../core/time.ts';
-import { waitingFor } from '../../../core/waits.ts';
+import { type WaitStatus, waitingFor } from '../../../core/waits.ts';
 import { StoreTiming } from '../../../protocol/store-timing.ts';
 import { type StoreSystem, membersOf, projectOf } from '../../../protocol/system.ts';
 import { Prober, type RunningMembers } from '../../discovery/prober.ts';
@@ -31,8 +31,8 @@ export async function discover(request: DiscoveryRequest, parts: DockerParts, si
   const stopped = new AbortController();
   const ended = AbortSignal.any([signal, stopped.signal]);
   setMaxListeners(0, ended);
-  let status: string | null = null;
-  using _ = waitingFor(() => (status === null ? 'the project to start' : `the nodes to be found: ${status}`));
+  let status: WaitStatus = { text: 'the project to start' };
+  using _ = waitingFor(() => status);
   let restoreProxy: (() => void) | undefined;
   try {
     await platform.prepare(signal);
@@ -46,7 +46,7 @@ export async function discover(request: DiscoveryRequest, parts: DockerParts, si
       isListed: open.isListed,
       startWithin: inSeconds(startTimeoutOf(system)),
       loops: (platform.project as ComposeContainers).loops,
-      onStatus: (text) => (status = text),
+      onStatus: (latest) => (status = latest),
       // Throw the container's error instead of the generic one from discovery, because it quotes the container's log.
       onExit: (name) => platform.project?.container({ name }).requireNoFailure(),
     };
