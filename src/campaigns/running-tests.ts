@@ -48,8 +48,11 @@ const phases = {
 } as const;
 
 /** Returns the remaining time during the main phase (`38 s left`), otherwise the name of the phase (`final reads`). */
-export const phaseText = ({ phase, left }: Pick<Progress, 'phase' | 'left'>): string =>
-  phase === 'main' ? describeTimeLeft(left) : phases[phase];
+export function phaseText({ phase, left, outage }: Pick<Progress, 'phase' | 'left' | 'outage'>): string {
+  const wait = left === 0 && (phase === 'main' || phase === 'quiesce') ? (outage?.maxWait ?? Infinity) : Infinity;
+  if (wait < Infinity) return `waiting up to ${Math.ceil(wait)} s for the cluster to recover`;
+  return phase === 'main' ? describeTimeLeft(left) : phases[phase];
+}
 
 const statusFolder = (store: string): string => join(store, 'running');
 
@@ -71,7 +74,7 @@ export class StatusFile implements Disposable {
     this.#fixed = { ...about, startedAt: new Date().toISOString() };
   }
 
-  show({ phase, counts, active, left }: Progress): void {
+  show({ phase, counts, active, left, outage }: Progress): void {
     const at = performance.now();
     const isEnd = phase === 'end' && this.#owner !== null;
     if (at - this.#last.at < updateIntervalMs && !isEnd) return;
@@ -80,7 +83,7 @@ export class StatusFile implements Disposable {
     const rate = phase === 'main' && passed > 0 ? (operations - this.#last.operations) / passed : null;
     this.#last = { at, operations, left: phase === 'setup' ? this.#seconds : left };
     const done = phase === 'setup' ? 0 : phase === 'main' ? 1 - Math.min(1, left / this.#seconds) : 1;
-    const status = phase === 'end' ? 'checking the history' : phaseText({ phase, left });
+    const status = phase === 'end' ? 'checking the history' : phaseText({ phase, left, outage });
     this.#write({ ...this.#fixed, status, done, counts, rate, faults: [...active] });
   }
 

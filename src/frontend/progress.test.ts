@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Progress } from '../run/drive/progress.ts';
-import { progressView, shrinkProgressView } from './progress.ts';
+import { progressLine, progressView, shrinkProgressView } from './progress.ts';
 
 const progress: Progress = {
   phase: 'main',
@@ -35,6 +35,16 @@ describe('progress', () => {
       [
         "93 operations (90 ok, 2 fail, 1 info) · no fault · waiting for the cluster to recover
       ",
+      ]
+    `);
+  });
+
+  it('describes an outage, and says how long the run will wait past its time limit', () => {
+    const outage = { text: 'nothing has succeeded for 90 s; n3 exited', maxWait: 52.5 };
+    expect([11.2, 0].map((left) => progressLine({ ...progress, active: [], left, outage }))).toMatchInlineSnapshot(`
+      [
+        "93 operations (90 ok, 2 fail, 1 info) · no fault · nothing has succeeded for 90 s; n3 exited · 12 s left",
+        "93 operations (90 ok, 2 fail, 1 info) · no fault · nothing has succeeded for 90 s; n3 exited · waiting up to 53 s for the cluster to recover",
       ]
     `);
   });

@@ -72,19 +72,21 @@ async function createView<State>(
   };
 }
 
-export const progressLine = ({ phase, counts, active, left }: Progress): string =>
+export const progressLine = ({ phase, counts, active, left, outage }: Progress): string =>
   [
     `${counts.ok + counts.fail + counts.info} operations (${counts.ok} ok, ${counts.fail} fail, ${counts.info} info)`,
     active.length === 0 ? 'no fault' : active.join('; '),
-    phaseText({ phase, left }),
+    ...(outage === undefined ? [] : [outage.text]),
+    phaseText({ phase, left, outage }),
   ].join(' · ');
 
 const progressBlock = (progress: Progress): string => {
-  const { phase, counts, active, left } = progress;
+  const { phase, counts, active, left, outage } = progress;
   return [
-    `  ${phaseText({ phase, left })}`,
+    `  ${phaseText({ phase, left, outage })}`,
     `  operations  ${counts.ok} ok, ${counts.fail} fail, ${counts.info} info`,
     `  fault       ${active.length === 0 ? 'none' : active.join('; ')}`,
+    ...(outage === undefined ? [] : [`  outage      ${outage.text}`]),
   ].join('\n');
 };
 

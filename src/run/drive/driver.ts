@@ -141,12 +141,16 @@ class Driver {
   readonly #pauses: PauseDetector;
   readonly #violations: ViolationWatch;
   #ticks = 0;
+  /** When the latest successful operation completed, and when the latest of any outcome did. */
+  readonly #last = { ok: Infinity, any: 0 };
   #interrupted = false;
   #mustRecover = false;
   /** The claimed time within which `System.atRest` must hold. Null until that claim applies. */
   #settlesWithin: Duration | null = null;
   #hasStalled = false;
   #hasRecovered = false;
+  /** How much of its time for a recovery a real store spent failing writes. The final reads do not wait that again. */
+  #downFor = 0;
   /** Whether the store's `afterRestart` function missed the deadline for recovery. */
   #hasLateRestart = false;
   #final: FinalPhase | null = null;
@@ -317,6 +321,8 @@ class Driver {
       timeouts: this.#timing?.timeouts.bind(this.#timing),
       ended: (operation) => {
         this.#timing?.ended(this.#world.now(), operation);
+        this.#last.any = this.#world.now();
+        if (operation.outcome.type === 'ok' || this.#last.ok === Infinity) this.#last.ok = this.#last.any;
         this.#injector.ended(operation);
         this.#liveness?.ended(operation);
         this.#final?.ended(operation);
@@ -377,12 +383,14 @@ class Driver {
     if (this.#phase !== 'end') this.#cancelTick = this.#world.after(tickInterval(this.#phase), () => this.#tick());
   }
 
-  /** Lengthens the main phase if the store has turned out to be slow. */
+  /** Lengthens the main phase if the store has turned out to be slow, and shortens the waits if a node has exited. */
   #followTiming(): void {
     const now = this.#world.now();
     this.#timing?.advance(now, () => this.#watch.ready(this.#injector.corrupted).ready);
-    const length = this.#phase === 'main' ? (this.#timing?.mainLength(now) ?? 0) : 0;
-    if (length > this.#test.plan.timeLimit) this.#deadline = plus(this.#enteredAt, length as Duration);
+    const length = (this.#phase === 'main' ? this.#timing?.mainLength(now) : null) ?? this.#test.plan.timeLimit;
+    if (length === 0 || length > this.#test.plan.timeLimit) this.#deadline = plus(this.#enteredAt, length);
+    if (this.#phase === 'quiesce' && this.#timing?.hasLostNode === true)
+      this.#deadline = instant(Math.min(this.#deadline, this.#enteredAt + this.#recoveryLimit));
   }
 
   /** Extends the deadlines by the time for which the harness was paused. The main phase is not extended. */
@@ -408,7 +416,16 @@ class Driver {
     );
     const end = this.#director === undefined ? this.#deadline : instant(Infinity);
     const left = this.#phase === 'main' ? Math.max(0, inSeconds(since(this.#world.now(), end))) : 0;
-    this.#onProgress({ phase: this.#phase, counts: this.#operations.counts, active, left });
+    const outage = this.#last.any - this.#last.ok >= seconds(3) ? this.#describeOutage(this.#world.now()) : undefined;
+    this.#onProgress({ phase: this.#phase, counts: this.#operations.counts, active, left, outage });
+  }
+
+  #describeOutage(now: Instant): Progress['outage'] {
+    const exited = new Set(this.#cluster.findings().flatMap(({ kind, node }) => (kind === 'exit' ? node : [])));
+    const exits = exited.size === 0 ? '' : `; ${[...exited].join(', ')} exited`;
+    const text = `nothing has succeeded for ${Math.floor((now - this.#last.ok) / seconds(1))} s${exits}`;
+    const afterMain = readyLimit + Math.max(0, this.#timing?.recoveryLeft(now) ?? Infinity);
+    return { text, maxWait: (this.#phase === 'main' ? afterMain : Math.max(0, this.#deadline - now)) / seconds(1) };
   }
 
   #advance(): void {
@@ -587,6 +604,7 @@ class Driver {
     this.#settlesWithin = this.#injector.isHealed ? settlesWithin(this.#test, this.#cluster) : null;
     // A store's recovery may have started long before the main phase ended.
     const spent = Math.min(this.#timing?.recoveringFor(this.#world.now()) ?? 0, this.#recoveryLimit - readyLimit);
+    if (!this.#cluster.virtualTime && this.#timing?.recoveryLeft(this.#world.now()) !== Infinity) this.#downFor = spent;
     this.#enter('quiesce', Math.max(within ?? this.#recoveryLimit - spent, this.#settlesWithin ?? 0) as Duration);
     this.#enteredAt = instant(this.#enteredAt - spent);
     this.#watch.reset();
@@ -619,7 +637,8 @@ class Driver {
       corrupted: this.#injector.corrupted,
       done: () => this.#checkReads(),
     });
-    this.#enter('final', Math.max(this.#final.limit, this.#hasRecovered ? this.#recoveryLimit : 0) as Duration);
+    const recovery = this.#hasRecovered ? this.#recoveryLimit - this.#downFor : 0;
+    this.#enter('final', Math.max(this.#final.limit, recovery) as Duration);
     this.#final.start();
   }
 

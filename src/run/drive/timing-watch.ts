@@ -14,7 +14,13 @@ import { quantile } from '../../core/quantile.ts';
 import { type Duration, type Instant, instant, nanoseconds, seconds } from '../../core/time.ts';
 import { type FaultId, type FaultKind, isThreadStall } from '../../environments/faults.ts';
 import { keepsMajorities, largestConnectedGroup } from '../../nemesis/bounds.ts';
-import { type StoreTiming, maxFailoverWait, retryTimeout, roundTime } from '../../protocol/store-timing.ts';
+import {
+  type StoreTiming,
+  deadlinesOf,
+  maxFailoverWait,
+  retryTimeout,
+  roundTime,
+} from '../../protocol/store-timing.ts';
 import type { Call } from '../../protocol/client.ts';
 import { isStateless } from '../../protocol/system.ts';
 import { type RunPlan, type Test, faultNemesisNames, nodesByRole } from '../plan/plan.ts';
@@ -76,6 +82,8 @@ export class TimingWatch implements Pacing {
   /** Set from the end of the last active fault until the recovery. */
   #healed: { readonly at: Instant; readonly kind: FaultKind } | null = null;
   readonly #recoveredFrom = new Set<FaultKind>();
+  /** The nodes that have not responded since a fault on them ended, or since they exited by themselves. */
+  readonly #absent = new Map<string, 'healed' | 'exited'>();
 
   constructor(test: Test, timing: StoreTiming, now: Instant) {
     this.#createdAt = now;
@@ -95,8 +103,16 @@ export class TimingWatch implements Pacing {
     return this.#plan.value;
   }
 
+  /** A recovery allows for the time of a start, unless the only absent nodes have exited and will not start. */
   get deadlines(): StoreTiming['deadlines'] {
-    return this.#timing.deadlines;
+    const { deadlines, current } = this.#timing;
+    if (!this.hasLostNode || [...this.#absent.values()].includes('healed')) return deadlines;
+    return { ...deadlines, recovery: deadlinesOf({ ...current, start: seconds(0) }).recovery };
+  }
+
+  /** Whether a real node has exited and stays down. A simulation can afford to wait, and has its own checks for this. */
+  get hasLostNode(): boolean {
+    return !traitsOf(this.#test.plan.environment).hasVirtualTime && [...this.#absent.values()].includes('exited');
   }
 
   get interval(): Duration {
@@ -153,8 +169,9 @@ export class TimingWatch implements Pacing {
 
   #awaitsRestart(now: Instant): boolean {
     const healed = this.#healed;
-    if (healed === null || this.#timing.isGiven('restart') || this.#recoveredFrom.has(healed.kind)) return false;
-    return now - healed.at < this.#bound(this.deadlines.recovery);
+    if (healed === null) return false;
+    const isKnown = this.#timing.isGiven('restart') || this.#recoveredFrom.has(healed.kind);
+    return (!isKnown || (this.hasLostNode && this.#isDown)) && now - healed.at < this.#bound(this.deadlines.recovery);
   }
 
   /** Whether no write has succeeded since the last fault ended. */
@@ -169,7 +186,12 @@ export class TimingWatch implements Pacing {
 
   /** Whether the store has missed its deadline for recovery, so that a longer main phase would not help. */
   staysDown(now: Instant): boolean {
-    return this.#isDown && this.recoveringFor(now) >= this.deadlines.recovery;
+    return this.recoveryLeft(now) <= 0;
+  }
+
+  /** The time until the store misses its deadline for recovery. Infinity unless it is down. */
+  recoveryLeft(now: Instant): number {
+    return this.#isDown ? this.deadlines.recovery - this.recoveringFor(now) : Infinity;
   }
 
   /** The time for which the cluster has been recovering from its last fault. */
@@ -192,9 +214,11 @@ export class TimingWatch implements Pacing {
 
   /**
    * Returns the length of the main phase, as far as it is known now. The phase is extended while a measurement is in
-   * progress. It is also extended until every nemesis has injected a fault, because measurements delay the faults.
+   * progress. It is also extended until every nemesis has injected a fault, because measurements delay the faults. It
+   * ends at once if the store stays down after the exit of a node.
    */
   mainLength(now: Instant): Duration {
+    if (this.#isExtendable && this.hasLostNode && this.staysDown(now)) return seconds(0);
     const isMeasuring = this.#failover !== null || (this.#isDown && this.#awaitsRestart(now));
     const isOwed = this.#waitingNemeses.size > 0 && now - this.#mainAt < maxStretch * this.#timeLimit;
     const isTakingOver = this.#takeover !== undefined && this.#awaitsClients(this.#takeover.fault, now);
@@ -233,6 +257,9 @@ export class TimingWatch implements Pacing {
     if (mark.mark === 'begun' && this.#failover?.fault === mark.id)
       this.#failover = mark.held ? { ...this.#failover, confirmedAt: now } : null;
     if (mark.mark === 'end' && this.#failover?.fault === mark.id) this.#failover = null;
+    const ending = mark.mark === 'end' ? this.#active.get(mark.id) : undefined;
+    if (ending !== undefined && 'nodes' in ending) for (const node of ending.nodes) this.#absent.set(node, 'healed');
+    if (mark.mark === 'finding' && mark.kind === 'exit') this.#absent.set(mark.node, 'exited');
     const kind = mark.mark === 'ended' ? this.#active.get(mark.id)?.kind : undefined;
     if (mark.mark === 'ended' && kind !== undefined && this.#active.delete(mark.id) && this.#active.size === 0)
       this.#healed = { at: now, kind };
@@ -260,6 +287,7 @@ export class TimingWatch implements Pacing {
   }
 
   inspected(node: NodeId, seen: Inspection | null): void {
+    if (seen !== null) this.#absent.delete(node);
     this.#leaders.inspected(node, seen);
   }
 
