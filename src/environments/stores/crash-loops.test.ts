@@ -113,7 +113,8 @@ test('the error names the service that a crash loop may be waiting for, and quot
 
 test('the progress and the error name each service, its exits and its last line', () => {
   const { loops } = play({ api, db: { at: () => 2 } });
-  expect([...listWaits().map(({ describe }) => describe()), loops.toError().message].join('\n')).toMatchInlineSnapshot(`
+  expect([...listWaits().map(({ describe }) => describe() as string), loops.toError().message].join('\n'))
+    .toMatchInlineSnapshot(`
     "api to stay up: it has exited 32 times; its last line was "api line 31"
     db to stay up: it has exited 32 times; its last line was "db line 31"
     api exited 32 times during the start. It last exited with code 1: api line 31
