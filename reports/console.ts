@@ -19,7 +19,7 @@ import {
   findCause,
 } from './failure-summary.ts';
 import { impactCell, impactColumns } from './fault-impact.ts';
-import { describeGroup, describeLosses, groupName, lostWriteLines } from './groups.ts';
+import { describeGroup, groupName, lostWriteLines } from './groups.ts';
 import {
   endedBefore,
   findDivergence,
@@ -32,6 +32,7 @@ import {
 import { getMessageNotes } from './message-notes.ts';
 import { notableModels } from './notable-models.ts';
 import { formatRequest, requestCaveat } from './request-lines.ts';
+import { describeOtherIncidents, describeOutage, describeTotalLoss } from './run-totals.ts';
 import { shrinkageLines, shrinkageRow } from './shrinkage.ts';
 import { type Verdict, getReasons, getVerdict } from './verdict.ts';
 import {
@@ -97,7 +98,7 @@ const verbatimRows: ReadonlySet<string> = new Set(['output', 'errors', 'by fault
 
 /**
  * Returns the rows that explain a failed run. They are limited so that the whole output takes at most eleven lines, not
- * counting thread stacks and the request. That total includes the verdict, the `report` and `repeat` rows, and the lines that the
+ * counting the outage, the other incidents, thread stacks and the request. That total includes the verdict, the `report` and `repeat` rows, and the lines that the
  * command prints itself.
  */
 function failureRows(run: RunReport): readonly Row[] {
@@ -106,13 +107,17 @@ function failureRows(run: RunReport): readonly Row[] {
   return [...explanationRows(run, 3), [label, [text]]];
 }
 
-/** Says what happened in a failed run and why, in at most `maxLines` lines. The least important rows are dropped. */
+/**
+ * Says what happened in a failed run and why. The first incident gets at most `maxLines` lines, so its least important
+ * rows may be dropped. The rows about the rest of the run are never dropped.
+ */
 export function explanationRows(run: RunReport, maxLines: number): readonly Row[] {
-  const [first, ...others] = getIncidents(run);
+  const [first] = getIncidents(run);
   const cause = first === undefined ? null : findCause(first, run);
   const call = optionalLine(describeAffectedCall(run));
   const notes: Row = ['note', paragraph(reasonLines(withoutAdviceToTestMore(run), 3))];
   const extent = optionalLine(first && describeExtent(first, run));
+  const others = describeOtherIncidents(run).map((line) => sanitize(line));
   const rows: readonly Row[] =
     first === undefined
       ? [notes, ['incident', incidentLines(run)]]
@@ -120,7 +125,7 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
           ['incident', [sanitize(describeFailure(first))]],
           [cause?.label ?? '', optionalLine(cause?.text)],
           ['extent', extent],
-          ['lost', lostWriteLines(findLoss(run) ?? {}, 0).slice(0, 1)],
+          ['lost', optionalLine(describeTotalLoss(run))],
           ['output', excerptOutput(run, maxLines - (cause === null ? 1 : 2))],
           ['hint', optionalLine(first.likelyCause).map((hint) => `${hint} (not verified)`)],
           ['cause', cause?.label === 'cause' ? [] : optionalLine(first.cause)],
@@ -131,7 +136,6 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
               ? []
               : optionalLine(describeContext(first)),
           ],
-          ['also', others.length === 0 ? [] : [describeOthers(others)]],
         ];
   let left = maxLines + call.length;
   const fitted = [['fault', call] as const, ...rows].flatMap(([name, lines]): Row[] => {
@@ -139,20 +143,15 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
     left -= shown.length;
     return shown.length === 0 ? [] : [[name, shown]];
   });
-  const stacks = stackLines(run);
-  return [...fitted, ...(stacks.length === 0 ? [] : [['stacks', stacks] as const]), ...requestRows(run)];
+  const outage: Row = ['outage', optionalLine(describeOutage(run))];
+  const isOpen = run.outages?.all.hasEnded === false;
+  const whole: readonly Row[] = [...(isOpen ? [outage, ...fitted] : [...fitted, outage]), ['also', others]];
+  return [...whole, ['stacks', stackLines(run)] as const, ...requestRows(run)].filter(([, lines]) => lines.length > 0);
 }
 
 /** Returns the row with the calls and messages around a message fault or a repeated call, if the run has one. */
 export const requestRows = ({ requestTrace }: RunReport): readonly Row[] =>
   requestTrace === undefined ? [] : [['request', [requestCaveat, ...formatRequest(requestTrace, 2)]]];
-
-function describeOthers(others: readonly Incident[]): string {
-  const nodes = [...new Set(others.flatMap((one) => one.nodes))].toSorted();
-  return sanitize(
-    `${pluralize(others.length, 'more incident')}${nodes.length === 0 ? '' : `, on ${nodes.join(', ')}`}`,
-  );
-}
 
 /**
  * Removes the reasons that advise changing the load or the timing, such as "Run longer". The run has already found a
@@ -193,6 +192,8 @@ function excerptOutput(run: RunReport, maxLines: number): readonly string[] {
 const passRows = (run: RunReport, paint: Paint): readonly Row[] => [
   ['tested', [describeTested(run, paint)]],
   ['settings', optionalLine(describeSettings(run))],
+  ['lost', optionalLine(describeTotalLoss(run))],
+  ['outage', optionalLine(describeOutage(run))],
   ['note', paragraph(noteLines(run))],
   ['warnings', paragraph([...caveatLines(run), ...warningLines(run, paint)])],
 ];
@@ -214,6 +215,8 @@ function noteLines(run: RunReport): readonly string[] {
 
 const undecidedRows = (run: RunReport, paint: Paint): readonly Row[] => [
   ['why', reasonLines(run, 3)],
+  ['lost', optionalLine(describeTotalLoss(run))],
+  ['outage', optionalLine(describeOutage(run))],
   ['stacks', stackLines(run)],
   ['tested', [describeTested(run, paint)]],
   [
@@ -269,7 +272,8 @@ function detailRows(run: RunReport, paint: Paint): readonly Row[] {
     ['coverage', coverageLines(run, paint)],
     [run.outcome.exitCode === 1 ? 'incident' : 'example', incidentLines(run)],
     ['extent', optionalLine(first && describeExtent(first, run))],
-    ['lost', lostWriteLines(findLoss(run) ?? {}, 2)],
+    ['lost', [...optionalLine(describeTotalLoss(run)), ...lostWriteLines(findLoss(run) ?? {}, 2).slice(1)]],
+    ['outage', optionalLine(describeOutage(run))],
     ['clocks', clockLines(run)],
     ['output', outputLines(run)],
     ['stacks', stackLines(run)],
@@ -374,18 +378,14 @@ function stalenessLines({ staleness }: RunReport): readonly string[] {
 
 const optionalLine = (text: string | undefined): readonly string[] => (text === undefined ? [] : [sanitize(text, 600)]);
 
-/** Describes replicas that ended with wrong values, and lost writes. Returns no lines if there are neither. */
+/** Describes replicas that ended with wrong values. Returns no lines if there are none. */
 function replicaLines(run: RunReport): readonly string[] {
   const { convergence } = run;
   if (convergence === undefined) return [];
-  const { valid, agreed, keys, lost } = convergence;
-  // `lost` and `listed` are both lower bounds on the number of lost writes. Show `lost` only if it is larger, because a
-  // smaller number would seem to contradict the list of lost writes.
-  const listed = findLoss(run)?.lostWrites?.count ?? 0;
+  const { valid, agreed, keys } = convergence;
   return [
     ...(valid === false ? [`the nodes agree on ${formatCount(agreed)} of ${pluralize(keys, 'key')}`] : []),
     ...optionalLine(findDivergence(run, getIncidents(run)[0])?.sentence),
-    ...(lost <= listed ? [] : [`at least ${describeLosses(convergence)}`]),
   ];
 }
 
@@ -552,7 +552,7 @@ export function outputLines({ findings: [first] }: RunReport): readonly string[]
 
 /** Describes the first incident, and counts the other affected keys and incidents. */
 function incidentLines(run: RunReport): readonly string[] {
-  const [first, ...others] = getIncidents(run);
+  const [first] = getIncidents(run);
   if (first === undefined) return listFirst(run.findings[0]?.details ?? [], 6, (line) => sanitize(line), { files: [] });
   const { sentence, keyCount, models, count, evidence } = first;
   const weakest = run.models.find(({ model, valid }) => model === models[0] && valid === false)?.impliedBy;
@@ -563,7 +563,7 @@ function incidentLines(run: RunReport): readonly string[] {
     ...(weakest === undefined ? [] : [`this also violates a weaker model: ${sanitize(modelNoun(weakest))}`]),
     // A cycle spans several keys but is a single violation, so its keys are not counted.
     ...(keyCount > 1 && evidence.kind !== 'cycle' ? [`also affects ${pluralize(keyCount - 1, 'other key')}`] : []),
-    ...(others.length > 0 ? [`and ${pluralize(others.length, 'more incident')}, see index.html`] : []),
+    ...describeOtherIncidents(run).map((line) => sanitize(line)),
   ];
 }
 

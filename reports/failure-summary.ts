@@ -1,9 +1,9 @@
 /** The two sentences with which every report of a failure starts: what happened, and why. Neither is escaped. */
-import { formatCount, pluralize } from '../src/core/format.ts';
+import { formatCount, joinNames, pluralize } from '../src/core/format.ts';
 import { formatDuration, formatElapsed } from '../src/core/time-format.ts';
-import type { Incident } from '../src/report/incident.ts';
-import type { RunReport } from '../src/report/run-report.ts';
-import { endedBefore, getIncidentFaults } from './incidents.ts';
+import type { Incident, LostWrites } from '../src/report/incident.ts';
+import type { FaultReport, RunReport } from '../src/report/run-report.ts';
+import { endedBefore, getIncidentFaults, withObservedEnds } from './incidents.ts';
 import { faultName } from './wording.ts';
 
 export const describeFailure = ({ evidence, sentence, summary }: Incident): string =>
@@ -12,14 +12,70 @@ export const describeFailure = ({ evidence, sentence, summary }: Incident): stri
 export const describeContext = ({ circumstances }: Incident): string | undefined =>
   circumstances === undefined ? undefined : `This happened ${circumstances}.`;
 
+/** Names up to three faults: `“kill n1” and “pause n2”`. */
+export function quoteFaults(faults: readonly FaultReport[]): string {
+  const names = [...new Set(faults.map((fault) => `“${faultName(fault)}”`))];
+  return joinNames(names.length > 3 ? [...names.slice(0, 2), pluralize(names.length - 2, 'other fault')] : names);
+}
+
+function describeSeverity({ wipe, wasStable }: LostWrites): string {
+  const { keys = 0, emptyKeys = 0 } = wipe ?? {};
+  const wiped =
+    keys === emptyKeys
+      ? `All ${formatCount(keys)} keys that had been written were found empty.`
+      : `${formatCount(emptyKeys)} of ${formatCount(keys)} keys were found empty, and none showed an earlier value again.`;
+  return [
+    ...(wipe === undefined ? [] : [wiped]),
+    ...(wasStable
+      ? [
+          'The loss is not limited to the latest writes: it includes data that had existed for seconds while no fault was active.',
+        ]
+      : []),
+  ].join(' ');
+}
+
+/** The first read that missed a write dates its loss well enough if the data was seen this many nanoseconds before. */
+const maxUncertainty = 1e9;
+
+/** Says between which times the incident's data disappeared, and what happened in between. */
+function describeLossPeriod({ lostWrites, nodes, group }: Incident, run: RunReport): string | undefined {
+  if (lostWrites?.between === undefined || run.shrunk !== undefined) return undefined;
+  const { from, to } = lostWrites.between;
+  if (lostWrites.wasStable !== true && to - from < maxUncertainty) return undefined;
+  const isElsewhere = ({ id }: FaultReport): boolean =>
+    group !== undefined &&
+    (run.groups ?? []).some(({ faults }) => faults.includes(id)) &&
+    !run.groups?.some(({ name, faults }) => name === group && faults.includes(id));
+  const faults = withObservedEnds(run.faults, run).filter(
+    (fault) => fault.begunAt <= to && (fault.endedAt ?? Infinity) >= from && !isElsewhere(fault),
+  );
+  const restart = run.roles?.findLast(
+    ({ node, at, role }, index, roles) =>
+      node === nodes[0] &&
+      role !== '' &&
+      at >= from &&
+      at <= to &&
+      roles.findLast((one, before) => before < index && one.node === node)?.role === '',
+  );
+  return [
+    `The data was last seen at ${formatElapsed(from)}, and first missed at ${formatElapsed(to)}.`,
+    faults.length === 0 ? 'No fault was active in between.' : `Active in between: ${quoteFaults(faults)}.`,
+    ...(restart === undefined
+      ? []
+      : [`${restart.node}, which missed it, had restarted by ${formatElapsed(restart.at)}.`]),
+  ].join(' ');
+}
+
 /**
- * Describes the extent of an incident: how long a split brain lasted, or else how many reads were stale. Returns
- * undefined if the run was shrunk, or if the incident has fewer than two stale reads. In both cases the incident's
- * evidence already shows the whole failure.
+ * Describes the extent of an incident: which data was lost, how long a split brain lasted, or else how many reads were
+ * stale. Returns undefined if the run was shrunk, or if the incident has fewer than two stale reads. In both cases the
+ * incident's evidence already shows the whole failure.
  */
 export function describeExtent(incident: Incident, run: RunReport): string | undefined {
-  const { extent, splitBrain } = incident;
-  if (extent === undefined || run.shrunk !== undefined) return undefined;
+  const { extent, splitBrain, lostWrites } = incident;
+  if (run.shrunk !== undefined) return undefined;
+  if (lostWrites?.wipe !== undefined || lostWrites?.wasStable === true) return describeSeverity(lostWrites);
+  if (extent === undefined) return undefined;
   const { from, to } = splitBrain ?? extent;
   const start = `${formatElapsed(from)}${describeLastFault(incident, run, from)}`;
   const period = `${formatElapsed(to - from)} from ${start}`;
@@ -47,11 +103,8 @@ export function describeExtent(incident: Incident, run: RunReport): string | und
 function describeLastFault(incident: Incident, run: RunReport, time: number): string {
   const earlier = getIncidentFaults(incident, run).filter(({ begunAt }) => begunAt <= time);
   const active = earlier.filter(({ endedAt }) => endedAt === null || endedAt >= time);
-  const names = (active.length > 0 ? active : earlier)
-    .slice(0, 2)
-    .map((fault) => `“${faultName(fault)}”`)
-    .join(' and ');
-  if (names === '') return '';
+  if (earlier.length === 0) return '';
+  const names = quoteFaults((active.length > 0 ? active : earlier).slice(0, 2));
   if (active.length > 0) return `, starting during ${names}`;
   return `, starting ${formatElapsed(time - Math.max(...earlier.map(({ endedAt }) => endedAt ?? 0)))} after ${names} had ended`;
 }
@@ -79,15 +132,22 @@ export function findCause(incident: Incident, run: RunReport): Cause | null {
   if (decisive !== undefined) return { label: 'key step', text: decisive.text };
   if (incident.warning !== undefined) return { label: 'warning', text: incident.warning.text };
   if (incident.cause !== undefined) return { label: 'cause', text: incident.cause };
-  // The text from `describeExtent` already names the faults, so they need not be repeated as context.
-  if (describeExtent(incident, run) !== undefined) return null;
+  const period = describeLossPeriod(incident, run);
+  if (period !== undefined) return { label: 'context', text: period };
+  // The text about stale reads from `describeExtent` already names the faults, so they need not be repeated.
+  if (incident.lostWrites?.wipe === undefined && describeExtent(incident, run) !== undefined) return null;
   const context = describeContext(incident);
   if (context !== undefined) return { label: 'context', text: context };
   const [fault] = getIncidentFaults(incident, run);
   if (fault === undefined) return null;
   const gap = endedBefore(incident, fault);
   const state = gap === null ? 'was active' : `had ended ${formatDuration(gap)} earlier`;
-  return { label: 'context', text: `The fault “${faultName(fault)}” ${state}.` };
+  const { from, to } = incident.window;
+  const isCalm = run.faults.every(({ begunAt, endedAt }) => begunAt > to || (endedAt ?? Infinity) < from);
+  const subject = isCalm
+    ? `No fault was active. The last one, “${faultName(fault)}”,`
+    : `The fault “${faultName(fault)}”`;
+  return { label: 'context', text: `${subject} ${state}.` };
 }
 
 /** Names the disk call at which the run's only fault of that kind took effect, or returns undefined. */

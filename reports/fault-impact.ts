@@ -18,6 +18,10 @@ const counted = (title: string, name: 'lostWrites' | 'staleReads'): ImpactColumn
 });
 
 const columns: readonly ImpactColumn[] = [
+  {
+    title: 'Counted until',
+    cell: ({ until }) => (until === undefined ? null : until === null ? 'the end' : formatElapsed(until)),
+  },
   { title: 'New leader', cell: ({ newLeaders }) => newLeaders && (newLeaders.slice(0, 3).join(', ') || 'no') },
   {
     title: 'No writes for',

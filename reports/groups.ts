@@ -3,7 +3,7 @@ import { printable } from 'knossos-ts';
 import { formatTime } from '../src/core/time-format.ts';
 import { formatCount, pluralize } from '../src/core/format.ts';
 import type { Incident, RoleChange } from '../src/report/incident.ts';
-import type { ConvergenceReport, GroupReport } from '../src/report/run-report.ts';
+import type { ConvergenceReport, GroupReport, Losses } from '../src/report/run-report.ts';
 import { clip, formatKey, formatOperation } from './wording.ts';
 
 export const groupName = (name: string): string => clip(printable(name), 40);
@@ -23,11 +23,15 @@ export function groupSuffix({ groups = [] }: Pick<RoleChange, 'groups'>): string
   return groups.length === 0 ? '' : ` in ${formatGroups(groups.map(({ name }) => name))}`;
 }
 
-/** Returns `3 acknowledged writes lost (2 in shard1, 1 in shard3)`. */
-export function describeLosses({ lost, lostByGroup = [] }: ConvergenceReport): string {
-  const parts = lostByGroup.map(({ group, count }) => `${formatCount(count)} in ${groupName(group)}`).join(', ');
-  return `${pluralize(lost, 'acknowledged write')} lost${parts && ` (${clip(parts, 200)})`}`;
+/** Returns ` (2 in shard1, 1 in shard3)`, or an empty string without groups. */
+export function formatGroupCounts(counts: Losses['byGroup'] = []): string {
+  const parts = counts.map(({ group, count }) => `${formatCount(count)} in ${groupName(group)}`).join(', ');
+  return parts && ` (${clip(parts, 200)})`;
 }
+
+/** Returns `3 acknowledged writes lost (2 in shard1, 1 in shard3)`. */
+export const describeLosses = ({ lost, lostByGroup }: ConvergenceReport): string =>
+  `${pluralize(lost, 'acknowledged write')} lost${formatGroupCounts(lostByGroup)}`;
 
 /** Returns a line that counts the lost writes of an incident, followed by the first `limit` of them. */
 export function lostWriteLines({ lostWrites, group }: Partial<Incident>, limit: number): readonly string[] {

@@ -5,13 +5,14 @@
 import type { Operation } from 'knossos-ts';
 import { type Incident, type Interval, keyEvidence } from '../src/report/incident.ts';
 import type { FaultReport, FindingReport, ModelReport, RunReport } from '../src/report/run-report.ts';
+import { type Disruption, releaseTimes } from '../src/report/timeline.ts';
 
 export const getIncidents = (run: RunReport): readonly Incident[] => run.incidents ?? deriveIncidents(run);
 
 /** Returns the faults of an incident, starting with the faults that the failure depends on. */
 export const getIncidentFaults = (
   { faults }: Incident,
-  run: Pick<RunReport, 'faults' | 'messageTrace'>,
+  run: Pick<RunReport, 'faults' | 'messageTrace' | 'disruptions'>,
 ): readonly FaultReport[] =>
   withObservedEnds(
     faults.flatMap(({ id }) => run.faults.find((fault) => fault.id === id) ?? []),
@@ -19,17 +20,31 @@ export const getIncidentFaults = (
   );
 
 /**
- * Returns the faults with `endedAt` set to the time at which each fault ceased to have an effect, if the message trace
- * has that time. The recorded `endedAt` is later, because it includes the probe that confirms the healing.
+ * Returns the faults with `endedAt` set to the time at which each fault ceased to have an effect, according to the
+ * messages or the timeline. The recorded `endedAt` is when harness had confirmed the healing, which may be much later.
  */
-export const withObservedEnds = (
+export function withObservedEnds(
   faults: readonly FaultReport[],
-  { messageTrace }: Pick<RunReport, 'messageTrace'>,
-): readonly FaultReport[] =>
-  faults.map((fault) => ({
+  { messageTrace, disruptions = [] }: Pick<RunReport, 'messageTrace' | 'disruptions'>,
+): readonly FaultReport[] {
+  const releasedAt = releaseTimes(disruptions);
+  return faults.map((fault) => ({
     ...fault,
-    endedAt: messageTrace?.faultEnds?.find(({ id }) => id === fault.id)?.at ?? fault.endedAt,
+    endedAt: messageTrace?.faultEnds?.find(({ id }) => id === fault.id)?.at ?? releasedAt(fault.id) ?? fault.endedAt,
   }));
+}
+
+/**
+ * Returns when a fault held each of its nodes. A fault that is not on the timeline, such as a clock fault, holds all of
+ * its nodes throughout.
+ */
+export function getHeldNodes(
+  { id, nodes, begunAt, endedAt }: FaultReport,
+  { disruptions = [] }: Pick<RunReport, 'disruptions'>,
+): readonly Pick<Disruption, 'node' | 'from' | 'to'>[] {
+  const own = disruptions.filter(({ fault }) => fault === id);
+  return own.length > 0 ? own : nodes.map((node) => ({ node, from: begunAt, to: endedAt }));
+}
 
 /**
  * Whether shrinking showed that the failure needs this fault. Reports may call a fault a cause only if this is true.

@@ -35,8 +35,8 @@ function faultsTable(run: RunReport): Content {
         <tr>
           <th scope="col">Fault</th>
           <th scope="col">When</th>
+          <th scope="col">Served in that time</th>
           ${columns.map(({ title }) => html`<th scope="col">${title}</th>`)}
-          <th scope="col">Served during it</th>
         </tr>
       </thead>
       <tbody>
@@ -44,7 +44,8 @@ function faultsTable(run: RunReport): Content {
       </tbody>
     </table>
     <p class="sub caption">
-      A row covers the time until the next fault after its end, so overlapping faults share their figures.
+      The counts continue until the next fault starts, so overlapping faults share them. A lost write counts for every
+      fault that was active after its data was last seen, and before it was first missed.
       ${left > 0 && `${pluralize(left, 'more fault')} in results.json.`}
     </p>`;
 }
@@ -104,8 +105,8 @@ function row(fault: FaultReport, columns: readonly ImpactColumn[], run: RunRepor
       from ${formatElapsed(begunAt)}
       <div class="sub">${endedAt === null ? 'until the end' : `for ${formatElapsed(endedAt - begunAt)}`}</div>
     </td>
+    <td data-label="Served in that time">${availability(fault)}</td>
     ${cells}
-    <td data-label="Served during it">${availability(fault)}</td>
   </tr>`;
 }
 
@@ -114,7 +115,8 @@ function row(fault: FaultReport, columns: readonly ImpactColumn[], run: RunRepor
  * count as a success. Older reports lack `served`, so for them this function counts the operations that started during
  * the fault.
  */
-function availability({ served, during }: FaultReport): Content {
+function availability({ impact, during, served: confirmed }: FaultReport): Content {
+  const served = impact?.served ?? confirmed;
   const lines = (
     served === undefined
       ? [{ ok: during.ok, all: during.ok + during.fail + during.info, what: 'operations' }]

@@ -41,7 +41,7 @@ export function plotsSection(run: RunReport, all: RunOperations): Markup | false
       >
         ${figure('latency', 'Latency', latencyCaption(plotted))}
         ${figure('quantiles', 'Latency quantiles of successful operations', quantilesCaption(plotted))}
-        ${figure('rate', 'Throughput and availability', rateCaption(plotted, run.faults))}
+        ${figure('rate', 'Throughput and availability', rateCaption(run))}
         <span class="cross" data-cross hidden></span><span class="ring" data-ring hidden></span
         ><span class="selection" data-selection hidden></span>
       </div>

@@ -1,10 +1,12 @@
 /** The top of the page: the verdict, and either the first violation or what the run tested. */
 import { type HistoryEvent, printable } from 'knossos-ts';
+import { capitalize } from '../../src/core/format.ts';
 import { describeCaveat } from '../../src/report/caveats.ts';
 import type { Incident } from '../../src/report/incident.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { describeAffectedCall, describeExtent, describeFailure, findCause } from '../failure-summary.ts';
 import { findDivergence } from '../incidents.ts';
+import { describeOutage, describeTotalLoss } from '../run-totals.ts';
 import { type Judged, type Verdict, getReasons, getVerdict } from '../verdict.ts';
 import { clip, serviceNamer } from '../wording.ts';
 import { type Note, firstScreen } from './first-screen.ts';
@@ -56,6 +58,7 @@ export function verdictSection(run: RunReport, history: readonly HistoryEvent[])
     <h1 id="headline">${headline}</h1>
     ${reasons.slice(0, maxReasons).map((reason) => html`<p class="lede">${named(reason)}</p>`)}
     ${reasons.length > maxReasons && html`<p class="sub">${reasons.length - maxReasons} more in results.json.</p>`}
+    ${listTotals(run).map(({ label, text }) => html`<p class="lede" data-note="${label}"><strong>${capitalize(label)}:</strong> ${named(text)}</p>`)}
     ${(run.caveats ?? []).map((caveat) => html`<p class="lede" data-caveat><strong>Warning:</strong> ${named(describeCaveat(caveat))}</p>`)}
     ${divergence !== undefined && html`<p class="lede" data-divergence>${divergence.sentence} No enforced claim requires the replicas to agree.</p>`}
     ${runContext(run)}
@@ -63,6 +66,12 @@ export function verdictSection(run: RunReport, history: readonly HistoryEvent[])
 }
 
 const maxReasons = 8;
+
+/** Returns the notes about the whole run. */
+const listTotals = (run: RunReport): readonly Note[] =>
+  Object.entries({ lost: describeTotalLoss(run), outage: describeOutage(run) }).flatMap(([label, text]) =>
+    text === undefined ? [] : { label, text: clip(printable(text), 600) },
+  );
 
 function listNotes(incident: Incident, run: RunReport): readonly Note[] {
   const cause = findCause(incident, run);
@@ -73,6 +82,7 @@ function listNotes(incident: Incident, run: RunReport): readonly Note[] {
     ...(call === undefined ? [] : [{ label: 'fault', text: clip(printable(call), 600) }]),
     ...(cause === null ? [] : [cause]),
     ...(extent === undefined ? [] : [{ label: 'extent', text: extent }]),
+    ...listTotals(run),
     ...(hint === '' ? [] : [{ label: 'unverified hint', text: clip(printable(hint), 600) }]),
   ];
 }

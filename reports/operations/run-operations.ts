@@ -2,8 +2,9 @@
 import { type HistoryEvent, type Operation, operationsIn, printable, staleReads } from 'knossos-ts';
 import { type RoleChange, rolesByGroup, nameRole } from '../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
+import { visibleRoles } from '../../src/report/timeline.ts';
 import { groupName, groupSuffix } from '../groups.ts';
-import { getIncidents } from '../incidents.ts';
+import { getIncidents, withObservedEnds } from '../incidents.ts';
 import { clip, faultName } from '../wording.ts';
 import { type OperationColumns, toColumns, plainName, type Marks } from './columns.ts';
 
@@ -57,8 +58,10 @@ export function runOperations(run: RunReport, history: readonly HistoryEvent[]):
     finalReadsAt: final && toSeconds(final.time),
     ...historyColumns(history, operations, findMarks(run, operations)),
     concurrency: run.plan.concurrency,
-    faults: run.faults.map(faultSpan).toSorted((one, other) => one.from - other.from),
-    leaders: [...rolesByGroup(run.roles ?? [])]
+    faults: withObservedEnds(run.faults, run)
+      .map(faultSpan)
+      .toSorted((one, other) => one.from - other.from),
+    leaders: [...rolesByGroup(visibleRoles(run))]
       .flatMap(([group, roles]) => leaderSpans(roles, group))
       .toSorted((one, other) => one.from - other.from),
   };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { outcomes } from '../operations/columns.ts';
+import type { FaultReport } from '../../src/report/run-report.ts';
 import { partition } from '../testing/faults.ts';
 import { latencyCaption, quantilesCaption, rateCaption } from './captions.ts';
 import { plotted, read, write } from './testing/plotted.ts';
@@ -36,39 +36,21 @@ test('quantiles: compares periods with and without faults', () => {
 
 test('rate: the worst kind of fault for writes, and the longest stall', () => {
   const withWrites = (ok: number, all: number) => ({ ...partition, writes: { ok, all, againAfter: null } });
-  const run = plotted(operations, { faults });
+  const counts = { operations: 7, ok: 5, fail: 1, info: 1, okDuringFaults: 1 };
+  const caption = (all: readonly FaultReport[], to = 9e9, ok = 5) =>
+    rateCaption({
+      counts: { ...counts, ok },
+      faults: all,
+      outages: { all: { from: 59e8, to, hasEnded: true, failed: 1 } },
+    });
   expect(
-    rateCaption(run, [withWrites(30, 40), { ...withWrites(60, 60), kind: 'kill' }, withWrites(1, 60)]),
+    caption([withWrites(30, 40), { ...withWrites(60, 60), kind: 'kill' }, withWrites(1, 60)]),
   ).toMatchInlineSnapshot(
     `"31.0% of writes succeeded during partitions. The longest stall lasted 3.10 s, starting at 5.90 s."`,
   );
   const served = { reads: { ok: 0, all: 0 }, writes: { ok: 5, all: 50 }, waited: 0 };
-  expect(rateCaption(run, [{ ...withWrites(40, 40), served }])).toMatch(/^10.0 ?% of writes/);
-  expect(rateCaption(run, [withWrites(0, 3)])).toMatchInlineSnapshot(
-    `"The longest stall lasted 3.10 s, starting at 5.90 s."`,
-  );
-  const quiet = [read(1, 1, 1.1), read(1, 5, 5.6), read(1, 8, 8.1)];
-  expect(rateCaption(plotted(quiet), [])).toMatchInlineSnapshot(
-    `"The longest stall lasted 600 ms, starting at 5.00 s."`,
-  );
-  expect(rateCaption(plotted([read(1, 1, 1.1)]), [])).toMatchInlineSnapshot(
-    `"Clients never waited more than 100 ms for the next success."`,
-  );
-  expect(rateCaption(nothing, [])).toBe('No operation succeeded.');
-});
-
-test('reads each operation only a few times, even if clients are idle between operations', () => {
-  const length = 2_000;
-  let reads = 0;
-  const latency = new Proxy(Array<number>(length).fill(0.001), { get: (all, at) => (reads++, Reflect.get(all, at)) });
-  const type = new Uint8Array(length).fill(outcomes.indexOf('ok'));
-  const columns = { invoked: Float64Array.from({ length }, (_, second) => second), latency, type };
-
-  const sentence = rateCaption(
-    { operations: columns, end: length } as unknown as Parameters<typeof rateCaption>[0],
-    [],
-  );
-
-  expect(sentence).toMatchInlineSnapshot(`"Clients never waited more than 1.00 ms for the next success."`);
-  expect(reads).toBeLessThan(5 * length);
+  expect(caption([{ ...withWrites(40, 40), served }])).toMatch(/^10.0 ?% of writes/);
+  expect(caption([withWrites(0, 3)])).toMatchInlineSnapshot(`"The longest stall lasted 3.10 s, starting at 5.90 s."`);
+  expect(caption([], 6e9)).toMatchInlineSnapshot(`"Clients never waited more than 100 ms for the next success."`);
+  expect(caption([], 9e9, 0)).toBe('No operation succeeded.');
 });

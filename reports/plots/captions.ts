@@ -2,7 +2,7 @@
 import { formatDuration, formatTime } from '../../src/core/time-format.ts';
 import { quantile } from '../../src/core/quantile.ts';
 import { formatPercent, pluralize } from '../../src/core/format.ts';
-import type { FaultReport } from '../../src/report/run-report.ts';
+import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
 import { type OperationColumns, outcomes } from '../operations/columns.ts';
 import type { FaultSpan } from '../operations/run-operations.ts';
 import { plottedFunctions } from './appearance.ts';
@@ -49,20 +49,20 @@ export function quantilesCaption({ operations, faults }: PlottedRun): string {
  * Returns a caption such as `31.0% of writes succeeded during partitions. The longest stall lasted 3.40 s, starting at
  * 5.51 s.`
  */
-export function rateCaption({ operations, end }: PlottedRun, faults: readonly FaultReport[]): string {
+export function rateCaption({ counts, faults, outages }: Pick<RunReport, 'counts' | 'faults' | 'outages'>): string {
+  if (counts.ok === 0) return 'No operation succeeded.';
   const worst = worstKind(faults);
-  const gap = longestGap(operations, end);
-  if (gap === null) return 'No operation succeeded.';
   const writesText = worst === null ? '' : `${formatPercent(worst.ok, worst.all)} of writes succeeded ${worst.when}. `;
-  const { from, to } = gap;
-  const length = formatDuration((to - from) * 1e9);
+  if (outages === undefined) return writesText.trim();
+  const { from, to } = outages.all;
+  const length = formatDuration(to - from);
   return to - from < minStall
     ? `${writesText}Clients never waited more than ${length} for the next success.`
-    : `${writesText}The longest stall lasted ${length}, starting at ${formatTime(from * 1e9)}.`;
+    : `${writesText}The longest stall lasted ${length}, starting at ${formatTime(from)}.`;
 }
 
-/** A period without a successful operation counts as a stall if it lasts at least this many seconds. */
-const minStall = 0.2;
+/** A period without a successful operation counts as a stall if it lasts at least this many nanoseconds. */
+const minStall = 2e8;
 
 const plurals: { readonly [f: string]: string | undefined } = { read: 'reads', write: 'writes' };
 const plural = (f: string): string => plurals[f] ?? `${f} operations`;
@@ -133,31 +133,4 @@ function worstKind(faults: readonly FaultReport[]): Worst | null {
   });
   const known = kinds.filter(({ all }) => all >= minWrites);
   return known.toSorted((one, other) => one.ok / one.all - other.ok / other.all)[0] ?? null;
-}
-
-/**
- * Returns the longest interval in which operations were in flight but none succeeded. Returns null if no operation of
- * the run succeeded.
- */
-function longestGap(operations: OperationColumns, end: number): { from: number; to: number } | null {
-  const { invoked, latency, type } = operations;
-  const ended = (index: number): number => (invoked[index] as number) + (latency[index] as number);
-  const successTimes = sortedValues(ended, invoked.length, (index) => type[index] === ok);
-  if (successTimes.length === 0) return null;
-  let lastEnd = 0;
-  for (let index = 0; index < invoked.length; index++) lastEnd = Math.max(lastEnd, ended(index));
-  let longest = { from: 0, to: 0 };
-  let last = -Infinity;
-  // `started` counts the operations invoked up to the previous success. `waitingUntil` is the latest completion time
-  // among them.
-  let [started, waitingUntil] = [0, -Infinity];
-  for (let next = 0; next <= successTimes.length; next++) {
-    for (; (invoked[started] ?? Infinity) <= last; started++) waitingUntil = Math.max(waitingUntil, ended(started));
-    const to = successTimes[next] ?? Math.min(lastEnd, end);
-    // If no operation is in flight, the gap starts at the next invocation.
-    const from = waitingUntil > last ? last : Math.min(invoked[started] ?? to, to);
-    if (to - from > longest.to - longest.from) longest = { from, to };
-    last = to;
-  }
-  return longest;
 }

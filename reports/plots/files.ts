@@ -46,7 +46,7 @@ export function* plotFiles(report: RunReport, history: readonly HistoryEvent[]):
   yield {
     path: 'rate.png',
     summary: 'throughput and availability',
-    content: draw(ratePlot(run, view), 'Throughput and availability', rateCaption(run, report.faults)),
+    content: draw(ratePlot(run, view), 'Throughput and availability', rateCaption(report)),
   };
 }
 

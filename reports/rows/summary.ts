@@ -6,6 +6,7 @@ import { type Evidence, type Incident, type RoleChange, rolesByGroup, nameRole }
 import { modelNoun } from '../../src/report/labels.ts';
 import type { PlanIdentity, RunOutcome, RunReport } from '../../src/report/run-report.ts';
 import type { RunSummary, ShrunkSummary } from '../../src/report/run-summary.ts';
+import { visibleRoles } from '../../src/report/timeline.ts';
 import { groupSuffix } from '../groups.ts';
 import { endedBefore, getIncidents, getIncidentFaults, incidentTime, isNeeded } from '../incidents.ts';
 import { getReasons, getVerdict } from '../verdict.ts';
@@ -166,7 +167,10 @@ function labelOutcome(run: RunReport): string {
  * 6.50 s), n3 still acts as leader`. Returns null if there were none. Omits the faults that the failure depends on,
  * because `cause` names them.
  */
-function describeCircumstances(incident: Incident, run: Pick<RunReport, 'faults' | 'roles'>): string | null {
+function describeCircumstances(
+  incident: Incident,
+  run: Pick<RunReport, 'faults' | 'roles' | 'disruptions'>,
+): string | null {
   const faults = getIncidentFaults(incident, run)
     .filter((fault) => !isNeeded(incident, fault))
     .slice(0, 2)
@@ -174,7 +178,7 @@ function describeCircumstances(incident: Incident, run: Pick<RunReport, 'faults'
       const gap = endedBefore(incident, fault);
       return gap === null ? faultName(fault) : `${faultName(fault)}, ended ${formatDuration(gap)} earlier`;
     });
-  const leaders = describeLeaders(incidentTime(incident), rolesByGroup(run.roles ?? []).get(incident.group) ?? []);
+  const leaders = describeLeaders(incidentTime(incident), rolesByGroup(visibleRoles(run)).get(incident.group) ?? []);
   const parts = [...faults, ...(leaders === '' ? [] : [leaders])];
   return parts.length === 0 ? null : parts.join('; ');
 }

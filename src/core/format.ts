@@ -28,3 +28,7 @@ export function wrap(text: string, indent: number, width: number): readonly stri
   }
   return lines.map((line) => `${' '.repeat(indent)}${line}`);
 }
+
+/** Joins names into `n1, n2 and n3`. */
+export const joinNames = (names: readonly string[]): string =>
+  names.length < 2 ? (names[0] ?? 'no node') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;

@@ -312,6 +312,10 @@ export function crashOf(fault: Fault): 'kill' | 'power' | null {
   return trouble.type === 'torn' ? 'power' : null;
 }
 
+/** Whether a fault stops all threads of its nodes until it is healed. */
+export const haltsNodes = (fault: Fault): boolean =>
+  fault.kind === 'kill' || (fault.kind === 'pause' && fault.thread === undefined);
+
 /** Whether a fault makes disk calls return errors, after which a server may exit or refuse to start. */
 export const failsDiskCalls = (fault: Fault): boolean =>
   fault.kind === 'disk' && fault.trouble.type !== 'slow' && crashOf(fault) === null;

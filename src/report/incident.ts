@@ -53,8 +53,7 @@ export interface Incident {
   readonly nodes: readonly string[];
   /** The replication group of the nodes that served the operations, if there is exactly one. */
   readonly group?: string;
-  /** The acknowledged writes that the evidence shows to be lost: their number, and the first 20. */
-  readonly lostWrites?: { readonly count: number; readonly operations: readonly Operation[] };
+  readonly lostWrites?: LostWrites;
   /**
    * A summary of the stale reads in the incident's period. That period runs from the start of the last fault before the
    * incident to the start of the next fault. Set only if there are at least two stale reads.
@@ -91,6 +90,28 @@ export interface Incident {
   /** The log excerpts for the other keys that have a stored counterexample. Missing if there are none. */
   readonly keyLogs?: readonly KeyLog[];
   readonly evidence: Evidence;
+}
+
+/** The acknowledged writes that an incident shows to be lost. No write counts in two incidents. */
+export interface LostWrites {
+  readonly count: number;
+  /** The first 20 of the writes. */
+  readonly operations: readonly Operation[];
+  /**
+   * The interval from the last operation that showed the data of the incident's evidence to the first read that missed
+   * it. Missing if reads cannot be traced to writes, and in older reports.
+   */
+  readonly between?: Interval;
+  /** Set if that data had existed for seconds while no fault was active, so that replication had time to copy it. */
+  readonly wasStable?: true;
+  readonly wipe?: Wipe;
+}
+
+/** A loss of all data at once. Of the `keys` that had been written, none showed an earlier value again. */
+export interface Wipe {
+  readonly keys: number;
+  /** The number of keys that a read found empty. The others may have been overwritten first. */
+  readonly emptyKeys: number;
 }
 
 /** A summary of several stale reads. The interval lasts from the first stale read to the last. */
@@ -205,11 +226,11 @@ export interface LogLine {
   readonly text: string;
 }
 
-/** A change of role, as reported by the node itself. */
+/** A change of role, as reported by the node itself, or the start or end of its downtime. */
 export interface RoleChange {
   readonly at: number;
   readonly node: string;
-  /** The reported role, such as `leader` or `head`. Empty if the node is down. */
+  /** The reported role, such as `leader` or `head`. Empty if the node is down, and `up` if its role is unknown. */
   readonly role: string;
   /** The system's word for the role, if it has another than `leader` or `follower`. */
   readonly roleName?: string | undefined;

@@ -16,12 +16,13 @@ import type {
 import type { NodeWarning } from '../core/node-warnings.ts';
 import type { Json } from '../core/json.ts';
 import type { Caveat } from './caveats.ts';
-import type { ClockOffset, FalseSuspicion, Incident, RoleChange } from './incident.ts';
+import type { ClockOffset, FalseSuspicion, Incident, Interval, RoleChange } from './incident.ts';
 import type { MessageTrace } from './message-trace.ts';
 import type { NodeStacks } from './node-stacks.ts';
 import type { VerdictReason } from './reasons.ts';
 import type { RequestTrace } from './request-trace.ts';
 import type { Shrinkage } from './shrinkage.ts';
+import type { Disruption } from './timeline.ts';
 import type { FaultEffect } from '../core/fault-effects.ts';
 
 /** A file that a run depends on. */
@@ -107,8 +108,19 @@ export interface RunReport {
   readonly services?: { readonly [node: string]: string };
   /** Up to 50 warnings, sorted by time. They never affect the outcome. Missing if there are none. */
   readonly warnings?: readonly NodeWarning[];
-  /** The role changes of all nodes, sorted by time. Missing in older reports. */
+  /** The two parts of the nodes' timeline; see `Timeline`. Missing in older reports. */
   readonly roles?: readonly RoleChange[];
+  readonly disruptions?: readonly Disruption[];
+  /**
+   * The number of acknowledged writes that were lost in the whole run, which is a lower bound. It includes those of all
+   * incidents. Missing if there are none, and in older reports.
+   */
+  readonly losses?: Losses;
+  /**
+   * The longest period in which no operation succeeded, and the longest in which no write did. Missing if only the
+   * claims were checked, and in older reports.
+   */
+  readonly outages?: { readonly all: Outage; readonly writes?: Outage };
   /** All checked models, claimed or not, strongest first. */
   readonly models: readonly ModelReport[];
   /**
@@ -169,6 +181,22 @@ export interface RunReport {
   readonly trace: { readonly events: number; readonly hash: string } | null;
   /** Other files of the run, with paths relative to its folder. */
   readonly files: readonly { readonly path: string; readonly summary: string }[];
+}
+
+export interface Losses {
+  readonly count: number;
+  /** The count for each replication group. Missing if no write can be assigned to a group. */
+  readonly byGroup?: readonly { readonly group: string; readonly count: number }[];
+}
+
+/** A period in which the clients kept calling. It ends with a success, or when the clients stopped. */
+export interface Outage extends Interval {
+  /** Whether such a call succeeded at any later time. */
+  readonly hasEnded: boolean;
+  /** The number of calls that started in the period, and failed or are indeterminate. */
+  readonly failed: number;
+  /** The most frequent error of these calls. */
+  readonly error?: string;
 }
 
 export interface GroupReport {
@@ -444,6 +472,13 @@ export interface FaultReport {
  * cause of what was measured. A field is null if the run cannot measure it.
  */
 export interface FaultImpact {
+  /** The end of the measured period, or null for the end of the run. Missing in older reports. */
+  readonly until?: number | null;
+  /**
+   * The operations from the request for the fault until it had released its last node. `FaultReport.served` covers only
+   * the time in which the fault was confirmed. Missing in older reports.
+   */
+  readonly served?: { readonly reads: Served; readonly writes: Served };
   /** The nodes that took over as leader, in order. */
   readonly newLeaders: readonly string[] | null;
   /**
@@ -451,7 +486,10 @@ export interface FaultImpact {
    * end of the period, so it may have lasted longer.
    */
   readonly writeGap: { readonly length: number; readonly hasEnded: boolean } | null;
-  /** The numbers of lost writes and stale reads that the history shows. The true numbers may be higher. */
+  /**
+   * The numbers of lost writes and stale reads that the history shows. The true numbers may be higher. A lost write
+   * counts for every fault that was active between the last operation that showed its data and the first miss.
+   */
   readonly lostWrites: number | null;
   readonly staleReads: number | null;
 }

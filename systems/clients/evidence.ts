@@ -13,6 +13,10 @@ export const isStaleRead = ({ anomaly }: Violation): boolean => anomaly === 'sta
 export const isLoss = ({ anomaly = '' }: Violation): boolean =>
   ['lost write', 'lost update', 'incompatible orders'].includes(anomaly);
 
+/** Whether the loss could be the replication lag at a failover, which affects only the latest writes. */
+export const isFailoverLoss = (violation: Violation): boolean =>
+  violation.failover && isLoss(violation) && violation.lostStableData !== true;
+
 /** Whether an operation missed a write that a power loss could have erased. */
 export const followsPowerLoss = (violation: Violation): boolean =>
   violation.faults.includes('power') &&

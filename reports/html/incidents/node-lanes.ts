@@ -13,7 +13,8 @@ import {
 import { formatTime } from '../../../src/core/time-format.ts';
 import type { Incident, RoleChange, Interval, Evidence } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
-import { getIncidentFaults } from '../../incidents.ts';
+import { visibleRoles } from '../../../src/report/timeline.ts';
+import { getHeldNodes, getIncidentFaults } from '../../incidents.ts';
 import { clip, faultName, formatValue, formatKey, serviceNamer } from '../../wording.ts';
 import { faultClass } from '../marks.ts';
 import { formatRole } from './context.ts';
@@ -33,7 +34,7 @@ function drawnNodes(incident: Incident, run: RunReport, drawn: Interval): readon
     return incident.group === undefined || groups.length === 0 || groups.includes(incident.group);
   });
   if (all.length <= nodeLimits.lanes) return all;
-  const leaders = rolesIn(run.roles ?? [], drawn).flatMap(({ leads, node }) => (leads ? [node] : []));
+  const leaders = rolesIn(visibleRoles(run), drawn).flatMap(({ leads, node }) => (leads ? [node] : []));
   const faulty = getIncidentFaults(incident, run).flatMap((fault) => fault.nodes);
   const chosen = [...new Set([...incident.nodes, ...leaders, ...faulty])]
     .filter((node) => all.includes(node))
@@ -74,11 +75,8 @@ const rolesIn = (roles: readonly RoleChange[], { from, to }: Interval): readonly
 /** The longest expected delay, in nanoseconds, between a node becoming leader and a poll showing its new role. */
 const maxPollDelay = 2e9;
 
-function roleItems(
-  node: string,
-  { roles = [], fixedRoles, byzantine = [] }: RunReport,
-  drawn: Interval,
-): readonly Item[] {
+function roleItems(node: string, run: RunReport, drawn: Interval): readonly Item[] {
+  const [roles, { fixedRoles, byzantine = [] }] = [visibleRoles(run), run];
   const [fixedRole] = namesWith(node, fixedRoles);
   const own = rolesIn(
     roles.filter((change) => change.node === node),
@@ -127,16 +125,10 @@ export function faultBands(
   };
 }
 
-/** Returns the nodes affected by a fault. For a partition, these are the nodes outside the largest group. */
-export function affectedNodes({ nodes, sides = [] }: FaultReport): readonly string[] {
-  const [largest, ...others] = sides.toSorted((one, other) => other.length - one.length);
-  return largest === undefined || others.length === 0 ? nodes : others.flat();
-}
-
-function faultBand(fault: FaultReport, { roles = [] }: RunReport, drawn: Interval): FaultBand {
+function faultBand(fault: FaultReport, run: RunReport, drawn: Interval): FaultBand {
   const { kind, endedAt } = fault;
   // Roles have the rounded times of the logs, and the axis would draw even that difference as a gap.
-  const down = roles.find(({ at, role }) => role === '' && Math.abs(at - fault.begunAt) < 1e3);
+  const down = run.roles?.find(({ at, role }) => role === '' && Math.abs(at - fault.begunAt) < 1e3);
   const begunAt = down?.at ?? fault.begunAt;
   const starts = begunAt >= drawn.from;
   const ends = endedAt !== null && endedAt <= drawn.to;
@@ -149,7 +141,11 @@ function faultBand(fault: FaultReport, { roles = [] }: RunReport, drawn: Interva
     label: clip(printable(name), 59),
     starts,
     ends,
-    nodes: affectedNodes(fault).map(laneName),
+    nodes: getHeldNodes(fault, run).map(({ node, from, to }) => ({
+      name: laneName(node),
+      from: from / 1e9,
+      to: (to ?? drawn.to) / 1e9,
+    })),
   };
 }
 

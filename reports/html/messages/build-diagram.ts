@@ -11,7 +11,7 @@ import {
 } from '../../../src/report/message-trace.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { formatOffset } from '../../clock-error.ts';
-import { getIncidents } from '../../incidents.ts';
+import { getHeldNodes, getIncidents } from '../../incidents.ts';
 import { clip, serviceNamer } from '../../wording.ts';
 import { laneName } from '../incidents/node-lanes.ts';
 import { type Detail, type Diagram, type DiagramLane, type DiagramMessage, details, logTime } from './diagram.ts';
@@ -66,7 +66,11 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
   });
 
   const timeline = new Timeline(trace, laneOf);
-  for (const fault of run.faults) timeline.addFault(fault);
+  for (const fault of run.faults)
+    timeline.addFault(
+      fault,
+      getHeldNodes(fault, run).map(({ node }) => node),
+    );
   for (const node of run.plan.nodes.filter((one) => laneOf(one) > 0))
     timeline.addRoles((run.roles ?? []).filter((change) => change.node === node));
   for (const operation of drawn) {

@@ -13,7 +13,6 @@ import type { MessageTrace, StorySentence } from '../../../src/report/message-tr
 import type { FaultReport, FindingReport } from '../../../src/report/run-report.ts';
 import { clip, faultName, formatKey, formatOperation, formatValue, isTransaction } from '../../wording.ts';
 import { formatRole, listRoleParts } from '../incidents/context.ts';
-import { affectedNodes } from '../incidents/node-lanes.ts';
 import { faultClass, functionClass } from '../marks.ts';
 import { type Detail, type DiagramEvent, type DiagramItem, type Period, details, logTime } from './diagram.ts';
 
@@ -92,7 +91,7 @@ export class Timeline {
     });
   }
 
-  addFault(fault: FaultReport): void {
+  addFault(fault: FaultReport, nodes: readonly string[]): void {
     const { id, kind, begunAt, endedAt } = fault;
     if (!this.#overlaps(begunAt, endedAt ?? Infinity)) return;
     const sentences = findSentences(this.#trace, ({ faults }) => faults.includes(id));
@@ -104,7 +103,7 @@ export class Timeline {
     };
     const start = event('fault', begunAt, label);
     const end = endedAt === null ? null : event('heal', endedAt, `end of ${label}`);
-    this.periods.push({ ...item, kind: 'fault', lanes: affectedNodes(fault).map(this.#laneOf), start, end, label });
+    this.periods.push({ ...item, kind: 'fault', lanes: nodes.map(this.#laneOf), start, end, label });
   }
 
   /** Adds the role changes of one node, which must be sorted by time. */

@@ -21,9 +21,8 @@ import {
 import type { World } from '../../environments/environment.ts';
 import type { Faults } from '../../environments/faults.ts';
 import { formatElapsed } from '../../core/time-format.ts';
-import { pluralize } from '../../core/format.ts';
+import { joinNames, pluralize } from '../../core/format.ts';
 import { others } from '../../nemesis/grudge.ts';
-import { joinNames } from '../explain/incidents/circumstances.ts';
 import { dissentingNodes } from '../judge/replicas.ts';
 import type { Test } from '../plan/plan.ts';
 import type { Mark, MarkOf } from '../results/marks.ts';

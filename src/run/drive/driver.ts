@@ -57,7 +57,8 @@ import { type Operations, createOperations } from './operations.ts';
 import { PauseDetector } from './pause-detector.ts';
 import { type Phase, finalLimit, healLimit, readyLimit, shouldInspect, tick, tickInterval, phases } from './phases.ts';
 import type { Progress } from './progress.ts';
-import { agreementLimit, recoversWithin, servingRequirement, settlesWithin } from './recovery.ts';
+import { agreementLimit, isRealStore, recoversWithin, servingRequirement, settlesWithin } from './recovery.ts';
+import { watchRoles } from './role-watch.ts';
 import { type PlayerTargets, ScriptPlayer } from './script-player.ts';
 import { checkStepBudget } from './step-budget.ts';
 import { TermWatch } from './term-watch.ts';
@@ -269,12 +270,14 @@ class Driver {
       active: () => (this.#phase === 'main' && areAllHonest ? this.#injector.active : []),
       mark: (mark) => this.#mark(mark),
     });
+    const recordRole = isRealStore(this.#test) ? watchRoles((mark) => this.#mark(mark)) : undefined;
     return new LeaderWatch(
       nodes,
       this.#faults,
       (leader) => this.#mark({ mark: 'leader', ...leader }),
       (node, inspection) => {
         this.#groups.inspected(node, inspection);
+        recordRole?.(node, inspection);
         this.#timing?.inspected(node, inspection);
         if (inspection !== null) this.#writers?.inspected(node, inspection);
         const id = inspection?.memberId;

@@ -7,7 +7,7 @@ import { isLeading, splitByGroup, type Inspection } from '../../core/inspection.
 import type { Duration, Instant } from '../../core/time.ts';
 import type { Faults } from '../../environments/faults.ts';
 import { largestConnectedGroup } from '../../nemesis/bounds.ts';
-import { joinNames } from '../explain/incidents/circumstances.ts';
+import { joinNames } from '../../core/format.ts';
 import type { FaultRecord } from '../schedule/fault-record.ts';
 import type { Unsettled } from '../../protocol/system.ts';
 import { optionsWithByzantine } from '../plan/byzantine.ts';

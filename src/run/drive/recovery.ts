@@ -2,6 +2,7 @@
  * The deadlines that follow from a system's claims: how soon it must serve again after all faults have healed, and how
  * soon its replicas must agree.
  */
+import { traitsOf } from '../../core/environment-traits.ts';
 import { type Duration, seconds } from '../../core/time.ts';
 import type { Cluster } from '../../environments/environment.ts';
 import type { Claim } from '../../protocol/system.ts';
@@ -129,6 +130,11 @@ export const convergesWithin = (claims: readonly Pick<Claim, 'convergesWithin'>[
 
 /** How long to wait for replicas to agree if no claim guarantees it. The result is then only a statistic. */
 const unclaimedWait = seconds(1);
+/** The same for a store in real time, whose replica may first have to notice the healing and copy a snapshot. */
+export const realStoreWait: Duration = seconds(15);
+
+export const isRealStore = ({ system, plan }: Test): boolean =>
+  system.kind === 'store' && !traitsOf(plan.environment).hasVirtualTime;
 
 /**
  * The time within which all nodes must hold the same values. Null if no claim guarantees that, or if no recovery time
@@ -144,7 +150,9 @@ export function agreesWithin(test: Test, keys: number): Duration | null {
 export function agreementLimit(test: Test, keys: number): Duration {
   if (test.workload.peeks === true) return capWait(convergesWithin(claimsOf(test), keys));
   const eventual = claimsOf(test).some(({ model }) => model === 'eventual');
-  return eventual ? capWait(convergesWithin(claimsOf(test), keys)) : (agreesWithin(test, keys) ?? unclaimedWait);
+  return eventual
+    ? capWait(convergesWithin(claimsOf(test), keys))
+    : (agreesWithin(test, keys) ?? (isRealStore(test) ? realStoreWait : unclaimedWait));
 }
 
 const capWait = (within: Duration): Duration => Math.min(within, maxWait) as Duration;

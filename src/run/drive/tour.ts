@@ -15,7 +15,7 @@ import type { ObservationOf } from '../../core/observations.ts';
 import { type Duration, type Instant, plus, seconds } from '../../core/time.ts';
 import type { Faults } from '../../environments/faults.ts';
 import { others } from '../../nemesis/grudge.ts';
-import { joinNames } from '../explain/incidents/circumstances.ts';
+import { joinNames } from '../../core/format.ts';
 import { countLeaderChanges } from '../judge/recording.ts';
 import { canPeek, paceIn, type RunPlan } from '../plan/plan.ts';
 import { type MarkOf, marksOf } from '../results/marks.ts';

@@ -3,7 +3,7 @@
  * item is not met, the run is inconclusive. Only the functions that the workload generates are required.
  */
 import { type HistoryEvent, type Operation, type Value, operationsByKey, effectsOf } from 'knossos-ts';
-import { formatCount } from '../../core/format.ts';
+import { formatCount, joinNames } from '../../core/format.ts';
 import { noKey, processId } from '../../core/ids.ts';
 import { inSeconds } from '../../core/time.ts';
 import { type Advice, runLonger, toAdvice } from '../../report/reasons.ts';
@@ -17,7 +17,6 @@ import { type FaultCoverageInput, checkFaultCoverage } from './fault-coverage.ts
 import { overlapsAnyFault } from './fault-log.ts';
 import { quoteCommonError } from './operation-errors.ts';
 import { GroupHistory } from './group-history.ts';
-import { joinNames } from '../explain/incidents/circumstances.ts';
 import { deadlinesOf } from '../../protocol/store-timing.ts';
 
 export interface CoverageInput extends FaultCoverageInput {

@@ -3,7 +3,7 @@
  */
 import type { Operation } from 'knossos-ts';
 import { formatElapsed } from '../../core/time-format.ts';
-import { pluralize } from '../../core/format.ts';
+import { joinNames, pluralize } from '../../core/format.ts';
 import { instant } from '../../core/time.ts';
 import { type Statement, runLonger, toAdvice } from '../../report/reasons.ts';
 import { type Fault, isThreadStall } from '../../environments/faults.ts';
@@ -15,7 +15,6 @@ import { checkAdminCoverage, isAdminCall, wasHitAtSite } from './admin-coverage.
 import { type LoggedFault, affectsCall, withinAnyFault } from './fault-log.ts';
 import { GroupHistory } from './group-history.ts';
 import { checkUpgradeCoverage } from './upgrades.ts';
-import { joinNames } from '../explain/incidents/circumstances.ts';
 import type { SystemCapabilities } from '../../protocol/system-capabilities.ts';
 
 export interface FaultCoverageInput {

@@ -1,12 +1,16 @@
 /** Measures what clients saw during each fault and after it: the recovery time and the data loss. */
-import { type Operation, effectsOf } from 'knossos-ts';
+import type { Operation } from 'knossos-ts';
 import { findFirstIndex } from '../../core/binary-search.ts';
 import type { FaultImpact } from '../../report/run-report.ts';
+import { isActiveIn } from '../explain/incidents/context.ts';
 import type { MissedWrites } from '../explain/incidents/missed-writes.ts';
 import type { MarkEvent } from '../results/marks.ts';
 import type { LoggedFault } from './fault-log.ts';
+import { countServed } from './fault-reports.ts';
+import { isUpdate } from './outages.ts';
 
 export interface ImpactInput {
+  /** The faults, with the ends that the timeline shows. */
   readonly faults: readonly LoggedFault[];
   readonly operations: readonly Operation[];
   readonly marks: readonly MarkEvent[];
@@ -20,27 +24,34 @@ export interface ImpactInput {
  */
 export function measureImpacts({ faults, operations, marks, missed }: ImpactInput): readonly FaultImpact[] {
   const final = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final') ?? marks.at(-1);
-  const updates = operations.filter((one) => one.called < (final?.index ?? Infinity) && !effectsOf(one).readOnly);
-  const succeeded = updates.filter((one) => one.type === 'ok' && !effectsOf(one).refused);
+  const updates = operations.filter((one) => one.called < (final?.index ?? Infinity) && isUpdate(one));
+  const succeeded = updates.filter((one) => one.type === 'ok');
   const written = Float64Array.from(succeeded, ({ completedAt }) => completedAt).toSorted();
   // Measure gaps between writes until the last attempted write ended. Stopping at its invocation would cut an outage
   // short, because blocked clients make no further calls.
   const lastTry = updates.reduce((last, { completedAt }) => Math.max(last, Math.min(completedAt, final?.at ?? 0)), 0);
   const takeovers = findTakeovers(marks);
   const takeoverTimes = takeovers?.map(({ at }) => at) ?? [];
-  const [stale, lost] = [missed?.stale.map(({ read }) => read.invokedAt), missed?.lost.map(({ at }) => at)];
-  return faults.map(({ begunAt: from, endedAt }) => {
+  const stale = missed?.stale.map(({ read }) => read.invokedAt);
+  const losses = (missed?.lost ?? []).map((loss) => ({ loss, hasFault: faults.some((one) => isActiveIn(one, loss)) }));
+  const servedIn = countServed(faults, operations);
+  return faults.map((fault) => {
+    const { begunAt: from, endedAt } = fault;
     const next = findFirstIndex(faults.length, (at) => (faults[at] as LoggedFault).begunAt > (endedAt ?? Infinity));
     const to = faults[next]?.begunAt ?? Infinity;
-    const count = (times: readonly number[] | undefined): number | null =>
-      times === undefined ? null : countBefore(times, to) - countBefore(times, from);
+    const lost = losses.filter(({ loss, hasFault }) =>
+      hasFault ? isActiveIn(fault, loss) : from <= loss.to && loss.to < to,
+    );
+    const { reads, writes } = servedIn({ from, to: endedAt ?? Infinity });
     return {
+      until: faults[next]?.begunAt ?? null,
+      served: { reads, writes },
       newLeaders:
         takeovers?.slice(countBefore(takeoverTimes, from), countBefore(takeoverTimes, to)).map(({ node }) => node) ??
         null,
       writeGap: lastTry <= from ? null : findLongestGap(written, from, Math.min(to, lastTry + 1)),
-      lostWrites: count(lost),
-      staleReads: count(stale),
+      lostWrites: missed && lost.length,
+      staleReads: stale === undefined ? null : countBefore(stale, to) - countBefore(stale, from),
     };
   });
 }

@@ -7,6 +7,7 @@ import { findFirstIndex } from '../../core/binary-search.ts';
 import type { Link } from '../../environments/faults.ts';
 import type { FaultReport } from '../../report/run-report.ts';
 import { affectsCall, type LoggedFault, isWithin, overlapsAnyFault } from './fault-log.ts';
+import type { Span } from './spans.ts';
 
 export function faultReports(
   faults: readonly LoggedFault[],
@@ -14,14 +15,11 @@ export function faultReports(
   all: readonly string[],
 ): readonly FaultReport[] {
   if (faults.length === 0) return [];
-  let end = 0;
-  for (const { invokedAt, completedAt } of operations)
-    end = Math.max(end, completedAt === Infinity ? invokedAt : completedAt);
   const around = new OperationIndex(
     operations,
     faults.map(({ healConfirmed }) => healConfirmed),
   );
-  const normal = normalLatencies(faults, operations);
+  const servedIn = countServed(faults, operations, around);
   return faults.map((logged) => {
     const during = { ok: 0, fail: 0, info: 0 };
     const writes = { ok: 0, all: 0 };
@@ -30,7 +28,6 @@ export function faultReports(
       if (isWithin(logged, operation) && hasWritten(operation)) writes.ok++;
       if (effectsOf(operation).attempts.length > 0) writes.all++;
     }
-    const active = { from: logged.active.from, to: Math.min(logged.active.to, end) };
     const { id, nemesis, variant, targets, nodes, fault } = logged.begin;
     const { begunAt, endedAt, proof, healed, effects } = logged;
     return {
@@ -48,10 +45,23 @@ export function faultReports(
       ...(effects.length > 0 && { effects }),
       ...(affectsCall(logged) && { affectsCall: true }),
       during,
-      served: servedDuring(active, around.near(active.from, active.to), normal),
+      served: servedIn(logged.active),
       writes: { ...writes, againAfter: timeToNextWrite(logged, around) },
     };
   });
+}
+
+/** Returns a function that applies `servedDuring` to any interval of the run. */
+export function countServed(
+  faults: readonly LoggedFault[],
+  operations: readonly Operation[],
+  around: OperationIndex = new OperationIndex(operations, []),
+): (span: Span) => NonNullable<FaultReport['served']> {
+  let end = 0;
+  for (const { invokedAt, completedAt } of operations)
+    end = Math.max(end, completedAt === Infinity ? invokedAt : completedAt);
+  const normal = normalLatencies(faults, operations);
+  return ({ from, to }) => servedDuring({ from, to: Math.min(to, end) }, around.near(from, Math.min(to, end)), normal);
 }
 
 /**

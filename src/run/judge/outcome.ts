@@ -3,6 +3,7 @@
  * valid.
  */
 import { formatCount, pluralize } from '../../core/format.ts';
+import { formatElapsed } from '../../core/time-format.ts';
 import {
   type Statement,
   type UnservingNodes,
@@ -12,7 +13,7 @@ import {
   listModels,
   midSentence,
 } from '../../report/reasons.ts';
-import type { FindingReport, ModelReport, RunOutcome } from '../../report/run-report.ts';
+import type { FindingReport, ModelReport, Outage, RunOutcome } from '../../report/run-report.ts';
 import type { Coverage } from './coverage-item.ts';
 import { toleranceItem } from './corruption.ts';
 import { restartItem } from './failed-restarts.ts';
@@ -46,6 +47,10 @@ export interface OutcomeInput {
   readonly isSplitBrain?: boolean;
   /** Whether the worst incident is a finding, such as a crash, even if the run also violated a claim. */
   readonly isFindingWorse?: boolean;
+  /** Set if the store lost every key at once, or every key of this replication group. */
+  readonly wiped?: { readonly group?: string } | undefined;
+  /** The longest period in which no operation succeeded. */
+  readonly outage?: Outage | undefined;
   readonly findings: readonly FindingReport[];
   readonly coverage: readonly Coverage[];
   readonly notes: readonly Note[];
@@ -80,8 +85,21 @@ export interface OutcomeInput {
 /** The name of the coverage item that is unmet if the run was stopped for lack of memory. */
 export const memoryItem = 'enough memory';
 
+/** The shortest outage at the end of a run that the headline mentions, in nanoseconds. */
+const minFinalOutage = 10e9;
+
 export function judge(input: OutcomeInput): Verdict {
-  const { subject, models, anomaly, findings, coverage, decidable, refusedCalls } = input;
+  const [verdict, { outage, findings, hasResults }] = [decide(input), input];
+  const length = outage === undefined || outage.hasEnded ? 0 : outage.to - outage.from;
+  // The headline of a stall, or of a system that never worked, already says as much.
+  if (length < minFinalOutage || hasResults === false || findings.some(({ kind }) => kind === 'liveness'))
+    return verdict;
+  const headline = `${verdict.headline.replace(/\.?$/, '.')} No operation succeeded in the last ${formatElapsed(length)} of the run.`;
+  return { ...verdict, headline };
+}
+
+function decide(input: OutcomeInput): Verdict {
+  const { subject, models, anomaly, findings, coverage, decidable, refusedCalls, wiped } = input;
   const judged = models.filter((model) => model.judged);
   const violated = judged.filter(({ valid }) => valid === false);
   const undecided = judged.filter(({ valid }) => valid === 'unknown');
@@ -94,7 +112,13 @@ export function judge(input: OutcomeInput): Verdict {
   if (violated.length > 0) {
     const finding = input.isFindingWorse === true ? `${summarizeFindings(groups)}, and ` : '';
     const details = `${anomaly === undefined ? '' : `: ${anomaly}`}${input.isSplitBrain === true ? ' during a split brain' : ''}`;
-    const headline = `${subject} ${finding}violated ${listModels(namesOf(violated))}${details}.`;
+    const headline = [
+      `${subject} ${finding}violated ${listModels(namesOf(violated))}${details}.`,
+      ...(wiped === undefined
+        ? []
+        : [`Every key${wiped.group === undefined ? '' : ` of ${wiped.group}`} was lost at once.`]),
+      ...(finding === '' && groups.length > 0 ? [`It also ${summarizeFindings(groups)}.`] : []),
+    ].join(' ');
     return { kind: 'violated', exitCode: 1, headline, reasons };
   }
   if (findings.length > 0) {

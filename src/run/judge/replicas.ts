@@ -16,6 +16,9 @@ import {
 import { formatCount, pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
 import { inMilliseconds, nanoseconds } from '../../core/time.ts';
+import { formatElapsed } from '../../core/time-format.ts';
+import { isRealStore, realStoreWait } from '../drive/recovery.ts';
+import type { Test } from '../plan/plan.ts';
 import type {
   ConvergenceReport,
   CoverageItem,
@@ -114,6 +117,19 @@ export function checkConvergence(
   const copies = compared === null ? '' : `; ${pluralize(compared, 'key')} had more than one copy to compare`;
   const found = { valid: true, summary: describeConvergence(report) + copies, ...empty };
   return { report, found, divergent: [], comparedKeys: nodes.length === 1 ? 0 : compared };
+}
+
+/**
+ * Explains why the replicas of a real store may still differ, if the run compared them for less than half of the usual
+ * time. Older versions waited only a second, and a replica that copies a snapshot shows no progress in that time.
+ */
+export function excuseShortWait(test: Test, marks: readonly MarkEvent[]): string | undefined {
+  const [from, to] = (['converge', 'end'] as const).map(
+    (phase) => marks.findLast(({ mark }) => mark.mark === 'phase' && mark.phase === phase)?.at,
+  );
+  if (!isRealStore(test) || from === undefined || to === undefined || 2 * (to - from) >= realStoreWait)
+    return undefined;
+  return `the replicas were compared for only ${formatElapsed(to - from)}, so a node may still have been catching up`;
 }
 
 /**

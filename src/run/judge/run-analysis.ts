@@ -6,7 +6,8 @@ import type { Incident } from '../../report/incident.ts';
 import type { FaultImpact, RunReport } from '../../report/run-report.ts';
 import { type Failures, findIncidents } from '../explain/incidents/incidents.ts';
 import { type MissedWrites, findMissedWrites } from '../explain/incidents/missed-writes.ts';
-import { labelFaults, nameTargets } from '../explain/names.ts';
+import { findFailedRestarts } from '../explain/incidents/restarts.ts';
+import { labelFaults, nameRoles, nameTargets } from '../explain/names.ts';
 import { byzantineNodes, honestNodes, optionsWithByzantine } from '../plan/byzantine.ts';
 import {
   type RunPlan,
@@ -35,6 +36,7 @@ import { corruptedIn, faultLog } from './fault-log.ts';
 import { faultReports } from './fault-reports.ts';
 import { type CheckLimits, claimedProperty, modelReports, unclaimedFunctions } from './model-reports.ts';
 import { operationErrors } from './operation-errors.ts';
+import { measureOutages } from './outages.ts';
 import { type OutcomeInput, type Verdict, judge, toOutcome } from './outcome.ts';
 import { checkProperty, checkSettlement } from './property.ts';
 import {
@@ -49,7 +51,7 @@ import {
 } from './recording.ts';
 import { type AfterRefusals, excuseAfterRefusals } from './refusals.ts';
 import { excuseRefusedStarts } from './refused-starts.ts';
-import { checkConvergence, checkReplicaCoverage } from './replicas.ts';
+import { checkConvergence, checkReplicaCoverage, excuseShortWait } from './replicas.ts';
 import { findCoverage } from './run-coverage.ts';
 import {
   countOperations,
@@ -62,9 +64,10 @@ import {
 } from './run-description.ts';
 import { assumptionNotes, collectNotes } from './run-remarks.ts';
 import { quoteStuckNodes, reportDifference } from './stuck-nodes.ts';
+import { buildTimeline, withReleases } from './timeline.ts';
 import { adviseMoreTime, reportTiming } from './timing-report.ts';
 import { findDecider } from './transactions.ts';
-import { findFailedRestarts, findUnservingNodes } from './unserving-nodes.ts';
+import { findUnservingNodes } from './unserving-nodes.ts';
 import { describeRefusal, listLeftBehind, reportVersions } from './upgrades.ts';
 
 /** The minimum checking time per operation, in milliseconds. This raises the time limit for long runs. */
@@ -96,8 +99,14 @@ export async function analyze(
   const shrunk = findShrinkage(plan, end?.trace?.hash);
   const found = { ...conditions, models, findings, operations, marks, shrunk, readLogs, isIdle: recording.isIdle };
   const divergence = { peeks: replicas?.divergent ?? [], divergence: replicas?.found.refutation?.sentence };
-  const failures = { ...found, ...divergence, missed: measureMissedWrites(test, injected, models, limits) };
-  const { incidents, roles, missed } = await explainFailures(test, failures, clocks);
+  const timeline = await buildTimeline({ ...injected, nodes: plan.nodes, readLogs });
+  const [released, errors] = [
+    { ...injected, faults: withReleases(faults, timeline) },
+    operationErrors(events, plan.nodes),
+  ];
+  const context = { ...divergence, timeline, faults: released.faults, errors: errors.map(({ text }) => text) };
+  const failures = { ...found, ...context, missed: measureMissedWrites(test, injected, models, limits) };
+  const { incidents, missed, ...losses } = await explainFailures(test, failures, clocks);
   const excused = [...excuses.notes, ...assumptionNotes(test, conditions, incidents, excuses.excused)];
   const notes = [
     ...new Set(models.flatMap(({ note }) => note ?? [])),
@@ -109,8 +118,9 @@ export async function analyze(
   const subject = describeTest(test, operations, replicas !== null, isComplete || findings.length > 0);
   const facts = { ...subject, models, ...describeWorst(incidents), findings, coverage, notes, refusedCalls };
   const unserving = await findUnservingNodes(recording, injected, { coverage, finalFrom }, readLogs);
-  const failedRestarts = test.system.kind === 'store' ? findFailedRestarts(injected, findings) : [];
-  const judged = judge({ ...excuses, ...facts, unserving, failedRestarts });
+  const failedRestarts = test.system.kind === 'store' ? findFailedRestarts(findings, { ...released, ...timeline }) : [];
+  const outages = limits.onlyClaims === true ? undefined : measureOutages(operations, marks, events);
+  const judged = judge({ ...excuses, ...facts, unserving, failedRestarts, outage: outages?.all });
   const verdict = adviseMoreTime(judged, { ...recording, coverage, operations, marks });
   return {
     schema: 1,
@@ -118,7 +128,10 @@ export async function analyze(
     ...describeRepeat(recording),
     ...reportVerdict(verdict, coverage),
     incidents,
-    roles,
+    roles: nameRoles(timeline.roles, test.system.vocabulary),
+    disruptions: timeline.disruptions,
+    ...losses,
+    ...(outages && { outages }),
     ...describeCluster(test, conditions, marks),
     ...(shrunk === undefined ? {} : { shrunk }),
     models: models.map((model) => ({ ...model, counterexamples: model.counterexamples.slice(0, maxCounterexamples) })),
@@ -131,8 +144,8 @@ export async function analyze(
     ...reportTiming(test, marks),
     ...figures,
     ...countOperations(operations, faults),
-    operationErrors: operationErrors(events, plan.nodes),
-    faults: reportFaults(test, { ...injected, missed }, limits),
+    operationErrors: errors,
+    faults: reportFaults(test, faults, { ...released, missed }, limits),
     findings,
     ...(excuses.refusedToStart.length > 0 && { refusedToStart: excuses.refusedToStart }),
     ...reportVersions({ marks, faults }, recording.versions),
@@ -196,8 +209,13 @@ function measureMissedWrites(
   return onlyClaims === true && !isViolated ? null : findMissedWrites(operations, marks, faults);
 }
 
-function reportFaults({ plan, system }: Test, run: ImpactInput, { onlyClaims }: CheckLimits): RunReport['faults'] {
-  const reports = labelFaults(faultReports(run.faults, run.operations, plan.nodes), system.vocabulary);
+function reportFaults(
+  { plan, system }: Test,
+  faults: InjectedRun['faults'],
+  run: ImpactInput,
+  { onlyClaims }: CheckLimits,
+): RunReport['faults'] {
+  const reports = labelFaults(faultReports(faults, run.operations, plan.nodes), system.vocabulary);
   if (onlyClaims === true || reports.length === 0) return reports;
   const impacts = measureImpacts(run);
   return reports.map((report, index) => ({ ...report, impact: impacts[index] as FaultImpact }));
@@ -205,9 +223,10 @@ function reportFaults({ plan, system }: Test, run: ImpactInput, { onlyClaims }: 
 
 const describeWorst = (
   incidents: readonly Incident[],
-): Pick<OutcomeInput, 'anomaly' | 'isSplitBrain' | 'isFindingWorse'> => ({
+): Pick<OutcomeInput, 'anomaly' | 'isSplitBrain' | 'isFindingWorse' | 'wiped'> => ({
   anomaly: findAnomaly(incidents),
   isSplitBrain: incidents[0]?.splitBrain !== undefined,
+  wiped: incidents.find(({ promised, lostWrites }) => promised && lostWrites?.wipe !== undefined),
   isFindingWorse: incidents[0]?.promised === true && incidents[0].models.length === 0,
 });
 
@@ -236,7 +255,6 @@ async function explainFailures(
     findings: findings.filter(({ kind }) => kind !== 'availability'),
     onlyClaims: findings.some(({ kind }) => kind === 'availability'),
     byzantine: byzantineNodes(test),
-    vocabulary: test.system.vocabulary,
     likelyCause: (violation) => test.system.likelyCause?.(violation, optionsWithByzantine(test), test.plan.nodes),
     dataType: keyType(test.workload),
   });
@@ -299,7 +317,7 @@ function checkEventual(
   const intact = honestNodes(test).filter((node) => !damaged.includes(node));
   const excuse = isHalfUpgraded
     ? `the run ended with two versions, and ${refusal ?? 'their replicas differ'}`
-    : undefined;
+    : excuseShortWait(test, marks);
   const replicas = checkConvergence(operations, marks, intact, { ...options, excuse });
   // Agreement proves nothing if no node held a value, for example because all nodes abstained.
   const isVacuous =

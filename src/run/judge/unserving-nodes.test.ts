@@ -8,7 +8,7 @@ import { fakeTest } from '../testing/fake-test.ts';
 import type { Coverage } from './coverage-item.ts';
 import { faultLog } from './fault-log.ts';
 import { judge, toOutcome } from './outcome.ts';
-import { findFailedRestarts, findUnservingNodes } from './unserving-nodes.ts';
+import { findUnservingNodes } from './unserving-nodes.ts';
 
 const n2 = nodeId('n2');
 const mark = (at: number, one: Mark) => markEvent(instant(seconds(at)), one);
@@ -111,15 +111,4 @@ test('names a node without a status, although its clients are served elsewhere',
 
 test('names no node if all have served their final reads', async () => {
   expect((await explain(replicaLog))[0]).toBe('Inconclusive: this run did not test Store thoroughly enough.');
-});
-
-test('takes an exit for a failed restart only if it follows the restart of a node that served until its kill', () => {
-  const served = (at: number) => read(at).map((event) => ({ ...event, node: n2 }));
-  const find = (before: readonly object[], after: readonly object[], exitAt = 15) => {
-    const events = [...before, ...kill(1, 10), ...after].map((event, index) => ({ ...event, index }) as HistoryEvent);
-    const run = { operations: pairOperations(events), faults: faultLog(marksOf(events)) };
-    return findFailedRestarts(run, [{ kind: 'exit', node: n2, at: seconds(exitAt), text: '' }]);
-  };
-  expect(find(served(5), [])).toEqual([n2]);
-  expect([find([], []), find(served(5), served(20)), find(served(5), [], 50)]).toEqual([[], [], []]);
 });

@@ -8,7 +8,6 @@ import { homeOf } from '../../generators/interpreter.ts';
 import { codes } from '../../protocol/outcomes.ts';
 import { memberNameOf } from '../../protocol/system.ts';
 import type { UnservingNodes } from '../../report/reasons.ts';
-import type { FindingReport } from '../../report/run-report.ts';
 import { templateOf } from '../explain/incidents/line-topics.ts';
 import { withoutTeardown } from '../explain/incidents/teardown.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
@@ -64,23 +63,6 @@ export async function findUnservingNodes(
     error: findCommonError(failuresOf(node, served?.called ?? -1), events),
     log: await findLogLine(withoutTeardown(readLogs, marks), node),
   };
-}
-
-/** An exit within this many nanoseconds after a restart counts as a failure of that restart. */
-const maxStartTime = 5e9;
-
-/** Returns the nodes of a store that served calls until a kill, exited when they were restarted, and never served again. */
-export function findFailedRestarts(
-  { operations, faults }: Pick<InjectedRun, 'operations' | 'faults'>,
-  findings: readonly FindingReport[],
-): readonly string[] {
-  const exits = findings.filter(({ kind, node, at }) => {
-    const kill = faults.findLast((one) => isKill(one) && one.begunAt <= at && one.begin.nodes.includes(node));
-    if (kind !== 'exit' || kill === undefined || at - (kill.endedAt ?? at) > maxStartTime) return false;
-    const served = operations.findLast((one) => one.type === 'ok' && one.node === node);
-    return served !== undefined && served.called < kill.confirmed;
-  });
-  return [...new Set(exits.map(({ node }) => node))];
 }
 
 const isKill = ({ begin }: LoggedFault): boolean => begin.fault.kind === 'kill';

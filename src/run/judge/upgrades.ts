@@ -2,7 +2,7 @@
 import { type Statement, runLonger } from '../../report/reasons.ts';
 import type { CoverageItem, NodeVersion, RunReport } from '../../report/run-report.ts';
 import { upgradedNodes } from '../../environments/faults.ts';
-import { joinNames } from '../explain/incidents/circumstances.ts';
+import { joinNames } from '../../core/format.ts';
 import type { MarkEvent } from '../results/marks.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
 import type { LoggedFault } from './fault-log.ts';

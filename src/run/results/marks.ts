@@ -6,6 +6,7 @@
  * - `phase`: the driver enters a phase. A history without `end` is from a run that was cut short, and is at best
  *   inconclusive.
  * - `leader`: a new leader was observed.
+ * - `role`: the role that a store's node reports has changed, or is `up` because the node gave none. Only in real time.
  * - `leaderless`: a store or one of its groups turned out to have several writers. Its `leader` marks are ignored.
  * - `groups`: a node's replication groups, or its role or term in one of them, changed.
  * - `led-majority`: during faults, this node has led a connected majority for the last two operation timeouts.
@@ -81,6 +82,13 @@ export type Mark =
       readonly trace?: { readonly events: number; readonly hash: string } | null | undefined;
     }
   | { readonly mark: 'leader'; readonly node: string; readonly term: number | null; readonly group?: string }
+  | {
+      readonly mark: 'role';
+      readonly node: string;
+      readonly role: string;
+      readonly term: number | null;
+      readonly leads: boolean;
+    }
   | { readonly mark: 'leaderless'; readonly writers: readonly string[]; readonly group?: string }
   | { readonly mark: 'groups'; readonly node: string; readonly groups: readonly GroupStatus[] }
   | { readonly mark: 'led-majority'; readonly node: string; readonly since: number }
@@ -254,6 +262,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
     trace: v.nullish(v.object({ events: number, hash: text })),
   }),
   v.object({ mark: v.literal('leader'), node: text, term: v.nullable(number), group: v.exactOptional(text) }),
+  v.object({ mark: v.literal('role'), node: text, role: text, term: v.nullable(number), leads: v.boolean() }),
   v.object({ mark: v.literal('leaderless'), writers: nodeNames, group: v.exactOptional(text) }),
   v.object({
     mark: v.literal('groups'),

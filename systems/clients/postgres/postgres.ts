@@ -9,7 +9,7 @@ import type {
   StoreClient,
 } from '../../../src/store-api/definition.ts';
 import { Redirect } from '../../../src/store-api/failures.ts';
-import { isLoss } from '../evidence.ts';
+import { isFailoverLoss } from '../evidence.ts';
 import { databaseOption, loginOptions } from '../login.ts';
 import { firstAnswer, optional } from '../optional.ts';
 import { atPrimary } from '../primary.ts';
@@ -181,7 +181,7 @@ export const postgres: ClientDefinition<PostgresClient> = {
   },
   peek: (own, key) => own.peek(key),
   likelyCause: (violation) =>
-    violation.failover && isLoss(violation)
+    isFailoverLoss(violation)
       ? 'Unless replication is synchronous, a failover may promote a standby that lacks acknowledged commits. Set synchronous_standby_names, or synchronous_mode in Patroni.'
       : undefined,
 };

@@ -6,8 +6,9 @@ import type {
   StoreAddress,
   ExtendedStoreClient,
 } from '../../../src/store-api/definition.ts';
+import type { Violation } from '../../../src/protocol/system.ts';
 import { Redirect, isRedirect } from '../../../src/store-api/failures.ts';
-import { isLoss, isStaleRead } from '../evidence.ts';
+import { isFailoverLoss, isStaleRead } from '../evidence.ts';
 import { loginOptions } from '../login.ts';
 import { firstAnswer, optional } from '../optional.ts';
 import { atPrimary, listAddresses, withClient } from '../primary.ts';
@@ -162,6 +163,19 @@ async function deleteKeys(own: RedisClient, { run }: StoreAddress): Promise<void
   } while (cursor !== '0');
 }
 
+function likelyCause(violation: Violation): string | undefined {
+  if (violation.lostStableData === true)
+    return violation.faults.some((fault) => ['kill', 'stop', 'power'].includes(fault))
+      ? 'If a node restarts with missing data and then acts as primary, the replicas copy that state. Check that its data survives a restart, or that it rejoins as a replica.'
+      : undefined;
+  if (!isFailoverLoss(violation) && !(violation.failover && isStaleRead(violation))) return undefined;
+  const limit =
+    violation.errors?.some((error) => error.startsWith('NOREPLICAS')) === true
+      ? 'min-replicas-to-write is already set, and only limits the loss.'
+      : 'Set min-replicas-to-write to limit the loss; no setting prevents it.';
+  return `Redis replicates asynchronously, so a promoted replica may lack acknowledged writes. The old primary keeps serving clients for a while, and then discards the writes that it accepted. ${limit}`;
+}
+
 export const waitOption: DescribedOption = {
   value: 0,
   range: [0, 98],
@@ -205,8 +219,5 @@ export const redis: ClientDefinition<RedisClient> = {
     return role === null ? [] : { leader: !role.isReplica };
   },
   peek: (own, key) => own.peek(key),
-  likelyCause: (violation) =>
-    violation.failover && (isLoss(violation) || isStaleRead(violation))
-      ? 'Redis replicates asynchronously, so a promoted replica may lack acknowledged writes. The old primary keeps serving clients for a while, and then discards the writes that it accepted. Set min-replicas-to-write to limit the loss; no setting prevents it.'
-      : undefined,
+  likelyCause,
 };

@@ -71,7 +71,8 @@ export class Drawing {
     const group = this.#element('g', { class: `fault ${fault.colour}` });
     group.append(this.#element('rect', { x: left, y: 0, width, height: bottom }));
     for (const lane of lanes) {
-      group.append(this.#element('rect', { class: 'hit', x: left, y: lane.top, width, height: lane.height }));
+      const hit = { x: lane.left, y: lane.top, width: Math.max(2, lane.right - lane.left), height: lane.height };
+      group.append(this.#element('rect', { class: 'hit', ...hit }));
     }
     if (fault.starts) group.append(this.#element('line', { x1: left, x2: left, y1: 0, y2: bottom }));
     if (fault.ends) group.append(this.#element('line', { class: 'end', x1: right, x2: right, y1: 0, y2: bottom }));

@@ -40,8 +40,8 @@ export interface PlacedFault {
   readonly fault: FaultBand;
   readonly left: number;
   readonly right: number;
-  /** The lanes of the affected nodes. */
-  readonly lanes: readonly PlacedLane[];
+  /** The lanes of the affected nodes, each with the part of the band in which the fault held that node. */
+  readonly lanes: readonly (PlacedLane & { readonly left: number; readonly right: number })[];
 }
 
 export interface PlacedArrow {
@@ -114,7 +114,7 @@ export function layOut(scene: Scene, width: number, measure: Measure, maxWords: 
     arrows,
     ticks,
     texts: labels.placed,
-    faults: faults.map((band) => ({ ...band, lanes: lanes.filter(({ lane }) => isHit(lane, band.fault)) })),
+    faults: faults.map((band) => ({ ...band, lanes: placeHits(band.fault, lanes, axis) })),
     breaks: axis.breaks,
   };
 }
@@ -159,7 +159,12 @@ function axisInstants({ faults }: Scene, items: readonly Item[], maxWidth: numbe
   return [...ends, ...endpoints([...faults, ...items.filter(isSolid)])];
 }
 
-const isHit = ({ kind, name }: Lane, { nodes }: FaultBand): boolean => kind === 'node' && nodes.includes(name);
+const placeHits = (fault: FaultBand, lanes: readonly PlacedLane[], axis: TimeAxis): PlacedFault['lanes'] =>
+  fault.nodes.flatMap((held) => {
+    const placed = lanes.find(({ lane }) => lane.kind === 'node' && lane.name === held.name);
+    const [from, to] = [Math.max(held.from, fault.from), Math.min(held.to, fault.to)];
+    return placed === undefined || from > to ? [] : { ...placed, left: axis.x(from), right: axis.x(to) };
+  });
 
 /** Whether labels and arrows must avoid the item. Bars that show a node's role are background, and may be covered. */
 const isSolid = ({ look }: Item): boolean => look === 'impossible' || look === 'operation';

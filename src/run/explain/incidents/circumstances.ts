@@ -3,12 +3,13 @@
  * only what happened at the same time, never a cause.
  */
 import { type Operation, effectsOf } from 'knossos-ts';
-import { type Link, isMessageFault } from '../../../environments/faults.ts';
+import { type Link, haltsNodes, isMessageFault } from '../../../environments/faults.ts';
 import { readRoles } from '../../../nemesis/target-label.ts';
 import { findSides } from '../../../nemesis/grudge.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { describeMessageProblem } from '../../../core/messages.ts';
-import { capitalize } from '../../../core/format.ts';
+import { capitalize, joinNames } from '../../../core/format.ts';
+import { type Disruption, covers } from '../../../report/timeline.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 
 /** The maximum number of faults in one clause. A longer clause would bury the main sentence. */
@@ -27,6 +28,26 @@ const isMajor = ({ begin }: LoggedFault): boolean => begin.fault.kind !== 'packe
 
 const describeActive = (faults: readonly LoggedFault[], at: number): readonly string[] =>
   faults.filter(({ endedAt }) => endedAt === null || endedAt > at).flatMap((fault) => describeFault(fault, at) ?? []);
+
+/**
+ * Limits a kill or a pause to the nodes that it held at time `at`, according to the timeline. Drops the fault if it held
+ * none.
+ */
+export const asOf = (
+  faults: readonly LoggedFault[],
+  at: number,
+  disruptions: readonly Disruption[],
+): readonly LoggedFault[] =>
+  faults.flatMap((fault) => {
+    const { begin } = fault;
+    if (!haltsNodes(begin.fault)) return fault;
+    const held = disruptions.filter((one) => one.fault === begin.id && covers(one, at)).map(({ node }) => node);
+    return held.length === 0 ? [] : { ...fault, begin: { ...begin, nodes: held } };
+  });
+
+/** Returns a clause such as `1.5 s after n3 was restarted, following “kill n3”`. */
+export const describeRestart = (node: string, at: number, { begin, endedAt }: LoggedFault): string =>
+  `${at > (endedAt ?? at) ? `${formatElapsed(at - (endedAt ?? at))} after` : 'when'} ${node} was restarted, following “${begin.nemesis} ${begin.targets}”`;
 
 /** Puts the circumstances before the sentence, or after it if they are only a packet fault. */
 export function withCircumstances(sentence: string, faults: readonly LoggedFault[], at: number): string {
@@ -135,10 +156,6 @@ function joinWithRoles(nodes: readonly string[], label: string): string {
   const roles: ReadonlyMap<string, string> = readRoles(label);
   return joinNames(nodes.map((node) => (roles.has(node) ? `${node} (${roles.get(node)})` : node)));
 }
-
-/** Joins names into `n1, n2 and n3`. */
-export const joinNames = (names: readonly string[]): string =>
-  names.length < 2 ? (names[0] ?? 'no node') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 
 /** Lowercases the first letter if the sentence starts with an ordinary word rather than a name. */
 const decapitalize = (sentence: string): string =>

@@ -3,11 +3,13 @@ import { type Operation, effectsOf, phrase } from 'knossos-ts';
 import { findFirstIndex } from '../../../core/binary-search.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
-import type { Extent, SplitBrain } from '../../../report/incident.ts';
+import { type Extent, type SplitBrain, rolesInGroup } from '../../../report/incident.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 import type { GroupHistory } from '../../judge/group-history.ts';
 import { valueId } from '../../judge/value-id.ts';
 import { lostWrite, staleRead } from './anomalies.ts';
+import { findDeposed, isActiveIn } from './context.ts';
+import { type LostWrite, narrowLosses } from './losses.ts';
 import type { MissedWrites } from './missed-writes.ts';
 import { type SplitBrainInput, findSplitBrain } from './split-brain.ts';
 import type { MissedWrite } from './stale-reads.ts';
@@ -33,7 +35,7 @@ export class Aftermaths {
   readonly #known = new Map<string, Aftermath>();
   readonly #starts = new Map<string | undefined, readonly number[]>();
 
-  constructor({ stale, lost }: MissedWrites, input: AftermathInput) {
+  constructor({ stale, lost: undated }: MissedWrites, input: AftermathInput) {
     this.#input = input;
     const locate = (at: number, { read, write }: MissedWrite): Aftermath =>
       this.at(at, input.shards.groupServing([read, write]));
@@ -51,15 +53,32 @@ export class Aftermaths {
       latest.set(shard, found);
       this.#known.set(`${found.since} ${shard}`, found);
     }
-    // If a lost write was acknowledged during a split brain, use the acknowledgment as the time of the loss. The loss
-    // then counts toward the split brain, even if a read reveals it much later.
-    const dated = lost.map((one) => {
-      const at = one.write.completedAt;
-      return at <= (locate(at, one).splitBrain?.to ?? -1) ? { ...one, at } : one;
-    });
-    for (const [found, own] of groupBy(dated, (one) => locate(one.at, one)))
-      this.#known.set(`${found.since} ${found.shard}`, { ...found, lost: own });
-    this.missed = { stale, lost: dated.toSorted((one, other) => one.at - other.at) };
+    const { faults, shards, leaders } = input;
+    const lost = [...groupBy(undated, ({ read, write }) => shards.groupServing([read, write]))].flatMap(
+      ([shard, own]) => {
+        const roles = rolesInGroup(leaders, shard);
+        return narrowLosses(
+          own,
+          shards.faultsAround(shard, faults),
+          (write) => findDeposed([write], roles) !== undefined,
+        );
+      },
+    );
+    const place = (one: LostWrite): Aftermath => {
+      const { from, to, read, write, isWithStable } = one;
+      // A write that was acknowledged during a split brain counts toward it, even if a read reveals the loss much later.
+      const split = locate(write.completedAt, one);
+      if (write.completedAt <= (split.splitBrain?.to ?? -1)) return split;
+      if (isWithStable === true) return locate(to, one);
+      // A recent write is most likely lost in the next fault.
+      const fault = faults.find((it) => isActiveIn(it, { from, to: read.invokedAt }));
+      return locate(fault === undefined ? read.invokedAt : Math.max(from, fault.begunAt), one);
+    };
+    for (const [found, own] of groupBy(lost, place)) {
+      const stableFirst = own.toSorted((one, other) => Number(other.wasStable ?? 0) - Number(one.wasStable ?? 0));
+      this.#known.set(`${found.since} ${found.shard}`, { ...found, lost: stableFirst });
+    }
+    this.missed = { stale, lost };
   }
 
   #measure(since: number, shard: string | undefined, stale: readonly MissedWrite[]): Aftermath {
@@ -120,7 +139,9 @@ const nodesOf = (operations: readonly Operation[]): readonly string[] =>
  * violation of each key, which may be less severe or harder to read.
  */
 export function toSymptom({ stale, lost, shard }: Aftermath): Symptom | null {
-  const { read, write } = lost[0] ?? stale[0] ?? {};
+  // Of the writes that one read missed, name the latest.
+  const { read, write } =
+    lost.findLast((one) => one.read === lost[0]?.read && one.wasStable === lost[0].wasStable) ?? stale[0] ?? {};
   if (read === undefined || write === undefined) return null;
   const delay = formatElapsed(read.invokedAt - write.completedAt);
   const sentence = `Process ${read.process} ${phrase(read, 'past')}, although ${nameOperation(write)} was acknowledged ${delay} earlier.`;
@@ -136,7 +157,7 @@ export function toSymptom({ stale, lost, shard }: Aftermath): Symptom | null {
     onset: read.invokedAt,
     models: ['linearizable'],
     promised: true,
-    window: { from: write.completedAt, to: read.completedAt },
+    window: { from: lost[0]?.wasStable === true ? lost[0].from : write.completedAt, to: read.completedAt },
     keys: [read.key],
     nodes: nodesOf([read]),
     evidence: { kind: 'cycle', operations, impossible: read.id, alsoImpossible: [], reasons, verified: false },

@@ -8,7 +8,8 @@ import type { FindingReport, ModelReport } from '../../../report/run-report.ts';
 import { type Mark, markEvent, marksOf } from '../../results/marks.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
 import { faultLog } from '../../judge/fault-log.ts';
-import { findIncidents, commonWindow, groupByOverlap, findIdleIntervals } from './incidents.ts';
+import { buildTimeline } from '../../judge/timeline.ts';
+import { type Failures, findIncidents as find, commonWindow, groupByOverlap, findIdleIntervals } from './incidents.ts';
 import type { Symptom } from './symptoms.ts';
 
 const second = 1e9;
@@ -91,6 +92,11 @@ const failures = (
     readLogs: more.readLogs ?? (async () => {}),
   };
 };
+
+async function findIncidents(found: Omit<Failures, 'timeline'>) {
+  const timeline = await buildTimeline(found);
+  return { ...(await find({ ...found, timeline })), roles: timeline.roles };
+}
 
 const n1 = nodeId('n1');
 const cut: Fault = { kind: 'partition', cut: between([[n1], [nodeId('n2')]]) };
@@ -208,7 +214,7 @@ it('merges repeats of a crash, and includes the source location and the log', as
   );
   expect(incidents).toMatchObject([
     {
-      sentence: `While n1 was down after a kill, n1 crashed: ${text}`,
+      sentence: `n1 crashed: ${text}`,
       anomaly: 'crash',
       count: 3,
       nodes: ['n1', 'n2'],
@@ -220,7 +226,9 @@ it('merges repeats of a crash, and includes the source location and the log', as
       evidence: { kind: 'crash', line: 'systems/raft/log.ts:40:7' },
     },
   ]);
-  expect(roles).toEqual([{ at: 4.5 * second, node: 'n2', role: 'leader', term: 2, leads: true }]);
+  expect(roles.filter(({ node }) => node === 'n2')).toEqual([
+    { at: 4.5 * second, node: 'n2', role: 'leader', term: 2, leads: true },
+  ]);
 });
 
 it('names the nodes that made no progress, but not the other healthy nodes', async () => {

@@ -11,12 +11,19 @@ import {
   keyedOperations,
   effectsOf,
 } from 'knossos-ts';
-import type { Vocabulary } from '../../../core/inspection.ts';
 import type { NodeWarning } from '../../../core/node-warnings.ts';
 import type { Violation } from '../../../protocol/system.ts';
-import type { FalseSuspicion, Incident, KeyLog, RoleChange, Interval, Deposed } from '../../../report/incident.ts';
+import type {
+  FalseSuspicion,
+  Incident,
+  KeyLog,
+  LostWrites,
+  RoleChange,
+  Interval,
+  Deposed,
+} from '../../../report/incident.ts';
 import { rolesByGroup, rolesInGroup } from '../../../report/incident.ts';
-import type { FindingReport, ModelReport } from '../../../report/run-report.ts';
+import type { FindingReport, Losses, ModelReport } from '../../../report/run-report.ts';
 import type { Shrinkage } from '../../../report/shrinkage.ts';
 import { type MarkEvent, warningsIn } from '../../results/marks.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
@@ -24,10 +31,18 @@ import { findSuspicionBefore } from '../../judge/false-suspicions.ts';
 import { type LoggedFault, affectsCall } from '../../judge/fault-log.ts';
 import { isDurabilityKind } from '../../judge/findings.ts';
 import { GroupHistory } from '../../judge/group-history.ts';
+import type { RunTimeline } from '../../judge/timeline.ts';
 import { valueId } from '../../judge/value-id.ts';
-import { nameRoles, withNodeNames } from '../names.ts';
+import { withNodeNames } from '../names.ts';
 import { findLostWrites, lostWrite, neverWritten, staleRead } from './anomalies.ts';
-import { afterMessageFault, describeCircumstances, withCircumstances, withLateReturn } from './circumstances.ts';
+import {
+  afterMessageFault,
+  asOf,
+  describeCircumstances,
+  describeRestart,
+  withCircumstances,
+  withLateReturn,
+} from './circumstances.ts';
 import {
   withActiveFaults,
   isActiveIn,
@@ -40,11 +55,13 @@ import {
 } from './context.ts';
 import { type Aftermath, Aftermaths, measureExtent, toSymptom } from './extent.ts';
 import { lineClassifier } from './line-topics.ts';
+import { findWipe } from './losses.ts';
 import { type MissedWrites, keyHistories } from './missed-writes.ts';
 import { describeCause } from './needed-faults.ts';
 import { compareByHarm } from './ranking.ts';
 import { describeRepeats } from './repeats.ts';
-import { type ExcerptRequest, leadersFromHistory, readExcerpts, readRoles } from './run-logs.ts';
+import { findRestartBefore } from './restarts.ts';
+import { type ExcerptRequest, readExcerpts } from './run-logs.ts';
 import { findMissed } from './summary.ts';
 import {
   cycleSymptom,
@@ -70,6 +87,9 @@ export interface Failures {
    */
   readonly onlyClaims?: boolean;
   readonly faults: readonly LoggedFault[];
+  readonly timeline: RunTimeline;
+  /** The error messages of the run's operations. Default: none. */
+  readonly errors?: readonly string[];
   /** Default: none. */
   readonly falseSuspicions?: readonly FalseSuspicion[];
   /** The Byzantine nodes. Default: none. */
@@ -88,7 +108,6 @@ export interface Failures {
   /** Set if the run is the result of shrinking. */
   readonly shrunk?: Shrinkage | undefined;
   readonly readLogs: ReadLogs;
-  readonly vocabulary?: Vocabulary | undefined;
   /** The data type used to check individual keys, or undefined if the run was not checked key by key. */
   readonly dataType: DataTypeName | undefined;
   /** The system's hook that suggests a likely cause for a violation. */
@@ -101,33 +120,30 @@ const limits = { incidents: 20, others: 50, keyLogs: 10, keyLogLines: 40, lostWr
 
 export async function findIncidents(failures: Failures): Promise<{
   readonly incidents: readonly Incident[];
-  readonly roles: readonly RoleChange[];
   readonly missed: MissedWrites | null;
+  readonly losses?: Losses;
 }> {
-  const { marks, operations, dataType, searchTime = 100 } = failures;
+  const { marks, operations, dataType, timeline, searchTime = 100 } = failures;
   const readLogs = withNodeNames(withoutTeardown(failures.readLogs, marks), marks);
   const operationsOn = keyedOperations(operations);
   const shards = new GroupHistory(marks);
-  const logged = shards.withGroups(await readRoles(readLogs));
-  const leaders = logged.some(({ leads }) => leads) ? logged : leadersFromHistory(marks);
-  const aftermaths = new Aftermaths(failures.missed ?? { stale: [], lost: [] }, { ...failures, leaders, shards });
-  const context = {
-    ...failures,
-    roles: logged,
-    leaders,
-    operationsOn,
-    shards,
-    aftermaths,
-    warnings: warningsIn(marks),
-  };
-  const roles = nameRoles(logged.length > 0 ? logged : leaders, failures.vocabulary);
+  const input = { ...failures, leaders: timeline.roles, shards };
+  const aftermaths = new Aftermaths(failures.missed ?? { stale: [], lost: [] }, input);
+  const context = { ...failures, ...timeline, operationsOn, shards, aftermaths, warnings: warningsIn(marks) };
   const groups = collectGroups(failures, context).filter(([first]) => first.promised || !failures.onlyClaims);
-  const episodes = buildEpisodes(groups, context, limits.incidents);
-  const missed = (failures.missed ?? null) && aftermaths.missed;
-  if (episodes.length === 0) return { incidents: [], roles, missed };
   const { shrunk, models } = failures;
+  const found = buildEpisodes(groups, context, limits.incidents);
+  const episodes = shrunk === undefined ? preferFaultFree(found, failures.faults) : found;
+  const missed = (failures.missed ?? null) && aftermaths.missed;
+  const { shares, ...total } = divideLosses(episodes, context);
+  if (episodes.length === 0) return { incidents: [], missed, ...total };
   const built = episodes.map((episode, index) => ({
-    incident: buildIncident(episode, context, index === 0 && episode.group[0].promised ? shrunk : undefined),
+    incident: buildIncident(
+      episode,
+      context,
+      shares[index],
+      index === 0 && episode.group[0].promised ? shrunk : undefined,
+    ),
     keys: episode.group[0].keys,
     others: findOtherKeys(episode, models),
   }));
@@ -154,7 +170,7 @@ export async function findIncidents(failures: Failures): Promise<{
     ...(others.length === 0 ? {} : { keyLogs: others.flatMap((symptom) => keyLogs.get(symptom) ?? []) }),
     evidence: withLaterViolations(incident.evidence, dataType, operationsOn, searchTime),
   }));
-  return { incidents, roles, missed };
+  return { incidents, missed, ...total };
 }
 
 /** Reads a short excerpt for each symptom of a single key. */
@@ -271,18 +287,12 @@ export function commonWindow([first, ...others]: Group): Symptom['window'] {
   return { from: Math.max(first.window.from, ...others.map(({ window }) => window.from)), to: first.window.to };
 }
 
-export interface RunContext extends Pick<
-  Failures,
-  'falseSuspicions' | 'byzantine' | 'operations' | 'marks' | 'isIdle'
-> {
+export interface RunContext
+  extends RunTimeline, Pick<Failures, 'falseSuspicions' | 'byzantine' | 'operations' | 'marks' | 'isIdle' | 'errors'> {
   readonly aftermaths: Aftermaths;
   readonly faults: readonly LoggedFault[];
   readonly shards: GroupHistory;
   readonly warnings: readonly NodeWarning[];
-  /** Role changes from the node logs, sorted by time. */
-  readonly roles: readonly RoleChange[];
-  /** The same as `roles` if the logs name any leader. Otherwise, the leaders recorded in the history. */
-  readonly leaders: readonly RoleChange[];
   readonly operationsOn: (key: Value) => readonly Operation[];
   readonly likelyCause?: (violation: Violation) => string | undefined;
 }
@@ -316,10 +326,28 @@ function buildEpisodes(groups: readonly Group[], context: RunContext, limit: num
   return episodes;
 }
 
+/**
+ * If the worst anomaly also occurred while no fault was active, moves that episode to the front. It shows that the
+ * anomaly does not need the fault. Lost writes keep their order, because a read may reveal a loss long after its fault.
+ */
+function preferFaultFree(episodes: readonly Episode[], faults: readonly LoggedFault[]): readonly Episode[] {
+  const [worst] = episodes;
+  const { anomaly, promised = false } = worst?.group[0] ?? {};
+  if (!promised || anomaly === undefined || anomaly === lostWrite || worst?.aftermath?.splitBrain !== undefined)
+    return episodes;
+  const isFaultFree = ({ window }: Symptom): boolean => !faults.some((fault) => isActiveIn(fault, window));
+  const first = episodes.find(
+    ({ group, later, deposed }) =>
+      group[0].anomaly === anomaly && deposed === undefined && [...group, ...later].every(isFaultFree),
+  );
+  return first === undefined ? episodes : [first, ...episodes.filter((one) => one !== first)];
+}
+
 /** Builds the incident of an episode. `shrunk` is set if shrinking established which faults cause this incident. */
 function buildIncident(
   { group, later, deposed, aftermath }: Episode,
   context: RunContext,
+  lostWrites: LostWrites | undefined,
   shrunk: Shrinkage | undefined,
 ): Omit<Incident, 'log' | 'logLeftOut'> {
   const needed = context.faults.filter(({ begin }) => shrunk?.neededFaults.includes(begin.id));
@@ -331,12 +359,18 @@ function buildIncident(
   const keys = [...new Map([...group, ...later].flatMap((one) => one.keys).map((key) => [valueId(key), key])).values()];
   const related = context.shards.faultsAround(shard, context.faults);
   const { window, nearby } = findFaultsBefore(onset, commonWindow(group), first.nodes, deposed, related);
-  const faults = [...new Set([...needed, ...nearby])];
+  const restart = first.evidence.kind === 'crash' ? findRestartBefore(first.nodes[0] ?? '', onset, context) : undefined;
+  const faults = [...new Set([...needed, ...(restart === undefined ? [] : [restart]), ...nearby])];
   const shown = faults.length > 0 ? faults : findLastFault(related, onset);
   const from = Math.min(window.from, ...faults.map(({ begunAt }) => begunAt));
-  const leaders = [...rolesByGroup(rolesInGroup(context.leaders, shard)).values()];
+  const leaders = [...rolesByGroup(rolesInGroup(context.roles, shard)).values()];
   const failover = deposed !== undefined || leaders.some((own) => hasTakeover({ from, to: window.to }, own));
-  const violation = toViolation(first, faults, failover);
+  const facts = {
+    failover,
+    ...(lostWrites?.wasStable && { lostStableData: true }),
+    ...(context.errors && { errors: context.errors }),
+  };
+  const violation = toViolation(first, faults, facts);
   const warning = suggestWarning(context.warnings, window.to, shard);
   const hints = [
     violation && describeRepeats(context.marks, first, shrunk !== undefined),
@@ -347,7 +381,7 @@ function buildIncident(
   const cause = shrunk && describeCause(shrunk, context.faults);
   const falseSuspicion = findSuspicionBefore(window, involvedNodes(first), context.falseSuspicions ?? []);
   return {
-    ...describeSymptom(first, nearby, context.faults),
+    ...describeSymptom(first, nearby, restart, context),
     ...(warning === undefined ? {} : { warning }),
     ...(anomaly === undefined ? {} : { anomaly }),
     ...(cause === undefined ? {} : { cause: cause + describeByzantine(context) }),
@@ -365,11 +399,8 @@ function buildIncident(
     keyCount: keys.length,
     nodes: deposed === undefined ? [...new Set(group.flatMap((one) => one.nodes))] : [deposed.node],
     ...(shard === undefined ? {} : { group: shard }),
-    ...describeExtent(
-      [...group, ...later],
-      isAboutMissedWrites(anomaly, aftermath) ? aftermath : undefined,
-      context.operations,
-    ),
+    ...(lostWrites && { lostWrites }),
+    ...describeExtent(isAboutMissedWrites(anomaly, aftermath) ? aftermath : undefined, context.operations),
     ...(deposed === undefined ? {} : { deposed }),
     ...(falseSuspicion === undefined ? {} : { falseSuspicion }),
     faults: shown.map((fault) => ({
@@ -405,21 +436,44 @@ const isAboutMissedWrites = (anomaly: string | undefined, aftermath: Aftermath |
   [undefined, staleRead, lostWrite].includes(anomaly) || aftermath?.splitBrain !== undefined;
 
 function describeExtent(
-  symptoms: readonly Symptom[],
   aftermath: Aftermath | undefined,
   operations: readonly Operation[],
-): Pick<Incident, 'lostWrites' | 'extent' | 'splitBrain'> {
+): Pick<Incident, 'extent' | 'splitBrain'> {
   const [extent, splitBrain] = [aftermath && measureExtent(aftermath, operations), aftermath?.splitBrain];
-  const lost = [...symptoms.flatMap((one) => one.lost ?? []), ...(aftermath?.lost.map(({ write }) => write) ?? [])];
-  return { ...listLostWrites(lost), ...(extent && { extent }), ...(splitBrain && { splitBrain }) };
+  return { ...(extent && { extent }), ...(splitBrain && { splitBrain }) };
 }
 
-function listLostWrites(lost: readonly Operation[]): Pick<Incident, 'lostWrites'> {
-  const unique = new Map(lost.map((write) => [write.id, write]));
-  const operations = [...unique.values()]
-    .toSorted((one, other) => one.returned - other.returned)
-    .slice(0, limits.lostWrites);
-  return unique.size === 0 ? {} : { lostWrites: { count: unique.size, operations } };
+/** Counts the lost writes of the run, and gives each episode its share. No write is in two shares. */
+function divideLosses(
+  episodes: readonly Episode[],
+  { aftermaths, shards, operations }: RunContext,
+): { readonly shares: readonly (LostWrites | undefined)[]; readonly losses?: Losses } {
+  const all = new Map(aftermaths.missed.lost.map(({ write }) => [write.id, write]));
+  const assigned = new Set(episodes.flatMap(({ aftermath }) => aftermath?.lost.map(({ write }) => write.id) ?? []));
+  const shares = episodes.map(({ group, later, aftermath }): LostWrites | undefined => {
+    const own = aftermath?.lost.map(({ write }) => write) ?? [];
+    for (const write of [...group, ...later].flatMap(({ lost = [] }) => lost)) {
+      if (!assigned.has(write.id)) own.push(write);
+      assigned.add(write.id);
+      all.set(write.id, write);
+    }
+    if (own.length === 0) return undefined;
+    const listed = own.toSorted((one, other) => one.returned - other.returned).slice(0, limits.lostWrites);
+    const [{ lost = [], shard }] = group;
+    const loss = aftermath?.lost.find(({ write }) => lost.some(({ id }) => id === write.id));
+    if (loss === undefined) return { count: own.length, operations: listed };
+    const served = shard === undefined ? operations : operations.filter((one) => shards.groupServing([one]) === shard);
+    const [{ from, to, wasStable }, wipe] = [loss, findWipe(loss, aftermaths.missed.lost, served)];
+    return {
+      count: own.length,
+      operations: listed,
+      between: { from, to },
+      ...(wasStable && { wasStable }),
+      ...(wipe && { wipe }),
+    };
+  });
+  const byGroup = shards.countByGroup([...all.values()]);
+  return all.size === 0 ? { shares } : { shares, losses: { count: all.size, ...(byGroup.length > 0 && { byGroup }) } };
 }
 
 /**
@@ -434,16 +488,25 @@ const describeByzantine = ({ byzantine = [] }: RunContext): string =>
 function describeSymptom(
   symptom: Symptom,
   faults: readonly LoggedFault[],
-  all: readonly LoggedFault[],
+  restart: LoggedFault | undefined,
+  { faults: all, disruptions }: RunContext,
 ): Pick<Incident, 'sentence' | 'summary' | 'circumstances'> {
   const { evidence, at, sentence: summary } = symptom;
   // Add no circumstances to a lack of progress. Its sentence already states which nodes were healthy.
   if (evidence.kind === 'progress') return { sentence: summary, summary };
   const whole = afterMessageFault(summary, all, symptomTime(symptom));
   if (whole !== undefined) return { sentence: whole, summary: whole };
+  const time = symptomTime(symptom);
+  if (restart !== undefined) {
+    const circumstances = describeRestart(symptom.nodes[0] ?? '', time, restart);
+    return { sentence: `${summary.replace(/\.?$/, '.')} This happened ${circumstances}.`, summary, circumstances };
+  }
   const own = faults.filter((fault) => affectsAny(involvedNodes(symptom), fault));
-  const circumstances = describeCircumstances(own, symptomTime(symptom));
-  const placed = withCircumstances(summary, own, symptomTime(symptom));
+  // A node that crashed was running until then.
+  const others = disruptions.filter(({ node }) => evidence.kind !== 'crash' || node !== symptom.nodes[0]);
+  const holding = asOf(own, time, others);
+  const circumstances = describeCircumstances(holding, time);
+  const placed = withCircumstances(summary, holding, time);
   return {
     sentence: typeof at === 'number' ? placed : withLateReturn(placed, at, own),
     summary,
@@ -454,10 +517,10 @@ function describeSymptom(
 function findDeposedLeader(
   symptom: Symptom,
   window: Interval,
-  { roles, operationsOn }: RunContext,
+  { roles, hasOnlyTakeovers, operationsOn }: RunContext,
 ): Deposed | undefined {
   const { evidence, keys } = symptom;
-  if (!('operations' in evidence)) return undefined;
+  if (!('operations' in evidence) || hasOnlyTakeovers) return undefined;
   const nodes = new Set(involvedNodes(symptom));
   const served = [...evidence.operations, ...keys.flatMap((key) => operationsOn(key))].filter(
     ({ type, node = '', completedAt }) =>
@@ -494,14 +557,14 @@ function findFaultsBefore(
 function toViolation(
   { models: [model], evidence, anomaly, at }: Symptom,
   faults: readonly LoggedFault[],
-  failover: boolean,
+  facts: Pick<Violation, 'failover' | 'lostStableData' | 'errors'>,
 ): Violation | undefined {
   if (model === undefined || !('operations' in evidence)) return undefined;
   return {
     model,
     functions: [...new Set(evidence.operations.map(({ f }) => f))],
     faults: [...new Set(faults.flatMap(nemesesOf))],
-    failover,
+    ...facts,
     valuesRead: evidence.operations.flatMap(valuesRead),
     ...(anomaly === neverWritten && typeof at !== 'number' ? { garbageRead: valuesRead(at) } : {}),
     ...(anomaly === undefined ? {} : { anomaly }),

@@ -11,6 +11,7 @@ import { hasWritten } from '../../judge/fault-reports.ts';
 import { valueId } from '../../judge/value-id.ts';
 import type { MarkEvent } from '../../results/marks.ts';
 import { type KeyHistory, findLostWrites } from './anomalies.ts';
+import type { LostWrite } from './losses.ts';
 import {
   type MissedWrite,
   findLaggingNodes,
@@ -23,8 +24,8 @@ import {
 export interface MissedWrites {
   /** One entry per stale read, in order, with the latest write that it missed. */
   readonly stale: readonly MissedWrite[];
-  /** The writes that no later read shows. `at` is when the write disappeared, as far as the history tells. */
-  readonly lost: readonly (MissedWrite & { readonly at: number })[];
+  /** Sorted by the first read that missed them. */
+  readonly lost: readonly LostWrite[];
 }
 
 /**
@@ -36,7 +37,7 @@ export function findMissedWrites(
   faults: readonly LoggedFault[],
 ): MissedWrites {
   const historyOf = keyHistories(marks, keyedOperations(operations));
-  const [stale, lost]: [MissedWrite[], MissedWrites['lost'][number][]] = [[], []];
+  const [stale, lost]: [MissedWrite[], LostWrite[]] = [[], []];
   const writes = groupBy(operations.filter(hasWritten), ({ node }) => node);
   for (const own of operationsByKey(operations)) {
     const missed = findStaleReads(own);
@@ -47,7 +48,7 @@ export function findMissedWrites(
   }
   return {
     stale: stale.toSorted((one, other) => one.read.called - other.read.called),
-    lost: lost.toSorted((one, other) => one.at - other.at),
+    lost: lost.toSorted((one, other) => one.read.called - other.read.called),
   };
 }
 
@@ -60,7 +61,7 @@ function findLosses(
   history: KeyHistory,
   faults: readonly LoggedFault[],
   writes: WritesByNode,
-): MissedWrites['lost'] {
+): readonly LostWrite[] {
   const lastReads = findLastReads(history.operations);
   const lagging = findLaggingNodes(stale, lastReads);
   const finals = new Set(history.finalValues.map(valueId));
@@ -70,8 +71,8 @@ function findLosses(
   // writes. For a list or a set, check only the very last stale read, because each read returns all elements.
   const byValue = groupBy(stale, ({ read }) => (Array.isArray(read.output) ? '' : valuesRead(read).join()));
   const witnesses = [...byValue].flatMap(([value, same]) => {
-    const last = same.at(-1) as MissedWrite;
-    return value === '' || finals.has(value) || !lagging.has(last.read.node) ? last.read : [];
+    const reads = same.map(({ read }) => read);
+    return value === '' || finals.has(value) || !lagging.has(reads.at(-1)?.node) ? [reads] : [];
   });
   const successorReads = findSuccessorReads(history.operations, lastReads);
   const forgotten = stale.filter(
@@ -81,17 +82,58 @@ function findLosses(
       !lagging.has(one.read.node) &&
       hasForgotten(one, faults, writes),
   );
-  const lost = new Set([
-    ...witnesses.flatMap((read) => findLostWrites(read, history)),
-    ...(byValue.has('') ? [] : forgotten.map(({ write }) => write)),
-  ]);
-  return Array.from(lost, (write) => {
-    const at = seenAt(write);
-    const index = findFirstIndex(stale.length, (one) => (stale[one] as MissedWrite).read.invokedAt >= at);
-    const { read } = (stale[index] ?? stale.at(-1)) as MissedWrite;
-    // Date the loss to the first fault that could have caused it, because the read that reveals it may come much later.
-    const fault = faults.find(({ begunAt, endedAt }) => (endedAt ?? Infinity) >= at && begunAt <= read.invokedAt);
-    return { read, write, at: fault === undefined ? read.invokedAt : Math.max(at, fault.begunAt) };
+  const evidence = indexEvidence(history.operations);
+  const lost = [
+    ...witnesses.flatMap((reads) => {
+      const own = findLostWrites(reads.at(-1) as Operation, history);
+      // The elements of a list or a set are lost one by one. A register's values are lost together, with the last one.
+      return dateLosses(byValue.has('') ? own.map((write) => [write]) : [own], reads, evidence);
+    }),
+    ...(byValue.has('') ? [] : forgotten.flatMap(({ read, write }) => dateLosses([[write]], [read], evidence))),
+  ];
+  return Array.from(groupBy(lost, ({ write }) => write).values(), ([first]) => first);
+}
+
+/** Maps each value to the successful operations that wrote or read it. */
+type Evidence = ReadonlyMap<string, readonly { readonly operation: Operation }[]>;
+
+const indexEvidence = (operations: readonly Operation[]): Evidence =>
+  groupBy(
+    operations.flatMap((operation) => {
+      const values = hasWritten(operation) ? [valueWritten(operation)] : valuesRead(operation);
+      return operation.type === 'ok' ? values.map((value) => ({ value, operation })) : [];
+    }),
+    ({ value }) => value,
+  );
+
+const firstSince = (operations: readonly Operation[], time: number): number =>
+  findFirstIndex(operations.length, (index) => (operations[index] as Operation).invokedAt >= time);
+
+/**
+ * Finds when each batch of writes disappeared. `misses` are the stale reads that lack them, and the last of these proves
+ * the loss. A miss on another node than that read's counts only once no node shows the data, because the other node may
+ * have been a deposed primary that never had it.
+ */
+function dateLosses(
+  batches: readonly (readonly Operation[])[],
+  misses: readonly Operation[],
+  evidence: Evidence,
+): readonly LostWrite[] {
+  const proof = misses.at(-1) as Operation;
+  const ownMisses = misses.filter(({ node }) => node === proof.node);
+  return batches.flatMap((writes) => {
+    const shown = [...new Set(writes.map(valueWritten))]
+      .flatMap((value) => evidence.get(value)?.map(({ operation }) => operation) ?? [])
+      .toSorted((one, other) => one.called - other.called);
+    const [last, ownLast] = [shown.at(-1), shown.findLast(({ node }) => node === proof.node)];
+    return writes.map((write) => {
+      const next = (reads: readonly Operation[], after: Operation | undefined): Operation =>
+        reads[firstSince(reads, Math.max(write.completedAt, after?.completedAt ?? 0))] ?? proof;
+      const [anywhere, own] = [next(misses, last), next(ownMisses, ownLast)];
+      const read = own.called < anywhere.called ? own : anywhere;
+      const from = (shown[firstSince(shown, read.invokedAt) - 1] ?? write).invokedAt;
+      return { read, write, from, to: read.completedAt };
+    });
   });
 }
 

@@ -2,7 +2,7 @@
 import { type MessageProblem, allConnections } from '../../../core/messages.ts';
 import { findSides } from '../../../nemesis/grudge.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
-import { pluralize } from '../../../core/format.ts';
+import { joinNames, pluralize } from '../../../core/format.ts';
 import {
   type ClockSkew,
   type DiskProblem,
@@ -15,7 +15,6 @@ import { nameActor } from '../../../report/message-trace.ts';
 import type { Disturbance, Shrinkage } from '../../../report/shrinkage.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 import { tourVariant } from '../../results/marks.ts';
-import { joinNames } from './circumstances.ts';
 import { describeStallSite } from '../../../core/thread-stalls.ts';
 import { describeCallProblem } from '../../../core/disk-calls.ts';
 

@@ -1,10 +1,13 @@
 /** Orders the failures of a run by their harm, so that every report starts with the worst. */
-import { changesData } from './anomalies.ts';
+import { changesData, lostWrite } from './anomalies.ts';
 import type { Aftermaths } from './extent.ts';
 import { type Symptom, symptomTime } from './symptoms.ts';
 
-/** The kinds of harm, worst first. A split brain counts as changed data, because one side has to lose its writes. */
-const harms = ['changed data', 'no recovery', 'wrong result', 'other finding', 'allowed'] as const;
+/**
+ * The kinds of harm, worst first. Many stores accept that a failover loses the latest writes, but none accepts the loss
+ * of stable data. A split brain counts as changed data, because one side has to lose its writes.
+ */
+const harms = ['lost stable data', 'changed data', 'no recovery', 'wrong result', 'other finding', 'allowed'] as const;
 
 /**
  * Returns a comparator that puts the most harmful symptom first. Violations of equal harm are ordered by the start of
@@ -21,8 +24,11 @@ export function compareByHarm(
   const harmOf = (symptom: Symptom): (typeof harms)[number] => {
     if (!symptom.promised) return 'allowed';
     if (symptom.models.length === 0) return hasNoRecovery ? 'no recovery' : 'other finding';
-    const isSplit = aftermaths.of(symptom).splitBrain !== undefined;
-    return isSplit || changesData(symptom.anomaly) ? 'changed data' : 'wrong result';
+    const { splitBrain, lost } = aftermaths.of(symptom);
+    // Only the derived symptom shows the first read that missed the stable data.
+    if (symptom.isDerived === true && symptom.anomaly === lostWrite && lost[0]?.wasStable === true)
+      return 'lost stable data';
+    return splitBrain !== undefined || changesData(symptom.anomaly) ? 'changed data' : 'wrong result';
   };
   const known = new Map<Symptom, readonly number[]>();
   const rankOf = (symptom: Symptom): readonly number[] => {

@@ -1,6 +1,5 @@
-/** Reads role changes, and an excerpt for each incident, from the node logs. */
-import type { LogLine, RoleChange, Interval } from '../../../report/incident.ts';
-import type { MarkEvent } from '../../results/marks.ts';
+/** Reads an excerpt for each incident from the node logs. */
+import type { LogLine, Interval } from '../../../report/incident.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
 import { type Classify, type Topic, templateOf } from './line-topics.ts';
 
@@ -23,17 +22,6 @@ export interface ExcerptRequest {
   readonly classify: Classify;
   /** Whether to keep lines that concern only other keys, if there is room for them. */
   readonly keepsUnrelated: boolean;
-}
-
-/** Returns the role changes of all nodes, sorted by time. */
-export async function readRoles(read: ReadLogs): Promise<readonly RoleChange[]> {
-  const roles: RoleChange[] = [];
-  await read(({ at, node, role }) => {
-    if (role === undefined) return;
-    const name = role.role === 'down' ? '' : role.role;
-    roles.push({ at, node, role: name, term: role.term ?? null, leads: role.leads });
-  });
-  return byTime(roles);
 }
 
 /** Reads the excerpts for all incidents in a single pass over the logs. */
@@ -102,9 +90,3 @@ class Tail {
 /** Sorts by time. The sort is stable, so the lines of each node keep their order. */
 const byTime = <Item extends { readonly at: number }>(all: readonly Item[]): readonly Item[] =>
   all.toSorted((one, other) => one.at - other.at);
-
-/** Returns the leaders that the periodic inspections recorded in the history. Used when the logs name no leader. */
-export const leadersFromHistory = (marks: readonly MarkEvent[]): readonly RoleChange[] =>
-  marks.flatMap(({ at, mark }) =>
-    mark.mark === 'leader' ? [{ at, node: mark.node, role: 'leader', term: mark.term, leads: true }] : [],
-  );

@@ -9,12 +9,13 @@ import {
   type DiskProblem,
   type Fault,
   type PacketInterference,
+  haltsNodes,
   isThreadStall,
 } from '../../../environments/faults.ts';
 import { type FalseSuspicion, describePresumption, nameRole } from '../../../report/incident.ts';
 import type { MessageTrace } from '../../../report/message-trace.ts';
+import { releaseTimes } from '../../../report/timeline.ts';
 import { type LoggedFault, affectsCall } from '../../judge/fault-log.ts';
-import { joinNames } from '../incidents/circumstances.ts';
 import { findOffending } from '../incidents/summary.ts';
 import { findDataLoss, hasOneCause, isRestartInBetween, listHarmedNodes, listLosses } from './focus.ts';
 import {
@@ -30,9 +31,8 @@ import {
 import { type StoryStyle, styleOf } from './story-style.ts';
 import { type Reversion, findReversions } from './value-changes.ts';
 import { describeCallProblem } from '../../../core/disk-calls.ts';
-import { formatCount } from '../../../core/format.ts';
+import { formatCount, joinNames } from '../../../core/format.ts';
 import { describeLostAmounts } from '../../../core/fault-effects.ts';
-import { lifecycleTexts } from '../../../core/log-lines.ts';
 
 interface Wording {
   readonly subject: string;
@@ -239,7 +239,7 @@ function describeLoss(fault: LoggedFault, harmed: readonly string[]): string {
 
 export const findFaultEnds = (sources: StorySources): NonNullable<MessageTrace['faultEnds']> =>
   sources.focus.faults
-    .filter(({ begin }) => ['partition', 'packets', 'pause', 'kill'].includes(begin.fault.kind))
+    .filter(({ begin: { fault } }) => networkFaults.has(fault.kind) && !haltsNodes(fault))
     .map((fault) => ({ id: fault.begin.id, at: findEnd(fault, sources) }))
     .filter(({ at }) => at <= sources.focus.window.to);
 
@@ -247,19 +247,13 @@ export const findFaultEnds = (sources: StorySources): NonNullable<MessageTrace['
  * Returns when a fault ceased to have an effect, or Infinity if it never did. This is some time after the request to
  * heal it, because the harness first confirms that the fault is still in effect.
  */
-function findEnd({ begin, active, endedAt }: LoggedFault, { log, roles, messages }: StorySources): number {
-  const { fault, nodes } = begin;
+function findEnd(
+  { begin: { id, fault }, active, endedAt }: LoggedFault,
+  { disruptions, messages }: StorySources,
+): number {
+  if (haltsNodes(fault)) return releaseTimes(disruptions)(id) ?? Infinity;
   const isWhileHealing = (at: number): boolean =>
     at >= active.to - logPrecision && at <= (endedAt ?? Infinity) + logPrecision;
-  if (fault.kind === 'kill')
-    return (
-      roles.find(({ node, at, role }) => role !== '' && nodes.includes(node) && isWhileHealing(at))?.at ?? Infinity
-    );
-  if (fault.kind === 'pause' && fault.thread === undefined)
-    return (
-      log.find(({ node, at, text }) => text === lifecycleTexts.resumed && nodes.includes(node) && isWhileHealing(at))
-        ?.at ?? Infinity
-    );
   if (fault.kind !== 'partition') return active.to;
   const lastCut = messages.findLast(
     ({ from, to, sentAt, fate }) =>

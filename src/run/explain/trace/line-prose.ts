@@ -1,7 +1,6 @@
 /** Turns log lines into verb phrases in the past tense. It relies only on English grammar, and knows no protocol. */
-import { pluralize } from '../../../core/format.ts';
+import { joinNames, pluralize } from '../../../core/format.ts';
 import { parseRecovery } from '../../../core/log-lines.ts';
-import { joinNames } from '../incidents/circumstances.ts';
 import { shorten } from './story-event.ts';
 
 const maxLength = 160;

@@ -3,7 +3,7 @@ import { formatElapsed } from '../../../core/time-format.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { RoleChange } from '../../../report/incident.ts';
 import { type TracedMessage, isDisturbed, nameActor } from '../../../report/message-trace.ts';
-import { joinNames } from '../incidents/circumstances.ts';
+import { joinNames } from '../../../core/format.ts';
 import { type Focus, findKeyIn, hasOneCause } from './focus.ts';
 import { segmentEvents } from './segment-events.ts';
 import { describeData } from './segments.ts';

@@ -143,6 +143,7 @@ async function traceFailure(
     classify: classifierFor(keys),
     faults,
     roles: rolesInGroup(roles, incident.group),
+    disruptions: report.disruptions ?? [],
   };
   return {
     ...captured,

@@ -9,7 +9,7 @@ import { formatDuration } from '../../../core/time-format.ts';
 import { clientId } from '../../../protocol/wire.ts';
 import { type LogLine, type RoleChange, nameRole } from '../../../report/incident.ts';
 import type { StorySentence, TracedMessage } from '../../../report/message-trace.ts';
-import { joinNames } from '../incidents/circumstances.ts';
+import { joinNames } from '../../../core/format.ts';
 import { findKeyIn } from './focus.ts';
 import { toPredicate } from './line-prose.ts';
 import { keysOf } from './state-pictures.ts';

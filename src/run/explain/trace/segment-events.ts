@@ -1,7 +1,7 @@
 /** Describes the TCP segments of a store that name the failure's key as story events. */
 import { groupBy } from '../../../core/group-by.ts';
 import type { Segment, TracedMessage } from '../../../report/message-trace.ts';
-import { joinNames } from '../incidents/circumstances.ts';
+import { joinNames } from '../../../core/format.ts';
 import { findMissed } from '../incidents/summary.ts';
 import { type Focus, findKeyIn } from './focus.ts';
 import { describeData } from './segments.ts';

@@ -2,6 +2,7 @@
 import type { Operation } from 'knossos-ts';
 import type { LogLine, RoleChange } from '../../../report/incident.ts';
 import type { StorySentence, TracedMessage, ValueChange } from '../../../report/message-trace.ts';
+import type { Disruption } from '../../../report/timeline.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 import type { Classify } from '../incidents/line-topics.ts';
 import type { Focus } from './focus.ts';
@@ -23,6 +24,7 @@ export interface StorySources {
   readonly classify: Classify;
   /** The role changes in the incident's group, sorted by time. */
   readonly roles: readonly RoleChange[];
+  readonly disruptions: readonly Disruption[];
 }
 
 /** Logs round their times to this many nanoseconds. */

@@ -24,6 +24,7 @@ const tell = (more: Partial<StorySources>): readonly StorySentence[] =>
     messages: [],
     log: [],
     roles: [],
+    disruptions: [],
     isComplete: true,
     startUpLog: [],
     changes: [],

@@ -4,7 +4,7 @@
  */
 import { clientId } from '../../../protocol/wire.ts';
 import type { StorySentence, TracedMessage } from '../../../report/message-trace.ts';
-import { joinNames } from '../incidents/circumstances.ts';
+import { joinNames } from '../../../core/format.ts';
 import { faultEvents } from './fault-events.ts';
 import type { Focus } from './focus.ts';
 import { findKeyStep } from './key-step.ts';

@@ -1,0 +1,19 @@
+/**
+ * Records in the history each change in the role that a store's node reports. Some environments keep no log of the
+ * roles, and the others log nothing while a fault keeps a node from answering.
+ */
+import type { NodeId } from '../../core/ids.ts';
+import { type Inspection, isLeading } from '../../core/inspection.ts';
+import type { Mark } from '../results/marks.ts';
+
+/** Returns a function to call after every inspection, with null if the node did not respond. */
+export function watchRoles(record: (mark: Mark) => void): (node: NodeId, inspection: Inspection | null) => void {
+  const known = new Map<NodeId, string>();
+  return (node, inspection) => {
+    const role = inspection === null || inspection.role === 'node' ? 'up' : inspection.role;
+    const [term, leads] = [inspection?.term ?? null, inspection !== null && isLeading(inspection)];
+    const id = `${role} ${term} ${leads}`;
+    if (id !== (known.get(node) ?? 'up null false')) record({ mark: 'role', node, role, term, leads });
+    known.set(node, id);
+  };
+}
