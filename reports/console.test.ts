@@ -37,7 +37,7 @@ test('with --verbose, prints a violation, from the verdict to the repeat command
       incident    Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3’s write of 42 was acknowledged.
                   at 18.94 s on n1, during partition n1 (primary) n2 | n3 n4 n5
                   also affects 19 other keys
-                  and 1 more incident, see index.html
+                  1 more incident: violation on n4 at 38.6 s
       report      store/raft-register-partition+kill+pause/20261120T134502.123Z/index.html
       repeat      harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42"
   `);
@@ -66,7 +66,7 @@ test('diverged replicas are shown even if another incident comes first', () => {
 });
 
 test('lost writes are counted', () => {
-  expect(summaryText(diverged().run, plain)).toContain(' at least 1 acknowledged write lost\n');
+  expect(summaryText(diverged().run, plain)).toContain('lost        at least 1 acknowledged write\n');
   expect(summaryText(violated().run, plain)).not.toContain('replicas');
 });
 
@@ -273,7 +273,10 @@ describe('without --verbose', () => {
       const { run } = make();
       const text = summaryText(run, brief);
       expect(text).not.toMatch(controls);
-      expect(text.split('\n').length + 2).toBeLessThanOrEqual(run.outcome.exitCode === 0 ? 6 : 10);
+      // A failure of another kind is printed even if the first incident fills the summary.
+      expect(text.split('\n').filter((line) => !line.startsWith('  also ')).length + 2).toBeLessThanOrEqual(
+        run.outcome.exitCode === 0 ? 6 : 10,
+      );
     },
   );
 });

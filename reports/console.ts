@@ -32,7 +32,7 @@ import {
 import { getMessageNotes } from './message-notes.ts';
 import { notableModels } from './notable-models.ts';
 import { formatRequest, requestCaveat } from './request-lines.ts';
-import { describeOtherIncidents, describeOutage, describeTotalLoss } from './run-totals.ts';
+import { describeOtherIncidents, describeOtherKind, describeOutage, describeTotalLoss } from './run-totals.ts';
 import { shrinkageLines, shrinkageRow } from './shrinkage.ts';
 import { type Verdict, getReasons, getVerdict } from './verdict.ts';
 import {
@@ -98,7 +98,7 @@ const verbatimRows: ReadonlySet<string> = new Set(['output', 'errors', 'by fault
 
 /**
  * Returns the rows that explain a failed run. They are limited so that the whole output takes at most eleven lines, not
- * counting the outage, the other incidents, thread stacks and the request. That total includes the verdict, the `report` and `repeat` rows, and the lines that the
+ * counting the outage, a failure of another kind, thread stacks and the request. That total includes the verdict, the `report` and `repeat` rows, and the lines that the
  * command prints itself.
  */
 function failureRows(run: RunReport): readonly Row[] {
@@ -109,7 +109,7 @@ function failureRows(run: RunReport): readonly Row[] {
 
 /**
  * Says what happened in a failed run and why. The first incident gets at most `maxLines` lines, so its least important
- * rows may be dropped. The rows about the rest of the run are never dropped.
+ * rows may be dropped. The outage, and a failure of another kind, are never dropped.
  */
 export function explanationRows(run: RunReport, maxLines: number): readonly Row[] {
   const [first] = getIncidents(run);
@@ -117,7 +117,6 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
   const call = optionalLine(describeAffectedCall(run));
   const notes: Row = ['note', paragraph(reasonLines(withoutAdviceToTestMore(run), 3))];
   const extent = optionalLine(first && describeExtent(first, run));
-  const others = describeOtherIncidents(run).map((line) => sanitize(line));
   const rows: readonly Row[] =
     first === undefined
       ? [notes, ['incident', incidentLines(run)]]
@@ -136,6 +135,7 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
               ? []
               : optionalLine(describeContext(first)),
           ],
+          ['others', optionalLine(describeOtherIncidents(run))],
         ];
   let left = maxLines + call.length;
   const fitted = [['fault', call] as const, ...rows].flatMap(([name, lines]): Row[] => {
@@ -144,9 +144,10 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
     return shown.length === 0 ? [] : [[name, shown]];
   });
   const outage: Row = ['outage', optionalLine(describeOutage(run))];
-  const isOpen = run.outages?.all.hasEnded === false;
-  const whole: readonly Row[] = [...(isOpen ? [outage, ...fitted] : [...fitted, outage]), ['also', others]];
-  return [...whole, ['stacks', stackLines(run)] as const, ...requestRows(run)].filter(([, lines]) => lines.length > 0);
+  // An outage that never ended comes first, because it is the worse news.
+  const [before, after] = run.outages?.all.hasEnded === false ? [[outage], []] : [[], [outage]];
+  const rest: readonly Row[] = [['also', optionalLine(describeOtherKind(run))], ...after, ['stacks', stackLines(run)]];
+  return [...before, ...fitted, ...rest, ...requestRows(run)].filter(([, lines]) => lines.length > 0);
 }
 
 /** Returns the row with the calls and messages around a message fault or a repeated call, if the run has one. */
@@ -563,7 +564,8 @@ function incidentLines(run: RunReport): readonly string[] {
     ...(weakest === undefined ? [] : [`this also violates a weaker model: ${sanitize(modelNoun(weakest))}`]),
     // A cycle spans several keys but is a single violation, so its keys are not counted.
     ...(keyCount > 1 && evidence.kind !== 'cycle' ? [`also affects ${pluralize(keyCount - 1, 'other key')}`] : []),
-    ...describeOtherIncidents(run).map((line) => sanitize(line)),
+    ...optionalLine(describeOtherKind(run)).map((line) => `also: ${line}`),
+    ...optionalLine(describeOtherIncidents(run)),
   ];
 }
 

@@ -17,7 +17,7 @@ export function describeTotalLoss(run: RunReport): string | undefined {
       ? { count: convergence?.lost ?? 0, byGroup: convergence?.lostByGroup }
       : { count: listed, byGroup: losses?.byGroup };
   if (count === 0) return undefined;
-  const own = run.outcome.exitCode === 1 ? (incidents[0]?.lostWrites?.count ?? 0) : count;
+  const own = run.outcome.exitCode === 1 && incidents.length > 1 ? (incidents[0]?.lostWrites?.count ?? 0) : count;
   const share =
     own === count ? '' : ` in the whole run${own === 0 ? '' : `, ${formatCount(own)} of them in this incident`}`;
   return `at least ${pluralize(count, 'acknowledged write')}${share}${formatGroupCounts(byGroup)}`;
@@ -70,25 +70,26 @@ function describeOpenEnd(subject: 'operation' | 'write', to: number, faults: rea
 
 const maxListed = 3;
 
-/**
- * Describes the incidents after the first. If the run has both a violation and a finding, such as a crash, the first
- * line is the sentence of the kind that does not lead the report.
- */
-export function describeOtherIncidents(run: RunReport): readonly string[] {
-  const [first, ...others] = getIncidents(run);
-  const other = others.find(
-    ({ promised, models }) => promised && (models.length === 0) !== (first?.models.length === 0),
-  );
-  const rest = others.filter((one) => one !== other);
+/** If the run has both a violation and a finding, such as a crash, returns the worst of the kind that is not first. */
+function findOtherKind([first, ...others]: readonly Incident[]): Incident | undefined {
+  return others.find(({ promised, models }) => promised && (models.length === 0) !== (first?.models.length === 0));
+}
+
+export function describeOtherKind(run: RunReport): string | undefined {
+  const other = findOtherKind(getIncidents(run));
+  return other && describeFailure(other);
+}
+
+/** Names the remaining incidents: `2 more incidents: lost write on n2 at 56.8 s; stale read on n1 at 17 s`. */
+export function describeOtherIncidents(run: RunReport): string | undefined {
+  const incidents = getIncidents(run);
+  const rest = incidents.slice(1).filter((one) => one !== findOtherKind(incidents));
   const listed = [...rest.slice(0, maxListed).map(nameIncident), ...(rest.length > maxListed ? ['and others'] : [])];
-  return [
-    ...(other === undefined ? [] : [describeFailure(other)]),
-    ...(rest.length === 0 ? [] : [`${pluralize(rest.length, 'more incident')}: ${listed.join('; ')}`]),
-  ];
+  return rest.length === 0 ? undefined : `${pluralize(rest.length, 'more incident')}: ${listed.join('; ')}`;
 }
 
 function nameIncident(incident: Incident): string {
-  const { anomaly = 'violation', nodes, promised } = incident;
+  const { anomaly = incident.models.length === 0 ? 'failure' : 'violation', nodes, promised } = incident;
   const where = nodes.length === 0 ? '' : ` on ${nodes.slice(0, maxListed).join(', ')}`;
   return `${anomaly}${promised ? '' : ' (which no claim forbids)'}${where} at ${formatElapsed(incidentTime(incident))}`;
 }

@@ -14,6 +14,8 @@ export interface Failure {
   /** The cause or a hint, most important first. */
   readonly notes: readonly Note[];
   readonly evidence: Markup;
+  /** The notes about the whole run. They follow the drawing, and are never shortened. Default: none. */
+  readonly totals?: readonly Note[];
 }
 
 export interface Note {
@@ -22,7 +24,7 @@ export interface Note {
 }
 
 /** The drawing may use the words that the text leaves over (see client/drawing/labels.ts). */
-export function firstScreen({ tone, headline, sentence, notes, evidence }: Failure): Markup {
+export function firstScreen({ tone, headline, sentence, notes, evidence, totals = [] }: Failure): Markup {
   let used = countWords([headline, ...notes.map(({ label }) => label)].join(' '));
   const fit = (text: string, limit: number): Content => {
     const [shown, rest] = splitText(text, limit);
@@ -36,11 +38,7 @@ export function firstScreen({ tone, headline, sentence, notes, evidence }: Failu
           </details>`;
   };
   const lede = fit(sentence, maxWords.sentence);
-  const items = notes.map(
-    ({ label, text }) =>
-      html`<dt>${capitalize(label)}</dt>
-        <dd data-note="${label}">${fit(text, maxWords.text - used)}</dd>`,
-  );
+  const items = notes.map(({ label, text }) => noteItem(label, fit(text, maxWords.text - used)));
   return html`<section class="verdict first-screen" aria-labelledby="headline">
     <h1 id="headline" class="${tone}">${mark(tone)}${headline}</h1>
     <div class="lede">${lede}</div>
@@ -53,8 +51,13 @@ export function firstScreen({ tone, headline, sentence, notes, evidence }: Failu
     >
       ${evidence}
     </article>
+    ${totals.length > 0 && html`<dl class="notes totals">${totals.map((note) => noteItem(note.label, note.text))}</dl>`}
   </section>`;
 }
+
+const noteItem = (label: string, text: Content): Markup =>
+  html`<dt>${capitalize(label)}</dt>
+    <dd data-note="${label}">${text}</dd>`;
 
 /** Splits a text after at most `limit` words: at the end of a sentence if possible, or else of a clause. */
 function splitText(text: string, limit: number): readonly [shown: string, rest: string] {

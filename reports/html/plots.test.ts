@@ -19,7 +19,7 @@ test('each plot has a title and a caption, and the menu lists every incident and
     [
       "Latency Median latency: 5.13 ms for reads, 7.10 ms for writes, 50.0 ms for cas operations. 2 operations were indeterminate.",
       "Latency quantiles of successful operations p99 latency: 7.78 ms without faults, 297 ms during faults.",
-      "Throughput and availability 0% of writes succeeded while nodes were paused. The longest stall lasted 14.5 s, starting at 38.62 s.",
+      "Throughput and availability 0% of writes succeeded while nodes were paused.",
     ]
   `);
   expect(texts(root, 'option')).toEqual([

@@ -6,7 +6,7 @@ import type { Incident } from '../../src/report/incident.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { describeAffectedCall, describeExtent, describeFailure, findCause } from '../failure-summary.ts';
 import { findDivergence } from '../incidents.ts';
-import { describeOutage, describeTotalLoss } from '../run-totals.ts';
+import { describeOtherKind, describeOutage, describeTotalLoss } from '../run-totals.ts';
 import { type Judged, type Verdict, getReasons, getVerdict } from '../verdict.ts';
 import { clip, serviceNamer } from '../wording.ts';
 import { type Note, firstScreen } from './first-screen.ts';
@@ -50,6 +50,7 @@ export function verdictSection(run: RunReport, history: readonly HistoryEvent[])
       sentence: named(describeFailure(incident)),
       notes: listNotes(incident, run).map(({ label, text }) => ({ label, text: named(text) })),
       evidence,
+      totals: listTotals(run).map(({ label, text }) => ({ label, text: named(text) })),
     });
   }
   const [divergence, reasons] = [findDivergence(run, undefined), getReasons(run)];
@@ -69,9 +70,11 @@ const maxReasons = 8;
 
 /** Returns the notes about the whole run. */
 const listTotals = (run: RunReport): readonly Note[] =>
-  Object.entries({ lost: describeTotalLoss(run), outage: describeOutage(run) }).flatMap(([label, text]) =>
-    text === undefined ? [] : { label, text: clip(printable(text), 600) },
-  );
+  Object.entries({
+    lost: describeTotalLoss(run),
+    also: run.outcome.exitCode === 1 ? describeOtherKind(run) : undefined,
+    outage: describeOutage(run),
+  }).flatMap(([label, text]) => (text === undefined ? [] : { label, text: clip(printable(text), 600) }));
 
 function listNotes(incident: Incident, run: RunReport): readonly Note[] {
   const cause = findCause(incident, run);
@@ -82,7 +85,6 @@ function listNotes(incident: Incident, run: RunReport): readonly Note[] {
     ...(call === undefined ? [] : [{ label: 'fault', text: clip(printable(call), 600) }]),
     ...(cause === null ? [] : [cause]),
     ...(extent === undefined ? [] : [{ label: 'extent', text: extent }]),
-    ...listTotals(run),
     ...(hint === '' ? [] : [{ label: 'unverified hint', text: clip(printable(hint), 600) }]),
   ];
 }

@@ -37,11 +37,11 @@ it('starts with a split brain of MySQL, although stale reads came first', async 
 it('measures each fault of that run', async () => {
   const text = summaryText(await recheck('two-primaries'), { folder: null, colour: false, verbose: true });
   expect(/^ {2}by fault(?:.*\n){5}/m.exec(text)?.[0]).toMatchInlineSnapshot(`
-    "  by fault    during and after                from    for     new leader  no writes for  lost writes  stale reads
-                  partition n1 (primary) | n2 n3  48.3 s  34 s    n2          ≥ 39.2 s       none seen    4
-                  kill n2 (primary)               110 s   58.8 s  n3          66.9 s         none seen    135
-                  partition n2 | n1 n3            130 s   38.3 s  n3          46.1 s         none seen    135
-                  kill n1 n2 (primary) n3         210 s   21.5 s  n1          –              none seen    none seen
+    "  by fault    during and after                from    for     counted until  new leader  no writes for  lost writes  stale reads
+                  partition n1 (primary) | n2 n3  48.3 s  34 s    110 s          n2          ≥ 39.2 s       none seen    4
+                  kill n2 (primary)               110 s   58.8 s  210 s          n3          66.9 s         none seen    135
+                  partition n2 | n1 n3            130 s   38.3 s  210 s          n3          46.1 s         none seen    135
+                  kill n1 n2 (primary) n3         210 s   21.5 s  the end        n1          –              none seen    none seen
     "
   `);
 });

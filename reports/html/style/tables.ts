@@ -26,6 +26,9 @@ export const tablesStyle: string = css`
   .faults td:first-child {
     overflow-wrap: anywhere;
   }
+  .faults td:not(:first-child) {
+    white-space: nowrap;
+  }
   .faults .harm {
     color: var(--bad);
   }

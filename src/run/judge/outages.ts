@@ -18,6 +18,9 @@ export function measureOutages(
   return all && { all, ...(writes && { writes }) };
 }
 
+/** A store counts as failing once no call has succeeded for this many nanoseconds. */
+const minFailing = 1e9;
+
 /** `operations` must be sorted by invocation. `finalAt` is the start of the final reads. */
 function findLongest(
   operations: readonly Operation[],
@@ -29,18 +32,20 @@ function findLongest(
     type === 'ok' ? completedAt : Infinity,
   ).toSorted();
   let longest: Pick<Outage, 'from' | 'to' | 'hasEnded'> | undefined;
-  // `busyUntil` is the latest completion among the first `started` operations. `triedUntil` is the same, but leaves out
-  // the successful final reads: the clients were idle before those, so the store may have recovered long before.
-  let [last, started, busyUntil, triedUntil] = [-Infinity, 0, -Infinity, -Infinity];
+  // `busyUntil` is the latest completion among the first `started` operations, and `mainUntil` the latest among those
+  // of them that precede the final reads.
+  let [last, started, busyUntil, mainUntil] = [-Infinity, 0, -Infinity, -Infinity];
   for (let index = 0; ; index++) {
     const next = successes[index] ?? Infinity;
     const from = busyUntil > last ? last : (operations[started]?.invokedAt ?? end);
     for (; started < operations.length && (operations[started] as Operation).invokedAt <= next; started++) {
-      const { type, invokedAt, completedAt } = operations[started] as Operation;
+      const { invokedAt, completedAt } = operations[started] as Operation;
       busyUntil = Math.max(busyUntil, completedAt);
-      if (type !== 'ok' || invokedAt < finalAt) triedUntil = Math.max(triedUntil, completedAt);
+      if (invokedAt < finalAt) mainUntil = Math.max(mainUntil, completedAt);
     }
-    const to = Math.min(next, triedUntil, end);
+    // The clients are idle before the final reads. That time counts only if the store failed both before and after it.
+    const spansIdleTime = next === Infinity || Math.min(mainUntil - from, next - finalAt) > minFailing;
+    const to = Math.min(next, spansIdleTime ? busyUntil : mainUntil, end);
     if (to - from > (longest === undefined ? 0 : longest.to - longest.from))
       longest = { from, to, hasEnded: next < Infinity };
     // The final reads are retried only where they failed, so a gap between them says nothing about the other nodes.

@@ -61,7 +61,7 @@ describe('the outcome', () => {
     expect({ kind, exitCode, headline }).toMatchInlineSnapshot(`
       {
         "exitCode": 1,
-        "headline": "Raft violated causal consistency.",
+        "headline": "Raft violated causal consistency. It also crashed.",
         "kind": "violated",
       }
     `);

@@ -11,6 +11,7 @@ import { lifecycleTexts } from '../../core/log-lines.ts';
 import { haltsNodes } from '../../environments/faults.ts';
 import type { RoleChange } from '../../report/incident.ts';
 import { type Disruption, type Timeline, releaseTimes, withoutRole } from '../../report/timeline.ts';
+import { unknownRoles } from '../explain/incidents/context.ts';
 import { withoutTeardown } from '../explain/incidents/teardown.ts';
 import type { MarkEvent } from '../results/marks.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
@@ -52,8 +53,10 @@ export async function buildTimeline(input: TimelineInput): Promise<RunTimeline> 
   const polled = marks.flatMap(({ at, mark }): RoleChange[] =>
     mark.mark === 'role' ? [{ at, node: mark.node, role: mark.role, term: mark.term, leads: mark.leads }] : [],
   );
-  const hasOnlyTakeovers = ![...logged, ...polled].some(({ role }) => role !== '' && role !== 'up');
-  const reported = [...polled, ...(hasOnlyTakeovers ? listTakeovers(marks) : [])];
+  const hasOnlyTakeovers =
+    ![...logged, ...polled].some(({ role }) => !unknownRoles.has(role)) &&
+    !marks.some(({ mark }) => mark.mark === 'groups' && mark.groups.length > 0);
+  const reported = [...polled, ...(hasOnlyTakeovers ? listTakeovers(input) : [])];
   const [loggedBy, reportedBy] = [logged, reported].map((all) => groupBy(all, ({ node }) => node));
   const answersOf = indexAnswers(input, [...polled.filter(({ role }) => role !== 'up'), ...resumes]);
   const perNode = nodes.map((node) => {
@@ -110,18 +113,22 @@ const byTime = (changes: readonly RoleChange[]): readonly RoleChange[] =>
   changes.toSorted((one, other) => one.at - other.at);
 
 /**
- * Returns the changes of leader in a cluster without groups. The role of the replaced leader becomes unknown.
- * `GroupHistory` has the roles within groups.
+ * Returns the changes of leader. The role of a replaced leader becomes unknown. So does that of the last leader, from
+ * the first of the calls that it failed until the end.
  */
-function listTakeovers(marks: readonly MarkEvent[]): readonly RoleChange[] {
-  let leader: string | undefined;
-  return marks.flatMap(({ at, mark }) => {
-    if (mark.mark !== 'leader' || mark.group !== undefined) return [];
-    const { node, term } = mark;
-    const replaced = leader === undefined || leader === node ? [] : [withoutRole(at, leader, 'up')];
-    leader = node;
-    return [...replaced, { at, node, role: 'leader', term, leads: true }];
+function listTakeovers({ marks, operations }: TimelineInput): readonly RoleChange[] {
+  let leader: RoleChange | undefined;
+  const changes = marks.flatMap(({ at, mark }) => {
+    if (mark.mark !== 'leader') return [];
+    const replaced = leader === undefined || leader.node === mark.node ? [] : [withoutRole(at, leader.node, 'up')];
+    leader = { at, node: mark.node, role: 'leader', term: mark.term, leads: true };
+    return [...replaced, leader];
   });
+  if (leader === undefined) return changes;
+  const { at, node } = leader;
+  const calls = operations.filter((one) => one.node === node && one.invokedAt > at);
+  const failed = calls[calls.findLastIndex(({ type }) => type === 'ok') + 1];
+  return failed === undefined ? changes : [...changes, withoutRole(failed.invokedAt, node, 'up')];
 }
 
 /** Returns a function that lists a node's successful operations and other `signs` of life, sorted by `from`. */

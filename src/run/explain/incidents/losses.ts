@@ -73,7 +73,7 @@ function listCalmPeriods(faults: readonly LoggedFault[]): readonly Interval[] {
 
 /**
  * Returns the wipe that `loss` was part of, if any. `operations` are those of its replication group, and `lost` has all
- * lost writes of the run. After a wipe, no read returns a value from before it. Most keys must also have been found
+ * lost writes of the run. After a wipe, no key shows or ends with a value from before it. Most keys must also have been found
  * empty, because a key that is overwritten before it is read shows nothing either way.
  */
 export function findWipe(
@@ -88,7 +88,7 @@ export function findWipe(
     old.delete(valueId(null));
     const showsOld = (one: Operation): boolean => valuesRead(one).some((value) => old.has(value));
     const later = own.filter(({ type, completedAt }) => type === 'ok' && completedAt >= loss.from);
-    if (later.some((one) => one.invokedAt >= loss.to && showsOld(one))) return undefined;
+    if (later.some((one) => (one.completedAt >= loss.to || one === later.at(-1)) && showsOld(one))) return undefined;
     const isEmpty = (one: Operation): boolean =>
       effectsOf(one).readOnly && (one.output === null || (Array.isArray(one.output) && !showsOld(one)));
     // A key that is newer than the last evidence of the data counts only if it ended empty.

@@ -84,7 +84,7 @@ test('a story links a needed duplicate to the step that it caused, and ends with
   expect(story[1]).toMatchObject({ during: { from: 100 * ms, to: 400 * ms }, messages: [7] });
 });
 
-test('a story dates a restart by the log, and omits restarts after faults that are not its own', () => {
+test('a story dates a restart by the timeline, and omits restarts after faults that are not its own', () => {
   const cut = [n2, n3].flatMap((other) => [[n1, other] as const, [other, n1] as const]);
   const faults = [
     logged(1, { kind: 'partition', cut }, [n1], 100, 200),
@@ -94,6 +94,7 @@ test('a story dates a restart by the log, and omits restarts after faults that a
     focus: crashFocus({ faults }),
     log: [n2, n3].flatMap((node) => [line(425, node, `recovered ${node}`), line(425, node, 'ready')]),
     roles: [{ at: 425 * ms, node: n2, role: 'follower', term: 1, leads: false }],
+    disruptions: [{ node: n2, state: 'down', from: 300 * ms, to: 425 * ms, fault: 2 }],
   });
   expect(story.map(({ text, faults: ids }) => `${text} ${ids.join()}`.trim())).toMatchInlineSnapshot(`
     [

@@ -1,0 +1,65 @@
+import { expect, it } from 'vitest';
+import { nodeId } from '../../../core/ids.ts';
+import { between } from '../../../nemesis/grudge.ts';
+import { measureImpacts } from '../../judge/fault-impact.ts';
+import { type TimedEvent, call, fault, mark, timedHistory } from '../../testing/timed-history.ts';
+import { findWipe, narrowLosses } from './losses.ts';
+import { findMissedWrites } from './missed-writes.ts';
+
+const [n1, n2] = [nodeId('n1'), nodeId('n2')];
+const kill = (id: number, at: number) => fault(id, { kind: 'kill', nodes: [n2] }, at, at + 1);
+
+function analyze(parts: readonly (readonly TimedEvent[])[], isFromDeposed = false) {
+  const run = timedHistory(...parts, mark(90, { mark: 'phase', phase: 'final' }));
+  const missed = findMissedWrites(run.operations, run.marks, run.faults);
+  const lost = narrowLosses(missed.lost, run.faults, () => isFromDeposed);
+  return {
+    lost: lost.map(
+      ({ write, from, to, wasStable }) => `${write.key} ${from / 1e9}-${to / 1e9}${wasStable ? ' stable' : ''}`,
+    ),
+    charged: measureImpacts({ ...run, missed: { ...missed, lost } }).map(({ lostWrites }) => lostWrites),
+    wipe: lost[0] && findWipe(lost[0], lost, run.operations),
+  };
+}
+
+const finalRead = (key: string, value: number | null = null) => call(91, n2, 'read', key, value);
+
+it('charges a loss only to the faults after the data was last seen, even if a later write had replaced the value', () => {
+  const key = [call(1, n1, 'write', 'a', 1), call(20, n1, 'write', 'a', 2), call(30, n1, 'read', 'a', 2)];
+  expect(analyze([...key, kill(1, 10), kill(2, 40), finalRead('a')])).toEqual({
+    lost: ['a 30-91.01 stable', 'a 30-91.01 stable'],
+    charged: [0, 2],
+    wipe: undefined,
+  });
+});
+
+it('keeps the latest write of a deposed primary apart from a later wipe, although that primary still shows it', () => {
+  const partition = fault(1, { kind: 'partition', cut: between([[n1], [n2]]) }, 10, 30);
+  const deposed = [call(11, n1, 'write', 'c', 1), call(15, n2, 'read', 'c', null), call(25, n1, 'read', 'c', 1)];
+  const stable = [call(1, n1, 'write', 'a', 1), call(2, n1, 'write', 'b', 1), call(35, n2, 'read', 'b', 1)];
+  const { lost, charged } = analyze([
+    partition,
+    ...deposed,
+    ...stable,
+    kill(2, 40),
+    ...['a', 'b', 'c'].map((key) => finalRead(key)),
+  ]);
+  expect([lost, charged]).toEqual([
+    ['c 11-15.01', 'a 35-91.01 stable', 'b 35-91.01 stable'],
+    [1, 2],
+  ]);
+});
+
+it('does not take a write for stable if a fault followed it at once, or if a deposed primary acknowledged it', () => {
+  const parts = (killAt: number) => [call(5, n1, 'write', 'a', 1), kill(1, killAt), finalRead('a')];
+  const runs = [analyze(parts(9)), analyze(parts(6)), analyze(parts(9), true)];
+  expect(runs.flatMap(({ lost }) => lost)).toEqual(['a 5-91.01 stable', 'a 5-91.01', 'a 5-91.01']);
+});
+
+it('finds a wipe only if no key kept its value', () => {
+  const keys = ['a', 'b', 'c'];
+  const written = [...keys.map((key) => call(1, n1, 'write', key, 1)), call(5, n1, 'read', 'a', 1), kill(1, 10)];
+  const wipe = (last: number | null) =>
+    analyze([...written, finalRead('a'), finalRead('b'), finalRead('c', last)]).wipe;
+  expect([wipe(null), wipe(1)]).toEqual([{ keys: 3, emptyKeys: 3 }, undefined]);
+});
