@@ -18,21 +18,19 @@ import {
   describeFailure,
   findCause,
 } from './failure-summary.ts';
-import { impactCell, impactColumns } from './fault-impact.ts';
+import { impactCell, impactColumns, listFaultRows } from './fault-impact.ts';
 import { describeGroup, groupName, lostWriteLines } from './groups.ts';
-import {
-  endedBefore,
-  findDivergence,
-  getIncidentFaults,
-  getIncidents,
-  incidentTime,
-  isNeeded,
-  withObservedEnds,
-} from './incidents.ts';
+import { endedBefore, findDivergence, getIncidentFaults, getIncidents, incidentTime, isNeeded } from './incidents.ts';
 import { getMessageNotes } from './message-notes.ts';
 import { notableModels } from './notable-models.ts';
 import { formatRequest, requestCaveat } from './request-lines.ts';
-import { describeOtherIncidents, describeOtherKind, describeOutage, describeTotalLoss } from './run-totals.ts';
+import {
+  describeOtherIncidents,
+  describeOtherKind,
+  describeOutages,
+  describeTotalLoss,
+  endsInOutage,
+} from './run-totals.ts';
 import { shrinkageLines, shrinkageRow } from './shrinkage.ts';
 import { type Verdict, getReasons, getVerdict } from './verdict.ts';
 import {
@@ -109,7 +107,7 @@ function failureRows(run: RunReport): readonly Row[] {
 
 /**
  * Says what happened in a failed run and why. The first incident gets at most `maxLines` lines, so its least important
- * rows may be dropped. The outage, and a failure of another kind, are never dropped.
+ * rows may be dropped. The lost writes, the outage and a failure of another kind are never dropped.
  */
 export function explanationRows(run: RunReport, maxLines: number): readonly Row[] {
   const [first] = getIncidents(run);
@@ -139,13 +137,13 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
         ];
   let left = maxLines + call.length;
   const fitted = [['fault', call] as const, ...rows].flatMap(([name, lines]): Row[] => {
-    const shown = lines.slice(0, left);
-    left -= shown.length;
+    const shown = name === 'lost' && run.shrunk === undefined ? lines : lines.slice(0, left);
+    left = Math.max(0, left - shown.length);
     return shown.length === 0 ? [] : [[name, shown]];
   });
-  const outage: Row = ['outage', optionalLine(describeOutage(run))];
+  const outage: Row = ['outage', optionalLine(describeOutages(run))];
   // An outage that never ended comes first, because it is the worse news.
-  const [before, after] = run.outages?.all.hasEnded === false ? [[outage], []] : [[], [outage]];
+  const [before, after] = endsInOutage(run) ? [[outage], []] : [[], [outage]];
   const rest: readonly Row[] = [['also', optionalLine(describeOtherKind(run))], ...after, ['stacks', stackLines(run)]];
   return [...before, ...fitted, ...rest, ...requestRows(run)].filter(([, lines]) => lines.length > 0);
 }
@@ -194,7 +192,7 @@ const passRows = (run: RunReport, paint: Paint): readonly Row[] => [
   ['tested', [describeTested(run, paint)]],
   ['settings', optionalLine(describeSettings(run))],
   ['lost', optionalLine(describeTotalLoss(run))],
-  ['outage', optionalLine(describeOutage(run))],
+  ['outage', optionalLine(describeOutages(run))],
   ['note', paragraph(noteLines(run))],
   ['warnings', paragraph([...caveatLines(run), ...warningLines(run, paint)])],
 ];
@@ -217,7 +215,7 @@ function noteLines(run: RunReport): readonly string[] {
 const undecidedRows = (run: RunReport, paint: Paint): readonly Row[] => [
   ['why', reasonLines(run, 3)],
   ['lost', optionalLine(describeTotalLoss(run))],
-  ['outage', optionalLine(describeOutage(run))],
+  ['outage', optionalLine(describeOutages(run))],
   ['stacks', stackLines(run)],
   ['tested', [describeTested(run, paint)]],
   [
@@ -274,7 +272,7 @@ function detailRows(run: RunReport, paint: Paint): readonly Row[] {
     [run.outcome.exitCode === 1 ? 'incident' : 'example', incidentLines(run)],
     ['extent', optionalLine(first && describeExtent(first, run))],
     ['lost', [...optionalLine(describeTotalLoss(run)), ...lostWriteLines(findLoss(run) ?? {}, 2).slice(1)]],
-    ['outage', optionalLine(describeOutage(run))],
+    ['outage', optionalLine(describeOutages(run))],
     ['clocks', clockLines(run)],
     ['output', outputLines(run)],
     ['stacks', stackLines(run)],
@@ -444,7 +442,7 @@ const maxImpactRows = 30;
 
 /** Returns the table of what happened during and after each fault of a store. */
 function impactLines(run: RunReport): readonly string[] {
-  const [faults, { versions }] = [withObservedEnds(run.faults, run), run];
+  const [faults, { versions }] = [listFaultRows(run), run];
   const columns = impactColumns(faults);
   if (versions.store === undefined || columns.length === 0) return [];
   const cellsOf = (fault: FaultReport): readonly string[] => [

@@ -28,41 +28,38 @@ function describeSeverity({ wipe, wasStable }: LostWrites): string {
     ...(wipe === undefined ? [] : [wiped]),
     ...(wasStable
       ? [
-          'The loss is not limited to the latest writes: it includes data that had existed for seconds while no fault was active.',
+          'The loss is not limited to the latest writes: it includes data that had lasted for seconds while no fault was active.',
         ]
       : []),
   ].join(' ');
 }
 
-/** The first read that missed a write dates its loss well enough if the data was seen this many nanoseconds before. */
+/** A loss within fewer nanoseconds than this gets no sentence about its interval, unless the data was stable. */
 const maxUncertainty = 1e9;
 
 /** Says between which times the incident's data disappeared, and what happened in between. */
-function describeLossPeriod({ lostWrites, nodes, group }: Incident, run: RunReport): string | undefined {
+function describeLossPeriod({ lostWrites, group }: Incident, run: RunReport): string | undefined {
   if (lostWrites?.between === undefined || run.shrunk !== undefined) return undefined;
-  const { from, to } = lostWrites.between;
-  if (lostWrites.wasStable !== true && to - from < maxUncertainty) return undefined;
-  const isElsewhere = ({ id }: FaultReport): boolean =>
-    group !== undefined &&
-    (run.groups ?? []).some(({ faults }) => faults.includes(id)) &&
-    !run.groups?.some(({ name, faults }) => name === group && faults.includes(id));
-  const faults = withObservedEnds(run.faults, run).filter(
-    (fault) => fault.begunAt <= to && (fault.endedAt ?? Infinity) >= from && !isElsewhere(fault),
+  const { between, missedOn, wasStable, wipe } = lostWrites;
+  const { from, to } = between;
+  if (wasStable !== true && wipe === undefined && to - from < maxUncertainty) return undefined;
+  const members = run.groups?.find(({ name }) => name === group)?.nodes;
+  const isElsewhere = (node: string): boolean =>
+    members?.includes(node) === false && run.groups?.some(({ nodes }) => nodes.includes(node)) === true;
+  const active = withObservedEnds(run.faults, run).filter(
+    ({ begunAt, endedAt }) => begunAt <= to && (endedAt ?? Infinity) >= from,
   );
-  const restart = run.roles?.findLast(
-    ({ node, at, role }, index, roles) =>
-      node === nodes[0] &&
-      role !== '' &&
-      at >= from &&
-      at <= to &&
-      roles.findLast((one, before) => before < index && one.node === node)?.role === '',
-  );
+  const own = active.filter(({ nodes }) => !nodes.every(isElsewhere));
+  const none = active.length === 0 ? 'No fault was active in between.' : `No fault hit ${group} in between.`;
+  const restartedAt = run.disruptions?.findLast(
+    (one) => one.state === 'down' && one.node === missedOn && one.to !== null && one.to >= from && one.to <= to,
+  )?.to;
   return [
-    `The data was last seen at ${formatElapsed(from)}, and first missed at ${formatElapsed(to)}.`,
-    faults.length === 0 ? 'No fault was active in between.' : `Active in between: ${quoteFaults(faults)}.`,
-    ...(restart === undefined
-      ? []
-      : [`${restart.node}, which missed it, had restarted by ${formatElapsed(restart.at)}.`]),
+    `${wipe === undefined ? 'The' : 'Some of the'} data was still there at ${formatElapsed(from)}, and was first missed at ${formatElapsed(to)}.`,
+    own.length === 0 ? none : `Active in between: ${quoteFaults(own)}.`,
+    ...(typeof restartedAt === 'number'
+      ? [`${missedOn}, which missed it, had restarted by ${formatElapsed(restartedAt)}.`]
+      : []),
   ].join(' ');
 }
 
@@ -144,10 +141,7 @@ export function findCause(incident: Incident, run: RunReport): Cause | null {
   const state = gap === null ? 'was active' : `had ended ${formatDuration(gap)} earlier`;
   const { from, to } = incident.window;
   const isCalm = run.faults.every(({ begunAt, endedAt }) => begunAt > to || (endedAt ?? Infinity) < from);
-  const subject = isCalm
-    ? `No fault was active. The last one, “${faultName(fault)}”,`
-    : `The fault “${faultName(fault)}”`;
-  return { label: 'context', text: `${subject} ${state}.` };
+  return { label: 'context', text: `${isCalm ? 'No fault was active.' : 'The fault'} “${faultName(fault)}” ${state}.` };
 }
 
 /** Names the disk call at which the run's only fault of that kind took effect, or returns undefined. */

@@ -2,61 +2,70 @@
 import { formatCount, pluralize } from '../src/core/format.ts';
 import { formatElapsed } from '../src/core/time-format.ts';
 import type { Incident, Interval } from '../src/report/incident.ts';
-import type { FaultReport, RunReport } from '../src/report/run-report.ts';
+import type { FaultReport, Losses, Outages, RunReport } from '../src/report/run-report.ts';
 import { describeFailure, quoteFaults } from './failure-summary.ts';
 import { formatGroupCounts } from './groups.ts';
 import { getIncidents, incidentTime, withObservedEnds } from './incidents.ts';
 
 /** Counts the lost writes of the run: `at least 684 acknowledged writes in the whole run, 678 of them in this incident`. */
 export function describeTotalLoss(run: RunReport): string | undefined {
-  const [{ losses, convergence }, incidents] = [run, getIncidents(run)];
-  // Older reports have no total. The comparison of the final values finds its own lower bound, which may be higher.
-  const listed = losses?.count ?? incidents.reduce((sum, { lostWrites }) => sum + (lostWrites?.count ?? 0), 0);
-  const { count, byGroup } =
-    (convergence?.lost ?? 0) > listed
-      ? { count: convergence?.lost ?? 0, byGroup: convergence?.lostByGroup }
-      : { count: listed, byGroup: losses?.byGroup };
+  const [{ convergence }, incidents] = [run, getIncidents(run)];
+  // Older reports have no total.
+  const listed = incidents.reduce((sum, { lostWrites }) => sum + (lostWrites?.count ?? 0), 0);
+  const { count, byGroup }: Losses = run.losses ?? { count: Math.max(listed, convergence?.lost ?? 0) };
   if (count === 0) return undefined;
   const own = run.outcome.exitCode === 1 && incidents.length > 1 ? (incidents[0]?.lostWrites?.count ?? 0) : count;
-  const share =
-    own === count ? '' : ` in the whole run${own === 0 ? '' : `, ${formatCount(own)} of them in this incident`}`;
-  return `at least ${pluralize(count, 'acknowledged write')}${share}${formatGroupCounts(byGroup)}`;
+  const share = own === count || own === 0 ? '' : `, ${formatCount(own)} of them in this incident`;
+  return `at least ${pluralize(count, 'acknowledged write')}${own === count ? '' : ' in the whole run'}${formatGroupCounts(byGroup)}${share}`;
 }
 
 /**
- * The shortest outage that a summary mentions, in nanoseconds. The faults of a protocol or a program are meant to take
- * away its majority now and then, so its short outages are no news.
+ * The shortest outages that a summary mentions, in nanoseconds. Short outages are expected in protocols and programs,
+ * whose faults often remove the majority. `open` applies to an outage that never ended, but is not the longest.
  */
-const minOutage = { store: 1e9, other: 20e9 };
+const minOutage = { store: 1e9, other: 20e9, open: 10e9 };
 
-const lengthOf = ({ from, to }: Interval): number => to - from;
+const lengthOf = (outage: Interval | undefined): number => (outage === undefined ? 0 : outage.to - outage.from);
 
-/** Describes the longest outage: how long it lasted, whether it ended, and which faults were active at its start. */
-export function describeOutage(run: RunReport): string | undefined {
-  const { all, writes = all } = run.outages ?? {};
-  if (all === undefined || writes === undefined || run.shrunk !== undefined) return undefined;
-  // Prefer the outage of all operations if it is about as long.
-  const outage = lengthOf(all) >= 0.8 * lengthOf(writes) ? all : writes;
-  if (lengthOf(outage) < (run.versions.store === undefined ? minOutage.other : minOutage.store)) return undefined;
-  const { from, to, hasEnded, error } = outage;
+/** Whether the run ended in an outage that is long enough to lead its summary. */
+export const endsInOutage = ({ outages: { open } = {} }: RunReport): boolean =>
+  Math.max(lengthOf(open?.all), lengthOf(open?.writes)) >= minOutage.open;
+
+/** Describes the longest outage. If another one never ended, describes that first. */
+export function describeOutages(run: RunReport): string | undefined {
+  const { open = {}, ...longest } = run.shrunk === undefined ? (run.outages ?? {}) : {};
+  const isOpen = (lengthOf(longest.writes) > lengthOf(longest.all) ? longest.writes : longest.all)?.hasEnded === false;
+  const sentences = [...(isOpen || endsInOutage(run) ? [open] : []), ...(isOpen ? [] : [longest])].flatMap((one) =>
+    describeOutage(one, run),
+  );
+  return sentences.length === 0 ? undefined : sentences.join(' ');
+}
+
+/** Says how long the longer of two outages lasted, whether it ended, and which faults were active at its start. */
+function describeOutage({ all, writes }: Outages, run: RunReport): readonly string[] {
+  const isPart = all !== undefined && writes !== undefined && all.from < writes.to && writes.from < all.to;
+  // Prefer the outage of all operations if it is most of the outage of writes.
+  const outage = lengthOf(all) >= (isPart ? 0.8 : 1) * lengthOf(writes) ? all : writes;
+  if (outage === undefined || lengthOf(outage) < (run.versions.store === undefined ? minOutage.other : minOutage.store))
+    return [];
+  const { from, to, hasEnded, failed, error } = outage;
   const faults = withObservedEnds(run.faults, run).filter(({ begunAt }) => begunAt <= to);
   // The last success may precede the fault by a moment.
   const start = from + Math.min(1e9, lengthOf(outage) / 4);
   const active = faults.filter(({ begunAt, endedAt }) => begunAt <= start && (endedAt ?? Infinity) > from);
-  const during = active.length === 0 ? 'while no fault was active' : `during ${quoteFaults(active)}`;
-  const subject = outage === all ? 'operation' : 'write';
-  const length = formatElapsed(to - from);
-  const isPartial = outage !== all && lengthOf(all) >= minOutage.store;
+  const [subject, length] = [outage === all ? 'operation' : 'write', formatElapsed(to - from)] as const;
   return [
     hasEnded
       ? `The longest outage lasted ${length}: no ${subject} succeeded from ${formatElapsed(from)} to ${formatElapsed(to)}.`
       : `No ${subject} succeeded for ${length}, from ${formatElapsed(from)} until ${describeOpenEnd(subject, to, faults)}.`,
-    `${hasEnded ? 'It' : 'This'} started ${during}.`,
-    ...(isPartial
+    `${hasEnded ? 'It' : 'This'} started ${active.length === 0 ? 'while no fault was active' : `during ${quoteFaults(active)}`}.`,
+    ...(all !== undefined && outage !== all && lengthOf(all) >= minOutage.store
       ? [`No operation at all succeeded from ${formatElapsed(all.from)} to ${formatElapsed(all.to)}.`]
       : []),
-    ...(hasEnded || error === undefined ? [] : [`Most frequent error: ${error}`]),
-  ].join(' ');
+    ...(hasEnded || error === undefined
+      ? []
+      : [`${pluralize(failed, 'call')} failed, most often with: ${error.replace(/\.?$/, '.')}`]),
+  ];
 }
 
 function describeOpenEnd(subject: 'operation' | 'write', to: number, faults: readonly FaultReport[]): string {

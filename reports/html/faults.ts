@@ -2,8 +2,7 @@
 import { formatElapsed } from '../../src/core/time-format.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
-import { type ImpactColumn, impactCell, impactColumns } from '../fault-impact.ts';
-import { withObservedEnds } from '../incidents.ts';
+import { type ImpactColumn, impactCell, impactColumns, listFaultRows } from '../fault-impact.ts';
 import { faultName, tally, serviceNamer } from '../wording.ts';
 import { fold } from './fold.ts';
 import { faultClass, mark, meter } from './marks.ts';
@@ -28,7 +27,7 @@ export const faultsFolds = (run: RunReport): Content =>
   run.faults.length > 0 && [fold('Faults', summarize(run.faults), faultsTable(run)), confirmationsFold(run)];
 
 function faultsTable(run: RunReport): Content {
-  const [rows, columns] = [withObservedEnds(run.faults.slice(0, maxRows), run), impactColumns(run.faults)];
+  const [rows, columns] = [listFaultRows(run).slice(0, maxRows), impactColumns(run.faults)];
   const left = run.faults.length - rows.length;
   return html`<table class="faults">
       <thead>
@@ -44,9 +43,9 @@ function faultsTable(run: RunReport): Content {
       </tbody>
     </table>
     <p class="sub caption">
-      The counts continue until the next fault starts, so overlapping faults share them. A lost write counts for every
-      fault that was active after its data was last seen, and before it was first missed.
-      ${left > 0 && `${pluralize(left, 'more fault')} in results.json.`}
+      “Served” covers the fault itself. The later columns continue until the next fault starts, so overlapping faults
+      share their figures. A lost write counts for every fault that was active after its data was last seen, and before
+      it was first missed. ${left > 0 && `${pluralize(left, 'more fault')} in results.json.`}
     </p>`;
 }
 

@@ -53,7 +53,7 @@ export function rateCaption({ counts, faults, outages }: Pick<RunReport, 'counts
   if (counts.ok === 0) return 'No operation succeeded.';
   const worst = worstKind(faults);
   const writesText = worst === null ? '' : `${formatPercent(worst.ok, worst.all)} of writes succeeded ${worst.when}. `;
-  if (outages === undefined) return writesText.trim();
+  if (outages?.all === undefined) return writesText.trim();
   const { from, to } = outages.all;
   const length = formatDuration(to - from);
   return to - from < minStall

@@ -98,11 +98,14 @@ export interface LostWrites {
   /** The first 20 of the writes. */
   readonly operations: readonly Operation[];
   /**
-   * The interval from the last operation that showed the data of the incident's evidence to the first read that missed
-   * it. Missing if reads cannot be traced to writes, and in older reports.
+   * When the write in the incident's evidence disappeared. The interval ends with the first read that missed it, and
+   * starts with the last operation before that read that showed the data. In a wipe, it is narrowed by the other keys.
+   * Missing if reads cannot be traced to writes, and in older reports.
    */
   readonly between?: Interval;
-  /** Set if that data had existed for seconds while no fault was active, so that replication had time to copy it. */
+  /** The node that served that read. */
+  readonly missedOn?: string;
+  /** Set if the data was still seen after seconds without a fault, so that replication had time to copy it. */
   readonly wasStable?: true;
   readonly wipe?: Wipe;
 }

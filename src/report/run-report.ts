@@ -117,10 +117,10 @@ export interface RunReport {
    */
   readonly losses?: Losses;
   /**
-   * The longest period in which no operation succeeded, and the longest in which no write did. Missing if only the
-   * claims were checked, and in older reports.
+   * The longest outages, and in `open` those that had not ended when the clients stopped. Missing if only the claims
+   * were checked, and in older reports.
    */
-  readonly outages?: { readonly all: Outage; readonly writes?: Outage };
+  readonly outages?: Outages & { readonly open?: Outages };
   /** All checked models, claimed or not, strongest first. */
   readonly models: readonly ModelReport[];
   /**
@@ -187,6 +187,12 @@ export interface Losses {
   readonly count: number;
   /** The count for each replication group. Missing if no write can be assigned to a group. */
   readonly byGroup?: readonly { readonly group: string; readonly count: number }[];
+}
+
+/** A period in which no operation succeeded, and one in which no write did. A rejected cas counts as a read. */
+export interface Outages {
+  readonly all?: Outage;
+  readonly writes?: Outage;
 }
 
 /** A period in which the clients kept calling. It ends with a success, or when the clients stopped. */

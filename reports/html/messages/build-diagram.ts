@@ -10,6 +10,7 @@ import {
   isDisturbed,
 } from '../../../src/report/message-trace.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
+import { visibleRoles } from '../../../src/report/timeline.ts';
 import { formatOffset } from '../../clock-error.ts';
 import { getHeldNodes, getIncidents } from '../../incidents.ts';
 import { clip, serviceNamer } from '../../wording.ts';
@@ -72,7 +73,7 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
       getHeldNodes(fault, run).map(({ node }) => node),
     );
   for (const node of run.plan.nodes.filter((one) => laneOf(one) > 0))
-    timeline.addRoles((run.roles ?? []).filter((change) => change.node === node));
+    timeline.addRoles(visibleRoles(run).filter((change) => change.node === node));
   for (const operation of drawn) {
     timeline.addOperation(
       operation,

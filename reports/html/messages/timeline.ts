@@ -33,7 +33,7 @@ export const findSentences = (
 
 function describePolledRole(change: RoleChange): string {
   if (change.role === 'up') return 'is up, and reports no role';
-  return `${change.role === '' ? 'is' : 'reports that it is'} ${formatRole(change)}`;
+  return `${change.role === '' || change.role === 'paused' ? 'is' : 'reports that it is'} ${formatRole(change)}`;
 }
 
 export class Timeline {

@@ -150,8 +150,10 @@ class Driver {
   #settlesWithin: Duration | null = null;
   #hasStalled = false;
   #hasRecovered = false;
-  /** How much of its time for a recovery a real store spent failing writes. The final reads do not wait that again. */
+  /** The recovery time that a real store has already used. It is subtracted from the deadline of the final reads. */
   #downFor = 0;
+  /** The recovery limit from which the deadline of the phase `quiesce` was last computed. */
+  #quiesceLimit = Infinity;
   /** Whether the store's `afterRestart` function missed the deadline for recovery. */
   #hasLateRestart = false;
   #final: FinalPhase | null = null;
@@ -392,8 +394,12 @@ class Driver {
     this.#timing?.advance(now, () => this.#watch.ready(this.#injector.corrupted).ready);
     const length = (this.#phase === 'main' ? this.#timing?.mainLength(now) : null) ?? this.#test.plan.timeLimit;
     if (length === 0 || length > this.#test.plan.timeLimit) this.#deadline = plus(this.#enteredAt, length);
-    if (this.#phase === 'quiesce' && this.#timing?.hasLostNode === true)
-      this.#deadline = instant(Math.min(this.#deadline, this.#enteredAt + this.#recoveryLimit));
+    if (this.#phase !== 'quiesce' || this.#timing?.hasLostNode !== true || this.#recoveryLimit >= this.#quiesceLimit)
+      return;
+    this.#quiesceLimit = this.#recoveryLimit;
+    this.#deadline = instant(
+      Math.min(this.#deadline, Math.max(this.#enteredAt + this.#quiesceLimit, now + readyLimit)),
+    );
   }
 
   /** Extends the deadlines by the time for which the harness was paused. The main phase is not extended. */
@@ -608,6 +614,7 @@ class Driver {
     // A store's recovery may have started long before the main phase ended.
     const spent = Math.min(this.#timing?.recoveringFor(this.#world.now()) ?? 0, this.#recoveryLimit - readyLimit);
     if (!this.#cluster.virtualTime && this.#timing?.recoveryLeft(this.#world.now()) !== Infinity) this.#downFor = spent;
+    this.#quiesceLimit = this.#recoveryLimit;
     this.#enter('quiesce', Math.max(within ?? this.#recoveryLimit - spent, this.#settlesWithin ?? 0) as Duration);
     this.#enteredAt = instant(this.#enteredAt - spent);
     this.#watch.reset();

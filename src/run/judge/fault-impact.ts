@@ -2,12 +2,11 @@
 import type { Operation } from 'knossos-ts';
 import { findFirstIndex } from '../../core/binary-search.ts';
 import type { FaultImpact } from '../../report/run-report.ts';
-import { isActiveIn } from '../explain/incidents/context.ts';
 import type { MissedWrites } from '../explain/incidents/missed-writes.ts';
 import type { MarkEvent } from '../results/marks.ts';
 import type { LoggedFault } from './fault-log.ts';
-import { countServed } from './fault-reports.ts';
-import { isUpdate } from './outages.ts';
+import { countServed, isUpdate } from './fault-reports.ts';
+import { type Span, Spans } from './spans.ts';
 
 export interface ImpactInput {
   /** The faults, with the ends that the timeline shows. */
@@ -33,15 +32,12 @@ export function measureImpacts({ faults, operations, marks, missed }: ImpactInpu
   const takeovers = findTakeovers(marks);
   const takeoverTimes = takeovers?.map(({ at }) => at) ?? [];
   const stale = missed?.stale.map(({ read }) => read.invokedAt);
-  const losses = (missed?.lost ?? []).map((loss) => ({ loss, hasFault: faults.some((one) => isActiveIn(one, loss)) }));
+  const lostIn = missed && countLosses(missed.lost, faults);
   const servedIn = countServed(faults, operations);
   return faults.map((fault) => {
     const { begunAt: from, endedAt } = fault;
     const next = findFirstIndex(faults.length, (at) => (faults[at] as LoggedFault).begunAt > (endedAt ?? Infinity));
     const to = faults[next]?.begunAt ?? Infinity;
-    const lost = losses.filter(({ loss, hasFault }) =>
-      hasFault ? isActiveIn(fault, loss) : from <= loss.to && loss.to < to,
-    );
     const { reads, writes } = servedIn({ from, to: endedAt ?? Infinity });
     return {
       until: faults[next]?.begunAt ?? null,
@@ -50,10 +46,29 @@ export function measureImpacts({ faults, operations, marks, missed }: ImpactInpu
         takeovers?.slice(countBefore(takeoverTimes, from), countBefore(takeoverTimes, to)).map(({ node }) => node) ??
         null,
       writeGap: lastTry <= from ? null : findLongestGap(written, from, Math.min(to, lastTry + 1)),
-      lostWrites: missed && lost.length,
+      lostWrites: lostIn && lostIn(fault, to),
       staleReads: stale === undefined ? null : countBefore(stale, to) - countBefore(stale, from),
     };
   });
+}
+
+/**
+ * Returns a function that counts the losses whose interval overlaps a fault. A loss that overlaps no fault counts for
+ * the faults whose measured period, which lasts until `until`, includes its end.
+ */
+function countLosses(
+  lost: readonly Span[],
+  faults: readonly LoggedFault[],
+): (fault: LoggedFault, until: number) => number {
+  const spans = new Spans(faults.map(({ begunAt, endedAt }) => ({ from: begunAt, to: endedAt ?? Infinity })));
+  const sorted = (some: readonly Span[], edge: keyof Span) => Float64Array.from(some, (one) => one[edge]).toSorted();
+  const unexplained = lost.filter(({ from, to }) => !spans.has(to, from));
+  const [starts, ends, others] = [sorted(lost, 'from'), sorted(lost, 'to'), sorted(unexplained, 'to')];
+  return ({ begunAt, endedAt }, until) =>
+    countBefore(starts, endedAt ?? Infinity) -
+    countBefore(ends, begunAt + 1) +
+    countBefore(others, until) -
+    countBefore(others, begunAt + 1);
 }
 
 /** Returns the time and the new leader of each leader change. Returns null if no leader was ever seen. */

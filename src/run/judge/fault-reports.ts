@@ -76,8 +76,7 @@ function timeToNextWrite({ healConfirmed, endedAt }: LoggedFault, around: Operat
 /** A latency in nanoseconds for each kind of operation. */
 type Latencies = Record<'reads' | 'writes', number>;
 
-const kindOf = (operation: Operation): keyof Latencies =>
-  effectsOf(operation).attempts.length > 0 ? 'writes' : 'reads';
+const kindOf = (operation: Operation): keyof Latencies => (isUpdate(operation) ? 'writes' : 'reads');
 
 /** Returns the longest latency that counts as normal: three times the median of the successes outside all faults. */
 function normalLatencies(faults: readonly LoggedFault[], operations: readonly Operation[]): Latencies {
@@ -223,3 +222,7 @@ export class OperationIndex {
 /** Whether the operation succeeded and wrote a value. A rejected operation writes nothing. */
 export const hasWritten = (operation: Operation): boolean =>
   operation.type === 'ok' && effectsOf(operation).writes.length > 0;
+
+/** Whether the operation tried to change data. A rejected cas has only read the value. */
+export const isUpdate = (operation: Operation): boolean =>
+  !effectsOf(operation).readOnly && !(operation.type === 'ok' && effectsOf(operation).refused);

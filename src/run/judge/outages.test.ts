@@ -37,3 +37,21 @@ it('does not take the wait for the final reads, or their retries at one dead nod
   const end = [final(20), calls(20, 21, 'read', 'ok'), calls(20, 50, 'read', 'fail')];
   expect(measure(calls(0, 3, 'read', 'ok'), calls(3, 4, 'read', 'fail'), ...end)).toEqual(['0-0.5 ended 0', undefined]);
 });
+
+it('does not take one failure and a long idle time for an outage', () => {
+  expect(measure(calls(0, 3, 'write', 'ok'), calls(3, 4, 'write', 'fail'), calls(30, 32, 'write', 'ok'))[0]).toBe(
+    '0-0.5 ended 0',
+  );
+});
+
+it('keeps an outage that never ended, although an earlier one was longer', () => {
+  const { operations, marks, events } = timedHistory(
+    calls(0, 20, 'write', 'fail'),
+    calls(20, 22, 'write', 'ok'),
+    calls(22, 34, 'write', 'fail'),
+  );
+  expect(measureOutages(operations, marks, events)).toMatchObject({
+    all: { from: 0, to: 20.5e9, hasEnded: true },
+    open: { all: { from: 22e9, to: 33.5e9, hasEnded: false, error: 'refused' } },
+  });
+});

@@ -49,8 +49,8 @@ export interface OutcomeInput {
   readonly isFindingWorse?: boolean;
   /** Set if the store lost every key at once, or every key of this replication group. */
   readonly wiped?: { readonly group?: string } | undefined;
-  /** The longest period in which no operation succeeded. */
-  readonly outage?: Outage | undefined;
+  /** The period at the end of the run in which no operation succeeded. */
+  readonly openOutage?: Outage | undefined;
   readonly findings: readonly FindingReport[];
   readonly coverage: readonly Coverage[];
   readonly notes: readonly Note[];
@@ -89,8 +89,8 @@ export const memoryItem = 'enough memory';
 const minFinalOutage = 10e9;
 
 export function judge(input: OutcomeInput): Verdict {
-  const [verdict, { outage, findings, hasResults }] = [decide(input), input];
-  const length = outage === undefined || outage.hasEnded ? 0 : outage.to - outage.from;
+  const [verdict, { openOutage, findings, hasResults }] = [decide(input), input];
+  const length = openOutage === undefined ? 0 : openOutage.to - openOutage.from;
   // The headline of a stall, or of a system that never worked, already says as much.
   if (length < minFinalOutage || hasResults === false || findings.some(({ kind }) => kind === 'liveness'))
     return verdict;

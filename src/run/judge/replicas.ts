@@ -36,6 +36,8 @@ type PeekMark = { readonly at: number; readonly mark: MarkOf<'peek'> };
 interface Replicas {
   readonly report: ConvergenceReport;
   readonly found: ModelResult;
+  /** The writes that `report.lost` counts. */
+  readonly lost: readonly Operation[];
   /** The last value that each node reported for the divergent key. Empty if the replicas agree. */
   readonly divergent: readonly Peek[];
   /**
@@ -99,7 +101,7 @@ export function checkConvergence(
     lost: lost.length,
     ...(lostByGroup.length === 0 ? {} : { lostByGroup }),
   };
-  if (verdict.valid === 'unknown') return { report, found: undecided(verdict.detail), divergent: [] };
+  if (verdict.valid === 'unknown') return { report, lost, found: undecided(verdict.detail), divergent: [] };
   const empty = { keys: { proven: 0, violated: 0, undecided: 0 }, counterexamples: [] };
   if (!verdict.valid) {
     const refutation = { sentence: verdict.sentence, operations: [], cycle: [], verified: false };
@@ -109,6 +111,7 @@ export function checkConvergence(
         : `the ${report.nodes} nodes agree on ${formatCount(report.agreed)} of ${pluralize(report.keys, 'key')}`;
     return {
       report,
+      lost,
       found: { valid: false, summary, ...empty, refutation },
       divergent: lastPeeks(peeks, verdict.peeks).filter(({ replica, key }) => !abstains(replica, key)),
     };
@@ -116,7 +119,7 @@ export function checkConvergence(
   const compared = countCompared([...present.values()], report.keys);
   const copies = compared === null ? '' : `; ${pluralize(compared, 'key')} had more than one copy to compare`;
   const found = { valid: true, summary: describeConvergence(report) + copies, ...empty };
-  return { report, found, divergent: [], comparedKeys: nodes.length === 1 ? 0 : compared };
+  return { report, lost, found, divergent: [], comparedKeys: nodes.length === 1 ? 0 : compared };
 }
 
 /**

@@ -98,8 +98,12 @@ export async function analyze(
   const remarks = endedAtStall(plan, findings) ? [] : collectNotes(recording, injected, ending);
   const shrunk = findShrinkage(plan, end?.trace?.hash);
   const found = { ...conditions, models, findings, operations, marks, shrunk, readLogs, isIdle: recording.isIdle };
-  const divergence = { peeks: replicas?.divergent ?? [], divergence: replicas?.found.refutation?.sentence };
-  const timeline = await buildTimeline({ ...injected, nodes: plan.nodes, readLogs });
+  const divergence = {
+    peeks: replicas?.divergent ?? [],
+    divergence: replicas?.found.refutation?.sentence,
+    lostAtEnd: replicas?.lost,
+  };
+  const timeline = await buildTimeline({ ...injected, ...plan, readLogs });
   const [released, errors] = [
     { ...injected, faults: withReleases(faults, timeline) },
     operationErrors(events, plan.nodes),
@@ -120,7 +124,7 @@ export async function analyze(
   const unserving = await findUnservingNodes(recording, injected, { coverage, finalFrom }, readLogs);
   const failedRestarts = test.system.kind === 'store' ? findFailedRestarts(findings, { ...released, ...timeline }) : [];
   const outages = limits.onlyClaims === true ? undefined : measureOutages(operations, marks, events);
-  const judged = judge({ ...excuses, ...facts, unserving, failedRestarts, outage: outages?.all });
+  const judged = judge({ ...excuses, ...facts, unserving, failedRestarts, openOutage: outages?.open?.all });
   const verdict = adviseMoreTime(judged, { ...recording, coverage, operations, marks });
   return {
     schema: 1,

@@ -11,11 +11,16 @@ const [n1, n2, n3] = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
 const leader = (at: number, node: string) => mark(at, { mark: 'leader', node, term: null });
 
 /** Returns the roles as they are drawn, and the disruptions. `log` has the lines of n1. */
-async function tell(parts: readonly (readonly TimedEvent[])[], log: readonly string[] = []) {
+async function tell(
+  parts: readonly (readonly TimedEvent[])[],
+  log: readonly string[] = [],
+  environment = 'kubernetes',
+) {
   const read = logReader(n1, 0);
   const timeline = await buildTimeline({
     ...timedHistory(...parts),
     nodes: [n1, n2, n3],
+    environment,
     readLogs: async (take) => log.forEach((line) => take(read(line))),
   });
   return [
@@ -43,6 +48,16 @@ it('trusts the log of a node over its answers, because a client may have bypasse
     '1 n1 leader, 5.5 n1 down, 19.5 n1 up, 21 n1 follower',
     'n1 down 5.5-19.5',
   ]);
+});
+
+it('does not let an answer end a pause, or a kill after which only harness can restart the node', async () => {
+  const faults = [fault(1, { kind: 'pause', nodes: [n1] }, 5, 20), fault(2, { kind: 'kill', nodes: [n2] }, 5, 20)];
+  const [, disruptions] = await tell(
+    [...faults, call(6, n1, 'read', 'k', 1), call(6, n2, 'read', 'k', 1)],
+    [],
+    'docker',
+  );
+  expect(disruptions).toBe('n1 paused 5-20, n2 down 5-20');
 });
 
 it('takes a stopping node for down only once it has exited', async () => {

@@ -2,17 +2,18 @@
  * Builds the timeline of a run's nodes from what was recorded. The best source is a node's log, in which the
  * environment notes each start, exit and change of role. Some nodes have no such log, for example on Kubernetes or in
  * a run that was not saved. The history then gives their roles, and their faults give their downtime. A fault says only
- * what harness intended, so any answer from the node ends that downtime.
+ * what harness intended. If the environment can restart a node by itself, any answer from the node ends that downtime.
  */
 import type { Operation } from 'knossos-ts';
 import { findFirstIndex } from '../../core/binary-search.ts';
+import { traitsOf } from '../../core/environment-traits.ts';
 import { groupBy } from '../../core/group-by.ts';
 import { lifecycleTexts } from '../../core/log-lines.ts';
 import { haltsNodes } from '../../environments/faults.ts';
 import type { RoleChange } from '../../report/incident.ts';
 import { type Disruption, type Timeline, releaseTimes, withoutRole } from '../../report/timeline.ts';
 import { unknownRoles } from '../explain/incidents/context.ts';
-import { withoutTeardown } from '../explain/incidents/teardown.ts';
+import { logResolution, withoutTeardown } from '../explain/incidents/teardown.ts';
 import type { MarkEvent } from '../results/marks.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
 import type { LoggedFault } from './fault-log.ts';
@@ -22,6 +23,7 @@ import { Spans } from './spans.ts';
 
 export interface TimelineInput {
   readonly nodes: readonly string[];
+  readonly environment: string;
   readonly operations: readonly Operation[];
   readonly marks: readonly MarkEvent[];
   readonly faults: readonly LoggedFault[];
@@ -36,16 +38,10 @@ export interface RunTimeline extends Timeline {
   readonly hasOnlyTakeovers: boolean;
 }
 
-/** Evidence that a node was running at some time between `from` and `to`. */
-interface Answer {
-  readonly from: number;
-  readonly to: number;
-}
+/** Returns the earliest answer of one node to a request that was made after `time`, or `limit` if that is earlier. */
+type NextAnswer = (time: number, limit: number | null) => number | null;
 
 type Period = Pick<Disruption, 'from' | 'to'>;
-
-/** Logs round their times to this many nanoseconds. */
-const logResolution = 1e3;
 
 export async function buildTimeline(input: TimelineInput): Promise<RunTimeline> {
   const { nodes, marks, faults } = input;
@@ -58,18 +54,20 @@ export async function buildTimeline(input: TimelineInput): Promise<RunTimeline> 
     !marks.some(({ mark }) => mark.mark === 'groups' && mark.groups.length > 0);
   const reported = [...polled, ...(hasOnlyTakeovers ? listTakeovers(input) : [])];
   const [loggedBy, reportedBy] = [logged, reported].map((all) => groupBy(all, ({ node }) => node));
-  const answersOf = indexAnswers(input, [...polled.filter(({ role }) => role !== 'up'), ...resumes]);
+  const signs = groupBy([...polled.filter(({ role }) => role !== 'up'), ...resumes], ({ node }) => node);
   const perNode = nodes.map((node) => {
     const [log, own] = [loggedBy?.get(node), faults.filter((fault) => hits(fault, node))];
     const downtime = log && listDowntime(log);
+    const answers = findAnswers(node, input.operations, signs.get(node) ?? []);
     const disruptions = own.flatMap((fault): Disruption[] => {
       const state = fault.begin.fault.kind === 'kill' ? 'down' : 'paused';
-      const period = downtime && state === 'down' ? findLogged(fault, downtime) : measure(fault, answersOf(node));
+      const period =
+        downtime && state === 'down' ? findLogged(fault, downtime) : measure(fault, answers, input.environment);
       return period === undefined ? [] : [{ node, state, ...period, fault: fault.begin.id }];
     });
     const down = downtime ?? [
       ...disruptions.filter(({ state }) => state === 'down'),
-      ...listExits(node, marks, own, answersOf),
+      ...listExits(node, marks, own, answers),
     ];
     const changes = [...(log ?? []), ...(reportedBy?.get(node) ?? [])];
     return { disruptions, roles: mergeRoles(node, changes, down, log !== undefined) };
@@ -131,25 +129,16 @@ function listTakeovers({ marks, operations }: TimelineInput): readonly RoleChang
   return failed === undefined ? changes : [...changes, withoutRole(failed.invokedAt, node, 'up')];
 }
 
-/** Returns a function that lists a node's successful operations and other `signs` of life, sorted by `from`. */
-function indexAnswers(
-  { operations }: TimelineInput,
-  signs: readonly Pick<RoleChange, 'at' | 'node'>[],
-): (node: string) => readonly Answer[] {
-  const known = new Map<string, readonly Answer[]>();
-  return (node) => {
-    const answers =
-      known.get(node) ??
-      [
-        ...operations.flatMap((one) =>
-          one.type === 'ok' && one.node === node ? { from: one.invokedAt, to: one.completedAt } : [],
-        ),
-        ...signs.flatMap((one) => (one.node === node ? { from: one.at, to: one.at } : [])),
-      ].toSorted((one, other) => one.from - other.from);
-    known.set(node, answers);
-    return answers;
+/** An answer is a successful operation, or one of `signs`, such as a response to an inspection. */
+const findAnswers =
+  (node: string, operations: readonly Operation[], signs: readonly { readonly at: number }[]): NextAnswer =>
+  (time, limit) => {
+    let next = signs.reduce((first, { at }) => (at >= time ? Math.min(first, at) : first), limit ?? Infinity);
+    let index = findFirstIndex(operations.length, (at) => (operations[at] as Operation).invokedAt >= time);
+    for (let one = operations[index]; one !== undefined && one.invokedAt < next; one = operations[++index])
+      if (one.type === 'ok' && one.node === node) next = Math.min(next, one.completedAt);
+    return next === Infinity ? null : next;
   };
-}
 
 /** Whether the fault took effect, or the run ended before that could be confirmed. */
 const tookEffect = ({ proof, confirmed }: LoggedFault): boolean => proof.held || confirmed === Infinity;
@@ -158,32 +147,26 @@ const tookEffect = ({ proof, confirmed }: LoggedFault): boolean => proof.held ||
 const hits = (fault: LoggedFault, node: string): boolean =>
   haltsNodes(fault.begin.fault) && tookEffect(fault) && fault.begin.nodes.includes(node);
 
-const firstSince = (answers: readonly Answer[], time: number): number =>
-  findFirstIndex(answers.length, (index) => (answers[index] as Answer).from >= time);
-
-/** Returns when the node first answered a request that was made after `time`, or `limit` if that is earlier. */
-function nextAnswer(answers: readonly Answer[], time: number, limit: number | null): number | null {
-  let next = limit ?? Infinity;
-  for (let index = firstSince(answers, time); (answers[index]?.from ?? Infinity) < next; index++)
-    next = Math.min(next, (answers[index] as Answer).to);
-  return next === Infinity ? null : next;
-}
-
 /**
- * Returns the part of a kill or a pause in which the node answered nothing. A node may still serve between the request
- * for the fault and its confirmation. After a graceful stop, it may run for all of that time.
+ * Returns the part of a kill or a pause in which the node did not run. A node may still serve between the request for
+ * the fault and its confirmation. After a graceful stop, it may run for all of that time.
+ *
+ * A client may bypass the node that it was given. An answer therefore ends the period before the healing only if the
+ * node may have restarted by itself, as it may in a cluster that harness did not start.
  */
-function measure(
-  { begin: { fault }, begunAt, endedAt, active }: LoggedFault,
-  answers: readonly Answer[],
-): Period | undefined {
+function measure(logged: LoggedFault, nextAnswer: NextAnswer, environment: string): Period | undefined {
+  const {
+    begin: { fault },
+    begunAt,
+    endedAt,
+    active,
+    healed,
+  } = logged;
   const confirmedAt = active.from === Infinity ? begunAt : active.from;
-  const early = answers.slice(firstSince(answers, begunAt), firstSince(answers, confirmedAt));
-  const from =
-    fault.kind === 'kill' && fault.graceful === true
-      ? confirmedAt
-      : early.reduce((last, { to }) => (to < active.to ? Math.max(last, Math.min(to, confirmedAt)) : last), begunAt);
-  const to = nextAnswer(answers, confirmedAt, endedAt);
+  const servedEarly = (nextAnswer(begunAt, active.to) ?? Infinity) <= confirmedAt;
+  const from = servedEarly || (fault.kind === 'kill' && fault.graceful === true) ? confirmedAt : begunAt;
+  const mayRestart = fault.kind === 'kill' && !traitsOf(environment).startsCluster;
+  const to = nextAnswer(mayRestart ? confirmedAt : active.to, healed.held ? endedAt : null);
   return to === from ? undefined : { from, to };
 }
 
@@ -205,12 +188,12 @@ const listExits = (
   node: string,
   marks: readonly MarkEvent[],
   own: readonly LoggedFault[],
-  answersOf: (node: string) => readonly Answer[],
+  nextAnswer: NextAnswer,
 ): readonly Period[] =>
   marks.flatMap(({ mark }) => {
     if (mark.mark !== 'finding' || mark.node !== node || !['exit', 'crash'].includes(mark.kind)) return [];
     const restart = own.find(({ begin, active }) => begin.fault.kind === 'kill' && active.to > mark.at);
-    return { from: mark.at, to: nextAnswer(answersOf(node), mark.at, restart?.endedAt ?? null) };
+    return { from: mark.at, to: nextAnswer(mark.at, restart?.healed.held === true ? restart.endedAt : null) };
   });
 
 /**

@@ -171,7 +171,7 @@ function likelyCause(violation: Violation): string | undefined {
   if (!isFailoverLoss(violation) && !(violation.failover && isStaleRead(violation))) return undefined;
   const limit =
     violation.errors?.some((error) => error.startsWith('NOREPLICAS')) === true
-      ? 'min-replicas-to-write is already set, and only limits the loss.'
+      ? 'min-replicas-to-write is already set. It limits the loss, but cannot prevent it.'
       : 'Set min-replicas-to-write to limit the loss; no setting prevents it.';
   return `Redis replicates asynchronously, so a promoted replica may lack acknowledged writes. The old primary keeps serving clients for a while, and then discards the writes that it accepted. ${limit}`;
 }

@@ -45,10 +45,6 @@ export const asOf = (
     return held.length === 0 ? [] : { ...fault, begin: { ...begin, nodes: held } };
   });
 
-/** Returns a clause such as `1.5 s after n3 was restarted, following “kill n3”`. */
-export const describeRestart = (node: string, at: number, { begin, endedAt }: LoggedFault): string =>
-  `${at > (endedAt ?? at) ? `${formatElapsed(at - (endedAt ?? at))} after` : 'when'} ${node} was restarted, following “${begin.nemesis} ${begin.targets}”`;
-
 /** Puts the circumstances before the sentence, or after it if they are only a packet fault. */
 export function withCircumstances(sentence: string, faults: readonly LoggedFault[], at: number): string {
   const clause = describeCircumstances(faults, at);

@@ -8,8 +8,8 @@ import type { LoggedFault } from '../../judge/fault-log.ts';
 import type { GroupHistory } from '../../judge/group-history.ts';
 import { valueId } from '../../judge/value-id.ts';
 import { lostWrite, staleRead } from './anomalies.ts';
-import { findDeposed, isActiveIn } from './context.ts';
-import { type LostWrite, narrowLosses } from './losses.ts';
+import { findDeposed } from './context.ts';
+import { type LossContext, type LostWrite, assessLosses, isSevere } from './losses.ts';
 import type { MissedWrites } from './missed-writes.ts';
 import { type SplitBrainInput, findSplitBrain } from './split-brain.ts';
 import type { MissedWrite } from './stale-reads.ts';
@@ -53,29 +53,21 @@ export class Aftermaths {
       latest.set(shard, found);
       this.#known.set(`${found.since} ${shard}`, found);
     }
-    const { faults, shards, leaders } = input;
-    const lost = [...groupBy(undated, ({ read, write }) => shards.groupServing([read, write]))].flatMap(
-      ([shard, own]) => {
-        const roles = rolesInGroup(leaders, shard);
-        return narrowLosses(
-          own,
-          shards.faultsAround(shard, faults),
-          (write) => findDeposed([write], roles) !== undefined,
-        );
-      },
-    );
+    const { faults, shards } = input;
+    const byShard = groupBy(undated, ({ read, write }) => shards.groupServing([read, write]));
+    const lost = [...byShard].flatMap(([shard, own]) => assessLosses(own, describeShard(shard, input)));
     const place = (one: LostWrite): Aftermath => {
-      const { from, to, read, write, isWithStable } = one;
+      const { from, to, read, write } = one;
       // A write that was acknowledged during a split brain counts toward it, even if a read reveals the loss much later.
       const split = locate(write.completedAt, one);
       if (write.completedAt <= (split.splitBrain?.to ?? -1)) return split;
-      if (isWithStable === true) return locate(to, one);
+      if (isSevere(one)) return locate(to, one);
       // A recent write is most likely lost in the next fault.
-      const fault = faults.find((it) => isActiveIn(it, { from, to: read.invokedAt }));
+      const fault = faults.find(({ begunAt, endedAt }) => (endedAt ?? Infinity) >= from && begunAt <= read.invokedAt);
       return locate(fault === undefined ? read.invokedAt : Math.max(from, fault.begunAt), one);
     };
     for (const [found, own] of groupBy(lost, place)) {
-      const stableFirst = own.toSorted((one, other) => Number(other.wasStable ?? 0) - Number(one.wasStable ?? 0));
+      const stableFirst = own.toSorted((one, other) => severityOf(other) - severityOf(one));
       this.#known.set(`${found.since} ${found.shard}`, { ...found, lost: stableFirst });
     }
     this.missed = { stale, lost };
@@ -113,6 +105,24 @@ export class Aftermaths {
   get all(): readonly Aftermath[] {
     return [...this.#known.values()];
   }
+}
+
+const severityOf = (loss: LostWrite): number => Number(isSevere(loss)) + Number(loss.wasStable === true);
+
+function describeShard(
+  shard: string | undefined,
+  { operations, faults, shards, leaders }: AftermathInput,
+): LossContext {
+  const roles = rolesInGroup(leaders, shard);
+  const own = groupBy(operations, ({ key }) => valueId(key));
+  // A key belongs to the group that first served it.
+  const isOwn = (same: readonly Operation[]): boolean =>
+    shard === undefined || shards.groupServing(same.filter(({ type }) => type === 'ok').slice(0, 1)) === shard;
+  return {
+    operations: [...own.values()].filter(isOwn).flat(),
+    faults: shards.faultsAround(shard, faults),
+    isFromDeposed: (write) => findDeposed([write], roles) !== undefined,
+  };
 }
 
 /** Summarizes the period, keys and nodes of an aftermath's stale reads. Returns undefined if it has fewer than two. */
@@ -157,7 +167,7 @@ export function toSymptom({ stale, lost, shard }: Aftermath): Symptom | null {
     onset: read.invokedAt,
     models: ['linearizable'],
     promised: true,
-    window: { from: lost[0]?.wasStable === true ? lost[0].from : write.completedAt, to: read.completedAt },
+    window: { from: isSevere(lost[0]) ? (lost[0]?.from ?? 0) : write.completedAt, to: read.completedAt },
     keys: [read.key],
     nodes: nodesOf([read]),
     evidence: { kind: 'cycle', operations, impossible: read.id, alsoImpossible: [], reasons, verified: false },

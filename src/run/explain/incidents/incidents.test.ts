@@ -94,7 +94,7 @@ const failures = (
 };
 
 async function findIncidents(found: Omit<Failures, 'timeline'>) {
-  const timeline = await buildTimeline(found);
+  const timeline = await buildTimeline({ ...found, environment: 'sim' });
   return { ...(await find({ ...found, timeline })), roles: timeline.roles };
 }
 

@@ -35,14 +35,7 @@ import type { RunTimeline } from '../../judge/timeline.ts';
 import { valueId } from '../../judge/value-id.ts';
 import { withNodeNames } from '../names.ts';
 import { findLostWrites, lostWrite, neverWritten, staleRead } from './anomalies.ts';
-import {
-  afterMessageFault,
-  asOf,
-  describeCircumstances,
-  describeRestart,
-  withCircumstances,
-  withLateReturn,
-} from './circumstances.ts';
+import { afterMessageFault, asOf, describeCircumstances, withCircumstances, withLateReturn } from './circumstances.ts';
 import {
   withActiveFaults,
   isActiveIn,
@@ -55,12 +48,12 @@ import {
 } from './context.ts';
 import { type Aftermath, Aftermaths, measureExtent, toSymptom } from './extent.ts';
 import { lineClassifier } from './line-topics.ts';
-import { findWipe } from './losses.ts';
+import { divideLosses } from './loss-shares.ts';
 import { type MissedWrites, keyHistories } from './missed-writes.ts';
 import { describeCause } from './needed-faults.ts';
 import { compareByHarm } from './ranking.ts';
 import { describeRepeats } from './repeats.ts';
-import { findRestartBefore } from './restarts.ts';
+import { type Restart, describeRestart, findRestartBefore } from './restarts.ts';
 import { type ExcerptRequest, readExcerpts } from './run-logs.ts';
 import { findMissed } from './summary.ts';
 import {
@@ -101,6 +94,8 @@ export interface Failures {
   readonly peeks: readonly Peek[];
   /** The sentence that describes `peeks`. */
   readonly divergence?: string | undefined;
+  /** The writes that the final values of the replicas lack. Default: none. */
+  readonly lostAtEnd?: readonly Operation[] | undefined;
   /** All stale reads and lost writes of the history. Default: none. */
   readonly missed?: MissedWrites | null;
   /** See `Recording.isIdle`. */
@@ -116,7 +111,7 @@ export interface Failures {
   readonly searchTime?: number;
 }
 
-const limits = { incidents: 20, others: 50, keyLogs: 10, keyLogLines: 40, lostWrites: 20 } as const;
+const limits = { incidents: 20, others: 50, keyLogs: 10, keyLogLines: 40 } as const;
 
 export async function findIncidents(failures: Failures): Promise<{
   readonly incidents: readonly Incident[];
@@ -135,7 +130,11 @@ export async function findIncidents(failures: Failures): Promise<{
   const found = buildEpisodes(groups, context, limits.incidents);
   const episodes = shrunk === undefined ? preferFaultFree(found, failures.faults) : found;
   const missed = (failures.missed ?? null) && aftermaths.missed;
-  const { shares, ...total } = divideLosses(episodes, context);
+  const { shares, ...total } = divideLosses(
+    episodes.map(({ group, later, aftermath }) => ({ symptoms: [...group, ...later], aftermath })),
+    [...aftermaths.missed.lost.map(({ write }) => write), ...(failures.lostAtEnd ?? [])],
+    shards,
+  );
   if (episodes.length === 0) return { incidents: [], missed, ...total };
   const built = episodes.map((episode, index) => ({
     incident: buildIncident(
@@ -360,7 +359,7 @@ function buildIncident(
   const related = context.shards.faultsAround(shard, context.faults);
   const { window, nearby } = findFaultsBefore(onset, commonWindow(group), first.nodes, deposed, related);
   const restart = first.evidence.kind === 'crash' ? findRestartBefore(first.nodes[0] ?? '', onset, context) : undefined;
-  const faults = [...new Set([...needed, ...(restart === undefined ? [] : [restart]), ...nearby])];
+  const faults = [...new Set([...needed, ...(restart === undefined ? [] : [restart.kill]), ...nearby])];
   const shown = faults.length > 0 ? faults : findLastFault(related, onset);
   const from = Math.min(window.from, ...faults.map(({ begunAt }) => begunAt));
   const leaders = [...rolesByGroup(rolesInGroup(context.roles, shard)).values()];
@@ -443,39 +442,6 @@ function describeExtent(
   return { ...(extent && { extent }), ...(splitBrain && { splitBrain }) };
 }
 
-/** Counts the lost writes of the run, and gives each episode its share. No write is in two shares. */
-function divideLosses(
-  episodes: readonly Episode[],
-  { aftermaths, shards, operations }: RunContext,
-): { readonly shares: readonly (LostWrites | undefined)[]; readonly losses?: Losses } {
-  const all = new Map(aftermaths.missed.lost.map(({ write }) => [write.id, write]));
-  const assigned = new Set(episodes.flatMap(({ aftermath }) => aftermath?.lost.map(({ write }) => write.id) ?? []));
-  const shares = episodes.map(({ group, later, aftermath }): LostWrites | undefined => {
-    const own = aftermath?.lost.map(({ write }) => write) ?? [];
-    for (const write of [...group, ...later].flatMap(({ lost = [] }) => lost)) {
-      if (!assigned.has(write.id)) own.push(write);
-      assigned.add(write.id);
-      all.set(write.id, write);
-    }
-    if (own.length === 0) return undefined;
-    const listed = own.toSorted((one, other) => one.returned - other.returned).slice(0, limits.lostWrites);
-    const [{ lost = [], shard }] = group;
-    const loss = aftermath?.lost.find(({ write }) => lost.some(({ id }) => id === write.id));
-    if (loss === undefined) return { count: own.length, operations: listed };
-    const served = shard === undefined ? operations : operations.filter((one) => shards.groupServing([one]) === shard);
-    const [{ from, to, wasStable }, wipe] = [loss, findWipe(loss, aftermaths.missed.lost, served)];
-    return {
-      count: own.length,
-      operations: listed,
-      between: { from, to },
-      ...(wasStable && { wasStable }),
-      ...(wipe && { wipe }),
-    };
-  });
-  const byGroup = shards.countByGroup([...all.values()]);
-  return all.size === 0 ? { shares } : { shares, losses: { count: all.size, ...(byGroup.length > 0 && { byGroup }) } };
-}
-
 /**
  * Names the Byzantine nodes for the description of a cause. Shrinking never removes them, so listing only the faults
  * would be misleading.
@@ -488,7 +454,7 @@ const describeByzantine = ({ byzantine = [] }: RunContext): string =>
 function describeSymptom(
   symptom: Symptom,
   faults: readonly LoggedFault[],
-  restart: LoggedFault | undefined,
+  restart: Restart | undefined,
   { faults: all, disruptions }: RunContext,
 ): Pick<Incident, 'sentence' | 'summary' | 'circumstances'> {
   const { evidence, at, sentence: summary } = symptom;
@@ -502,8 +468,8 @@ function describeSymptom(
     return { sentence: `${summary.replace(/\.?$/, '.')} This happened ${circumstances}.`, summary, circumstances };
   }
   const own = faults.filter((fault) => affectsAny(involvedNodes(symptom), fault));
-  // A node that crashed was running until then.
-  const others = disruptions.filter(({ node }) => evidence.kind !== 'crash' || node !== symptom.nodes[0]);
+  // Do not call the failing node down or paused. It has just crashed or answered, or else the client bypassed it.
+  const others = disruptions.filter(({ node }) => evidence.kind === 'replicas' || node !== symptom.nodes[0]);
   const holding = asOf(own, time, others);
   const circumstances = describeCircumstances(holding, time);
   const placed = withCircumstances(summary, holding, time);

@@ -3,7 +3,7 @@ import { nodeId } from '../../../core/ids.ts';
 import { between } from '../../../nemesis/grudge.ts';
 import { measureImpacts } from '../../judge/fault-impact.ts';
 import { type TimedEvent, call, fault, mark, timedHistory } from '../../testing/timed-history.ts';
-import { findWipe, narrowLosses } from './losses.ts';
+import { assessLosses } from './losses.ts';
 import { findMissedWrites } from './missed-writes.ts';
 
 const [n1, n2] = [nodeId('n1'), nodeId('n2')];
@@ -12,13 +12,13 @@ const kill = (id: number, at: number) => fault(id, { kind: 'kill', nodes: [n2] }
 function analyze(parts: readonly (readonly TimedEvent[])[], isFromDeposed = false) {
   const run = timedHistory(...parts, mark(90, { mark: 'phase', phase: 'final' }));
   const missed = findMissedWrites(run.operations, run.marks, run.faults);
-  const lost = narrowLosses(missed.lost, run.faults, () => isFromDeposed);
+  const lost = assessLosses(missed.lost, { ...run, isFromDeposed: () => isFromDeposed });
   return {
     lost: lost.map(
       ({ write, from, to, wasStable }) => `${write.key} ${from / 1e9}-${to / 1e9}${wasStable ? ' stable' : ''}`,
     ),
     charged: measureImpacts({ ...run, missed: { ...missed, lost } }).map(({ lostWrites }) => lostWrites),
-    wipe: lost[0] && findWipe(lost[0], lost, run.operations),
+    wipe: lost.find(({ wipe }) => wipe)?.wipe,
   };
 }
 
@@ -45,21 +45,26 @@ it('keeps the latest write of a deposed primary apart from a later wipe, althoug
     ...['a', 'b', 'c'].map((key) => finalRead(key)),
   ]);
   expect([lost, charged]).toEqual([
-    ['c 11-15.01', 'a 35-91.01 stable', 'b 35-91.01 stable'],
+    ['c 11-15.01', 'a 35-91.01', 'b 35-91.01 stable'],
     [1, 2],
   ]);
 });
 
-it('does not take a write for stable if a fault followed it at once, or if a deposed primary acknowledged it', () => {
-  const parts = (killAt: number) => [call(5, n1, 'write', 'a', 1), kill(1, killAt), finalRead('a')];
-  const runs = [analyze(parts(9)), analyze(parts(6)), analyze(parts(9), true)];
-  expect(runs.flatMap(({ lost }) => lost)).toEqual(['a 5-91.01 stable', 'a 5-91.01', 'a 5-91.01']);
+it('takes data for stable only if it was seen after seconds without a fault, and not on a deposed primary', () => {
+  const parts = (killAt: number) => [
+    call(5, n1, 'write', 'a', 1),
+    call(8, n1, 'read', 'a', 1),
+    kill(1, killAt),
+    finalRead('a'),
+  ];
+  const neverSeen = [call(5, n1, 'write', 'a', 1), kill(1, 9), finalRead('a')];
+  const runs = [analyze(parts(9)), analyze(parts(6)), analyze(parts(9), true), analyze(neverSeen)];
+  expect(runs.flatMap(({ lost }) => lost)).toEqual(['a 8-91.01 stable', 'a 8-91.01', 'a 8-91.01', 'a 5-91.01']);
 });
 
-it('finds a wipe only if no key kept its value', () => {
-  const keys = ['a', 'b', 'c'];
-  const written = [...keys.map((key) => call(1, n1, 'write', key, 1)), call(5, n1, 'read', 'a', 1), kill(1, 10)];
-  const wipe = (last: number | null) =>
-    analyze([...written, finalRead('a'), finalRead('b'), finalRead('c', last)]).wipe;
+it('finds a wipe only if no key kept its value, however late it was written', () => {
+  const written = [call(1, n1, 'write', 'a', 1), call(1, n1, 'write', 'b', 1), call(9, n1, 'write', 'c', 1)];
+  const rest = [call(5, n1, 'read', 'a', 1), kill(1, 10), finalRead('a'), finalRead('b')];
+  const wipe = (last: number | null) => analyze([...written, ...rest, finalRead('c', last)]).wipe;
   expect([wipe(null), wipe(1)]).toEqual([{ keys: 3, emptyKeys: 3 }, undefined]);
 });

@@ -1,9 +1,10 @@
 /**
- * Decides which lost writes disappeared together, and when. The history shows only that a write disappeared between the
- * last time that its data was seen and the first read that missed it. That can be most of the run, because a workload
- * reads its old keys only at the end.
+ * Decides how serious a loss of writes was: whether the data had been stable, and whether every key was lost at once.
+ * The history shows only that a write disappeared between the last time that its data was seen and the first read that
+ * missed it. That can be most of the run, because a workload reads its old keys only at the end.
  */
 import { type Operation, effectsOf, operationsByKey } from 'knossos-ts';
+import { findFirstIndex } from '../../../core/binary-search.ts';
 import type { Interval, Wipe } from '../../../report/incident.ts';
 import type { LoggedFault } from '../../judge/fault-log.ts';
 import { hasWritten } from '../../judge/fault-reports.ts';
@@ -12,10 +13,21 @@ import { type MissedWrite, valueWritten, valuesRead } from './stale-reads.ts';
 
 /** A write that no later read shows. It disappeared within the interval, and `read` is the first read that missed it. */
 export interface LostWrite extends MissedWrite, Interval {
-  /** Set if the data had been stable: it had outlasted `settleTime` without any fault. */
+  /** Set if the data was still seen after `settleTime` without any fault. */
   readonly wasStable?: true;
-  /** Set if the write was lost together with stable data, and has the interval of that loss. */
-  readonly isWithStable?: true;
+  /** Set if the write was lost in a wipe. The interval is then that of the wipe. */
+  readonly wipe?: Wipe;
+}
+
+/** Whether more was lost than the latest writes. */
+export const isSevere = (loss: LostWrite | undefined): boolean => loss?.wasStable === true || loss?.wipe !== undefined;
+
+/** What is known about the replication group that lost the writes. */
+export interface LossContext {
+  readonly operations: readonly Operation[];
+  /** Sorted by start. */
+  readonly faults: readonly LoggedFault[];
+  readonly isFromDeposed: (write: Operation) => boolean;
 }
 
 /**
@@ -24,44 +36,50 @@ export interface LostWrite extends MissedWrite, Interval {
  */
 const settleTime = 2e9;
 
+/** Each check for a wipe reads the whole history, so only the first few losses get one. */
+const maxWipeChecks = 20;
+
 /**
- * Marks the stable writes, and narrows the intervals of the writes that were probably lost with them. Stable writes
- * with overlapping intervals count as one loss, within the intersection of those intervals. Any other write joins that
- * loss if its own interval includes all faults of that intersection. The latest writes of a deposed primary thus stay apart.
+ * Marks the stable writes, and the writes that were lost in a wipe. A wipe happened within the intersection of the
+ * intervals of the stable writes. Another write counts toward it if its own interval includes all faults of that
+ * intersection. The latest writes of a deposed primary, which were missed earlier, thus stay apart.
  */
-export function narrowLosses(
-  lost: readonly LostWrite[],
-  faults: readonly LoggedFault[],
-  isFromDeposed: (write: Operation) => boolean,
-): readonly LostWrite[] {
+export function assessLosses(lost: readonly LostWrite[], context: LossContext): readonly LostWrite[] {
+  const { faults, isFromDeposed } = context;
   const calm = listCalmPeriods(faults);
   const marked = lost.map((one): LostWrite => {
     const since = one.write.completedAt;
-    const until = Math.min(one.read.invokedAt, Math.max(one.from, since + settleTime));
-    const lasts = ({ from, to }: Interval): boolean => Math.min(to, until) - Math.max(from, since) >= settleTime;
-    return calm.some(lasts) && !isFromDeposed(one.write) ? { ...one, wasStable: true } : one;
+    const period = calm[findFirstIndex(calm.length, (index) => (calm[index] as Interval).to >= since + settleTime)];
+    const settledAt = Math.max(since, period?.from ?? Infinity) + settleTime;
+    return settledAt <= one.from && !isFromDeposed(one.write) ? { ...one, wasStable: true } : one;
   });
+  const stable = marked.filter(({ wasStable }) => wasStable);
+  const wipes = intersect(stable.length > 0 ? stable : marked)
+    .slice(0, maxWipeChecks)
+    .flatMap(({ from, to }) => {
+      const latest = Math.max(from, faults.findLast(({ begunAt }) => begunAt <= to)?.begunAt ?? 0);
+      const overlapping = marked.filter((one) => one.from <= to && one.to >= from);
+      const wipe = findWipe({ from, to }, latest, overlapping, context.operations);
+      return wipe === undefined ? [] : { from, to, latest, wipe };
+    });
+  return marked.map((one) => {
+    const found = wipes.findLast(({ from, latest }) => one.from <= from && one.to >= latest);
+    return found === undefined ? one : { ...one, from: found.from, to: Math.min(one.to, found.to), wipe: found.wipe };
+  });
+}
+
+/** Divides intervals into as few overlapping sets as possible, and returns the intersection of each set. */
+function intersect(intervals: readonly Interval[]): readonly Interval[] {
   const common: { from: number; readonly to: number }[] = [];
-  for (const { from, to } of marked.filter(({ wasStable }) => wasStable).toSorted((one, other) => one.to - other.to)) {
+  for (const { from, to } of intervals.toSorted((one, other) => one.to - other.to)) {
     const last = common.at(-1);
     if (last !== undefined && from <= last.to) last.from = Math.max(last.from, from);
     else common.push({ from, to });
   }
-  const losses = common.map((loss) => ({
-    ...loss,
-    lastFaultAt: faults.findLast(({ begunAt }) => begunAt <= loss.to)?.begunAt ?? 0,
-  }));
-  return marked.map((one) => {
-    const shared = losses.findLast(
-      ({ from, lastFaultAt }) => one.from <= from && one.to >= Math.max(from, lastFaultAt),
-    );
-    return shared === undefined
-      ? one
-      : { ...one, from: shared.from, to: Math.min(one.to, shared.to), isWithStable: true };
-  });
+  return common;
 }
 
-/** Returns the periods of at least `settleTime` in which none of the faults, which are sorted by start, was active. */
+/** Returns the periods of at least `settleTime` in which no fault was active. */
 function listCalmPeriods(faults: readonly LoggedFault[]): readonly Interval[] {
   let from = 0;
   return [...faults, { begunAt: Infinity, endedAt: null }].flatMap(({ begunAt: to, endedAt }) => {
@@ -72,29 +90,31 @@ function listCalmPeriods(faults: readonly LoggedFault[]): readonly Interval[] {
 }
 
 /**
- * Returns the wipe that `loss` was part of, if any. `operations` are those of its replication group, and `lost` has all
- * lost writes of the run. After a wipe, no key shows or ends with a value from before it. Most keys must also have been found
- * empty, because a key that is overwritten before it is read shows nothing either way.
+ * Returns the wipe within `loss`, if there was one. `latest` is the start of the last fault in that interval. After a
+ * wipe, no key shows or ends with a value from before that time. Most keys must also have been found empty, because a
+ * key that is overwritten before it is read shows nothing either way.
  */
-export function findWipe(
+function findWipe(
   loss: Interval,
+  latest: number,
   lost: readonly LostWrite[],
   operations: readonly Operation[],
 ): Wipe | undefined {
   const harmed = new Set(lost.map(({ write }) => valueId(write.key)));
   let [keys, emptyKeys] = [0, 0];
-  for (const own of operationsByKey(operations)) {
-    const old = new Set(own.filter((one) => hasWritten(one) && one.completedAt <= loss.from).map(valueWritten));
+  for (const own of harmed.size < 2 ? [] : operationsByKey(operations)) {
+    const old = new Set(own.filter((one) => hasWritten(one) && one.completedAt <= latest).map(valueWritten));
     old.delete(valueId(null));
+    if (old.size === 0) continue;
     const showsOld = (one: Operation): boolean => valuesRead(one).some((value) => old.has(value));
     const later = own.filter(({ type, completedAt }) => type === 'ok' && completedAt >= loss.from);
     if (later.some((one) => (one.completedAt >= loss.to || one === later.at(-1)) && showsOld(one))) return undefined;
     const isEmpty = (one: Operation): boolean =>
       effectsOf(one).readOnly && (one.output === null || (Array.isArray(one.output) && !showsOld(one)));
-    // A key that is newer than the last evidence of the data counts only if it ended empty.
-    const wasEmptied = harmed.has(valueId(own[0]?.key ?? null)) && later.slice(old.size > 0 ? 0 : -1).some(isEmpty);
-    keys += Number(old.size > 0 || wasEmptied);
-    emptyKeys += Number(wasEmptied);
+    const [isHarmed, wasEmpty] = [harmed.has(valueId(own[0]?.key ?? null)), later.some(isEmpty)];
+    // An empty key that this loss did not harm was deleted, or lost before.
+    if (isHarmed || !wasEmpty) keys++;
+    if (isHarmed && wasEmpty) emptyKeys++;
   }
   return emptyKeys >= 2 && 2 * emptyKeys > keys ? { keys, emptyKeys } : undefined;
 }

@@ -71,8 +71,8 @@ function findLosses(
   // writes. For a list or a set, check only the very last stale read, because each read returns all elements.
   const byValue = groupBy(stale, ({ read }) => (Array.isArray(read.output) ? '' : valuesRead(read).join()));
   const witnesses = [...byValue].flatMap(([value, same]) => {
-    const reads = same.map(({ read }) => read);
-    return value === '' || finals.has(value) || !lagging.has(reads.at(-1)?.node) ? [reads] : [];
+    const last = same.at(-1) as MissedWrite;
+    return value === '' || finals.has(value) || !lagging.has(last.read.node) ? last.read : [];
   });
   const successorReads = findSuccessorReads(history.operations, lastReads);
   const forgotten = stale.filter(
@@ -82,58 +82,65 @@ function findLosses(
       !lagging.has(one.read.node) &&
       hasForgotten(one, faults, writes),
   );
-  const evidence = indexEvidence(history.operations);
-  const lost = [
-    ...witnesses.flatMap((reads) => {
-      const own = findLostWrites(reads.at(-1) as Operation, history);
+  const missesOf = groupBy(stale, ({ write }) => write);
+  const proofs = [
+    ...witnesses.flatMap((read) => {
+      const own = findLostWrites(read, history);
       // The elements of a list or a set are lost one by one. A register's values are lost together, with the last one.
-      return dateLosses(byValue.has('') ? own.map((write) => [write]) : [own], reads, evidence);
+      return (byValue.has('') ? own.map((write) => [write]) : [own]).map((batch) => ({ read, batch, misses: stale }));
     }),
-    ...(byValue.has('') ? [] : forgotten.flatMap(({ read, write }) => dateLosses([[write]], [read], evidence))),
+    ...Array.from(
+      groupBy(byValue.has('') ? [] : forgotten, ({ write }) => write),
+      ([write, misses]) => ({
+        read: (misses.at(-1) as MissedWrite).read,
+        batch: [write],
+        misses: missesOf.get(write) ?? misses,
+      }),
+    ),
   ];
+  const evidence = indexEvidence(
+    history.operations,
+    proofs.flatMap(({ batch }) => batch),
+  );
+  const lost = proofs.flatMap((proof) => dateLosses(proof, evidence)).toSorted((one, other) => one.to - other.to);
   return Array.from(groupBy(lost, ({ write }) => write).values(), ([first]) => first);
 }
 
-/** Maps each value to the successful operations that wrote or read it. */
-type Evidence = ReadonlyMap<string, readonly { readonly operation: Operation }[]>;
+/** Maps the value of each lost write to the successful operations that wrote or read it. */
+type Evidence = ReadonlyMap<string, readonly Operation[]>;
 
-const indexEvidence = (operations: readonly Operation[]): Evidence =>
-  groupBy(
-    operations.flatMap((operation) => {
-      const values = hasWritten(operation) ? [valueWritten(operation)] : valuesRead(operation);
-      return operation.type === 'ok' ? values.map((value) => ({ value, operation })) : [];
-    }),
-    ({ value }) => value,
-  );
+function indexEvidence(operations: readonly Operation[], lost: readonly Operation[]): Evidence {
+  const evidence = new Map(lost.map((write): [string, Operation[]] => [valueWritten(write), []]));
+  for (const one of lost.length === 0 ? [] : operations.filter(({ type }) => type === 'ok'))
+    for (const value of hasWritten(one) ? [valueWritten(one)] : valuesRead(one)) evidence.get(value)?.push(one);
+  return evidence;
+}
 
-const firstSince = (operations: readonly Operation[], time: number): number =>
-  findFirstIndex(operations.length, (index) => (operations[index] as Operation).invokedAt >= time);
+/** `read` proves that the writes in `batch` were lost. `misses` are the stale reads that may have shown it earlier. */
+interface Proof {
+  readonly read: Operation;
+  readonly batch: readonly Operation[];
+  readonly misses: readonly MissedWrite[];
+}
 
 /**
- * Finds when each batch of writes disappeared. `misses` are the stale reads that lack them, and the last of these proves
- * the loss. A miss on another node than that read's counts only once no node shows the data, because the other node may
- * have been a deposed primary that never had it.
+ * Finds when the writes of a proof disappeared. A miss on another node than that of the proof counts only once no node
+ * shows the data, because the other node may have been a deposed primary that never had it.
  */
-function dateLosses(
-  batches: readonly (readonly Operation[])[],
-  misses: readonly Operation[],
-  evidence: Evidence,
-): readonly LostWrite[] {
-  const proof = misses.at(-1) as Operation;
-  const ownMisses = misses.filter(({ node }) => node === proof.node);
-  return batches.flatMap((writes) => {
-    const shown = [...new Set(writes.map(valueWritten))]
-      .flatMap((value) => evidence.get(value)?.map(({ operation }) => operation) ?? [])
-      .toSorted((one, other) => one.called - other.called);
-    const [last, ownLast] = [shown.at(-1), shown.findLast(({ node }) => node === proof.node)];
-    return writes.map((write) => {
-      const next = (reads: readonly Operation[], after: Operation | undefined): Operation =>
-        reads[firstSince(reads, Math.max(write.completedAt, after?.completedAt ?? 0))] ?? proof;
-      const [anywhere, own] = [next(misses, last), next(ownMisses, ownLast)];
-      const read = own.called < anywhere.called ? own : anywhere;
-      const from = (shown[firstSince(shown, read.invokedAt) - 1] ?? write).invokedAt;
-      return { read, write, from, to: read.completedAt };
-    });
+function dateLosses({ read: proof, batch, misses }: Proof, evidence: Evidence): readonly LostWrite[] {
+  const shown = [...new Set(batch.map(valueWritten))]
+    .flatMap((value) => evidence.get(value) ?? [])
+    .toSorted((one, other) => one.called - other.called);
+  const lastAt = shown.at(-1)?.completedAt ?? 0;
+  const ownLastAt = shown.findLast(({ node }) => node === proof.node)?.completedAt ?? 0;
+  const readAt = (index: number): Operation => misses[index]?.read ?? proof;
+  return batch.map((write) => {
+    const since = Math.max(write.completedAt, Math.min(lastAt, ownLastAt));
+    let index = findFirstIndex(misses.length, (at) => readAt(at).invokedAt >= since);
+    while (readAt(index).node !== proof.node && readAt(index).invokedAt < lastAt) index++;
+    const read = readAt(index).called < proof.called ? readAt(index) : proof;
+    const next = findFirstIndex(shown.length, (at) => (shown[at] as Operation).called > read.called);
+    return { read, write, from: (shown[next - 1] ?? write).invokedAt, to: read.completedAt };
   });
 }
 

@@ -1,6 +1,7 @@
 /** Orders the failures of a run by their harm, so that every report starts with the worst. */
 import { changesData, lostWrite } from './anomalies.ts';
 import type { Aftermaths } from './extent.ts';
+import { isSevere } from './losses.ts';
 import { type Symptom, symptomTime } from './symptoms.ts';
 
 /**
@@ -26,8 +27,7 @@ export function compareByHarm(
     if (symptom.models.length === 0) return hasNoRecovery ? 'no recovery' : 'other finding';
     const { splitBrain, lost } = aftermaths.of(symptom);
     // Only the derived symptom shows the first read that missed the stable data.
-    if (symptom.isDerived === true && symptom.anomaly === lostWrite && lost[0]?.wasStable === true)
-      return 'lost stable data';
+    if (symptom.isDerived === true && symptom.anomaly === lostWrite && isSevere(lost[0])) return 'lost stable data';
     return splitBrain !== undefined || changesData(symptom.anomaly) ? 'changed data' : 'wrong result';
   };
   const known = new Map<Symptom, readonly number[]>();

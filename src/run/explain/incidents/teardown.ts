@@ -4,7 +4,7 @@ import type { MarkEvent } from '../../results/marks.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
 
 /** Logs round their times to this many nanoseconds. */
-const logResolution = 1e3;
+export const logResolution = 1e3;
 
 /**
  * Returns a reader that skips the lines after the end of the run, and the lines of nodes that stop exactly at its end.
