@@ -1,0 +1,347 @@
+/**
+ * Checks a report's data against the history and the node logs of its run. The checks follow the doc comments in
+ * src/report/. Where those leave a choice, such as whether an operation at the edge of a period counts, a check accepts
+ * the range of all choices.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { runOperations } from '../../reports/operations/run-operations.ts';
+import { withObservedEnds } from '../../reports/incidents.ts';
+import type { Interval, RoleChange } from '../../src/report/incident.ts';
+import type { Outage } from '../../src/report/run-report.ts';
+import { visibleRoles } from '../../src/report/timeline.ts';
+import {
+  type Call,
+  type Facts,
+  type RecordedRun,
+  type Statement,
+  asksForWrite,
+  collectFacts,
+  isWrite,
+  listStatements,
+  logPrecision,
+  shownValue,
+} from './recorded-facts.ts';
+
+/** Descriptions of contradictions. */
+type Found = Iterable<string>;
+
+const seconds = (time: number): string => `${(time / 1e9).toFixed(6)} s`;
+const period = ({ from, to }: Interval): string => `from ${seconds(from)} to ${seconds(to)}`;
+const describe = (call: Call): string => `${call.f} ${call.id} (${period(call)})`;
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
+const countIn = (calls: readonly Call[], test: (call: Call) => boolean): number => calls.filter(test).length;
+const isWithin = (inner: Interval, outer: Interval): boolean => outer.from <= inner.from && inner.to < outer.to;
+const overlaps = (one: Interval, other: Interval): boolean => one.from < other.to && other.from < one.to;
+const trimmed = ({ from, to }: Interval): Interval => ({ from: from + logPrecision, to: to - logPrecision });
+
+function* expectRange(name: string, reported: number, min: number, max: number = min): Found {
+  if (reported >= min && reported <= max) return;
+  yield `${name} is ${reported}, but should be ${min === max ? min : `between ${min} and ${max}`}`;
+}
+
+/** Returns the periods in which a node is drawn in each role. */
+function drawnRoles({ report }: Facts, node: string): readonly (RoleChange & Interval)[] {
+  const changes = visibleRoles(report).filter((change) => change.node === node);
+  return changes.map((change, index) => ({ ...change, from: change.at, to: changes[index + 1]?.at ?? Infinity }));
+}
+
+/**
+ * A node that is down or paused answers no operation that starts and ends in that time. Only the node that answered
+ * counts, because a proxy or a redirect may take an operation away from the node that the client contacted first.
+ */
+function* checkSilence(facts: Facts): Found {
+  const { report, successes } = facts;
+  const silences = [
+    ...(report.disruptions ?? []).map((one) => ({ ...one, to: one.to ?? Infinity })),
+    ...report.plan.nodes
+      .flatMap((node) => drawnRoles(facts, node))
+      .map((span) => ({ ...span, state: span.role === '' ? 'down' : span.role })),
+  ].filter(({ state }) => state === 'down' || state === 'paused');
+  for (const silence of silences) {
+    const answered = successes.find((call) => call.node === silence.node && isWithin(call, silence));
+    if (answered) yield `${silence.node} is ${silence.state} ${period(silence)}, but answered ${describe(answered)}`;
+  }
+}
+
+/** Every confirmed kill or pause is on the timeline, within the time of its fault, and the roles and logs agree. */
+function* checkDowntime(facts: Facts): Found {
+  const { report, faults, roleLines } = facts;
+  const disruptions = (report.disruptions ?? []).map((one) => ({ ...one, to: one.to ?? Infinity }));
+  for (const { id, fault, confirmedAt } of faults) {
+    const isWholeNode = fault.kind === 'kill' || (fault.kind === 'pause' && fault.thread === undefined);
+    if (!isWholeNode || confirmedAt === Infinity) continue;
+    for (const node of fault.nodes)
+      if (!disruptions.some((one) => one.fault === id && one.node === node))
+        yield `the confirmed ${fault.kind} ${id} of ${node} is not on the timeline`;
+  }
+  for (const one of disruptions) {
+    const name = `${one.node} is ${one.state} ${period(one)}`;
+    const fault = faults.find(({ id }) => id === one.fault);
+    if (!fault || one.to < one.from || !isWithin(trimmed(one), { from: fault.requestedAt, to: fault.healedAt + 1 }))
+      if (one.to !== Infinity || fault?.healedAt !== Infinity) yield `${name}, outside the time of fault ${one.fault}`;
+    const running = drawnRoles(facts, one.node).find((span) => span.role !== '' && overlaps(span, trimmed(one)));
+    if (one.state === 'down' && running) yield `${name}, but is drawn as ${running.role} ${period(running)}`;
+  }
+  for (const node of report.plan.nodes) {
+    const [lines, drawn] = [roleLines.filter((line) => line.node === node), drawnRoles(facts, node)];
+    for (const [index, { at, role }] of lines.entries()) {
+      const logged = { from: at, to: lines[index + 1]?.at ?? Infinity };
+      const running = drawn.find((span) => span.role !== '' && overlaps(span, trimmed(logged)));
+      if (role?.role === 'down' && running)
+        yield `${node} logged that it was down ${period(logged)}, but is drawn as ${running.role} ${period(running)}`;
+    }
+  }
+}
+
+/** A node is drawn as leader only while it claimed to be. So two leaders overlap only while both claimed it. */
+function* checkLeaders(facts: Facts): Found {
+  const { report, history, faults, marks } = facts;
+  for (const { node, group, ...drawn } of runOperations(report, history).leaders) {
+    const span = trimmed({ from: drawn.from * 1e9, to: (drawn.to ?? Infinity) * 1e9 });
+    if (span.to <= span.from) continue;
+    const name = `${node} is drawn as ${drawn.role} ${period(span)}`;
+    // A log does not name groups, and the marks that do are polled later. So either may support the leader of a group.
+    const sources = group === undefined ? [facts] : [facts, { ...facts, roleLines: [] }];
+    const objections = sources.map((source) => findObjection(listStatements(source, node, group), span));
+    if (!objections.includes(null)) yield `${name}, but ${objections[0]}`;
+    const leadsGroup = marks.some(
+      ({ mark }) =>
+        mark.mark === 'groups' && mark.node === node && mark.groups.some((one) => one.name === group && one.leads),
+    );
+    if (group !== undefined && !leadsGroup) yield `${name}, but never claimed to lead that group`;
+    for (const { id, fault, confirmedAt, healingAt } of faults) {
+      const isPaused = fault.kind === 'pause' && fault.thread === undefined && fault.nodes.some((one) => one === node);
+      if (isPaused && overlaps(span, { from: confirmedAt, to: healingAt })) yield `${name}, during its pause ${id}`;
+    }
+  }
+}
+
+/** Returns why a node's statements do not show that it led throughout a period, or null if they do. */
+function findObjection(statements: readonly Statement[], { from, to }: Interval): string | null {
+  if (statements.findLast(({ at }) => at <= from)?.leads !== true) return 'had not claimed that';
+  const denial = statements.find(({ at, leads }) => !leads && at > from && at < to);
+  return denial ? `its claim ended at ${seconds(denial.at)}` : null;
+}
+
+/** After a restart, a node has a role only once the new incarnation has stated one. */
+function* checkRestarts(facts: Facts): Found {
+  const { faults, marks, roleLines } = facts;
+  // Each node went down at some time in the interval.
+  const exits = [
+    ...faults.flatMap(({ fault, requestedAt: from, confirmedAt: to }) =>
+      fault.kind === 'kill' ? fault.nodes.map((node) => ({ node, from, to })) : [],
+    ),
+    ...roleLines.flatMap(({ node, at, role }) => (role?.role === 'down' ? { node, from: at, to: at } : [])),
+    ...marks.flatMap(({ at, mark }) =>
+      mark.mark === 'finding' && mark.kind === 'exit' ? { node: mark.node, from: mark.at, to: at } : [],
+    ),
+  ];
+  for (const { node, from, to } of exits) {
+    const next = drawnRoles(facts, node).find(
+      (span) => span.to > to + logPrecision && !['', 'up', 'paused'].includes(span.role),
+    );
+    if (next === undefined) continue;
+    const isStated = listStatements(facts, node).some(
+      ({ at, leads }) => at >= from && at <= next.from + logPrecision && leads === next.leads,
+    );
+    if (!isStated)
+      yield `${node} went down at ${seconds(from)}, and is drawn as ${next.role} ${period(next)} without saying so again`;
+  }
+}
+
+/** Totals equal the sum of their parts. */
+function* checkTotals({ report }: Facts): Found {
+  const { counts, functions, operationErrors, losses, convergence, incidents = [], faults } = report;
+  yield* expectRange('counts.operations', counts.operations, counts.ok + counts.fail + counts.info);
+  for (const name of ['operations', 'ok', 'fail', 'info'] as const)
+    yield* expectRange(`the sum of functions[].${name}`, sum(functions.map((one) => one[name])), counts[name]);
+  for (const type of ['fail', 'info'] as const) {
+    const errors = (operationErrors ?? []).filter((error) => error.type === type);
+    yield* expectRange(`the sum of the ${type} errors`, sum(errors.map(({ count }) => count)), 0, counts[type]);
+  }
+  const total = losses?.count ?? 0;
+  if (losses?.byGroup)
+    yield* expectRange('the sum of losses.byGroup', sum(losses.byGroup.map(({ count }) => count)), total);
+  if (convergence?.lostByGroup) {
+    const parts = convergence.lostByGroup.map(({ count }) => count);
+    yield* expectRange('the sum of convergence.lostByGroup', sum(parts), convergence.lost);
+  }
+  yield* expectRange('convergence.lost', convergence?.lost ?? 0, 0, total);
+  // A run may lose writes that belong to no incident, for example if the system claims only eventual consistency.
+  const shares = incidents.flatMap(({ lostWrites }) => lostWrites ?? []);
+  yield* expectRange("the sum of the incidents' lost writes", sum(shares.map(({ count }) => count)), 0, total);
+  for (const { count, operations } of shares)
+    yield* expectRange('the number of listed lost writes', operations.length, Math.min(count, 20));
+  const ids = shares.flatMap(({ operations }) => operations.map(({ id }) => id));
+  for (const id of ids.filter((one, index) => ids.indexOf(one) !== index)) yield `write ${id} is listed as lost twice`;
+  for (const { id, impact } of faults)
+    yield* expectRange(`the lost writes of fault ${id}`, impact?.lostWrites ?? 0, 0, total);
+}
+
+/** The counts of operations, and the operations that incidents quote, are those of the history. */
+function* checkCounts({ report, calls, faults }: Facts): Found {
+  yield* expectRange('counts.operations', report.counts.operations, calls.length);
+  yield* expectRange('the number of faults', report.faults.length, faults.length);
+  for (const type of ['ok', 'fail', 'info'] as const) {
+    const ofType = calls.filter((call) => call.type === type);
+    yield* expectRange(`counts.${type}`, report.counts[type], ofType.length);
+    for (const { f, [type]: count } of report.functions)
+      yield* expectRange(
+        `the ${type} count of ${f}`,
+        count,
+        countIn(ofType, (call) => call.f === f),
+      );
+  }
+  // A checker may rename a function for its model, such as `increment` to `add`, so the names are not compared.
+  const byId = new Map(calls.map((call) => [call.id, call]));
+  for (const { evidence } of report.incidents ?? [])
+    for (const { id, type, invokedAt, node } of 'operations' in evidence ? evidence.operations : []) {
+      const call = byId.get(id);
+      if (!isDeepStrictEqual([type, invokedAt, node], [call?.type, call?.from, call?.node]))
+        yield `an incident quotes operation ${id} differently from the history`;
+    }
+}
+
+/** The figures in a fault's row cover the time that the row shows. */
+function* checkFaultRows(facts: Facts): Found {
+  const { report, calls, successes } = facts;
+  for (const { id, begunAt: from, endedAt, impact, served: confirmed } of withObservedEnds(report.faults, report)) {
+    const [shown, served] = [{ from, to: endedAt ?? Infinity }, impact?.served ?? confirmed];
+    if (served === undefined) continue;
+    const name = `in the row of fault ${id} (${period(shown)}), the number of`;
+    const contained = calls.filter((call) => isWithin(call, shown));
+    const touching = calls.filter((call) => call.from <= shown.to && call.to >= from);
+    const completed = touching.filter((call) => call.type === 'ok' && call.to <= shown.to);
+    const { reads, writes } = served;
+    yield* expectRange(`${name} operations`, reads.all + writes.all, contained.length, touching.length);
+    for (const [kind, { ok }, expected] of [['reads', reads, false] as const, ['writes', writes, true] as const]) {
+      // A cas that did not swap, or a transaction that aborted, may count as either.
+      const answers = (call: Call) => [isWrite(call), asksForWrite(call)];
+      const min = countIn(contained, (call) => call.type === 'ok' && answers(call).every((one) => one === expected));
+      const max = countIn(completed, (call) => answers(call).some((one) => one !== !expected));
+      yield* expectRange(`${name} served ${kind}`, ok, min, max);
+    }
+    const outage = report.outages?.writes ?? { from, to: from };
+    const outside = completed.filter(({ to }) => to <= outage.from || to >= outage.to);
+    const possible = countIn(outside, (call) => asksForWrite(call) !== false);
+    if (writes.ok > possible && possible < countIn(completed, (call) => asksForWrite(call) !== false))
+      yield `${name} served writes includes some during the write outage ${period(outage)}`;
+    if (!impact?.writeGap) continue;
+    const measured = { from, to: impact.until ?? facts.history.at(-1)?.time ?? from };
+    const gaps = listGaps(
+      successes.filter((call) => isWrite(call) === true),
+      measured,
+    );
+    const longest = Math.max(...gaps.map((gap) => gap.to - gap.from));
+    yield* expectRange(`the write gap of fault ${id} (${period(measured)})`, impact.writeGap.length, 0, longest);
+  }
+}
+
+/** Splits a period at the completions of `successes`. */
+function listGaps(successes: readonly Call[], { from, to }: Interval): readonly Interval[] {
+  const inside = successes.map((call) => call.to).filter((time) => time > from && time < to);
+  const starts = [from, ...inside.toSorted((one, other) => one - other)];
+  return starts.map((start, index) => ({ from: start, to: starts[index + 1] ?? to }));
+}
+
+/** No call succeeded during an outage, and the clients did not call without success for longer at any other time. */
+function* checkOutages(facts: Facts): Found {
+  const { outages } = facts.report;
+  if (outages === undefined) return;
+  yield* checkOutage(facts, 'outages.all', outages.all, () => true);
+  if (outages.writes !== undefined) yield* checkOutage(facts, 'outages.writes', outages.writes, isWrite);
+}
+
+function* checkOutage(facts: Facts, name: string, outage: Outage, counts: typeof isWrite): Found {
+  const certain = facts.successes.filter((call) => counts(call) === true);
+  const possible = facts.successes.filter((call) => counts(call) !== false);
+  const inside = certain.find(({ to }) => to > outage.from && to < outage.to);
+  if (inside) yield `${name} lasts ${period(outage)}, but ${describe(inside)} succeeded`;
+  const isLater = ({ to }: Call): boolean => to >= outage.to && to > outage.from;
+  if (outage.to > outage.from && (outage.hasEnded ? !possible.some(isLater) : certain.some(isLater)))
+    yield `${name}.hasEnded is ${outage.hasEnded}, which the calls after ${seconds(outage.to)} contradict`;
+
+  const unsuccessful = facts.calls.filter(({ type }) => type !== 'ok');
+  const attempts = unsuccessful.filter((call) => counts(call) === true);
+  yield* expectRange(
+    `${name}.failed`,
+    outage.failed,
+    countIn(attempts, ({ from }) => from > outage.from && from < outage.to),
+    countIn(unsuccessful, (call) => counts(call) !== false && call.from >= outage.from && call.from <= outage.to),
+  );
+
+  // The clients certainly kept calling during the main phase, from the first to the last call of a gap.
+  const [start, end] = facts.marks.filter(({ mark }) => mark.mark === 'phase');
+  const main = { from: start?.at ?? 0, to: end?.at ?? facts.history.at(-1)?.time ?? 0 };
+  for (const gap of listGaps(possible, main)) {
+    if (gap.to - gap.from <= outage.to - outage.from) continue;
+    const waiting = [...attempts, ...certain].filter((call) => overlaps(call, gap));
+    const from = Math.max(gap.from, Math.min(...waiting.map((call) => call.from)));
+    const to = Math.min(gap.to, Math.max(...waiting.map((call) => (call.type === 'ok' ? call.to : call.from))));
+    if (to - from > outage.to - outage.from)
+      yield `${name} lasts ${period(outage)}, but the calls ${period({ from, to })} had no success for longer`;
+  }
+}
+
+/** A lost write was acknowledged, and the reads of a register agree with the time of its loss. */
+function* checkLostWrites(facts: Facts): Found {
+  const { report, successes } = facts;
+  const writes = successes.filter((call) => isWrite(call) !== false);
+  yield* expectRange('losses.count', report.losses?.count ?? 0, 0, writes.length);
+  for (const { lostWrites, keys } of report.incidents ?? []) {
+    if (lostWrites === undefined) continue;
+    for (const { id } of lostWrites.operations) {
+      const write = writes.find((call) => call.id === id);
+      if (write === undefined) yield `operation ${id} is listed as lost, but is not an acknowledged write`;
+    }
+    const { between, wipe } = lostWrites;
+    if (between) yield* checkLossInterval(facts, keys[0], between);
+    if (wipe === undefined) continue;
+    const emptied = successes.filter(
+      (read) => shownValue(read) === null && writes.some(({ key, to }) => key === read.key && to < read.from),
+    );
+    yield* expectRange('wipe.keys', wipe.keys, wipe.emptyKeys, new Set(writes.map(({ key }) => key)).size);
+    yield* expectRange('wipe.emptyKeys', wipe.emptyKeys, 0, new Set(emptied.map(({ key }) => key)).size);
+  }
+}
+
+function* checkLossInterval({ report, successes, faults }: Facts, key: unknown, between: Interval): Found {
+  const name = `the loss on key ${JSON.stringify(key)} is dated ${period(between)}`;
+  const calls = successes.filter((call) => isDeepStrictEqual(call.key, key));
+  const [sighting, miss] = [between.from, between.to].map((time) =>
+    calls.find((call) => call.from === time || call.to === time),
+  );
+  if (between.to < between.from) yield `${name}, which is backward`;
+  const data = sighting && shownValue(sighting);
+  if (!sighting || !miss) yield `${name}, but no operation on the key succeeded at one of these times`;
+  else if (data !== undefined) {
+    const again = calls.find((call) => call.from > sighting.to && isDeepStrictEqual(shownValue(call), data));
+    if (again) yield `${name}, but ${describe(again)} still showed the data`;
+    // A read in between either showed the data, or was an earlier miss.
+    const read = calls.find((call) => call.f === 'read' && call.from > sighting.to && call.to < miss.from);
+    if (read) yield `${name}, but ${describe(read)} returned ${JSON.stringify(read.output)} in between`;
+  }
+  for (const { id, begunAt, endedAt, impact } of withObservedEnds(report.faults, report)) {
+    const isConfirmed = faults.some((fault) => fault.id === id && fault.confirmedAt < between.to);
+    if (isConfirmed && impact?.lostWrites === 0 && overlaps({ from: begunAt, to: endedAt ?? Infinity }, between))
+      yield `${name}, but no lost write counts for fault ${id}, which was active then`;
+  }
+}
+
+const checks = {
+  silence: checkSilence,
+  downtime: checkDowntime,
+  leaders: checkLeaders,
+  restarts: checkRestarts,
+  totals: checkTotals,
+  counts: checkCounts,
+  'fault rows': checkFaultRows,
+  outages: checkOutages,
+  'lost writes': checkLostWrites,
+};
+
+/** Returns everything in a report that its run contradicts. Each entry starts with the name of its check. */
+export function findContradictions(run: RecordedRun): readonly string[] {
+  const facts = collectFacts(run);
+  return Object.entries(checks).flatMap(([name, check]) => [...new Set(check(facts))].map((one) => `${name}: ${one}`));
+}
