@@ -47,8 +47,8 @@ it('starts with the loss of all keys of Redis, although stale reads and a smalle
   expect(summary(await recheck('redis-ha-wipe'))).toMatchInlineSnapshot(`
     "✗ Redis violated linearizability: lost write. Every key was lost at once.
       incident    Process 52 read null from key k20 at node n2 (redis-redis-ha-server-1), although process 4's cas from 45 to 47 was acknowledged 66.6 s earlier.
-      context     The data was last seen at 48 s, and first missed at 110 s. Active in between: “partition n3 (primary) | n1 n2” and “kill n1 n2 (primary)”. n2, which missed it, had restarted by 64.4 s.
-      extent      All 25 keys that had been written were found empty. The loss is not limited to the latest writes: it includes data that had existed for seconds while no fault was active.
+      context     Some of the data was still there at 48 s, and was first missed at 110 s. Active in between: “partition n3 (primary) | n1 n2” and “kill n1 n2 (primary)”. n2, which missed it, had restarted by 64.4 s.
+      extent      All 25 keys that had been written were found empty. The loss is not limited to the latest writes: it includes data that had lasted for seconds while no fault was active.
       lost        at least 684 acknowledged writes in the whole run, 637 of them in this incident
       hint        If a node restarts with missing data and then acts as primary, the replicas copy that state. Check that its data survives a restart, or that it rejoins as a replica. (not verified)
       others      3 more incidents: lost write on n2 at 56.8 s; stale read on n1 (redis-redis-ha-server-0) at 18.9 s; stale read on n1 at 25.6 s
@@ -59,7 +59,7 @@ it('starts with the loss of all keys of Redis, although stale reads and a smalle
 it('reports the outage of PostgreSQL that never ended, and the restart after which a node exited', async () => {
   expect(summary(await recheck('pgaf-outage'))).toMatchInlineSnapshot(`
     "! Tutorial exited unexpectedly. n3 did not come back after a kill. No operation succeeded in the last 373 s of the run.
-      outage      No operation succeeded for 373 s, from 403 s until the run ended, 361 s after the last fault. This started during “kill n3” and “partition ring n2 (primary) n1 n4 n3”. Most frequent error: connect ECONNREFUSED <address>
+      outage      No operation succeeded for 373 s, from 403 s until the run ended, 361 s after the last fault. This started during “kill n3” and “partition ring n2 (primary) n1 n4 n3”. 359 calls failed, most often with: connect ECONNREFUSED <address>.
       incident    n3 (node3) exited with code 3: 18:30:42 1 FATAL pg_autoctl is already running with pid 1
       context     This happened 1.5 s after n3 was restarted, following “kill n3”.
       output          18:30:42 1 INFO  Using --ssl-self-signed: pg_autoctl will create self-signed certificates, allowing for encrypted network traffic
@@ -73,7 +73,7 @@ it('starts with the lost update of NATS that happened while no fault was active'
   expect(summary(await recheck('nats-no-fault-incident'))).toMatchInlineSnapshot(`
     "✗ Nats violated linearizability: lost update.
       incident    Process 46 and process 35 both ran a successful cas from 40 on key k10 (to 42 and to 41), although 40 was written only once.
-      context     No fault was active. The last one, “stop n1 (leader)”, had ended 2.76 s earlier.
+      context     No fault was active. “stop n1 (leader)” had ended 2.76 s earlier.
       others      1 more incident: lost update on n2 (nats-1) at 54 s
       outage      The longest outage lasted 8.32 s: no operation succeeded from 42.1 s to 50.4 s. It started during “pause n3 (leader)”."
   `);

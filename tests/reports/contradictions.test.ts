@@ -52,7 +52,7 @@ const changeImpact =
 const changeOutage =
   (change: (outage: Outage) => Partial<Outage>): Change =>
   ({ outages }) =>
-    outages === undefined ? {} : { outages: { ...outages, all: { ...outages.all, ...change(outages.all) } } };
+    outages?.all === undefined ? {} : { outages: { ...outages, all: { ...outages.all, ...change(outages.all) } } };
 
 const changes: readonly (readonly [title: string, expected: RegExp, change: Change])[] = [
   [

@@ -215,7 +215,7 @@ function* checkFaultRows(facts: Facts): Found {
     const { reads, writes } = served;
     yield* expectRange(`${name} operations`, reads.all + writes.all, contained.length, touching.length);
     for (const [kind, { ok }, expected] of [['reads', reads, false] as const, ['writes', writes, true] as const]) {
-      // A cas that did not swap, or a transaction that aborted, may count as either.
+      // A transaction that aborted may count as either.
       const answers = (call: Call) => [isWrite(call), asksForWrite(call)];
       const min = countIn(contained, (call) => call.type === 'ok' && answers(call).every((one) => one === expected));
       const max = countIn(completed, (call) => answers(call).some((one) => one !== !expected));
@@ -244,12 +244,16 @@ function listGaps(successes: readonly Call[], { from, to }: Interval): readonly 
   return starts.map((start, index) => ({ from: start, to: starts[index + 1] ?? to }));
 }
 
-/** No call succeeded during an outage, and the clients did not call without success for longer at any other time. */
+/** No call succeeded during an outage, and no longer outage was left out. */
 function* checkOutages(facts: Facts): Found {
   const { outages } = facts.report;
   if (outages === undefined) return;
-  yield* checkOutage(facts, 'outages.all', outages.all, () => true);
-  if (outages.writes !== undefined) yield* checkOutage(facts, 'outages.writes', outages.writes, isWrite);
+  for (const [kind, counts] of [['all', (): boolean => true] as const, ['writes', isWrite] as const]) {
+    const [longest, open] = [outages[kind], outages.open?.[kind]];
+    if (longest) yield* checkOutage(facts, `outages.${kind}`, longest, counts);
+    if (open) yield* checkOutage(facts, `outages.open.${kind}`, open, counts);
+    yield* checkLongest(facts, `outages.${kind}`, longest ?? { from: 0, to: 0 }, counts);
+  }
 }
 
 function* checkOutage(facts: Facts, name: string, outage: Outage, counts: typeof isWrite): Found {
@@ -269,17 +273,28 @@ function* checkOutage(facts: Facts, name: string, outage: Outage, counts: typeof
     countIn(attempts, ({ from }) => from > outage.from && from < outage.to),
     countIn(unsuccessful, (call) => counts(call) !== false && call.from >= outage.from && call.from <= outage.to),
   );
+}
 
-  // The clients certainly kept calling during the main phase, from the first to the last call of a gap.
+/** If no call of a kind is in progress for longer than this, the clients have not kept calling. */
+const maxIdleTime = 0.5e9;
+
+/** No period of the main phase in which the clients kept calling without success is longer than `outage`. */
+function* checkLongest(facts: Facts, name: string, outage: Interval, counts: typeof isWrite): Found {
+  const possible = facts.successes.filter((call) => counts(call) !== false);
+  const attempts = facts.calls.filter((call) => counts(call) === true);
   const [start, end] = facts.marks.filter(({ mark }) => mark.mark === 'phase');
   const main = { from: start?.at ?? 0, to: end?.at ?? facts.history.at(-1)?.time ?? 0 };
-  for (const gap of listGaps(possible, main)) {
-    if (gap.to - gap.from <= outage.to - outage.from) continue;
-    const waiting = [...attempts, ...certain].filter((call) => overlaps(call, gap));
-    const from = Math.max(gap.from, Math.min(...waiting.map((call) => call.from)));
-    const to = Math.min(gap.to, Math.max(...waiting.map((call) => (call.type === 'ok' ? call.to : call.from))));
-    if (to - from > outage.to - outage.from)
+  const length = outage.to - outage.from;
+  for (const gap of listGaps(possible, main).filter(({ from, to }) => to - from > length)) {
+    let [from, busyUntil] = [gap.from, -Infinity];
+    for (const call of attempts.filter((one) => overlaps(one, gap))) {
+      if (call.from - busyUntil > maxIdleTime) from = Math.max(gap.from, call.from);
+      busyUntil = Math.max(busyUntil, call.to);
+      const to = Math.min(gap.to, call.type === 'ok' ? call.to : call.from);
+      if (to - from <= length) continue;
       yield `${name} lasts ${period(outage)}, but the calls ${period({ from, to })} had no success for longer`;
+      break;
+    }
   }
 }
 
@@ -295,7 +310,7 @@ function* checkLostWrites(facts: Facts): Found {
       if (write === undefined) yield `operation ${id} is listed as lost, but is not an acknowledged write`;
     }
     const { between, wipe } = lostWrites;
-    if (between) yield* checkLossInterval(facts, keys[0], between);
+    if (between) yield* checkLossInterval(facts, keys[0], between, wipe !== undefined);
     if (wipe === undefined) continue;
     const emptied = successes.filter(
       (read) => shownValue(read) === null && writes.some(({ key, to }) => key === read.key && to < read.from),
@@ -305,18 +320,17 @@ function* checkLostWrites(facts: Facts): Found {
   }
 }
 
-function* checkLossInterval({ report, successes, faults }: Facts, key: unknown, between: Interval): Found {
+/** Checks `LostWrites.between`. In a wipe, its two ends may come from any key. */
+function* checkLossInterval(facts: Facts, key: unknown, between: Interval, isWipe: boolean): Found {
+  const { report, successes, faults } = facts;
   const name = `the loss on key ${JSON.stringify(key)} is dated ${period(between)}`;
   const calls = successes.filter((call) => isDeepStrictEqual(call.key, key));
   const [sighting, miss] = [between.from, between.to].map((time) =>
-    calls.find((call) => call.from === time || call.to === time),
+    (isWipe ? successes : calls).find((call) => call.from === time || call.to === time),
   );
   if (between.to < between.from) yield `${name}, which is backward`;
-  const data = sighting && shownValue(sighting);
   if (!sighting || !miss) yield `${name}, but no operation on the key succeeded at one of these times`;
-  else if (data !== undefined) {
-    const again = calls.find((call) => call.from > sighting.to && isDeepStrictEqual(shownValue(call), data));
-    if (again) yield `${name}, but ${describe(again)} still showed the data`;
+  else if (shownValue(sighting) !== undefined) {
     // A read in between either showed the data, or was an earlier miss.
     const read = calls.find((call) => call.f === 'read' && call.from > sighting.to && call.to < miss.from);
     if (read) yield `${name}, but ${describe(read)} returned ${JSON.stringify(read.output)} in between`;

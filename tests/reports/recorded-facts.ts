@@ -130,8 +130,9 @@ export function isWrite({ f, input, output }: Call): boolean | undefined {
   return writeFunctions.has(f) ? true : undefined;
 }
 
-/** Whether a call asked for a change, whatever its result. */
-export const asksForWrite = (call: Call): boolean | undefined => call.f === 'cas' || isWrite({ ...call, output: null });
+/** Like `isWrite`, but also true for a transaction with writes that aborted. */
+export const asksForWrite = (call: Call): boolean | undefined =>
+  isWrite(call.f === 'txn' ? { ...call, output: null } : call);
 
 /** Returns the value that a register held when a successful call took effect, or undefined if the call does not say. */
 export function shownValue(call: Call): unknown {
