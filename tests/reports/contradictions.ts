@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { runOperations } from '../../reports/operations/run-operations.ts';
-import { withObservedEnds } from '../../reports/incidents.ts';
+import { listFaultRows } from '../../reports/fault-impact.ts';
 import type { Interval, RoleChange } from '../../src/report/incident.ts';
 import type { Outage } from '../../src/report/run-report.ts';
 import { visibleRoles } from '../../src/report/timeline.ts';
@@ -205,7 +205,7 @@ function* checkCounts({ report, calls, faults }: Facts): Found {
 /** The figures in a fault's row cover the time that the row shows. */
 function* checkFaultRows(facts: Facts): Found {
   const { report, calls, successes } = facts;
-  for (const { id, begunAt: from, endedAt, impact, served: confirmed } of withObservedEnds(report.faults, report)) {
+  for (const { id, begunAt: from, endedAt, impact, served: confirmed } of listFaultRows(report)) {
     const [shown, served] = [{ from, to: endedAt ?? Infinity }, impact?.served ?? confirmed];
     if (served === undefined) continue;
     const name = `in the row of fault ${id} (${period(shown)}), the number of`;
@@ -335,7 +335,7 @@ function* checkLossInterval(facts: Facts, key: unknown, between: Interval, isWip
     const read = calls.find((call) => call.f === 'read' && call.from > sighting.to && call.to < miss.from);
     if (read) yield `${name}, but ${describe(read)} returned ${JSON.stringify(read.output)} in between`;
   }
-  for (const { id, begunAt, endedAt, impact } of withObservedEnds(report.faults, report)) {
+  for (const { id, begunAt, endedAt, impact } of listFaultRows(report)) {
     const isConfirmed = faults.some((fault) => fault.id === id && fault.confirmedAt < between.to);
     if (isConfirmed && impact?.lostWrites === 0 && overlaps({ from: begunAt, to: endedAt ?? Infinity }, between))
       yield `${name}, but no lost write counts for fault ${id}, which was active then`;

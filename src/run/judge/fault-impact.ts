@@ -61,15 +61,17 @@ function countLosses(
   faults: readonly LoggedFault[],
 ): (fault: LoggedFault, until: number) => number {
   const spans = new Spans(faults.map(({ begunAt, endedAt }) => ({ from: begunAt, to: endedAt ?? Infinity })));
-  const sorted = (some: readonly Span[], edge: keyof Span) => Float64Array.from(some, (one) => one[edge]).toSorted();
   const unexplained = lost.filter(({ from, to }) => !spans.has(to, from));
-  const [starts, ends, others] = [sorted(lost, 'from'), sorted(lost, 'to'), sorted(unexplained, 'to')];
+  const [starts, ends, others] = [sortEdges(lost, 'from'), sortEdges(lost, 'to'), sortEdges(unexplained, 'to')];
   return ({ begunAt, endedAt }, until) =>
     countBefore(starts, endedAt ?? Infinity) -
     countBefore(ends, begunAt + 1) +
     countBefore(others, until) -
     countBefore(others, begunAt + 1);
 }
+
+const sortEdges = (some: readonly Span[], edge: keyof Span): Float64Array =>
+  Float64Array.from(some, (one) => one[edge]).toSorted();
 
 /** Returns the time and the new leader of each leader change. Returns null if no leader was ever seen. */
 function findTakeovers(marks: readonly MarkEvent[]): readonly { readonly at: number; readonly node: string }[] | null {

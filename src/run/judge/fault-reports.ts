@@ -61,7 +61,10 @@ export function countServed(
   for (const { invokedAt, completedAt } of operations)
     end = Math.max(end, completedAt === Infinity ? invokedAt : completedAt);
   const normal = normalLatencies(faults, operations);
-  return ({ from, to }) => servedDuring({ from, to: Math.min(to, end) }, around.near(from, Math.min(to, end)), normal);
+  return ({ from, to }) => {
+    const until = Math.min(to, end + 1);
+    return servedDuring({ from, to: until }, around.near(from, until), normal);
+  };
 }
 
 /**

@@ -26,8 +26,8 @@ interface Gaps {
   readonly open: Outage | undefined;
 }
 
-/** A gap with fewer calls than this shows only that the clients were idle, unless a call waited through it. */
-const minCalls = 3;
+/** A gap with fewer calls than `minCalls` counts only since the clients were last idle for `maxIdle` nanoseconds. */
+const [minCalls, maxIdle] = [3, 5e8];
 
 /** A store counts as failing once no call has succeeded for this many nanoseconds. */
 const minFailing = 1e9;
@@ -44,19 +44,19 @@ function findGaps(operations: readonly Operation[], finalAt: number, events: rea
     return to > from ? { from, to, hasEnded, failed: failed.length, ...(error !== undefined && { error }) } : undefined;
   };
   let longest = { from: 0, to: 0 };
-  // `busyUntil` is the latest completion among the first `started` operations, and `mainUntil` the latest among those
-  // of them that precede the final reads.
-  let [last, started, busyUntil, mainUntil] = [-Infinity, 0, -Infinity, -Infinity];
+  // With the first `started` operations, the clients were busy from `busySince` to `busyUntil`. `mainUntil` is the latest
+  // completion before the final reads.
+  let [last, started, busySince, busyUntil, mainUntil] = [-Infinity, 0, 0, -Infinity, -Infinity];
   for (let index = 0; ; index++) {
     const [next, first, pendingUntil] = [successes[index] ?? Infinity, started, busyUntil];
     for (; started < operations.length && (operations[started] as Operation).invokedAt <= next; started++) {
       const { invokedAt, completedAt } = operations[started] as Operation;
+      if (invokedAt - busyUntil > maxIdle) busySince = invokedAt;
       busyUntil = Math.max(busyUntil, completedAt);
       if (invokedAt < finalAt) mainUntil = Math.max(mainUntil, completedAt);
     }
-    const isIdle = started - first < minCalls && pendingUntil < Math.min(next, busyUntil);
-    const resumedAt = operations[isIdle ? Math.max(first, started - 1) : first]?.invokedAt ?? end;
-    const from = pendingUntil > last && (!isIdle || started === first) ? last : resumedAt;
+    const start = pendingUntil > last ? last : (operations[first]?.invokedAt ?? end);
+    const from = started - first < minCalls ? Math.max(start, busySince) : start;
     // The clients are idle before the final reads. That time counts only if the store failed both before and after it.
     const spansIdleTime = next === Infinity || Math.min(mainUntil - from, next - finalAt) > minFailing;
     const gap = { from, to: Math.min(next, spansIdleTime ? busyUntil : mainUntil, end) };

@@ -91,26 +91,14 @@ export async function analyze(
   const operations = operationsIn(events);
   const limits = { ...given, milliseconds: Math.max(given.milliseconds, operations.length * timePerOperation) };
   const checks = await runChecks(recording, operations, limits, readLogs);
-  const { injected, conditions, clocks, end, ending, excuses, replicas, figures, counted, coverage } = checks;
+  const { injected, conditions, end, ending, excuses, replicas, figures, counted, coverage } = checks;
   const [{ marks, faults }, { isComplete, finalFrom }, { models, refusedCalls }] = [injected, ending, counted];
   const findings = await quoteStuckNodes(test, counted.findings, injected, readLogs);
   const { notes: differences, ...differing } = reportDifference(test, marks, counted);
   const remarks = endedAtStall(plan, findings) ? [] : collectNotes(recording, injected, ending);
   const shrunk = findShrinkage(plan, end?.trace?.hash);
-  const found = { ...conditions, models, findings, operations, marks, shrunk, readLogs, isIdle: recording.isIdle };
-  const divergence = {
-    peeks: replicas?.divergent ?? [],
-    divergence: replicas?.found.refutation?.sentence,
-    lostAtEnd: replicas?.lost,
-  };
-  const timeline = await buildTimeline({ ...injected, ...plan, readLogs });
-  const [released, errors] = [
-    { ...injected, faults: withReleases(faults, timeline) },
-    operationErrors(events, plan.nodes),
-  ];
-  const context = { ...divergence, timeline, faults: released.faults, errors: errors.map(({ text }) => text) };
-  const failures = { ...found, ...context, missed: measureMissedWrites(test, injected, models, limits) };
-  const { incidents, missed, ...losses } = await explainFailures(test, failures, clocks);
+  const { told, released, failedRestarts } = await tellRun(recording, checks, { findings, shrunk, readLogs }, limits);
+  const { incidents, outages } = told;
   const excused = [...excuses.notes, ...assumptionNotes(test, conditions, incidents, excuses.excused)];
   const notes = [
     ...new Set(models.flatMap(({ note }) => note ?? [])),
@@ -122,8 +110,6 @@ export async function analyze(
   const subject = describeTest(test, operations, replicas !== null, isComplete || findings.length > 0);
   const facts = { ...subject, models, ...describeWorst(incidents), findings, coverage, notes, refusedCalls };
   const unserving = await findUnservingNodes(recording, injected, { coverage, finalFrom }, readLogs);
-  const failedRestarts = test.system.kind === 'store' ? findFailedRestarts(findings, { ...released, ...timeline }) : [];
-  const outages = limits.onlyClaims === true ? undefined : measureOutages(operations, marks, events);
   const judged = judge({ ...excuses, ...facts, unserving, failedRestarts, openOutage: outages?.open?.all });
   const verdict = adviseMoreTime(judged, { ...recording, coverage, operations, marks });
   return {
@@ -131,11 +117,7 @@ export async function analyze(
     ...identifyRun(recording),
     ...describeRepeat(recording),
     ...reportVerdict(verdict, coverage),
-    incidents,
-    roles: nameRoles(timeline.roles, test.system.vocabulary),
-    disruptions: timeline.disruptions,
-    ...losses,
-    ...(outages && { outages }),
+    ...told,
     ...describeCluster(test, conditions, marks),
     ...(shrunk === undefined ? {} : { shrunk }),
     models: models.map((model) => ({ ...model, counterexamples: model.counterexamples.slice(0, maxCounterexamples) })),
@@ -148,8 +130,7 @@ export async function analyze(
     ...reportTiming(test, marks),
     ...figures,
     ...countOperations(operations, faults),
-    operationErrors: errors,
-    faults: reportFaults(test, faults, { ...released, missed }, limits),
+    faults: reportFaults(test, faults, released, limits),
     findings,
     ...(excuses.refusedToStart.length > 0 && { refusedToStart: excuses.refusedToStart }),
     ...reportVersions({ marks, faults }, recording.versions),
@@ -157,6 +138,45 @@ export async function analyze(
     leaderChanges: countLeaderChanges(marks),
     trace: end?.trace ?? null,
     files: [],
+  };
+}
+
+/**
+ * Works out what happened in the run. `told` has the fields of the report: the timeline, the incidents and the totals.
+ * In `released`, each fault ends when the timeline says that it did.
+ */
+async function tellRun(
+  { test, events, isIdle }: Recording,
+  { injected, conditions, clocks, replicas, counted: { models } }: Awaited<ReturnType<typeof runChecks>>,
+  found: Pick<Failures, 'findings' | 'shrunk' | 'readLogs'>,
+  limits: CheckLimits,
+) {
+  const { operations, marks } = injected;
+  const timeline = await buildTimeline({ ...injected, ...test.plan, readLogs: found.readLogs });
+  const [faults, errors] = [withReleases(injected.faults, timeline), operationErrors(events, test.plan.nodes)];
+  const failures = {
+    ...conditions,
+    ...found,
+    models,
+    operations,
+    marks,
+    faults,
+    timeline,
+    isIdle,
+    errors: errors.map(({ text }) => text),
+    peeks: replicas?.divergent ?? [],
+    divergence: replicas?.found.refutation?.sentence,
+    lostAtEnd: replicas?.lost,
+    missed: measureMissedWrites(test, injected, models, limits),
+  };
+  const { missed, ...explained } = await explainFailures(test, failures, clocks);
+  const outages = limits.onlyClaims === true ? undefined : measureOutages(operations, marks, events);
+  const [roles, { disruptions }] = [nameRoles(timeline.roles, test.system.vocabulary), timeline];
+  return {
+    told: { ...explained, roles, disruptions, ...(outages && { outages }), operationErrors: errors },
+    released: { operations, marks, faults, missed },
+    failedRestarts:
+      test.system.kind === 'store' ? findFailedRestarts(found.findings, { ...timeline, operations, faults }) : [],
   };
 }
 

@@ -212,10 +212,11 @@ function mergeRoles(
     ...(to === null ? [] : [withoutRole(to, node, 'up')]),
   ]);
   const all = byTime([...edges, ...changes]).filter(({ at, role }) => role === '' || !spans.has(at, at));
-  const isRepeat = ({ role, term, leads }: RoleChange, last: RoleChange | undefined): boolean =>
-    role === last?.role && term === last.term && leads === last.leads;
   return all.filter((change, index) => !isRepeat(change, all[index - 1]));
 }
+
+const isRepeat = ({ role, term, leads }: RoleChange, last: RoleChange | undefined): boolean =>
+  role === last?.role && term === last.term && leads === last.leads;
 
 /** Returns the nodes that a partition separates from the largest group. */
 function listCutOff(logged: LoggedFault, nodes: readonly string[]): readonly Disruption[] {

@@ -15,7 +15,8 @@ function analyze(parts: readonly (readonly TimedEvent[])[], isFromDeposed = fals
   const lost = assessLosses(missed.lost, { ...run, isFromDeposed: () => isFromDeposed });
   return {
     lost: lost.map(
-      ({ write, from, to, wasStable }) => `${write.key} ${from / 1e9}-${to / 1e9}${wasStable ? ' stable' : ''}`,
+      ({ write, from, to, wasStable }) =>
+        `${write.key as string} ${from / 1e9}-${to / 1e9}${wasStable ? ' stable' : ''}`,
     ),
     charged: measureImpacts({ ...run, missed: { ...missed, lost } }).map(({ lostWrites }) => lostWrites),
     wipe: lost.find(({ wipe }) => wipe)?.wipe,

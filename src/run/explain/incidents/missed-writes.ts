@@ -124,23 +124,32 @@ interface Proof {
 }
 
 /**
- * Finds when the writes of a proof disappeared. A miss on another node than that of the proof counts only once no node
- * shows the data, because the other node may have been a deposed primary that never had it.
+ * Finds when the writes of a proof disappeared. A miss counts once its node no longer shows the data, if that node
+ * served the write or the proof. A miss elsewhere counts only once no node shows the data, because that node may have
+ * been a deposed primary that never had it.
  */
 function dateLosses({ read: proof, batch, misses }: Proof, evidence: Evidence): readonly LostWrite[] {
   const shown = [...new Set(batch.map(valueWritten))]
     .flatMap((value) => evidence.get(value) ?? [])
     .toSorted((one, other) => one.called - other.called);
   const lastAt = shown.at(-1)?.completedAt ?? 0;
-  const ownLastAt = shown.findLast(({ node }) => node === proof.node)?.completedAt ?? 0;
+  const lastOn = new Map(shown.map(({ node, completedAt }) => [node, completedAt]));
   const readAt = (index: number): Operation => misses[index]?.read ?? proof;
   return batch.map((write) => {
-    const since = Math.max(write.completedAt, Math.min(lastAt, ownLastAt));
+    const countsFrom = (node: string | undefined): number =>
+      node === proof.node || node === write.node ? (lastOn.get(node) ?? 0) : lastAt;
+    const since = Math.max(write.completedAt, Math.min(countsFrom(proof.node), countsFrom(write.node)));
     let index = findFirstIndex(misses.length, (at) => readAt(at).invokedAt >= since);
-    while (readAt(index).node !== proof.node && readAt(index).invokedAt < lastAt) index++;
-    const read = readAt(index).called < proof.called ? readAt(index) : proof;
-    const next = findFirstIndex(shown.length, (at) => (shown[at] as Operation).called > read.called);
-    return { read, write, from: (shown[next - 1] ?? write).invokedAt, to: read.completedAt };
+    while (index < misses.length && readAt(index).invokedAt < countsFrom(readAt(index).node)) index++;
+    const counted = readAt(index).called < proof.called ? readAt(index) : proof;
+    const next = findFirstIndex(shown.length, (at) => (shown[at] as Operation).called > counted.called);
+    const seen = shown[next - 1] ?? write;
+    // No node showed the data between that operation and the counted miss, so an earlier miss in that time counts too.
+    const earliest = readAt(
+      findFirstIndex(misses.length, (at) => readAt(at).called > Math.max(seen.returned, write.returned)),
+    );
+    const read = earliest.called < counted.called ? earliest : counted;
+    return { read, write, from: seen.invokedAt, to: read.completedAt };
   });
 }
 
