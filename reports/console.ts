@@ -462,6 +462,10 @@ function impactLines(run: RunReport): readonly string[] {
   return [align(header), ...listFirst(faults, maxImpactRows, (fault) => align(cellsOf(fault)), run)];
 }
 
+/** Whether a node did not serve at the end. Calling its fault healed would seem to contradict that. */
+const hasDeadNode = ({ reasonData = [] }: RunReport): boolean =>
+  reasonData.some(({ kind }) => kind === 'unserving-nodes');
+
 function faultLines(run: RunReport, paint: Paint): readonly string[] {
   // Admin calls have their own line, because some of them are expected to fail.
   const faults = run.faults.filter(({ kind }) => kind !== 'admin');
@@ -471,7 +475,7 @@ function faultLines(run: RunReport, paint: Paint): readonly string[] {
   const healed = faults.filter((fault) => fault.healed.held).length;
   const status =
     confirmed === faults.length && healed === faults.length
-      ? `${faults.length === 1 ? '' : 'all '}confirmed and healed`
+      ? `${faults.length === 1 ? '' : 'all '}confirmed and ${hasDeadNode(run) ? 'ended' : 'healed'}`
       : `${formatCount(confirmed)} confirmed, ${formatCount(healed)} healed`;
   // A node is killed before it is corrupted, which would otherwise count as two disk faults.
   const names = faults.map(({ nemesis, variant, kind }) => (variant === 'corrupt' && kind === 'kill' ? kind : nemesis));

@@ -55,7 +55,7 @@ function describeLossPeriod({ lostWrites, group }: Incident, run: RunReport): st
     (one) => one.state === 'down' && one.node === missedOn && one.to !== null && one.to >= from && one.to <= to,
   )?.to;
   return [
-    `${wipe === undefined ? 'The' : 'Some of the'} data was still there at ${formatElapsed(from)}, and was first missed at ${formatElapsed(to)}.`,
+    `The data was still there at ${formatElapsed(from)}, and was first missed at ${formatElapsed(to)}.`,
     own.length === 0 ? none : `Active in between: ${quoteFaults(own)}.`,
     ...(typeof restartedAt === 'number'
       ? [`${missedOn}, which missed it, had restarted by ${formatElapsed(restartedAt)}.`]

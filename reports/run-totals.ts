@@ -1,5 +1,5 @@
 /** The sentences about the whole run that a summary gives besides its first incident. None is escaped. */
-import { formatCount, pluralize } from '../src/core/format.ts';
+import { formatCount, joinNames, pluralize } from '../src/core/format.ts';
 import { formatElapsed } from '../src/core/time-format.ts';
 import type { Incident, Interval } from '../src/report/incident.ts';
 import type { FaultReport, Losses, Outages, RunReport } from '../src/report/run-report.ts';
@@ -27,25 +27,31 @@ const minOutage = { store: 1e9, other: 20e9, open: 10e9 };
 
 const lengthOf = (outage: Interval | undefined): number => (outage === undefined ? 0 : outage.to - outage.from);
 
-/** Whether the run ended in an outage that is long enough to lead its summary. */
-export const endsInOutage = ({ outages: { open } = {} }: RunReport): boolean =>
-  Math.max(lengthOf(open?.all), lengthOf(open?.writes)) >= minOutage.open;
+const overlap = (one: Interval | undefined, other: Interval | undefined): boolean =>
+  one !== undefined && other !== undefined && one.from < other.to && other.from < one.to;
 
-/** Describes the longest outage. If another one never ended, describes that first. */
+/**
+ * Whether the run ended in an outage that should lead its summary. The clients stop writing when the last faults are
+ * healed, so an outage of writes counts only if it went on without a fault.
+ */
+export function endsInOutage({ outages, faults }: RunReport): boolean {
+  const { all, writes } = outages?.open ?? {};
+  const since = faults.reduce((last, { endedAt }) => Math.max(last, endedAt ?? Infinity), writes?.from ?? 0);
+  return Math.max(lengthOf(all), (writes?.to ?? 0) - since) >= minOutage.open;
+}
+
+/** Describes the longest outage. If the run ended in another one, describes that first. */
 export function describeOutages(run: RunReport): string | undefined {
   const { open = {}, ...longest } = run.shrunk === undefined ? (run.outages ?? {}) : {};
-  const isOpen = (lengthOf(longest.writes) > lengthOf(longest.all) ? longest.writes : longest.all)?.hasEnded === false;
-  const sentences = [...(isOpen || endsInOutage(run) ? [open] : []), ...(isOpen ? [] : [longest])].flatMap((one) =>
-    describeOutage(one, run),
-  );
-  return sentences.length === 0 ? undefined : sentences.join(' ');
+  const isSame = overlap(open.writes ?? open.all, longest.writes ?? longest.all);
+  const shown = endsInOutage(run) ? [open, ...(isSame ? [] : [longest])] : [longest];
+  return shown.flatMap((one) => describeOutage(one, run)).join(' ') || undefined;
 }
 
 /** Says how long the longer of two outages lasted, whether it ended, and which faults were active at its start. */
 function describeOutage({ all, writes }: Outages, run: RunReport): readonly string[] {
-  const isPart = all !== undefined && writes !== undefined && all.from < writes.to && writes.from < all.to;
   // Prefer the outage of all operations if it is most of the outage of writes.
-  const outage = lengthOf(all) >= (isPart ? 0.8 : 1) * lengthOf(writes) ? all : writes;
+  const outage = lengthOf(all) >= (overlap(all, writes) ? 0.8 : 1) * lengthOf(writes) ? all : writes;
   if (outage === undefined || lengthOf(outage) < (run.versions.store === undefined ? minOutage.other : minOutage.store))
     return [];
   const { from, to, hasEnded, failed, error } = outage;
@@ -53,12 +59,13 @@ function describeOutage({ all, writes }: Outages, run: RunReport): readonly stri
   // The last success may precede the fault by a moment.
   const start = from + Math.min(1e9, lengthOf(outage) / 4);
   const active = faults.filter(({ begunAt, endedAt }) => begunAt <= start && (endedAt ?? Infinity) > from);
+  const later = faults.filter(({ begunAt }) => begunAt > start && begunAt < to);
   const [subject, length] = [outage === all ? 'operation' : 'write', formatElapsed(to - from)] as const;
   return [
     hasEnded
       ? `The longest outage lasted ${length}: no ${subject} succeeded from ${formatElapsed(from)} to ${formatElapsed(to)}.`
       : `No ${subject} succeeded for ${length}, from ${formatElapsed(from)} until ${describeOpenEnd(subject, to, faults)}.`,
-    `${hasEnded ? 'It' : 'This'} started ${active.length === 0 ? 'while no fault was active' : `during ${quoteFaults(active)}`}.`,
+    `${hasEnded ? 'It' : 'This'} started ${active.length === 0 ? 'while no fault was active' : `during ${quoteFaults(active)}`}${later.length === 0 ? '' : `, and ${quoteFaults(later)} followed`}.`,
     ...(all !== undefined && outage !== all && lengthOf(all) >= minOutage.store
       ? [`No operation at all succeeded from ${formatElapsed(all.from)} to ${formatElapsed(all.to)}.`]
       : []),
@@ -89,7 +96,7 @@ export function describeOtherKind(run: RunReport): string | undefined {
   return other && describeFailure(other);
 }
 
-/** Names the remaining incidents: `2 more incidents: lost write on n2 at 56.8 s; stale read on n1 at 17 s`. */
+/** Names the remaining incidents: `2 more incidents: 47 writes lost at 56.8 s; stale read on n1 at 17 s`. */
 export function describeOtherIncidents(run: RunReport): string | undefined {
   const incidents = getIncidents(run);
   const rest = incidents.slice(1).filter((one) => one !== findOtherKind(incidents));
@@ -98,7 +105,19 @@ export function describeOtherIncidents(run: RunReport): string | undefined {
 }
 
 function nameIncident(incident: Incident): string {
-  const { anomaly = incident.models.length === 0 ? 'failure' : 'violation', nodes, promised } = incident;
+  const {
+    anomaly = incident.models.length === 0 ? 'failure' : 'violation',
+    nodes,
+    promised,
+    lostWrites,
+    splitBrain,
+  } = incident;
+  if (splitBrain !== undefined)
+    return `split brain of ${joinNames(splitBrain.sides.map(({ node }) => node))} from ${formatElapsed(splitBrain.from)} to ${formatElapsed(splitBrain.to)}`;
+  if (lostWrites?.between !== undefined) {
+    const [from, to] = [lostWrites.between.from, lostWrites.between.to].map((time) => formatElapsed(time));
+    return `${pluralize(lostWrites.count, 'write')} lost ${from === to ? `at ${to}` : `between ${from} and ${to}`}`;
+  }
   const where = nodes.length === 0 ? '' : ` on ${nodes.slice(0, maxListed).join(', ')}`;
   return `${anomaly}${promised ? '' : ' (which no claim forbids)'}${where} at ${formatElapsed(incidentTime(incident))}`;
 }

@@ -40,10 +40,10 @@ export interface UnservingNodes {
   readonly nodes: readonly { readonly name: string; readonly service?: string | undefined }[];
   /** Whether the node did not respond at all. False if it responded with errors. */
   readonly isSilent: boolean;
-  /** When the node last served a call. Null if it never did. */
+  /** When the node last answered a call. Null if it never did. */
   readonly servedAt: number | null;
   /**
-   * The fault that probably stopped the node, chosen from the faults that hit it after it last served a call. It is the
+   * The fault that probably stopped the node, chosen from the faults that hit it after it last answered a call. It is the
    * first kill among them, or the first fault if none is a kill. If the node is silent and never served a call, the
    * last kill of the node is used.
    */
@@ -117,7 +117,7 @@ export function describeReason(reason: VerdictReason): string {
       return describeFinding(reason);
     case 'unserving-nodes': {
       const { nodes, servedAt, error } = reason;
-      const last = servedAt === null ? 'served no call' : `last served a call at ${formatElapsed(servedAt)}`;
+      const last = servedAt === null ? 'answered no call' : `last answered a call at ${formatElapsed(servedAt)}`;
       const failed = error === null ? '.' : `, and ${pluralize(error.count, 'call')} to it failed with: ${error.text}`;
       return `${nodes[0]?.name} ${last}${failed}`;
     }

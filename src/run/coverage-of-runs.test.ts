@@ -161,7 +161,7 @@ describe('final reads', () => {
     expect((await runFake(downUntil(1000), {})).verdict).toMatchInlineSnapshot(`
       [
         "inconclusive",
-        "n2 last served a call at 1 s, and 40 calls to it failed with: refused",
+        "n2 last answered a call at 1 s, and 40 calls to it failed with: refused",
       ]
     `);
   });

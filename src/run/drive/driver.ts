@@ -425,7 +425,10 @@ class Driver {
     );
     const end = this.#director === undefined ? this.#deadline : instant(Infinity);
     const left = this.#phase === 'main' ? Math.max(0, inSeconds(since(this.#world.now(), end))) : 0;
-    const outage = this.#last.any - this.#last.ok >= seconds(3) ? this.#describeOutage(this.#world.now()) : undefined;
+    // Once a final read has succeeded, only the failed ones are retried, so their failures are no outage.
+    const isRetrying = this.#phase === 'final' && this.#last.ok > this.#enteredAt;
+    const outage =
+      !isRetrying && this.#last.any - this.#last.ok >= seconds(3) ? this.#describeOutage(this.#world.now()) : undefined;
     this.#onProgress({ phase: this.#phase, counts: this.#operations.counts, active, left, outage });
   }
 

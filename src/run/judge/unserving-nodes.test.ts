@@ -75,7 +75,7 @@ test('names a node that did not come back, its first fatal kill and the error th
   expect(await explain(replicaLog, refused)).toMatchInlineSnapshot(`
     [
       "Inconclusive: n2 did not come back after the kill at 27 s. Its log repeats 111 times: pg_basebackup: error: directory "/var/lib/postgresql/data" exists but is not empty",
-      "n2 last served a call at 20 s, and 1 call to it failed with: connect ECONNREFUSED 10.213.192.11:5432",
+      "n2 last answered a call at 20 s, and 1 call to it failed with: connect ECONNREFUSED 10.213.192.11:5432",
     ]
   `);
 });
@@ -104,7 +104,7 @@ test('names a node without a status, although its clients are served elsewhere',
     [
       "Inconclusive: n2 did not come back after the kill at 36 s. Its log ends with: waiting",
       "The cluster did not recover.",
-      "n2 served no call.",
+      "n2 answered no call.",
     ]
   `);
 });

@@ -32,6 +32,8 @@ export interface AftermathInput extends SplitBrainInput {
 export class Aftermaths {
   readonly missed: MissedWrites;
   readonly #input: AftermathInput;
+  /** For each lost write, the history index of the first read that missed it. */
+  readonly #missedAt: ReadonlyMap<Operation, number>;
   readonly #known = new Map<string, Aftermath>();
   readonly #starts = new Map<string | undefined, readonly number[]>();
 
@@ -60,7 +62,7 @@ export class Aftermaths {
       const { from, to, read, write } = one;
       // A write that was acknowledged during a split brain counts toward it, even if a read reveals the loss much later.
       const split = locate(write.completedAt, one);
-      if (write.completedAt <= (split.splitBrain?.to ?? -1)) return split;
+      if (one.wipe === undefined && write.completedAt <= (split.splitBrain?.to ?? -1)) return split;
       if (isSevere(one)) return locate(to, one);
       // A recent write is most likely lost in the next fault.
       const fault = faults.find(({ begunAt, endedAt }) => (endedAt ?? Infinity) >= from && begunAt <= read.invokedAt);
@@ -71,6 +73,7 @@ export class Aftermaths {
       this.#known.set(`${found.since} ${found.shard}`, { ...found, lost: stableFirst });
     }
     this.missed = { stale, lost };
+    this.#missedAt = new Map(lost.map(({ write, read }) => [write, read.called]));
   }
 
   #measure(since: number, shard: string | undefined, stale: readonly MissedWrite[]): Aftermath {
@@ -100,6 +103,13 @@ export class Aftermaths {
   of({ onset, shard, lost = [] }: Symptom): Aftermath {
     const isOwn = ({ write }: MissedWrite): boolean => lost.some(({ id }) => id === write.id);
     return (lost.length > 0 ? this.all.find((one) => one.lost.some(isOwn)) : undefined) ?? this.at(onset, shard);
+  }
+
+  /** Whether the aftermath has only stale reads that reveal the lost writes of another one. */
+  onlyRevealsLosses({ stale, lost }: Aftermath): boolean {
+    return (
+      lost.length === 0 && stale.every(({ read, write }) => read.called >= (this.#missedAt.get(write) ?? Infinity))
+    );
   }
 
   get all(): readonly Aftermath[] {

@@ -252,7 +252,9 @@ function collectGroups(failures: Failures, { operationsOn, shards, aftermaths }:
   const isLinearizable = !violatedClaims.some(({ model }) => model === 'linearizable');
   const derived = isLinearizable
     ? []
-    : aftermaths.all.flatMap((one) => toSymptom(one) ?? []).map((one): Group => [one]);
+    : aftermaths.all
+        .flatMap((one) => (aftermaths.onlyRevealsLosses(one) ? [] : (toSymptom(one) ?? [])))
+        .map((one): Group => [one]);
   // In a shrunk run, a stall or a durability finding does not outrank a violation, because the violation is the failure
   // that the run was shrunk for.
   const hasNoRecovery =

@@ -34,7 +34,7 @@ export function divideLosses(
     const shown = new Set(symptoms[0]?.lost?.map(({ id }) => id));
     const loss = aftermath?.lost.find(({ write }) => shown.has(write.id));
     if (loss === undefined) return { count: own.length, operations };
-    const { from, to, read, wasStable, wipe } = loss;
+    const { from, to, firstMiss: read = loss.read, wasStable, wipe } = loss;
     const missedOn = read.node === undefined ? {} : { missedOn: read.node };
     return {
       count: own.length,

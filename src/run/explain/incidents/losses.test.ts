@@ -3,6 +3,8 @@ import { nodeId } from '../../../core/ids.ts';
 import { between } from '../../../nemesis/grudge.ts';
 import { measureImpacts } from '../../judge/fault-impact.ts';
 import { type TimedEvent, call, fault, mark, timedHistory } from '../../testing/timed-history.ts';
+import { GroupHistory } from '../../judge/group-history.ts';
+import { Aftermaths } from './extent.ts';
 import { assessLosses } from './losses.ts';
 import { findMissedWrites } from './missed-writes.ts';
 
@@ -68,4 +70,13 @@ it('finds a wipe only if no key kept its value, however late it was written', ()
   const rest = [call(5, n1, 'read', 'a', 1), kill(1, 10), finalRead('a'), finalRead('b')];
   const wipe = (last: number | null) => analyze([...written, ...rest, finalRead('c', last)]).wipe;
   expect([wipe(null), wipe(1)]).toEqual([{ keys: 3, emptyKeys: 3 }, undefined]);
+});
+
+it('does not count the read that reveals a loss as a stale read after a later fault', () => {
+  const parts = [call(9.5, n1, 'write', 'a', 1), kill(1, 10), kill(2, 40), finalRead('a')];
+  const run = timedHistory(...parts, mark(90, { mark: 'phase', phase: 'final' }));
+  const missed = findMissedWrites(run.operations, run.marks, run.faults);
+  const aftermaths = new Aftermaths(missed, { ...run, leaders: [], shards: new GroupHistory([]) });
+  const shown = aftermaths.all.filter((one) => !aftermaths.onlyRevealsLosses(one));
+  expect(shown.map(({ since, lost }) => [since / 1e9, lost.length])).toEqual([[10, 1]]);
 });

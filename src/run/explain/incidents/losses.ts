@@ -17,6 +17,8 @@ export interface LostWrite extends MissedWrite, Interval {
   readonly wasStable?: true;
   /** Set if the write was lost in a wipe. The interval is then that of the wipe. */
   readonly wipe?: Wipe;
+  /** In a wipe, the first read that missed any of its writes. */
+  readonly firstMiss?: Operation;
 }
 
 /** Whether more was lost than the latest writes. */
@@ -41,8 +43,8 @@ const maxWipeChecks = 20;
 
 /**
  * Marks the stable writes, and the writes that were lost in a wipe. A wipe happened within the intersection of the
- * intervals of the stable writes. Another write counts toward it if its own interval includes all faults of that
- * intersection. The latest writes of a deposed primary, which were missed earlier, thus stay apart.
+ * intervals of the stable writes. Another write counts toward it if its own interval includes the start of the last
+ * fault in that intersection. The latest writes of a deposed primary, which were missed earlier, thus stay apart.
  */
 export function assessLosses(lost: readonly LostWrite[], context: LossContext): readonly LostWrite[] {
   const { faults, isFromDeposed } = context;
@@ -54,18 +56,18 @@ export function assessLosses(lost: readonly LostWrite[], context: LossContext): 
     return settledAt <= one.from && !isFromDeposed(one.write) ? { ...one, wasStable: true } : one;
   });
   const stable = marked.filter(({ wasStable }) => wasStable);
-  const wipes = intersect(stable.length > 0 ? stable : marked)
-    .slice(0, maxWipeChecks)
-    .flatMap(({ from, to }) => {
-      const latest = Math.max(from, faults.findLast(({ begunAt }) => begunAt <= to)?.begunAt ?? 0);
-      const overlapping = marked.filter((one) => one.from <= to && one.to >= from);
-      const wipe = findWipe({ from, to }, latest, overlapping, context.operations);
-      return wipe === undefined ? [] : { from, to, latest, wipe };
-    });
-  return marked.map((one) => {
-    const found = wipes.findLast(({ from, latest }) => one.from <= from && one.to >= latest);
-    return found === undefined ? one : { ...one, from: found.from, to: Math.min(one.to, found.to), wipe: found.wipe };
-  });
+  const wiped = new Map<LostWrite, LostWrite>();
+  for (const loss of intersect(stable.length > 0 ? stable : marked).slice(0, maxWipeChecks)) {
+    const latest = Math.max(loss.from, faults.findLast(({ begunAt }) => begunAt <= loss.to)?.begunAt ?? 0);
+    const overlapping = marked.filter(({ from, to }) => from <= loss.to && to >= loss.from);
+    const wipe = findWipe(loss, latest, overlapping, context.operations);
+    if (wipe === undefined) continue;
+    const members = overlapping.filter(({ from, to }) => from <= latest && to >= latest);
+    const from = members.reduce((last, one) => Math.max(last, one.from), loss.from);
+    const { to, read } = members.reduce((first, one) => (one.to < first.to ? one : first));
+    for (const one of members) wiped.set(one, { ...one, from, to, wipe, firstMiss: read });
+  }
+  return marked.map((one) => wiped.get(one) ?? one);
 }
 
 /** Divides intervals into as few overlapping sets as possible, and returns the intersection of each set. */
