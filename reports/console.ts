@@ -96,8 +96,8 @@ const verbatimRows: ReadonlySet<string> = new Set(['output', 'errors', 'by fault
 
 /**
  * Returns the rows that explain a failed run. They are limited so that the whole output takes at most eleven lines, not
- * counting the outage, a failure of another kind, thread stacks and the request. That total includes the verdict, the `report` and `repeat` rows, and the lines that the
- * command prints itself.
+ * counting the outage, a failure of another kind, thread stacks and the request. That total includes the verdict, the
+ * `report` and `repeat` rows, and the lines that the command prints itself.
  */
 function failureRows(run: RunReport): readonly Row[] {
   if (run.shrunk === undefined) return explanationRows(run, 6);
@@ -107,7 +107,7 @@ function failureRows(run: RunReport): readonly Row[] {
 
 /**
  * Says what happened in a failed run and why. The first incident gets at most `maxLines` lines, so its least important
- * rows may be dropped. The lost writes, the outage and a failure of another kind are never dropped.
+ * rows may be dropped. The `outage` and `also` rows are never dropped. Neither is `lost`, unless the run was shrunk.
  */
 export function explanationRows(run: RunReport, maxLines: number): readonly Row[] {
   const [first] = getIncidents(run);

@@ -34,7 +34,7 @@ function describeSeverity({ wipe, wasStable }: LostWrites): string {
   ].join(' ');
 }
 
-/** A loss within fewer nanoseconds than this gets no sentence about its interval, unless the data was stable. */
+/** A loss interval shorter than this, in nanoseconds, is reported only for stable data or a wipe. */
 const maxUncertainty = 1e9;
 
 /** Says between which times the incident's data disappeared, and what happened in between. */
@@ -55,10 +55,10 @@ function describeLossPeriod({ lostWrites, group }: Incident, run: RunReport): st
     (one) => one.state === 'down' && one.node === missedOn && one.to !== null && one.to >= from && one.to <= to,
   )?.to;
   return [
-    `The data was still there at ${formatElapsed(from)}, and was first missed at ${formatElapsed(to)}.`,
+    `The data was still there at ${formatElapsed(from)}, and was first found missing at ${formatElapsed(to)}.`,
     own.length === 0 ? none : `Active in between: ${quoteFaults(own)}.`,
     ...(typeof restartedAt === 'number'
-      ? [`${missedOn}, which missed it, had restarted by ${formatElapsed(restartedAt)}.`]
+      ? [`That read went to ${missedOn}, which had restarted by ${formatElapsed(restartedAt)}.`]
       : []),
   ].join(' ');
 }

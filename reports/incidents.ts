@@ -35,10 +35,10 @@ export function withObservedEnds(
 }
 
 /**
- * Returns when a fault held each of its nodes. A fault that is not on the timeline, such as a clock fault, holds all of
- * its nodes throughout.
+ * Returns when a fault affected each of its nodes. A fault that is not on the timeline, such as a clock fault, affects
+ * all of its nodes throughout.
  */
-export function getHeldNodes(
+export function getAffectedNodes(
   { id, nodes, begunAt, endedAt }: FaultReport,
   { disruptions = [] }: Pick<RunReport, 'disruptions'>,
 ): readonly Pick<Disruption, 'node' | 'from' | 'to'>[] {

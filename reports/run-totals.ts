@@ -7,7 +7,9 @@ import { describeFailure, quoteFaults } from './failure-summary.ts';
 import { formatGroupCounts } from './groups.ts';
 import { getIncidents, incidentTime, withObservedEnds } from './incidents.ts';
 
-/** Counts the lost writes of the run: `at least 684 acknowledged writes in the whole run, 678 of them in this incident`. */
+/**
+ * Counts the lost writes of the run: `at least 684 acknowledged writes in the whole run, 678 of them in this incident`.
+ */
 export function describeTotalLoss(run: RunReport): string | undefined {
   const [{ convergence }, incidents] = [run, getIncidents(run)];
   // Older reports have no total.
@@ -21,7 +23,8 @@ export function describeTotalLoss(run: RunReport): string | undefined {
 
 /**
  * The shortest outages that a summary mentions, in nanoseconds. Short outages are expected in protocols and programs,
- * whose faults often remove the majority. `open` applies to an outage that never ended, but is not the longest.
+ * whose faults often remove the majority. An outage that never ended comes first in the summary if it lasted at least
+ * `open`.
  */
 const minOutage = { store: 1e9, other: 20e9, open: 10e9 };
 
@@ -48,9 +51,9 @@ export function describeOutages(run: RunReport): string | undefined {
   return shown.flatMap((one) => describeOutage(one, run)).join(' ') || undefined;
 }
 
-/** Says how long the longer of two outages lasted, whether it ended, and which faults were active at its start. */
+/** Describes the total outage or the write outage: its length, whether it ended, and the faults during it. */
 function describeOutage({ all, writes }: Outages, run: RunReport): readonly string[] {
-  // Prefer the outage of all operations if it is most of the outage of writes.
+  // Prefer the total outage if it overlaps the write outage and is at least 80% as long.
   const outage = lengthOf(all) >= (overlap(all, writes) ? 0.8 : 1) * lengthOf(writes) ? all : writes;
   if (outage === undefined || lengthOf(outage) < (run.versions.store === undefined ? minOutage.other : minOutage.store))
     return [];
@@ -86,7 +89,7 @@ function describeOpenEnd(subject: 'operation' | 'write', to: number, faults: rea
 
 const maxListed = 3;
 
-/** If the run has both a violation and a finding, such as a crash, returns the worst of the kind that is not first. */
+/** Returns the worst finding, such as a crash, if the first incident is a violation, and vice versa. */
 function findOtherKind([first, ...others]: readonly Incident[]): Incident | undefined {
   return others.find(({ promised, models }) => promised && (models.length === 0) !== (first?.models.length === 0));
 }

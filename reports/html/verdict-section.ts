@@ -50,7 +50,11 @@ export function verdictSection(run: RunReport, history: readonly HistoryEvent[])
       sentence: named(describeFailure(incident)),
       notes: listNotes(incident, run).map(({ label, text }) => ({ label, text: named(text) })),
       evidence,
-      totals: listTotals(run).map(({ label, text }) => ({ label, text: named(text) })),
+      // A protocol or a program is debugged from its first incident, so its first screen shows nothing else.
+      totals: (run.versions.store === undefined ? [] : listTotals(run)).map(({ label, text }) => ({
+        label,
+        text: named(text),
+      })),
     });
   }
   const [divergence, reasons] = [findDivergence(run, undefined), getReasons(run)];

@@ -4,7 +4,9 @@
  */
 
 export interface WaitStatus {
-  /** A phrase that follows "waiting for" and the subject. Waits with the same phrase are reported together. */
+  /**
+   * Printed as `waiting for SUBJECT TEXT`. Waits with the same text are merged, and their subjects are listed together.
+   */
   readonly text: string;
   readonly subject?: string;
   /** Errors and advice. Each gets its own line, and is printed only once. */

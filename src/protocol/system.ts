@@ -619,7 +619,10 @@ export interface Violation {
   readonly anomaly?: string;
   /** Set if the missed write started after the last power loss, which therefore cannot have erased it. */
   readonly writtenAfterPowerLoss?: boolean;
-  /** Set if the lost data had existed for seconds while no fault was active. Replication lag hardly explains that. */
+  /**
+   * Set if the lost data had existed for seconds while no fault was active. Replication lag is unlikely to explain
+   * that.
+   */
   readonly lostStableData?: boolean;
   /** The most frequent error messages of the whole run. They may show that a setting is already on. */
   readonly errors?: readonly string[];

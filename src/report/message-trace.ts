@@ -15,7 +15,10 @@ export interface MessageTrace {
   readonly leftOut: number;
   /** At most 8 sentences, in time order. Older reports have up to 15. */
   readonly story: readonly StorySentence[];
-  /** When the story's network faults and thread stalls ceased to have an effect. Their `endedAt` also includes the check of the healing. */
+  /**
+   * When the story's network faults and thread stalls ceased to have an effect. Their `endedAt` also includes the check
+   * of the healing.
+   */
   readonly faultEnds?: readonly { readonly id: number; readonly at: number }[];
   /** Set if the nodes are the servers of a store. Their messages are TCP segments, and their roles are polled. */
   readonly isStore?: true;

@@ -43,8 +43,8 @@ export interface UnservingNodes {
   /** When the node last answered a call. Null if it never did. */
   readonly servedAt: number | null;
   /**
-   * The fault that probably stopped the node, chosen from the faults that hit it after it last answered a call. It is the
-   * first kill among them, or the first fault if none is a kill. If the node is silent and never served a call, the
+   * The fault that probably stopped the node, chosen from the faults that hit it after it last answered a call. It is
+   * the first kill among them, or the first fault if none is a kill. If the node is silent and never served a call, the
    * last kill of the node is used.
    */
   readonly fault: { readonly kind: string; readonly at: number } | null;

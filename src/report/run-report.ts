@@ -197,7 +197,7 @@ export interface Outages {
 
 /** A period in which the clients kept calling. It ends with a success, or when the clients stopped. */
 export interface Outage extends Interval {
-  /** Whether such a call succeeded at any later time. */
+  /** Whether an operation succeeded later. For a write outage, only writes count. */
   readonly hasEnded: boolean;
   /** The number of calls that started in the period, and failed or are indeterminate. */
   readonly failed: number;
@@ -481,8 +481,8 @@ export interface FaultImpact {
   /** The end of the measured period, or null for the end of the run. Missing in older reports. */
   readonly until?: number | null;
   /**
-   * The operations from the request for the fault until it had released its last node. `FaultReport.served` covers only
-   * the time in which the fault was confirmed. Missing in older reports.
+   * The operations from the request for the fault until it stopped affecting its last node. `FaultReport.served` covers
+   * only the time in which the fault was confirmed. Missing in older reports.
    */
   readonly served?: { readonly reads: Served; readonly writes: Served };
   /** The nodes that took over as leader, in order. */

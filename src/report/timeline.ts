@@ -1,6 +1,7 @@
 /**
  * The timeline of a run's nodes. It has two parts: the changes of each node's role, which include its downtime, and the
- * periods in which a fault held a node. Every sentence, table and picture takes the state of a node from here.
+ * periods in which a fault kept a node down, paused or cut off. Every sentence, table and picture takes the state of a
+ * node from here.
  */
 import type { RoleChange } from './incident.ts';
 
@@ -65,7 +66,10 @@ export function visibleRoles({ roles = [], disruptions = [] }: Partial<Timeline>
     });
 }
 
-/** Returns a function that gives the time at which a fault released its last node, or undefined if that is unknown. */
+/**
+ * Returns a function that gives the time at which a fault stopped affecting its last node, or undefined if that is
+ * unknown.
+ */
 export function releaseTimes(disruptions: readonly Disruption[]): (fault: number) => number | undefined {
   const times = new Map<number, number>();
   for (const { fault, to } of disruptions) times.set(fault, Math.max(times.get(fault) ?? 0, to ?? Infinity));

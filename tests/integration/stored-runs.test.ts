@@ -47,7 +47,7 @@ it('starts with the loss of all keys of Redis, although stale reads and a smalle
   expect(summary(await recheck('redis-ha-wipe'))).toMatchInlineSnapshot(`
     "✗ Redis violated linearizability: lost write. Every key was lost at once.
       incident    Process 52 read null from key k20 at node n2 (redis-redis-ha-server-1), although process 4's cas from 45 to 47 was acknowledged 66.6 s earlier.
-      context     The data was still there at 48 s, and was first missed at 109 s. Active in between: “partition n3 (primary) | n1 n2” and “kill n1 n2 (primary)”. n2, which missed it, had restarted by 64.4 s.
+      context     The data was still there at 48 s, and was first found missing at 109 s. Active in between: “partition n3 (primary) | n1 n2” and “kill n1 n2 (primary)”. That read went to n2, which had restarted by 64.4 s.
       extent      All 25 keys that had been written were found empty. The loss is not limited to the latest writes: it includes data that had lasted for seconds while no fault was active.
       lost        at least 684 acknowledged writes in the whole run, 637 of them in this incident
       hint        If a node restarts with missing data and then acts as primary, the replicas copy that state. Check that its data survives a restart, or that it rejoins as a replica. (not verified)

@@ -1,4 +1,6 @@
-/** Reports agree with their histories, and each check notices a report that does not. The extended tests have more runs. */
+/**
+ * Reports agree with their histories, and each check notices a report that does not. The extended tests have more runs.
+ */
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { LostWrites } from '../../src/report/incident.ts';

@@ -1,6 +1,6 @@
 /**
- * The facts of a run that its history and node logs record directly. This file and contradictions.ts must not import the
- * code that judges or explains a run, or they would repeat its mistakes.
+ * The facts of a run that its history and node logs record directly. This file and contradictions.ts must not import
+ * the code that judges or explains a run, or they would repeat its mistakes.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -143,7 +143,8 @@ export function shownValue(call: Call): unknown {
 
 /**
  * Returns a node's statements from the most detailed source that the run has: its log, its `role` or `groups` marks, or
- * else the `leader` marks. A `leader` mark says nothing about the other nodes, so they cannot be known to lead after it.
+ * else the `leader` marks. A `leader` mark says nothing about the other nodes, so they cannot be known to lead after
+ * it.
  */
 export function listStatements({ roleLines, marks }: Facts, node: string, group?: string): readonly Statement[] {
   const logged = roleLines.filter((line) => line.node === node);

@@ -14,7 +14,7 @@ import { formatTime } from '../../../src/core/time-format.ts';
 import type { Incident, RoleChange, Interval, Evidence } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
 import { visibleRoles } from '../../../src/report/timeline.ts';
-import { getHeldNodes, getIncidentFaults } from '../../incidents.ts';
+import { getAffectedNodes, getIncidentFaults } from '../../incidents.ts';
 import { clip, faultName, formatValue, formatKey, serviceNamer } from '../../wording.ts';
 import { faultClass } from '../marks.ts';
 import { formatRole } from './context.ts';
@@ -141,7 +141,7 @@ function faultBand(fault: FaultReport, run: RunReport, drawn: Interval): FaultBa
     label: clip(printable(name), 59),
     starts,
     ends,
-    nodes: getHeldNodes(fault, run).map(({ node, from, to }) => ({
+    nodes: getAffectedNodes(fault, run).map(({ node, from, to }) => ({
       name: laneName(node),
       from: from / 1e9,
       to: (to ?? drawn.to) / 1e9,

@@ -56,7 +56,7 @@ export interface FaultBand extends Span {
   /** Whether the fault starts within the drawing. Likewise, `ends` is whether it ends within the drawing. */
   readonly starts: boolean;
   readonly ends: boolean;
-  /** The lane names of the affected nodes, and when the fault held each. A span may extend past the band. */
+  /** The lane names of the affected nodes, and when the fault affected each. A span may extend past the band. */
   readonly nodes: readonly (Span & { readonly name: string })[];
 }
 

@@ -12,7 +12,7 @@ import {
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { visibleRoles } from '../../../src/report/timeline.ts';
 import { formatOffset } from '../../clock-error.ts';
-import { getHeldNodes, getIncidents } from '../../incidents.ts';
+import { getAffectedNodes, getIncidents } from '../../incidents.ts';
 import { clip, serviceNamer } from '../../wording.ts';
 import { laneName } from '../incidents/node-lanes.ts';
 import { type Detail, type Diagram, type DiagramLane, type DiagramMessage, details, logTime } from './diagram.ts';
@@ -70,7 +70,7 @@ export function buildDiagram(run: RunReport, trace: MessageTrace, history: reado
   for (const fault of run.faults)
     timeline.addFault(
       fault,
-      getHeldNodes(fault, run).map(({ node }) => node),
+      getAffectedNodes(fault, run).map(({ node }) => node),
     );
   for (const node of run.plan.nodes.filter((one) => laneOf(one) > 0))
     timeline.addRoles(visibleRoles(run).filter((change) => change.node === node));

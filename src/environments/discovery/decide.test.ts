@@ -145,7 +145,7 @@ test('lists what each service does if none answers', () => {
     "error: The client works on no service after 300 s (startWithin):
       db1 listens on 5432, 8008 (on 5432, wrong password).
       db2 listens on no port that other containers can reach.
-    Check the client and its credentials. A read of a missing key must return null.
+    Fix the errors above, or check the client. A read of a missing key must return null.
     If the nodes form a cluster only after a manual step, such as rs.initiate() with docker exec, add that step as a job in a second file (--compose compose.yaml,init.yaml). If you use --services, add init:job to it.
       services:
         init:

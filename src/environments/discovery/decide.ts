@@ -163,7 +163,7 @@ function awaitFirstAnswer(survey: Survey): Decision {
   if (hasHope && quietFor < startWithin) return awaitServices(shown, false, hint);
   const lines = shown.map((one) => `  ${describe(one)}.\n`).join('');
   const advice = hasHope
-    ? 'Check the client and its credentials. A read of a missing key must return null.'
+    ? 'Fix the errors above, or check the client. A read of a missing key must return null.'
     : 'A node must keep running in the foreground. Check the commands of the services.';
   return {
     kind: 'error',

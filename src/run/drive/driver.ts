@@ -142,7 +142,10 @@ class Driver {
   readonly #pauses: PauseDetector;
   readonly #violations: ViolationWatch;
   #ticks = 0;
-  /** When the latest successful operation completed, and when the latest of any outcome did. */
+  /**
+   * When the last successful operation completed, and the last of all. Before any success, `ok` is the first
+   * completion.
+   */
   readonly #last = { ok: Infinity, any: 0 };
   #interrupted = false;
   #mustRecover = false;

@@ -9,7 +9,10 @@ export interface Progress {
   readonly active: readonly string[];
   /** Seconds remaining in the main phase. Infinity if a director ends that phase. */
   readonly left: number;
-  /** Set while no operation succeeds. `maxWait` is the number of seconds left for a recovery, and may be Infinity. */
+  /**
+   * Set once operations have failed for 3 s without a success, except while final reads are retried. `maxWait` is the
+   * number of seconds left for a recovery, and may be Infinity.
+   */
   readonly outage?: { readonly text: string; readonly maxWait: number } | undefined;
 }
 

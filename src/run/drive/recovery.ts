@@ -130,7 +130,10 @@ export const convergesWithin = (claims: readonly Pick<Claim, 'convergesWithin'>[
 
 /** How long to wait for replicas to agree if no claim guarantees it. The result is then only a statistic. */
 const unclaimedWait = seconds(1);
-/** The same for a store in real time, whose replica may first have to notice the healing and copy a snapshot. */
+/**
+ * How long to wait for a real store's replicas to agree if no claim guarantees it. A replica may first have to
+ * reconnect and copy a snapshot.
+ */
 export const realStoreWait: Duration = seconds(15);
 
 export const isRealStore = ({ system, plan }: Test): boolean =>

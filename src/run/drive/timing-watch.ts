@@ -103,14 +103,19 @@ export class TimingWatch implements Pacing {
     return this.#plan.value;
   }
 
-  /** A recovery allows for the time of a start, unless the only absent nodes have exited and will not start. */
+  /**
+   * The recovery deadline includes a node's startup time, unless every unresponsive node has exited and will not
+   * restart.
+   */
   get deadlines(): StoreTiming['deadlines'] {
     const { deadlines, current } = this.#timing;
     if (!this.hasLostNode || [...this.#absent.values()].includes('healed')) return deadlines;
     return { ...deadlines, recovery: deadlinesOf({ ...current, start: seconds(0) }).recovery };
   }
 
-  /** Whether a real node has exited and stays down. A simulation can afford to wait, and has its own checks for this. */
+  /**
+   * Whether a real node has exited and stays down. A simulation can afford to wait, and has its own checks for this.
+   */
   get hasLostNode(): boolean {
     return !traitsOf(this.#test.plan.environment).hasVirtualTime && [...this.#absent.values()].includes('exited');
   }

@@ -26,7 +26,9 @@ interface Gaps {
   readonly open: Outage | undefined;
 }
 
-/** A gap with fewer calls than `minCalls` counts only since the clients were last idle for `maxIdle` nanoseconds. */
+/**
+ * If a gap has fewer than `minCalls` calls, it starts after the clients' last pause of more than `maxIdle` nanoseconds.
+ */
 const [minCalls, maxIdle] = [3, 5e8];
 
 /** A store counts as failing once no call has succeeded for this many nanoseconds. */

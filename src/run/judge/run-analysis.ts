@@ -97,8 +97,13 @@ export async function analyze(
   const { notes: differences, ...differing } = reportDifference(test, marks, counted);
   const remarks = endedAtStall(plan, findings) ? [] : collectNotes(recording, injected, ending);
   const shrunk = findShrinkage(plan, end?.trace?.hash);
-  const { told, released, failedRestarts } = await tellRun(recording, checks, { findings, shrunk, readLogs }, limits);
-  const { incidents, outages } = told;
+  const { reportFields, impactInput, failedRestarts } = await explainRun(
+    recording,
+    checks,
+    { findings, shrunk, readLogs },
+    limits,
+  );
+  const { incidents, outages } = reportFields;
   const excused = [...excuses.notes, ...assumptionNotes(test, conditions, incidents, excuses.excused)];
   const notes = [
     ...new Set(models.flatMap(({ note }) => note ?? [])),
@@ -117,7 +122,7 @@ export async function analyze(
     ...identifyRun(recording),
     ...describeRepeat(recording),
     ...reportVerdict(verdict, coverage),
-    ...told,
+    ...reportFields,
     ...describeCluster(test, conditions, marks),
     ...(shrunk === undefined ? {} : { shrunk }),
     models: models.map((model) => ({ ...model, counterexamples: model.counterexamples.slice(0, maxCounterexamples) })),
@@ -130,7 +135,7 @@ export async function analyze(
     ...reportTiming(test, marks),
     ...figures,
     ...countOperations(operations, faults),
-    faults: reportFaults(test, faults, released, limits),
+    faults: reportFaults(test, faults, impactInput, limits),
     findings,
     ...(excuses.refusedToStart.length > 0 && { refusedToStart: excuses.refusedToStart }),
     ...reportVersions({ marks, faults }, recording.versions),
@@ -141,11 +146,8 @@ export async function analyze(
   };
 }
 
-/**
- * Works out what happened in the run. `told` has the fields of the report: the timeline, the incidents and the totals.
- * In `released`, each fault ends when the timeline says that it did.
- */
-async function tellRun(
+/** Builds the report's timeline, incidents and totals. In `impactInput`, each fault ends when the timeline says. */
+async function explainRun(
   { test, events, isIdle }: Recording,
   { injected, conditions, clocks, replicas, counted: { models } }: Awaited<ReturnType<typeof runChecks>>,
   found: Pick<Failures, 'findings' | 'shrunk' | 'readLogs'>,
@@ -173,8 +175,8 @@ async function tellRun(
   const outages = limits.onlyClaims === true ? undefined : measureOutages(operations, marks, events);
   const [roles, { disruptions }] = [nameRoles(timeline.roles, test.system.vocabulary), timeline];
   return {
-    told: { ...explained, roles, disruptions, ...(outages && { outages }), operationErrors: errors },
-    released: { operations, marks, faults, missed },
+    reportFields: { ...explained, roles, disruptions, ...(outages && { outages }), operationErrors: errors },
+    impactInput: { operations, marks, faults, missed },
     failedRestarts:
       test.system.kind === 'store' ? findFailedRestarts(found.findings, { ...timeline, operations, faults }) : [],
   };

@@ -83,7 +83,9 @@ export async function buildTimeline(input: TimelineInput): Promise<RunTimeline> 
   };
 }
 
-/** Ends each fault when it released its last node. The recorded end is when harness had confirmed the healing. */
+/**
+ * Ends each fault when it stopped affecting its last node. The recorded end is when harness had confirmed the healing.
+ */
 export function withReleases(faults: readonly LoggedFault[], { disruptions }: Timeline): readonly LoggedFault[] {
   const releasedAt = releaseTimes(disruptions);
   return faults.map((fault) => ({ ...fault, endedAt: releasedAt(fault.begin.id) ?? fault.endedAt }));
@@ -111,8 +113,8 @@ const byTime = (changes: readonly RoleChange[]): readonly RoleChange[] =>
   changes.toSorted((one, other) => one.at - other.at);
 
 /**
- * Returns the changes of leader. The role of a replaced leader becomes unknown. So does that of the last leader, from
- * the first of the calls that it failed until the end.
+ * Returns the leader changes. A replaced leader's role becomes unknown. If the last leader's calls fail until the end
+ * of the run, its role is unknown from the first of those calls.
  */
 function listTakeovers({ marks, operations }: TimelineInput): readonly RoleChange[] {
   let leader: RoleChange | undefined;
@@ -151,8 +153,8 @@ const hits = (fault: LoggedFault, node: string): boolean =>
  * Returns the part of a kill or a pause in which the node did not run. A node may still serve between the request for
  * the fault and its confirmation. After a graceful stop, it may run for all of that time.
  *
- * A client may bypass the node that it was given. An answer therefore ends the period before the healing only if the
- * node may have restarted by itself, as it may in a cluster that harness did not start.
+ * A call addressed to this node may have been served by another node. A success therefore ends the period early only
+ * if the node can restart by itself, as in a cluster that harness did not start.
  */
 function measure(logged: LoggedFault, nextAnswer: NextAnswer, environment: string): Period | undefined {
   const {

@@ -40,7 +40,7 @@ export interface PlacedFault {
   readonly fault: FaultBand;
   readonly left: number;
   readonly right: number;
-  /** The lanes of the affected nodes, each with the part of the band in which the fault held that node. */
+  /** The lanes of the affected nodes, each with the part of the band in which the fault affected that node. */
   readonly lanes: readonly (PlacedLane & { readonly left: number; readonly right: number })[];
 }
 

@@ -11,9 +11,9 @@ import type { RunControls } from '../../../run/drive/director.ts';
 import { claimedProperty } from '../../../run/judge/model-reports.ts';
 import { pause } from '../baseline.ts';
 import { CaseFaults } from './case-faults.ts';
-import type { Moment, PackedCase, Sighting } from './cases.ts';
+import type { Moment, PackedCase, Occurrence } from './cases.ts';
 import { type Steps, until } from './pacing.ts';
-import { type SentCall, SerialClients, type Wish } from './serial-clients.ts';
+import { type SentCall, SerialClients, type NextCall } from './serial-clients.ts';
 
 export interface BootPlan {
   readonly cases: readonly PackedCase[];
@@ -78,7 +78,7 @@ export class BootProgram {
   readonly faults: CaseFaults;
   readonly records: CaseRecord[] = [];
   /** The messages of the run that lists the sites. */
-  readonly sightings: Sighting[] = [];
+  readonly occurrences: Occurrence[] = [];
   /** The number of rounds since the last case. In the listing, it ends as the number of all rounds. */
   rounds = 0;
   readonly #controls: RunControls;
@@ -109,7 +109,7 @@ export class BootProgram {
     const moment = this.#moment;
     if (this.#plan.rounds !== null) this.faults.observe(message);
     else if (moment !== null && message.link !== null)
-      for (const site of message.sites) if (site.from !== testClients) this.sightings.push({ site, moment, message });
+      for (const site of message.sites) if (site.from !== testClients) this.occurrences.push({ site, moment, message });
   }
 
   *run(): Steps {
@@ -132,12 +132,12 @@ export class BootProgram {
     const known = new Set<string>();
     let lastNew = { rounds: 0, messages: 0 };
     const isComplete = (): boolean =>
-      this.rounds - lastNew.rounds >= listing.rounds && this.sightings.length - lastNew.messages >= listing.messages;
+      this.rounds - lastNew.rounds >= listing.rounds && this.occurrences.length - lastNew.messages >= listing.messages;
     while (!isComplete() && this.rounds * this.clients.functions.length < listing.maxCalls) {
-      const [size, from] = [known.size, this.sightings.length];
+      const [size, from] = [known.size, this.occurrences.length];
       yield* this.#attemptRound();
-      for (const { site } of this.sightings.slice(from)) known.add(site.id);
-      if (known.size > size) lastNew = { rounds: this.rounds, messages: this.sightings.length };
+      for (const { site } of this.occurrences.slice(from)) known.add(site.id);
+      if (known.size > size) lastNew = { rounds: this.rounds, messages: this.occurrences.length };
     }
     yield* this.#attempt('idle', [], this.#idle());
     if (this.#plan.listsReconnect === true) yield* this.#attempt('reconnect', [], this.#reconnect());
@@ -218,8 +218,8 @@ export class BootProgram {
     return isServed;
   }
 
-  *#call(wish: Wish): Steps<boolean> {
-    const sent = this.clients.call(wish);
+  *#call(request: NextCall): Steps<boolean> {
+    const sent = this.clients.call(request);
     if (sent === null) return false;
     this.#lastCall = sent;
     yield* until(() => sent.outcome !== null, Infinity);
@@ -256,10 +256,10 @@ export class BootProgram {
     yield nanoseconds(hold - end);
     const held = this.#lastCall?.call;
     const again = held === undefined ? [] : [{ f: held.f, value: held.value }];
-    const wishes = [...again, ...this.clients.functions.flatMap((f) => (f === held?.f ? [] : { f }))];
-    for (const wish of wishes) {
-      this.clients.call(wish);
-      yield nanoseconds(Math.floor(end / wishes.length));
+    const requests = [...again, ...this.clients.functions.flatMap((f) => (f === held?.f ? [] : { f }))];
+    for (const request of requests) {
+      this.clients.call(request);
+      yield nanoseconds(Math.floor(end / requests.length));
     }
   }
 

@@ -19,7 +19,7 @@ import { perform } from './pacing.ts';
 /** Whether the boot has checked the claims, and found no violation. */
 export const hasKeptClaims = ({ run }: Boot): boolean => hasCheckedClaims(seedResult(run, []));
 
-export interface Boot extends Pick<BootProgram, 'records' | 'sightings' | 'rounds'> {
+export interface Boot extends Pick<BootProgram, 'records' | 'occurrences' | 'rounds'> {
   readonly test: Test;
   readonly run: FinishedRun;
   /** The request that repeats the boot as a script. */
@@ -64,8 +64,8 @@ export async function runBoot(
   };
   const nemesis = faultsIn(script).length === 0 ? ['none'] : ['packets'];
   const timeLimit = Math.max(1, Math.ceil(inSeconds(script.end.at)));
-  const { records = [], sightings = [], rounds = 0 } = program ?? {};
+  const { records = [], occurrences = [], rounds = 0 } = program ?? {};
   const repeated = { ...request(), script, nemesis, timeLimit };
   const time = (performance.now() - startedAt) / 1000;
-  return { test: planned(), run, records, sightings, rounds, request: repeated, seconds: time };
+  return { test: planned(), run, records, occurrences, rounds, request: repeated, seconds: time };
 }

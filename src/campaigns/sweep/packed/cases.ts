@@ -29,7 +29,7 @@ import type { MessageTarget } from '../message-target.ts';
 export type Moment = 'first' | 'steady' | 'idle' | 'reconnect';
 
 /** One occurrence of a site. */
-export interface Sighting {
+export interface Occurrence {
   readonly site: SeenSite;
   readonly moment: Moment;
   readonly message: SentMessage;
@@ -57,19 +57,20 @@ export const hasNodeAsReceiver = ({ to, link }: SentMessage): boolean => to === 
 
 interface Listed {
   readonly test: Test;
-  readonly sightings: readonly Sighting[];
+  readonly occurrences: readonly Occurrence[];
   /** The wall-clock time of the run that listed the sites, and the number of its rounds of calls. */
   readonly seconds: number;
   readonly rounds: number;
 }
 
 /** Returns the cases with those first that are most likely to show a bug. */
-export function planPackedCases({ test, sightings, ...listed }: Listed): readonly PackedCase[] {
-  if (sightings.length === 0) throw new UsageError('The nodes sent no message over TCP, so there is nothing to sweep.');
+export function planPackedCases({ test, occurrences, ...listed }: Listed): readonly PackedCase[] {
+  if (occurrences.length === 0)
+    throw new UsageError('The nodes sent no message over TCP, so there is nothing to sweep.');
   const mayKill = survivalOf(test) !== 'nothing';
   const seconds = { boot: listed.seconds, round: listed.seconds / (listed.rounds + roundsPerBoot) };
   const common = { stage: 1, formerIds: [], moments: [], isDurable: false, seconds: 2 * seconds.round } as const;
-  const atSites = [...groupBy(sightings, ({ site }) => site.id).values()].flatMap((all): readonly PackedCase[] => {
+  const atSites = [...groupBy(occurrences, ({ site }) => site.id).values()].flatMap((all): readonly PackedCase[] => {
     const durable = all.filter(({ site }) => site.role === 'durable');
     const targets = durable.length > 0 ? durable : all;
     const later = [...new Set(targets.flatMap(({ moment }) => (moment === 'first' ? [] : moment)))];

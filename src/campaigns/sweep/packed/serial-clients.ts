@@ -17,7 +17,7 @@ export interface SentCall {
   outcome: Outcome | null;
 }
 
-export interface Wish {
+export interface NextCall {
   readonly f: string;
   /** The input to prefer, if the workload draws it at all. */
   readonly value?: Call['value'];
@@ -67,7 +67,7 @@ export class SerialClients implements Generator {
    * Makes a call that the workload generates. The serving nodes take turns. Returns null if no idle client can make such
    * a call now. Generators are immutable, so the calls that are drawn but not made have no effect.
    */
-  call({ f, value, repeat = 'never' }: Wish): SentCall | null {
+  call({ f, value, repeat = 'never' }: NextCall): SentCall | null {
     return this.#send((context) => {
       const home = this.servers[this.#turn++ % this.servers.length];
       const threads = context.free.toSorted((one, other) => Number(other.home === home) - Number(one.home === home));

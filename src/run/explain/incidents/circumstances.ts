@@ -30,8 +30,7 @@ const describeActive = (faults: readonly LoggedFault[], at: number): readonly st
   faults.filter(({ endedAt }) => endedAt === null || endedAt > at).flatMap((fault) => describeFault(fault, at) ?? []);
 
 /**
- * Limits a kill or a pause to the nodes that it held at time `at`, according to the timeline. Drops the fault if it held
- * none.
+ * Limits a kill or a pause to the nodes that it kept down or paused at time `at`. Drops the fault if there were none.
  */
 export const asOf = (
   faults: readonly LoggedFault[],

@@ -105,7 +105,7 @@ export class Aftermaths {
     return (lost.length > 0 ? this.all.find((one) => one.lost.some(isOwn)) : undefined) ?? this.at(onset, shard);
   }
 
-  /** Whether the aftermath has only stale reads that reveal the lost writes of another one. */
+  /** Whether its stale reads only reflect lost writes that are already attributed to another fault. */
   onlyRevealsLosses({ stale, lost }: Aftermath): boolean {
     return (
       lost.length === 0 && stale.every(({ read, write }) => read.called >= (this.#missedAt.get(write) ?? Infinity))

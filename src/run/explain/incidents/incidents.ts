@@ -470,7 +470,7 @@ function describeSymptom(
     return { sentence: `${summary.replace(/\.?$/, '.')} This happened ${circumstances}.`, summary, circumstances };
   }
   const own = faults.filter((fault) => affectsAny(involvedNodes(symptom), fault));
-  // Do not call the failing node down or paused. It has just crashed or answered, or else the client bypassed it.
+  // Do not describe the failing node as down or paused: either it was running, or another node served the call.
   const others = disruptions.filter(({ node }) => evidence.kind === 'replicas' || node !== symptom.nodes[0]);
   const holding = asOf(own, time, others);
   const circumstances = describeCircumstances(holding, time);

@@ -6,8 +6,8 @@ import type { GroupHistory } from '../../judge/group-history.ts';
 import type { Aftermath } from './extent.ts';
 import type { Symptom } from './symptoms.ts';
 
-/** The symptoms of one incident, starting with that of its evidence, and the aftermath that they belong to. */
-export interface Claimant {
+/** An incident's symptoms and their `Aftermath`. The first symptom supplies the incident's evidence. */
+export interface IncidentSymptoms {
   readonly symptoms: readonly Symptom[];
   readonly aftermath: Aftermath | undefined;
 }
@@ -16,13 +16,13 @@ const maxListed = 20;
 
 /** Returns each incident's share, and the total, which also counts the writes in `known`. No write is in two shares. */
 export function divideLosses(
-  claimants: readonly Claimant[],
+  incidents: readonly IncidentSymptoms[],
   known: readonly Operation[],
   shards: GroupHistory,
 ): { readonly shares: readonly (LostWrites | undefined)[]; readonly losses?: Losses } {
   const all = new Map(known.map((write) => [write.id, write]));
-  const assigned = new Set(claimants.flatMap(({ aftermath }) => aftermath?.lost.map(({ write }) => write.id) ?? []));
-  const shares = claimants.map(({ symptoms, aftermath }): LostWrites | undefined => {
+  const assigned = new Set(incidents.flatMap(({ aftermath }) => aftermath?.lost.map(({ write }) => write.id) ?? []));
+  const shares = incidents.map(({ symptoms, aftermath }): LostWrites | undefined => {
     const own = aftermath?.lost.map(({ write }) => write) ?? [];
     for (const write of symptoms.flatMap(({ lost = [] }) => lost)) {
       if (!assigned.has(write.id)) own.push(write);

@@ -11,7 +11,9 @@ import { hasWritten } from '../../judge/fault-reports.ts';
 import { valueId } from '../../judge/value-id.ts';
 import { type MissedWrite, valueWritten, valuesRead } from './stale-reads.ts';
 
-/** A write that no later read shows. It disappeared within the interval, and `read` is the first read that missed it. */
+/**
+ * A write that no later read shows. It disappeared within the interval, and `read` is the first read that missed it.
+ */
 export interface LostWrite extends MissedWrite, Interval {
   /** Set if the data was still seen after `settleTime` without any fault. */
   readonly wasStable?: true;
@@ -21,7 +23,7 @@ export interface LostWrite extends MissedWrite, Interval {
   readonly firstMiss?: Operation;
 }
 
-/** Whether more was lost than the latest writes. */
+/** Whether the write was stable, or was lost in a wipe. */
 export const isSevere = (loss: LostWrite | undefined): boolean => loss?.wasStable === true || loss?.wipe !== undefined;
 
 /** What is known about the replication group that lost the writes. */
@@ -42,9 +44,10 @@ const settleTime = 2e9;
 const maxWipeChecks = 20;
 
 /**
- * Marks the stable writes, and the writes that were lost in a wipe. A wipe happened within the intersection of the
- * intervals of the stable writes. Another write counts toward it if its own interval includes the start of the last
- * fault in that intersection. The latest writes of a deposed primary, which were missed earlier, thus stay apart.
+ * Marks the stable writes, and the writes that were lost in a wipe. A wipe lies in the intersection of the intervals of
+ * the stable writes, or of all lost writes if none is stable. A write belongs to the wipe if its interval includes the
+ * start of that intersection or, if later, of the last fault in it. This excludes a deposed primary's last writes,
+ * which were lost earlier.
  */
 export function assessLosses(lost: readonly LostWrite[], context: LossContext): readonly LostWrite[] {
   const { faults, isFromDeposed } = context;

@@ -124,9 +124,9 @@ interface Proof {
 }
 
 /**
- * Finds when the writes of a proof disappeared. A miss counts once its node no longer shows the data, if that node
- * served the write or the proof. A miss elsewhere counts only once no node shows the data, because that node may have
- * been a deposed primary that never had it.
+ * Finds the interval in which each write of `batch` was lost. On the node that served the write or `read`, a stale read
+ * marks the loss if that node never returns the value again. On other nodes, it does so only if no node returns the
+ * value again, because a deposed primary may never have had it.
  */
 function dateLosses({ read: proof, batch, misses }: Proof, evidence: Evidence): readonly LostWrite[] {
   const shown = [...new Set(batch.map(valueWritten))]

@@ -26,7 +26,7 @@ export function compareByHarm(
     if (!symptom.promised) return 'allowed';
     if (symptom.models.length === 0) return hasNoRecovery ? 'no recovery' : 'other finding';
     const { splitBrain, lost } = aftermaths.of(symptom);
-    // Only the derived symptom shows the first read that missed the stable data.
+    // Give this rank only to the symptom from `toSymptom`, because its evidence is a read that missed the stable data.
     if (symptom.isDerived === true && symptom.anomaly === lostWrite && isSevere(lost[0])) return 'lost stable data';
     return splitBrain !== undefined || changesData(symptom.anomaly) ? 'changed data' : 'wrong result';
   };

@@ -18,8 +18,9 @@ export interface Restart {
 }
 
 /**
- * A failure belongs to a restart for this many nanoseconds after it. A node is `running` once it has served a call or
- * reported a role again. It is `silent` if it had done so only before, and `unobserved` if it never has.
+ * The maximum time from a restart to a failure that is attributed to it, in nanoseconds. A node is `running` if it has
+ * served a call or reported a role since the restart, `silent` if it did so only before, and `unobserved` if it never
+ * did.
  */
 const maxDelay = { running: 2e9, silent: 60e9, unobserved: 5e9 };
 
