@@ -9,7 +9,7 @@ const mask = (output: string): string =>
     .replace(/\S*harness replay/, 'harness replay')
     .replace(/Seed \d+/, 'Seed N')
     .replace(/[\d.]+% of [\d,]+ operations/, 'N% of N operations')
-    .replace(/(?<=^ {2}(?:incident|context|key step|also) +)\S.*/gm, 'SENTENCE')
+    .replace(/(?<=^ {2}(?:incident|context|key step|others) +)\S.*/gm, 'SENTENCE')
     .replace(/Ran \d+ of 60 seeds in .*1 violated/, 'Ran N of 60 seeds in DURATION: 1 violated');
 
 it('prints the verdict once, then the incident and a replay command that reproduces the failure', async () => {
@@ -23,7 +23,7 @@ it('prints the verdict once, then the incident and a replay command that reprodu
       incident    SENTENCE
       key step    SENTENCE
       context     SENTENCE
-      also        SENTENCE
+      others      SENTENCE
       replay      harness replay store/raft-register-partition/TIME
       report      store/raft-register-partition/TIME/index.html
     Ran N of 60 seeds in DURATION: 1 violated; N% of N operations succeeded. Add --verbose for statistics."

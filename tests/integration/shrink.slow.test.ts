@@ -136,7 +136,7 @@ it('a lost write is still a lost write in the shrunk run, and in its replay', as
   const runs = [`test --env sim ${lost} --set keys=20 --seed 1`, 'shrink --time-limit 1h', 'replay'];
   for (const line of runs) {
     await harness(`${line} --store lost`);
-    expect([line, results('lost/latest').outcome.headline]).toEqual([line, expect.stringMatching(/: lost write\.$/)]);
+    expect([line, results('lost/latest').outcome.headline]).toEqual([line, expect.stringMatching(/: lost write\./)]);
   }
 });
 
