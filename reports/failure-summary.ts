@@ -22,7 +22,7 @@ function describeSeverity({ wipe, wasStable }: LostWrites): string {
   const { keys = 0, emptyKeys = 0 } = wipe ?? {};
   const wiped =
     keys === emptyKeys
-      ? `All ${formatCount(keys)} keys that had been written were found empty.`
+      ? `All ${formatCount(keys)} keys that had been written before were found empty.`
       : `${formatCount(emptyKeys)} of ${formatCount(keys)} keys were found empty, and none showed an earlier value again.`;
   return [
     ...(wipe === undefined ? [] : [wiped]),
@@ -55,7 +55,7 @@ function describeLossPeriod({ lostWrites, group }: Incident, run: RunReport): st
     (one) => one.state === 'down' && one.node === missedOn && one.to !== null && one.to >= from && one.to <= to,
   )?.to;
   return [
-    `The data was still there at ${formatElapsed(from)}, and was first found missing at ${formatElapsed(to)}.`,
+    `${wipe === undefined ? 'The data' : 'Some data'} was still there at ${formatElapsed(from)}, and was first found missing at ${formatElapsed(to)}.`,
     own.length === 0 ? none : `Active in between: ${quoteFaults(own)}.`,
     ...(typeof restartedAt === 'number'
       ? [`That read went to ${missedOn}, which had restarted by ${formatElapsed(restartedAt)}.`]
@@ -87,7 +87,7 @@ export function describeExtent(incident: Incident, run: RunReport): string | und
   const when = incident.lostWrites === undefined ? `for ${period}` : `from ${start}`;
   const share = absent === staleReads ? 'All' : formatCount(absent);
   return [
-    `${formatCount(staleReads)} reads of ${keys} ${incident.lostWrites === undefined ? 'were stale' : 'missed writes'}${nodes.length === 0 ? '' : ` at ${nodes.join(', ')}`}, ${when}.`,
+    `${incident.lostWrites === undefined ? '' : 'At least '}${formatCount(staleReads)} reads of ${keys} ${incident.lostWrites === undefined ? 'were stale' : 'missed writes'}${nodes.length === 0 ? '' : ` at ${nodes.join(', ')}`}, ${when}.`,
     ...(2 * absent > staleReads ? [`${share} of them said that the key was missing.`] : []),
     ...(otherNodes.length > 0 ? [`In that period, none was stale at ${otherNodes.join(', ')}.`] : []),
   ].join(' ');

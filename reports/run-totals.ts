@@ -17,7 +17,9 @@ export function describeTotalLoss(run: RunReport): string | undefined {
   const { count, byGroup }: Losses = run.losses ?? { count: Math.max(listed, convergence?.lost ?? 0) };
   if (count === 0) return undefined;
   const own = run.outcome.exitCode === 1 && incidents.length > 1 ? (incidents[0]?.lostWrites?.count ?? 0) : count;
-  const share = own === count || own === 0 ? '' : `, ${formatCount(own)} of them in this incident`;
+  // A wipe is charged with every write that it could have erased, although an earlier fault may have erased it first.
+  const bound = incidents[0]?.lostWrites?.wipe === undefined ? '' : 'up to ';
+  const share = own === count || own === 0 ? '' : `, ${bound}${formatCount(own)} of them in this incident`;
   return `at least ${pluralize(count, 'acknowledged write')}${own === count ? '' : ' in the whole run'}${formatGroupCounts(byGroup)}${share}`;
 }
 
@@ -99,7 +101,7 @@ export function describeOtherKind(run: RunReport): string | undefined {
   return other && describeFailure(other);
 }
 
-/** Names the remaining incidents: `2 more incidents: 47 writes lost at 56.8 s; stale read on n1 at 17 s`. */
+/** Names the remaining incidents: `2 more incidents: at least 47 writes lost at 56.8 s; stale read on n1 at 17 s`. */
 export function describeOtherIncidents(run: RunReport): string | undefined {
   const incidents = getIncidents(run);
   const rest = incidents.slice(1).filter((one) => one !== findOtherKind(incidents));
@@ -119,7 +121,7 @@ function nameIncident(incident: Incident): string {
     return `split brain of ${joinNames(splitBrain.sides.map(({ node }) => node))} from ${formatElapsed(splitBrain.from)} to ${formatElapsed(splitBrain.to)}`;
   if (lostWrites?.between !== undefined) {
     const [from, to] = [lostWrites.between.from, lostWrites.between.to].map((time) => formatElapsed(time));
-    return `${pluralize(lostWrites.count, 'write')} lost ${from === to ? `at ${to}` : `between ${from} and ${to}`}`;
+    return `at least ${pluralize(lostWrites.count, 'write')} lost ${from === to ? `at ${to}` : `between ${from} and ${to}`}`;
   }
   const where = nodes.length === 0 ? '' : ` on ${nodes.slice(0, maxListed).join(', ')}`;
   return `${anomaly}${promised ? '' : ' (which no claim forbids)'}${where} at ${formatElapsed(incidentTime(incident))}`;

@@ -47,11 +47,11 @@ it('starts with the loss of all keys of Redis, although stale reads and a smalle
   expect(summary(await recheck('redis-ha-wipe'))).toMatchInlineSnapshot(`
     "✗ Redis violated linearizability: lost write. Every key was lost at once.
       incident    Process 52 read null from key k20 at node n2 (redis-redis-ha-server-1), although process 4's cas from 45 to 47 was acknowledged 66.6 s earlier.
-      context     The data was still there at 48 s, and was first found missing at 109 s. Active in between: “partition n3 (primary) | n1 n2” and “kill n1 n2 (primary)”. That read went to n2, which had restarted by 64.4 s.
-      extent      All 25 keys that had been written were found empty. The loss is not limited to the latest writes: it includes data that had lasted for seconds while no fault was active.
-      lost        at least 684 acknowledged writes in the whole run, 637 of them in this incident
+      context     Some data was still there at 48 s, and was first found missing at 109 s. Active in between: “partition n3 (primary) | n1 n2” and “kill n1 n2 (primary)”. That read went to n2, which had restarted by 64.4 s.
+      extent      All 25 keys that had been written before were found empty. The loss is not limited to the latest writes: it includes data that had lasted for seconds while no fault was active.
+      lost        at least 684 acknowledged writes in the whole run, up to 637 of them in this incident
       hint        If a node restarts with missing data and then acts as primary, the replicas copy that state. Check that its data survives a restart, or that it rejoins as a replica. (not verified)
-      others      3 more incidents: 47 writes lost between 53.5 s and 56.8 s; stale read on n1 (redis-redis-ha-server-0) at 18.9 s; stale read on n1 at 25.6 s
+      others      3 more incidents: at least 47 writes lost between 53.5 s and 56.8 s; stale read on n1 (redis-redis-ha-server-0) at 18.9 s; stale read on n1 at 25.6 s
       outage      The longest outage lasted 25.1 s: no write succeeded from 58.1 s to 83.2 s. It started during “partition n3 (primary) | n1 n2” and “kill n1 n2 (primary)”. No operation at all succeeded from 58.1 s to 64.4 s."
   `);
 });
