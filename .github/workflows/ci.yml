@@ -44,7 +44,7 @@ jobs:
           node-version: 20
       # Simulated servers run in user namespaces, which Ubuntu restricts by default.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends etcd-server gdb golang-go
+      - run: sudo .ci/install-packages etcd-server gdb golang-go
       - run: npm ci
       - run: .ci/supervisor
 

@@ -175,8 +175,7 @@ jobs:
         with:
           node-version: 20
       - run: npm ci
-      # RUNLEVEL keeps the package from starting its service.
-      - run: sudo apt-get update -qq && sudo env RUNLEVEL=1 apt-get install -y -qq etcd-server
+      - run: sudo .ci/install-packages etcd-server
       # Simulated servers run in user namespaces, which Ubuntu restricts by default.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: ./bin/harness doctor --system etcd
