@@ -63,6 +63,22 @@ describe('the repository', () => {
     expect(random).toEqual(tests.filter((path) => path.endsWith('.random.test.ts')));
   });
 
+  it('names the same Node versions in its manifests and in its instructions', () => {
+    const [range, libraryRange] = ['package.json', 'knossos-ts/package.json'].map(
+      (path) => (JSON.parse(read(path)) as { engines: { node: string } }).engines.node,
+    );
+    expect(libraryRange).toBe(range);
+    const versions = `Node ${range?.match(/\d+\.\d+/g)?.join('+ or ')}+`;
+    const pages = [
+      'README.md',
+      'CONTRIBUTING.md',
+      'knossos-ts/README.md',
+      'docs/tutorial.md',
+      'docs/your-own-store.md',
+    ];
+    expect(pages.filter((page) => !read(page).includes(versions))).toEqual([]);
+  });
+
   it('keeps knossos-ts free of dependencies', () => {
     const library = JSON.parse(read('knossos-ts/package.json')) as object;
     const kinds = ['dependencies', 'peerDependencies', 'optionalDependencies', 'bundleDependencies'];

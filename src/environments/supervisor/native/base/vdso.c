@@ -48,7 +48,7 @@ typedef struct {
 } Image;
 
 #define FUNCTION(name, offset)                                                                                         \
-  { offsetof(Strings, name), ELF64_ST_INFO(STB_GLOBAL, STT_FUNC), STV_DEFAULT, 1, CODE_OFFSET + (offset), 0 }
+  {offsetof(Strings, name), ELF64_ST_INFO(STB_GLOBAL, STT_FUNC), STV_DEFAULT, 1, CODE_OFFSET + (offset), 0}
 
 static const Library library = {
     .header = {.e_ident = {ELFMAG0, ELFMAG1, ELFMAG2, ELFMAG3, ELFCLASS64, ELFDATA2LSB, EV_CURRENT},

@@ -156,7 +156,8 @@ bool on_disk_truncate(Thread *thread) {
   Entry entry;
   int file = -1;
   if (call_number(thread) == SYS_ftruncate) {
-    if ((file = disk_descriptor(thread, 0)) < 0) return false;
+    file = disk_descriptor(thread, 0);
+    if (file < 0) return false;
     entry.status = status_of(file);
   } else if (!disk_find(thread, -1, 0, true, &entry) || !entry.exists) {
     return false;

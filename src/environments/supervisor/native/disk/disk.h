@@ -58,7 +58,7 @@ typedef struct {
 } Entry;
 
 // Passed as an offset to mean the current file position.
-#define AT_POSITION ((off_t)-1)
+#define AT_POSITION ((off_t)(-1))
 // Passed as an inode to mean all files.
 #define ALL_FILES ((ino_t)0)
 

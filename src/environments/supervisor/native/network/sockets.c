@@ -22,7 +22,7 @@ Socket *socket_create(int family, int type) {
 void socket_remove(Socket *socket) {
   size_t index = 0;
   while (sockets[index] != socket) index++;
-  memmove(&sockets[index], &sockets[index + 1], (--socket_count - index) * sizeof(Socket *));
+  for (socket_count--; index < socket_count; index++) sockets[index] = sockets[index + 1];
   pair_close(&socket->pair, socket->error != 0);
 }
 

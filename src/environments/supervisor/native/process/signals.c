@@ -11,7 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define BIT(signal) ((uint64_t)1 << ((signal)-1))
+#define BIT(signal) ((uint64_t)1 << ((signal) - 1))
 #define IGNORED_BY_DEFAULT (BIT(SIGCHLD) | BIT(SIGCONT) | BIT(SIGURG) | BIT(SIGWINCH))
 
 enum { STATUS_BYTES = 8192 };
