@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { configDefaults, defineConfig } from 'vitest/config';
+import { bindImports } from './scripts/bind-imports.js';
 
 const knossos = fileURLToPath(new URL('./knossos-ts/src/index.ts', import.meta.url));
 
@@ -37,6 +38,7 @@ export default defineConfig(({ mode }) => {
     folders: string,
     { exclude = [], ...more }: { exclude?: string[]; [option: string]: unknown },
   ) => ({
+    plugins: [bindImports],
     resolve: { alias: { 'knossos-ts': knossos } },
     test: {
       name,

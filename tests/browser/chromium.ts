@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { type BrowserContext, type Page, chromium } from 'playwright-core';
 
-const names = ['chromium', 'chromium-browser', 'google-chrome'];
+/** The headless shell comes first, because it opens a page with a fraction of the full browser's work. */
+const names = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'];
 
-/** The first browser on the PATH; null if there is none. */
+/** The first of these browsers that is on the PATH; null if there is none. */
 export const executable: string | null =
-  (process.env['PATH'] ?? '')
-    .split(delimiter)
-    .flatMap((folder) => names.map((name) => join(folder, name)))
+  names
+    .flatMap((name) => (process.env['PATH'] ?? '').split(delimiter).map((folder) => join(folder, name)))
     .find((path) => existsSync(path)) ?? null;
 
 export const whyNoBrowser: string | null = executable === null ? 'Chromium is not on the PATH.' : null;

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { findNameUses } from './environment-names.ts';
-import { isTest, openCanaries, openSources } from './program.ts';
+import { isTest, loadSources, openCanaries } from './program.ts';
 
 const storedPlan = 'src/run/results/stored-plan.ts';
 
 describe('the engine and the reports', () => {
-  using program = openSources();
+  const program = loadSources();
   const uses = program.sources
     .filter(({ path }) => /^(src\/run|src\/report|reports)\//.test(path) && !isTest(path))
     .flatMap(findNameUses);

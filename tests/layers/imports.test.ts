@@ -1,5 +1,5 @@
-import { afterAll, describe, expect, it } from 'vitest';
-import { isTest, listFiles, openCanaries, openSources, type Source } from './program.ts';
+import { describe, expect, it } from 'vitest';
+import { isTest, listFiles, loadSources, openCanaries, type Source } from './program.ts';
 import { findReferences } from './references.ts';
 import { checkReference, findLayer, layers } from './rules.ts';
 
@@ -10,8 +10,7 @@ const findViolations = (sources: readonly Source[]): string[] =>
   });
 
 describe('the sources', () => {
-  const program = openSources();
-  afterAll(() => program[Symbol.dispose]());
+  const program = loadSources();
 
   it('import only what their layer allows', () => {
     expect(findViolations(program.sources)).toEqual([]);

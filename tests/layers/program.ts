@@ -29,8 +29,13 @@ export interface Program extends Disposable {
   errorsIn(path: string): readonly string[];
 }
 
-/** Opens every file that `npm run typecheck` compiles. */
-export const openSources = (): Program => open('tsconfig.json', {});
+let wholeProgram: Program | undefined;
+
+/**
+ * Returns every file that `npm run typecheck` compiles. Loading them takes seconds, so the tests of one process share
+ * them, and the compiler runs until that process exits.
+ */
+export const loadSources = (): Omit<Program, typeof Symbol.dispose> => (wholeProgram ??= open('tsconfig.json', {}));
 
 export interface Canary {
   readonly path: string;
@@ -64,14 +69,13 @@ export const openOverlay = (texts: readonly Canary[]): Program => {
 function open(config: string, overlay: { readonly [path: string]: string }): Program {
   const texts = new Map(Object.entries(overlay).map(([path, text]) => [root + path, text]));
   const folders = new Set([...texts.keys()].flatMap(missingParents));
-  const api = new API({
-    cwd: root,
-    fs: {
-      readFile: (file) => texts.get(file),
-      fileExists: (file) => texts.has(file) || undefined,
-      directoryExists: (folder) => folders.has(folder) || undefined,
-    },
-  });
+  const fs = {
+    readFile: (file: string) => texts.get(file),
+    fileExists: (file: string) => texts.has(file) || undefined,
+    directoryExists: (folder: string) => folders.has(folder) || undefined,
+  };
+  // With these callbacks, the compiler asks this process about every file, so they are left out if nothing is overlaid.
+  const api = new API({ cwd: root, ...(texts.size > 0 && { fs }) });
   const project = api.updateSnapshot({ openProject: root + config }).getProject(root + config);
   if (project === undefined) throw new Error(`The compiler did not open ${config}`);
   const { program, checker } = project;

@@ -1,10 +1,9 @@
-import { afterAll, describe, expect, it } from 'vitest';
-import { openCanaries, openSources } from './program.ts';
+import { describe, expect, it } from 'vitest';
+import { loadSources, openCanaries } from './program.ts';
 import { findImpurities, isPure, pureLayers } from './purity.ts';
 
 describe('the pure layers', () => {
-  const program = openSources();
-  afterAll(() => program[Symbol.dispose]());
+  const program = loadSources();
 
   it('use no clock, randomness, timers or host APIs', () => {
     expect(findImpurities(program)).toEqual([]);

@@ -1,8 +1,8 @@
 import { constants, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { isExportAssignment, isExportSpecifier, ModifierFlags, SyntaxKind, type Node } from 'typescript/unstable/ast';
-import { afterAll, describe, expect, it } from 'vitest';
-import { isTest, listFiles, openCanaries, openSources, root, type Source } from './program.ts';
+import { describe, expect, it } from 'vitest';
+import { isTest, listFiles, loadSources, openCanaries, root, type Source } from './program.ts';
 
 interface LockEntry {
   readonly resolved?: string;
@@ -87,8 +87,7 @@ describe('the repository', () => {
 });
 
 describe('the files', () => {
-  const program = openSources();
-  afterAll(() => program[Symbol.dispose]());
+  const program = loadSources();
   const { sources } = program;
   const paths = sources.map(({ path }) => path);
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { openCanaries, openSources } from './program.ts';
+import { loadSources, openCanaries } from './program.ts';
 import { findOwnMatches, listNativeStrings } from './wording.ts';
 
 /** The files that may match harness's own sentences, each with its reason. */
@@ -18,7 +18,7 @@ const fieldExceptions: { readonly [path: string]: string } = {
 };
 
 describe("harness's own sentences", () => {
-  using program = openSources();
+  const program = loadSources();
   const matches = findOwnMatches(program.sources, listNativeStrings());
 
   it('are matched by no code, so that they can be reworded freely', () => {
