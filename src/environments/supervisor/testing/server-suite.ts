@@ -1,6 +1,6 @@
 /** The tests of what the supervisor provides to servers apart from sockets and the disk. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chownSync, copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -45,6 +45,24 @@ export function describeServers(runner: Runner): void {
 
       expect([outputs, existsSync(`${shared}.own`)]).toEqual([['a\n', 'a\na\n', 'a\n'], false]);
     });
+
+    it(
+      "reads but cannot change another user's private files, if root starts it",
+      needs(process.getuid?.() === 0 ? null : "Only root can change a folder's owner."),
+      () => {
+        const home = mkdtempSync(join(folder(), 'home-'));
+        writeFileSync(join(home, 'secret'), 'a\n', { mode: 0o600 });
+        for (const path of [home, join(home, 'secret')]) chownSync(path, 1000, 1000);
+        // Neither file capabilities nor capset may cost the server its access.
+        copyFileSync('/bin/cat', join(home, 'cat'));
+        const capability = "bytes.fromhex('01000002' + '00040000' + '00' * 12)";
+        const setCapability = `import os; os.setxattr('cat', 'security.capability', ${capability})`;
+        execFileSync('python3', ['-c', setCapability], { cwd: home });
+        const script = `cd "$0"; id -u; id -g; stat -c %u:%g secret; ./cat secret; setpriv --inh-caps=-all cat secret
+          /usr/bin/test -r secret && echo readable; rm -f secret 2>/dev/null || echo kept`;
+        expect(run(['/bin/sh', '-c', script, home]).stdout).toBe('1000\n1000\n1001000:1001000\na\na\nreadable\nkept\n');
+      },
+    );
 
     it('has its refused calls reported, except for the probes of runtimes', () => {
       const refusals = (...command: readonly string[]): readonly string[] => {

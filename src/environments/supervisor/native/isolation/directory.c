@@ -6,7 +6,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>
@@ -19,31 +18,7 @@
 #define FIXED_DIRECTORY PRIVATE_FOLDER "node"
 #define HOME_LINK PRIVATE_FOLDER "home"
 
-// The user and the group of a program that has a network.
-enum { SERVER_ID = 1000 };
-
 static bool has_namespaces;
-
-static bool write_file(const char *path, const char *text) {
-  int file = open(path, O_WRONLY | O_CLOEXEC);
-  if (file < 0) return false;
-  bool written = write(file, text, strlen(text)) >= 0;
-  close(file);
-  return written;
-}
-
-static bool map_id(const char *path, unsigned id) {
-  char line[32];
-  snprintf(line, sizeof line, "%u %u 1", root_is_enabled() ? 0 : network_is_enabled() ? SERVER_ID : id, id);
-  return write_file(path, line);
-}
-
-static bool enter_user_namespace(void) {
-  uid_t user = geteuid();
-  gid_t group = getegid();
-  return unshare(CLONE_NEWUSER | CLONE_NEWNS) == 0 && write_file("/proc/self/setgroups", "deny") &&
-         map_id("/proc/self/uid_map", user) && map_id("/proc/self/gid_map", group);
-}
 
 static void limit_capabilities(void) {
   for (int number = 0; prctl(PR_CAPBSET_READ, number) >= 0; number++)
@@ -53,18 +28,9 @@ static void limit_capabilities(void) {
   if (syscall(SYS_capset, &header, sets) != 0) fail("capset");
 }
 
-// Drops the supervisor's capabilities. The program must open the supervisor's descriptors in /proc, which is allowed
-// only if the supervisor has no capability that the program lacks.
-static bool drop_capabilities(void) {
-  if (geteuid() == 0) return true;
-  struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
-  struct __user_cap_data_struct none[_LINUX_CAPABILITY_U32S_3] = {{0}};
-  return syscall(SYS_capset, &header, none) == 0;
-}
-
 static bool enter_namespaces(void) {
-  if (!network_is_enabled()) return unshare(CLONE_NEWNS) == 0 || enter_user_namespace();
-  if (!enter_user_namespace() || unshare(CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWNET) != 0) return false;
+  if (!network_is_enabled()) return unshare(CLONE_NEWNS) == 0 || users_enter_namespace();
+  if (!users_enter_namespace() || unshare(CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWNET) != 0) return false;
   return network_configure();
 }
 
@@ -81,7 +47,7 @@ static bool rename_current_directory(void) {
 // process, because entering a namespace cannot be undone.
 void directory_probe(void) {
   pid_t pid = fork();
-  if (pid == 0) _exit(chdir("/usr") == 0 && rename_current_directory() && drop_capabilities() ? 0 : 1);
+  if (pid == 0) _exit(chdir("/usr") == 0 && rename_current_directory() && users_drop_capabilities() ? 0 : 1);
   int status = 0;
   has_namespaces = pid > 0 && waitpid(pid, &status, 0) == pid && status == 0;
 }
@@ -130,7 +96,7 @@ static void isolate_server(const char *directory) {
   temporary_mount();
   const char *home = getenv("HOME");
   if (symlink(home != NULL && home[0] == '/' ? home : "/nonexistent", HOME_LINK) != 0) fail("symlink");
-  if (!drop_capabilities()) fail("capset");
+  if (!users_drop_capabilities()) fail("capset");
 }
 
 void directory_enter(const char *directory, const char *program) {
@@ -140,6 +106,6 @@ void directory_enter(const char *directory, const char *program) {
     enter_image();
   else if (network_is_enabled())
     isolate_server(directory);
-  else if (has_namespaces && !would_hide_program && !(rename_current_directory() && drop_capabilities()))
+  else if (has_namespaces && !would_hide_program && !(rename_current_directory() && users_drop_capabilities()))
     fail("mount");
 }

@@ -58,6 +58,16 @@ bool network_configure(void);
 // replaced.
 const char *network_fixed_file(const char *path);
 
+// users.c
+
+// Enters a new user namespace and a new mount namespace.
+bool users_enter_namespace(void);
+// Whether the namespace also has the ids of other users and groups, which only root can map.
+bool users_are_all_mapped(void);
+// Limits the supervisor to the capabilities that the program will have. The program must open the supervisor's
+// descriptors in /proc, which is allowed only if the supervisor has no capability that the program lacks.
+bool users_drop_capabilities(void);
+
 // directory.c
 
 // An empty file system is mounted over this folder, so that the mount points created in it leave no trace on the
@@ -66,7 +76,7 @@ const char *network_fixed_file(const char *path);
 // The limits of a server's file systems in memory, which hold its POSIX shared memory and its files in /tmp.
 #define SERVER_MOUNT_OPTIONS "size=1g,nr_inodes=100k"
 
-// The capabilities that the supervisor and the server really have. See drop_capabilities for why they are the same.
+// The capabilities that the supervisor and a server in an image really have. See users_drop_capabilities.
 enum {
   CAPABILITIES = CAP_TO_MASK(CAP_CHOWN) | CAP_TO_MASK(CAP_DAC_OVERRIDE) | CAP_TO_MASK(CAP_FOWNER) |
                  CAP_TO_MASK(CAP_FSETID) | CAP_TO_MASK(CAP_KILL) | CAP_TO_MASK(CAP_SETGID) | CAP_TO_MASK(CAP_SETUID) |

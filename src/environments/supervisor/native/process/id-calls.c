@@ -86,7 +86,11 @@ static pid_t pass_id(Thread *thread, int index, size_t count) {
 // Handles capget and capset. A probe for the version has no id, and gets its answer in the header.
 void on_capabilities(Thread *thread) {
   struct __user_cap_header_struct header = {0};
-  if (memory_read(thread, argument(thread, 0), &header, sizeof header) && header.pid != 0) pass_id(thread, 0, 2);
+  // A server must not drop the capability that it shares with the supervisor. See users_drop_capabilities.
+  if (call_number(thread) == SYS_capset && network_is_enabled() && users_are_all_mapped())
+    call_return(thread, 0);
+  else if (memory_read(thread, argument(thread, 0), &header, sizeof header) && header.pid != 0)
+    pass_id(thread, 0, 2);
 }
 
 void on_set_owner(Thread *thread) {

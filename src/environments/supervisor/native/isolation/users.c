@@ -1,0 +1,118 @@
+// The user namespace: its ids, and the capabilities that a program keeps in it.
+//
+// A capability applies only to files whose owner and group are mapped (see user_namespaces(7)). If root mapped only
+// itself, it could no longer enter another user's home folder, where `sudo` usually finds harness and the store. So
+// root maps every id that it has, and a server keeps the capability to read any file.
+#include "isolation.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/securebits.h>
+#include <sched.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <sys/param.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum {
+  // The user and the group of a program that has a network.
+  SERVER_ID = 1000,
+  // Other ids are shifted by this amount, so that the usual ids stay invalid, as they are for an ordinary user.
+  ID_OFFSET = 1000000,
+  ALL_USERS = 1,
+  ALL_GROUPS = 2,
+  // Headers older than Linux 5.12 lack SYS_mount_setattr and AT_RECURSIVE.
+  MOUNT_SETATTR = 442,
+  RECURSIVE = 0x8000,
+};
+
+// A mask of ALL_USERS and ALL_GROUPS.
+static int mapped;
+
+static bool write_file(int folder, const char *name, const char *text, size_t length) {
+  int file = openat(folder, name, O_WRONLY | O_CLOEXEC);
+  if (file < 0) return false;
+  bool written = write(file, text, length) >= 0;
+  close(file);
+  return written;
+}
+
+// Adds a line that maps the ids from `first` up to, but not including, `end`.
+static void add_range(Buffer *map, uint64_t inside, uint64_t first, uint64_t end) {
+  char line[64];
+  if (first < end) buffer_append(map, line, snprintf(line, sizeof line, "%lu %lu %lu\n", inside, first, end - first));
+}
+
+// Writes a map with the id `own`, and with all other ids of `outer`, the map of the parent namespace, unless it is
+// null.
+static bool write_map(int process, const char *name, uint64_t own, FILE *outer) {
+  static Buffer map;
+  map.length = 0;
+  add_range(&map, root_is_enabled() ? 0 : network_is_enabled() ? SERVER_ID : own, own, own + 1);
+  for (uint64_t first = 0, count = 0; outer != NULL && fscanf(outer, "%lu %*u %lu", &first, &count) == 2;) {
+    uint64_t end = MIN(first + count, UINT32_MAX - ID_OFFSET);
+    add_range(&map, first + ID_OFFSET, first, MIN(end, own));
+    first = MAX(first, own + 1);
+    add_range(&map, first + ID_OFFSET, first, end);
+  }
+  return write_file(process, name, (const char *)map.bytes, map.length);
+}
+
+static bool create_namespace(int process) {
+  return unshare(CLONE_NEWUSER | CLONE_NEWNS) == 0 && write_file(process, "setgroups", "deny", strlen("deny"));
+}
+
+// Only a process outside the new namespace may map other ids than its own, so a child does that. It fails in a
+// container without CAP_SETUID and CAP_SETGID.
+static bool unshare_as_root(int process) {
+  int ends[2];
+  if (pipe(ends) != 0) return false;
+  pid_t pid = fork();
+  if (pid == 0) {
+    close(ends[1]);
+    if (read(ends[0], &(char){0}, 1) != 0) _exit(0);
+    _exit((write_map(process, "uid_map", geteuid(), fopen("/proc/self/uid_map", "r")) ? ALL_USERS : 0) |
+          (write_map(process, "gid_map", getegid(), fopen("/proc/self/gid_map", "r")) ? ALL_GROUPS : 0));
+  }
+  bool entered = pid > 0 && create_namespace(process);
+  close(ends[0]);
+  close(ends[1]);
+  int status = 0;
+  while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR) continue;
+  mapped = WEXITSTATUS(status);
+  return entered;
+}
+
+bool users_enter_namespace(void) {
+  uid_t user = geteuid();
+  gid_t group = getegid();
+  int process = open("/proc/self", O_PATH | O_CLOEXEC);
+  bool entered = (user == 0 ? unshare_as_root(process) : create_namespace(process)) &&
+                 (mapped & ALL_USERS || write_map(process, "uid_map", user, NULL)) &&
+                 (mapped & ALL_GROUPS || write_map(process, "gid_map", group, NULL));
+  if (process >= 0) close(process);
+  return entered;
+}
+
+bool users_are_all_mapped(void) { return mapped == (ALL_USERS | ALL_GROUPS); }
+
+bool users_drop_capabilities(void) {
+  if (geteuid() == 0) return true;
+  // CAP_DAC_OVERRIDE would also let a server change other users' files, such as the data of an installed service.
+  uint32_t kept = users_are_all_mapped() ? CAP_TO_MASK(CAP_DAC_READ_SEARCH) : 0;
+  if (kept != 0) {
+    // Without this bit, access(2) ignores the capability.
+    if (prctl(PR_SET_SECUREBITS, SECBIT_NO_SETUID_FIXUP) != 0) return false;
+    // Ignore file capabilities, because a program that has them would lose the ambient one.
+    const uint64_t attributes[4] = {MS_NOSUID};
+    syscall(MOUNT_SETATTR, AT_FDCWD, "/", RECURSIVE, attributes, sizeof attributes);
+  }
+  struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
+  struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {{kept, kept, kept}};
+  return syscall(SYS_capset, &header, sets) == 0 &&
+         (kept == 0 || prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, CAP_DAC_READ_SEARCH, 0, 0) == 0);
+}
