@@ -2,7 +2,7 @@
  * Runs every built-in store as local processes that share one network. Each run has its own network namespace, so that
  * all sockets in it belong to the run and a store that binds to all interfaces is not exposed.
  */
-import { chmodSync, copyFileSync, readFileSync } from 'node:fs';
+import { copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test, vi } from 'vitest';
@@ -19,8 +19,6 @@ const proxy = 'http://127.0.0.1:1';
 
 /** Runs a short test, sampling the listening sockets while the nodes are up. */
 async function observedRun(project: TempProject, ...flags: readonly string[]) {
-  // PostgreSQL and MariaDB switch to their own users.
-  chmodSync(project.folder, 0o755);
   const harness = [process.execPath, program, 'test', '--env', 'local', '--time-limit', '1', ...flags];
   const running = execa(
     'unshare',

@@ -117,7 +117,6 @@ test.each([
   { system: postgres, refusal: /password/ },
 ])('$system.name refuses a client without the password', async ({ system, refusal }) => {
   using project = new TempProject();
-  chmodSync(project.folder, 0o755);
   using connect = vi.spyOn(system, 'connect');
   await using cluster = await deploy(system, project);
   expect(cluster.findings()).toEqual([]);

@@ -1,5 +1,6 @@
 /** The configuration and start script of a MariaDB Galera node. */
 import type { StartedNode, StoreNode } from '../../../src/store-api/definition.ts';
+import { readAnyFolder } from '../private-folder.ts';
 
 /** Returns `host:port` with the port increased by `by`. */
 const offsetPort = (address: string, by: number): string =>
@@ -35,16 +36,21 @@ for folder in "$prefix"/lib*/galera* "$prefix"/lib* /usr/local/lib*/galera* /usr
   if [ -z "$WSREP_PROVIDER" ] && [ -f "$folder/libgalera_smm.so" ]; then WSREP_PROVIDER="$folder/libgalera_smm.so"; fi
 done
 [ -f "$WSREP_PROVIDER" ] || missing "the library \${WSREP_PROVIDER:-libgalera_smm.so} (WSREP_PROVIDER)"
-if [ "$(id -u)" = 0 ]; then chown -R mysql .; as=--user=mysql; fi
+run=
+if [ "$(id -u)" = 0 ]; then
+  chown -R mysql .
+  as=--user=mysql switch="setpriv --reuid mysql --regid $(id -g mysql) --clear-groups"
+  $switch test -x "$PWD" || run="$switch ${readAnyFolder}" as=
+fi
 if [ ! -d data/mysql ]; then
   (umask 077 && echo "flush privileges;
 create database harness;
 grant all on harness.* to harness identified by '$HARNESS_PASSWORD';" >account.sql)
-  mariadb-install-db --no-defaults $as --datadir="$PWD/data" --skip-test-db --extra-file=account.sql >/dev/null
+  $run mariadb-install-db --no-defaults $as --datadir="$PWD/data" --skip-test-db --extra-file=account.sql >/dev/null
   rm account.sql
 fi
 set -- --defaults-file="$PWD/my.cnf" --wsrep-provider="$WSREP_PROVIDER" $as "$@"
 # Recover the position from before the kill, so that the cluster can tell which nodes have different data.
-position=$(mariadbd "$@" --wsrep-recover --disable-log-error 2>&1 | sed -n 's/.*Recovered position: *//p' | tail -n 1)
-exec mariadbd "$@" \${position:+--wsrep-start-position="$position"}
+position=$($run mariadbd "$@" --wsrep-recover --disable-log-error 2>&1 | sed -n 's/.*Recovered position: *//p' | tail -n 1)
+exec $run mariadbd "$@" \${position:+--wsrep-start-position="$position"}
 `;

@@ -4,6 +4,7 @@ import { type Endpoint, translateAddress } from '../../../src/protocol/store-nod
 import type { StartedNode, StoreAddress, StoreNode } from '../../../src/store-api/definition.ts';
 import { execute, open } from '../../clients/postgres/connection.ts';
 import { isStartedByHarness, password, withVariables } from '../password.ts';
+import { readAnyFolder } from '../private-folder.ts';
 
 export function clientEndpoint({ client }: StoreNode): Endpoint {
   const [host = '', port] = client.split(':');
@@ -65,6 +66,7 @@ if [ "$(id -u)" = 0 ]; then
   owner=$(id -un postgres 2>/dev/null || echo nobody)
   chown -R $owner .
   as="setpriv --reuid $owner --regid $(id -g $owner) --clear-groups"
+  $as test -x "$PWD" || as="$as ${readAnyFolder}"
 fi
 # The node may crash at any time, so the folder counts only once it is complete and durable.
 if [ ! -d data ] || [ -e incomplete ]; then

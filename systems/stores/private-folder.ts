@@ -1,0 +1,6 @@
+/**
+ * The options of `setpriv` that let a server with its own user reach the node's folder. Under `sudo`, that folder is
+ * usually inside a home folder that other users may not enter.
+ */
+export const readAnyFolder =
+  '--inh-caps +dac_read_search --ambient-caps +dac_read_search --securebits +no_setuid_fixup';
