@@ -228,8 +228,9 @@ jobs:
       # Simulated servers run in user namespaces, which Ubuntu restricts by default.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # Needs root to install missing packages and to inject network faults. The cluster of the part "kubernetes" needs
-      # cgroup v1, which the runners lack. That part and the long part "machine" have jobs of their own.
-      - run: sudo env "PATH=$PATH" "SAMPLES=$SAMPLES" .ci/run --extended --except kubernetes machine
+      # cgroup v1, which the runners lack. That part and the long part "machine" have jobs of their own. The part
+      # "workflows" imitates these runners, so it is not needed on them.
+      - run: sudo env "PATH=$PATH" "SAMPLES=$SAMPLES" .ci/run --extended --except kubernetes machine workflows
 
   machine:
     name: containers as an ordinary user, with both image stores

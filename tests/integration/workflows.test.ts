@@ -73,13 +73,13 @@ test('every change is tested on each major version of Node that harness supports
   ]);
 });
 
-test('the nightly workflow runs every part of the extended checks, and gives the part "kubernetes" a cluster', () => {
+test('the nightly workflow runs every extended part but "workflows", and gives the part "kubernetes" a cluster', () => {
   const { extended, machine, kubernetes } = workflows.get(join(folder, 'nightly.yml'))?.jobs ?? {};
   const commands = [extended, machine, kubernetes].map((job) =>
     job?.steps.flatMap(({ run = '' }) => /\.ci\/run .*/.exec(run) ?? []),
   );
   expect(commands).toEqual([
-    ['.ci/run --extended --except kubernetes machine'],
+    ['.ci/run --extended --except kubernetes machine workflows'],
     ['.ci/run --extended machine'],
     ['.ci/run --extended kubernetes'],
   ]);

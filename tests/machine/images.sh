@@ -38,7 +38,7 @@ chroot debian sh -ec 'apt-get clean && apt-get update -qq
   id redis || useradd --system --uid 999 redis
   id postgres || useradd --system --uid 998 postgres
   mkdir -p /opt/emptied && touch /opt/emptied/file /etc/deleted'
-download "$out/packages" libfaketime iptables iproute2 gcc libc6-dev python3 gdb-minimal tini
+download "$out/packages" libfaketime iptables iproute2 gcc libc6-dev python3 gdb-minimal tini redis-server
 (cd "$out/packages" && dpkg-scanpackages . >Packages)
 
 # This layer points apt to the mirror. Its whiteouts delete a file of the base layer, and the contents of a folder.

@@ -64,7 +64,7 @@ up() {
   echo $! >"$MACHINE/pid"
   for _ in $(seq 180); do
     sleep 1
-    "$self" user 'docker info' >/dev/null 2>&1 || continue
+    "$self" root 'docker info' >/dev/null 2>&1 || continue
     cp "$here/push-images.js" "$root/srv/push-images.mjs"
     "$self" root 'node /srv/push-images.mjs /srv/images'
     return

@@ -13,6 +13,7 @@ const data = '/var/lib/postgresql/data';
 
 /** The images by name, which is also the name of their top layer. */
 const images = {
+  debian: { tags: ['bookworm-slim'], config: { Cmd: ['bash'] } },
   node: { tags: ['22-slim', '22-bookworm-slim'], config: { Entrypoint, Cmd: ['node'] } },
   etcd: { tags: ['3'], config: { Cmd: ['etcd'], ExposedPorts: { '2379/tcp': {}, '2380/tcp': {} } } },
   redis: {
@@ -74,7 +75,9 @@ async function pushManifest(repository, type, content, tag) {
 for (const [name, { tags, config: settings }] of Object.entries(images)) {
   const repository = `http://127.0.0.1:5000/v2/library/${name}`;
   if (await exists(`${repository}/manifests/${tags.at(-1)}`, mediaType('index.v1+json'))) continue;
-  const archives = ['debian', 'mirror', name].map((layer) => readFileSync(join(folder, `${layer}.tar.gz`)));
+  const archives = [...new Set(['debian', 'mirror', name])].map((layer) =>
+    readFileSync(join(folder, `${layer}.tar.gz`)),
+  );
   const layers = await Promise.all(archives.map((archive) => pushBlob(repository, 'layer.v1.tar+gzip', archive)));
   const created = '2025-01-01T00:00:00Z';
   const image = {

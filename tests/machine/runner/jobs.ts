@@ -1,0 +1,53 @@
+/** Lists the jobs of the workflows, and says how each one runs on the stand-in for a runner. */
+import type { Strings } from './workflow.ts';
+
+export interface JobCase {
+  readonly file: string;
+  readonly job: string;
+  /** The entry of the job's matrix to run. */
+  readonly matrix?: Strings;
+  /** Variables that shorten the job. They replace those of the workflow. */
+  readonly budgets?: Strings;
+  /** The beginnings of the names or commands of the steps to leave out. All other steps run. */
+  readonly omitted?: readonly string[];
+  /** For each artifact, a file that it must contain. */
+  readonly uploads?: Strings;
+}
+
+const [ci, nightly, release] = ['ci', 'nightly', 'release'].map((name) => `.github/workflows/${name}.yml`) as [
+  string,
+  string,
+  string,
+];
+const upload = 'actions/upload-artifact';
+const report = 'store/index.html';
+
+/** The shortest jobs come first. */
+export const jobCases: readonly JobCase[] = [
+  { file: nightly, job: 'plan' },
+  { file: nightly, job: 'extended', omitted: ['sudo env "PATH=$PATH" "SAMPLES=$SAMPLES" .ci/run'] },
+  { file: nightly, job: 'machine', omitted: ['sudo env "PATH=$PATH" .ci/run'] },
+  { file: nightly, job: 'random', omitted: ['npm run test:random'] },
+  { file: ci, job: 'arm64', omitted: ['.ci/supervisor'] },
+  { file: nightly, job: 'mongodb', omitted: ['sudo env "PATH=$PATH:$RUNNER_TEMP/mongodb/bin"', 'sudo chown', upload] },
+  {
+    file: release,
+    job: 'packages',
+    omitted: ['npm run check', 'npm test', '.ci/lint-packages', '.ci/installed', 'for tarball'],
+    uploads: { packages: 'harness-ts-' },
+  },
+  // The image of kind's machines is in a public registry.
+  { file: nightly, job: 'kubernetes', omitted: ['Start the cluster', '.ci/run'] },
+  { file: nightly, job: 'etcd', budgets: { SEARCH_TIME: '10s' }, uploads: { 'reports-simulated-etcd': report } },
+  { file: 'examples/ci/github.yml', job: 'nightly', uploads: { 'harness-runs': report } },
+  { file: nightly, job: 'stores', matrix: { store: 'redis-cluster' }, uploads: { 'reports-redis-cluster': report } },
+  {
+    file: nightly,
+    job: 'systems',
+    matrix: { system: 'quorum' },
+    budgets: { SEARCH_TIME: '5s', TIME_LIMIT: '15', SEEDS: '8' },
+    uploads: { 'reports-quorum': report },
+  },
+  { file: ci, job: 'tests', matrix: { node: '26' } },
+  { file: ci, job: 'everything' },
+];
