@@ -9,7 +9,9 @@ import { type Mark, markEvent, marksOf } from '../../results/marks.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
 import { faultLog } from '../../judge/fault-log.ts';
 import { buildTimeline } from '../../judge/timeline.ts';
+import { call, fault as timedFault, mark as timedMark, timedHistory } from '../../testing/timed-history.ts';
 import { type Failures, findIncidents as find, commonWindow, groupByOverlap, findIdleIntervals } from './incidents.ts';
+import { findMissedWrites } from './missed-writes.ts';
 import type { Symptom } from './symptoms.ts';
 
 const second = 1e9;
@@ -539,4 +541,49 @@ it.each([
     likelyCause: ({ writtenAfterPowerLoss }) => String(writtenAfterPowerLoss),
   });
   expect(incidents[0]?.likelyCause).toBe(expected);
+});
+
+/** n1 and n2 both lead during a partition, and miss each other's writes of `k`. A later kill loses the `lost` keys. */
+async function explainSplitBrainAndKill(lost: readonly string[]) {
+  const rounds = [11, 15, 19].flatMap((at) => [
+    call(at, 'n1', 'write', 'k', at),
+    call(at + 1, 'n2', 'read', 'k', at - 2),
+    call(at + 2, 'n2', 'write', 'k', at + 2),
+    call(at + 3, 'n1', 'read', 'k', at),
+  ]);
+  const values = { a: 1, b: 1, c: 1, k: 21 };
+  const run = timedHistory(
+    call(1, 'n2', 'write', 'k', 9),
+    timedFault(1, cut, 10, 30),
+    ...rounds,
+    ...['a', 'b', 'c'].map((key) => call(16.5, 'n2', 'write', key, 1)),
+    call(35, 'n2', 'read', 'k', 21),
+    timedFault(2, kill, 40, 41),
+    timedMark(50, { mark: 'phase', phase: 'final' }),
+    ...Object.entries(values).map(([key, value]) => call(51, 'n2', 'read', key, lost.includes(key) ? null : value)),
+  );
+  const found = { ...failures([], []), ...run, models: [violated([])] };
+  const roles = ['n1', 'n2'].map((node) => ({ at: 0, node, role: 'leader', term: null, leads: true }));
+  const timeline = { ...(await buildTimeline({ ...found, environment: 'sim' })), roles };
+  const { incidents } = await find({
+    ...found,
+    timeline,
+    missed: findMissedWrites(run.operations, run.marks, run.faults),
+  });
+  return incidents.map(({ splitBrain, lostWrites }) => ({
+    isSplitBrain: splitBrain !== undefined,
+    wipe: lostWrites?.wipe,
+    lost: lostWrites?.count,
+  }));
+}
+
+it('reports a wipe before an earlier split brain, and charges it with the writes of that split brain too', async () => {
+  expect(await explainSplitBrainAndKill(['a', 'b', 'c', 'k'])).toEqual([
+    { isSplitBrain: false, lost: 10, wipe: { keys: 4, emptyKeys: 4 } },
+    { isSplitBrain: true },
+  ]);
+});
+
+it('charges a split brain with the loss of its writes if no wipe follows it', async () => {
+  expect(await explainSplitBrainAndKill(['a', 'b'])).toEqual([{ isSplitBrain: true, lost: 2 }]);
 });
