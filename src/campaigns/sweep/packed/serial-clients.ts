@@ -6,6 +6,7 @@ import type { Generator, GeneratorContext, GeneratorEvent, GeneratorStep } from 
 import { isReadOnly } from '../../../protocol/key-value.ts';
 import type { Call, PlannedRepeat } from '../../../protocol/client.ts';
 import type { Outcome } from '../../../protocol/outcomes.ts';
+import { splitCall } from '../../../protocol/scans.ts';
 import type { RunControls } from '../../../run/drive/director.ts';
 import { servingNodes } from '../../../run/judge/recording.ts';
 import { workloadPlanOf } from '../../../run/plan/plan.ts';
@@ -43,7 +44,8 @@ export class SerialClients implements Generator {
   constructor(controls: RunControls) {
     const { workload, plan } = controls.test;
     this.#controls = controls;
-    this.#generator = workload.generator(workloadPlanOf(plan));
+    // With one client per node, a workload has no read-only clients. Those may return to the key of an earlier case.
+    this.#generator = workload.generator({ ...workloadPlanOf(plan), concurrency: plan.nodes.length });
     this.servers = servingNodes(controls.test);
     this.functions = workload
       .functions(plan.workloadOptions)
@@ -75,7 +77,7 @@ export class SerialClients implements Generator {
       for (let draw = 0; draw < maxDraws * threads.length; draw++) {
         const free = threads.slice(Math.floor(draw / maxDraws)).slice(0, 1);
         const step = this.#generator.next({ ...context, free, isUrgent: true, keyEpoch: this.#keyEpoch });
-        if (step.kind !== 'call' || step.call.f !== f) continue;
+        if (step.kind !== 'call' || splitCall(step.call)[0]?.f !== f) continue;
         const isPreferred = value === undefined || isDeepStrictEqual(step.call.value, value);
         if (isPreferred || found === undefined) found = step;
         if (isPreferred) break;
