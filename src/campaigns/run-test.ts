@@ -2,6 +2,7 @@
 import { type Identity, identifyRun } from '../../reports/rows/summary.ts';
 import { traitsOf } from '../core/environment-traits.ts';
 import { inSeconds } from '../core/time.ts';
+import type { Environment } from '../environments/environment.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import type { Progress } from '../run/drive/progress.ts';
 import { defaultCheckLimits } from '../run/judge/model-reports.ts';
@@ -26,6 +27,8 @@ export interface Setup extends Pick<RunSettings, 'onProgramLine' | 'keepData' | 
   readonly catalogue: Catalogue;
   readonly store: string;
   readonly observer: Observer;
+  /** Replaces the simulation in the unsaved runs of a sweep, so that tests need no supervisor. */
+  readonly standIn?: Environment | undefined;
 }
 
 /** Expands the request into a complete test with the given seed. */

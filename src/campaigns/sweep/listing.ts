@@ -80,7 +80,7 @@ export async function runListing(
     if (calls.length + messages.length === 0) startedAt = performance.now();
     list.push(item);
   };
-  const environment = listening(grace.cuttingOff, () => ({
+  const environment = listening(setup.standIn ?? grace.cuttingOff, () => ({
     onCall: listsCalls ? (call) => add(calls, call) : undefined,
     onMessage: listsMessages ? (message) => add(messages, message) : onMessage,
   }));

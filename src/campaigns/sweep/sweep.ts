@@ -43,10 +43,12 @@ export interface SweepResult {
   readonly seconds: number;
 }
 
+type SweepRequest = SweepOptions & Pick<Setup, 'standIn'> & { readonly list?: boolean | undefined };
+
 const noResults: SweepResults = { cases: [], planned: 0, isOutOfTime: false, stages: [] };
 
 export async function sweep(
-  options: SweepOptions & { readonly list?: boolean | undefined },
+  options: SweepRequest,
   definitions: Definitions,
   observer: Observer<SweepEvent>,
   signal: AbortSignal,
@@ -131,13 +133,13 @@ async function reportBaseline(
   return { ...result, shrunk };
 }
 
-function planSweep(options: SweepOptions, definitions: Definitions, observer: Observer<SweepEvent>) {
+function planSweep(options: SweepRequest, definitions: Definitions, observer: Observer<SweepEvent>) {
   const { catalogue } = definitions;
-  const { store = defaultResultsFolder, keepData } = options;
+  const { store = defaultResultsFolder, keepData, standIn } = options;
   const given = buildRequest(options, definitions, listReadySystems(catalogue));
   const system = catalogue.systems[given.system];
   const request = { ...given, nodeCount: given.nodeCount ?? system?.nodeCount ?? 3 };
-  const setup: SweepSetup = { request, chosen: simulated(), catalogue, store, keepData, observer };
+  const setup: SweepSetup = { request, chosen: simulated(), catalogue, store, keepData, observer, standIn };
   requireFolder(store, '--store');
   const test = planTest(setup, request.seed);
   if (options.kind === 'network' && test.system.kind !== 'store')
