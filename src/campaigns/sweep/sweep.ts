@@ -78,9 +78,9 @@ export async function sweep(
   const running = { setup, pool, jobs, findings, observer, failOn, isOutOfTime, signal };
   const runner = new StageRunner({ ...running, first: first.boot });
   const goesOn = await runner.run(plans, first.planLaterStages !== undefined);
-  const later = goesOn
-    ? await first.planLaterStages?.().catch((error: unknown) => runner.reportError(error))
-    : undefined;
+  // Ctrl-C rejects a run whose nodes are still starting. The results so far must be reported all the same.
+  const onError = (error: unknown): undefined => (signal.aborted ? undefined : runner.reportError(error));
+  const later = goesOn ? await first.planLaterStages?.().catch(onError) : undefined;
   if (later !== undefined && !signal.aborted) await runner.run(later, false);
   // The later stages of a network sweep have no list of cases unless they have started.
   const unlisted = first.boot === null || (later !== undefined && !signal.aborted) ? [] : stageNumbers.slice(1);
