@@ -63,7 +63,10 @@ class Host {
     };
     const plan = { selection, start: instant(seconds(100)), pace: pace === null ? undefined : seconds(pace) };
     this.scheduler = new StallScheduler(plan, this.context, this.random);
-    const log = (text: string): void => void this.log.push(`${Math.round(this.#now / 1e6) / 1e3} ${text}`);
+    const log = (text: string): void => {
+      if (this.log.length > 1000) throw new Error('The scheduler did not terminate.');
+      this.log.push(`${Math.round(this.#now / 1e6) / 1e3} ${text}`);
+    };
     const effects: Partial<ScheduleEffects> = {
       start: () => log('stall'),
       end: () => log('release'),
