@@ -3,16 +3,14 @@
  * correct, and survives every fault, unless a test makes a fault do harm.
  */
 import { tmpdir } from 'node:os';
-import { nemeses } from '../../../../nemeses/index.ts';
-import { invariants } from '../../../../workloads/invariants.ts';
-import { jobs } from '../../../../workloads/jobs.ts';
-import { register } from '../../../../workloads/register.ts';
+import { catalogue } from '../../../catalogue/built-in.ts';
 import { Interruption } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Json } from '../../../core/json.ts';
 import { type MessageEffect, type SeenSite, allConnections, toStoredSite } from '../../../core/messages.ts';
 import type { Observation } from '../../../core/observations.ts';
 import type { Random } from '../../../core/random.ts';
+import { jobFunctions } from '../../../core/service-functions.ts';
 import { type Cancel, milliseconds, seconds } from '../../../core/time.ts';
 import type { Cluster, Deployment, Environment, Finding, World } from '../../../environments/environment.ts';
 import { type Done, type Faults, type MessageFault, success } from '../../../environments/faults.ts';
@@ -221,14 +219,14 @@ const balance = {
   check: (total: number, { ok, indeterminate }: PastOperations) =>
     total >= ok.length && total <= ok.length + indeterminate.length,
 };
-const deposits = invariants.forSystem?.({
+const deposits = catalogue.workloads['invariants']?.forSystem?.({
   kind: 'service',
   own: { operations: { deposit: { input: (random: Random) => random.below(20) } }, invariants: { balance } },
 } as unknown as PublicSystem) as Workload;
 
 const workloads = {
   register: { model: 'linearizable', operations: ['read', 'write'], set: { cas: 0 } },
-  jobs: { model: 'exactly-once-jobs', operations: jobs.functions({}), set: { deadline: 4 } },
+  jobs: { model: 'exactly-once-jobs', operations: jobFunctions, set: { deadline: 4 } },
   invariants: { model: 'invariants', operations: deposits.functions({}), set: { deadline: 4 } },
 } as const;
 
@@ -274,9 +272,9 @@ export function fakeSetup({ workload = 'register', system, request, ...behavior 
     request: { system: 'shop', workload, set, nodeCount: 1, seed: 1, ...request },
     chosen: simulated(),
     catalogue: {
-      nemeses,
+      ...catalogue,
       systems: { shop: shop as unknown as StoreSystem },
-      workloads: { register, jobs, invariants: deposits },
+      workloads: { ...catalogue.workloads, invariants: deposits },
     },
     store: tmpdir(),
     observer: { emit: (event) => void (event.type === 'note' && notes.push(event.text)), writeReports: async () => {} },
