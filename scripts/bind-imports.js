@@ -3,13 +3,18 @@
  *
  * Vitest turns every use of an imported name into a call of a getter, which dominates the time of the simulator's and
  * the checkers' inner loops. This plugin reads the names once, when the module is loaded. That gives the same values,
- * because the project has no import cycles and exports no variables. A test can therefore spy on an object's method,
- * but not on a function that a module exports.
+ * because the project has no import cycles and never reassigns an export. A test can spy on an object's method, but
+ * not on a function that a module exports.
  */
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { parseSync } from 'rolldown/utils';
 
 export const bindImports = {
-  name: 'bind-imports',
+  // Vitest's cache knows a plugin only by its name, so the name must change with this file.
+  name: `bind-imports-${createHash('sha1')
+    .update(readFileSync(import.meta.filename))
+    .digest('hex')}`,
   enforce: /** @type {const} */ ('post'),
   /**
    * @param {string} code The module, already without its types.

@@ -27,7 +27,7 @@ export interface Setup extends Pick<RunSettings, 'onProgramLine' | 'keepData' | 
   readonly catalogue: Catalogue;
   readonly store: string;
   readonly observer: Observer;
-  /** Replaces the simulation in the unsaved runs of a sweep, so that tests need no supervisor. */
+  /** For tests: replaces the simulation in a sweep's unsaved runs, so that no supervisor is needed. */
   readonly standIn?: Environment | undefined;
 }
 

@@ -1,5 +1,5 @@
 /** Runs .ci/install-packages with an empty /usr/sbin of its own, and with stand-ins for apt-get and dpkg-query. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { lstatSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -38,7 +38,10 @@ const ownPolicy = 'echo "exit 0" >policy-rc.d && chmod 750 policy-rc.d';
 const refused = 'the policy answers 101 for: etcd';
 const restored = 'policy-rc.d -rwxr-x--- exit 0';
 
-describe('installing packages', needs(whyNoServers), () => {
+// On some distributions, the mount would hide /usr/bin too.
+const whyNot = whyNoServers ?? (lstatSync('/usr/sbin').isSymbolicLink() ? '/usr/sbin is a symbolic link.' : null);
+
+describe('installing packages', needs(whyNot), () => {
   it('installs only the missing packages, forbids their services, and leaves no policy behind', async () => {
     expect(await run('"$INSTALL" present removed etcd')).toEqual([
       'the policy answers 101 for: removed etcd',

@@ -1,6 +1,6 @@
 /**
- * Runs harness on the Node release with which the open range in `engines` starts, since the releases before it cannot
- * require an ES module. micromamba installs it from conda-forge.
+ * Runs harness on the oldest Node 22 that `engines` allows, since the releases before it cannot require an ES module.
+ * micromamba installs it from conda-forge.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -13,7 +13,7 @@ const withFewIds = `
 exec unshare --user sh -c 'until grep -q . /proc/self/uid_map; do sleep 0.01; done; exec "$@"' sh "$@"`;
 
 describe("root in another user's private home folder", needs(whyNoSudo ?? whyNoServers), () => {
-  it('gets the same run of a store as elsewhere, also with a partial id map', async () => {
+  it('gets the same run of a store as in a public folder, also with a partial id map', async () => {
     const flags = '--node-count 1 --concurrency 2 --rate 25 --time-limit 0.5 --nemesis none --seed 1';
     using plain = await projectWith('Python');
     const expected = await simulate(plain, flags);

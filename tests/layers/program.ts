@@ -74,7 +74,7 @@ function open(config: string, overlay: { readonly [path: string]: string }): Pro
     fileExists: (file: string) => texts.has(file) || undefined,
     directoryExists: (folder: string) => folders.has(folder) || undefined,
   };
-  // With these callbacks, the compiler asks this process about every file, so they are left out if nothing is overlaid.
+  // The callbacks cost a round trip per file, so pass them only if there is an overlay.
   const api = new API({ cwd: root, ...(texts.size > 0 && { fs }) });
   const project = api.updateSnapshot({ openProject: root + config }).getProject(root + config);
   if (project === undefined) throw new Error(`The compiler did not open ${config}`);

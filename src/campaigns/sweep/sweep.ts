@@ -78,7 +78,7 @@ export async function sweep(
   const running = { setup, pool, jobs, findings, observer, failOn, isOutOfTime, signal };
   const runner = new StageRunner({ ...running, first: first.boot });
   const goesOn = await runner.run(plans, first.planLaterStages !== undefined);
-  // Ctrl-C rejects a run whose nodes are still starting. The results so far must be reported all the same.
+  // If Ctrl-C arrives while nodes are starting, the run throws. Ignore that error, so that the results are reported.
   const onError = (error: unknown): undefined => (signal.aborted ? undefined : runner.reportError(error));
   const later = goesOn ? await first.planLaterStages?.().catch(onError) : undefined;
   if (later !== undefined && !signal.aborted) await runner.run(later, false);

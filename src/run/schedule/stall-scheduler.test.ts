@@ -14,7 +14,7 @@ const thread = { call: 'log', text: 'elected', functions: [] } as const;
 const stall: ThreadStall = { kind: 'pause', nodes: [n1], thread };
 const id = 1;
 
-/** Decides every chance as the test says, and records its probability. */
+/** A random source that returns what the test sets, and records each probability. */
 class FixedRandom extends RandomBase {
   readonly probabilities: number[] = [];
   isLucky = true;
@@ -145,7 +145,7 @@ describe('a stall with a pace of 10 s', () => {
     ['short', 1, 10],
     ['long', 0, 15],
     ['long', 1, 30],
-  ])('is short in one of five cases: a %s one with the draw %d lasts %d s', (length, draw, duration) => {
+  ])('is short with probability 0.2: a %s one with the draw %d lasts %d s', (length, draw, duration) => {
     const host = new Host({ nodes: [n1] });
     Object.assign(host.random, { isLucky: length === 'short', draw });
     expect(host.at(100).stall().at(200).log).toContain(`${100 + duration} release`);
@@ -165,7 +165,7 @@ describe('a stall with a pace of 10 s', () => {
     expect(steps.map((step) => step().scheduler.holdsBackOthers)).toEqual([false, true, true, false]);
   });
 
-  it('ends when the schedule stops, and no further one is awaited', () => {
+  it('ends when the schedule stops, and the scheduler waits for no further thread', () => {
     const host = new Host().at(100).stall();
     host.log.length = 0;
     host.at(101).stop().confirmRelease().at(200);
@@ -226,7 +226,7 @@ describe('a thread', () => {
     expect(accepted).toEqual([false, true]);
   });
 
-  it('may stall anywhere, in one of five cases, if the run has had no stall for six paces', () => {
+  it('may stall anywhere, with probability 0.2, if the run has had no stall for six paces', () => {
     const host = new Host().addFault(cut, 'n1');
     expect([host.at(159.999).offer({ idle: 0 }), host.at(160).offer({ idle: 0 })]).toEqual([false, true]);
     expect(host.random.probabilities).toEqual([0.2]);

@@ -40,7 +40,7 @@ run=
 if [ "$(id -u)" = 0 ]; then
   chown -R mysql .
   as=--user=mysql switch="setpriv --reuid mysql --regid $(id -g mysql) --clear-groups"
-  $switch test -x "$PWD" || run="$switch ${readAnyFolder}" as=
+  if $switch true 2>/dev/null && ! $switch test -x "$PWD"; then run="$switch ${readAnyFolder}" as=; fi
 fi
 if [ ! -d data/mysql ]; then
   (umask 077 && echo "flush privileges;

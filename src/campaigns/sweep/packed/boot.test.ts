@@ -156,7 +156,7 @@ describe('the boot that lists the sites', () => {
 });
 
 describe('a boot with keys', () => {
-  it('gives a read its fault on a new key, and a durable message on a used one, which it then writes again', async () => {
+  it('injects the fault of a read on a new key, and that of a durable message on a used key, which it rewrites', async () => {
     const result = await boot([caseAt(commit), caseAt(select)]);
     expect(tell(result)).toMatchInlineSnapshot(`
       "0.00 read k1
@@ -544,7 +544,7 @@ describe('a boot with jobs', () => {
     expect([listCases(result), countCalls(result, 'submit')]).toEqual([['reset commit (steady) unsettled'], 2]);
   });
 
-  it('does not use up a first use to test the next job, but ends with a job so that one has run', async () => {
+  it('skips the extra job while a case waits for a first use, but ends with a job so that one has run', async () => {
     const loses = { onFault: (_: string, service: { losses: number }) => (service.losses = 1) };
     const result = await bootJobs([caseAt(create, 'reset', 'first'), caseAt(create, 'kill', 'first')], loses);
     expect([listCases(result), countCalls(result, 'submit')]).toEqual([
@@ -564,7 +564,7 @@ describe('a boot with jobs', () => {
     expect(occurrences.filter(({ moment }) => moment === 'first')).toHaveLength(100);
   });
 
-  it('settles if the job of the case was refused, because no work is owed', async () => {
+  it('settles if the job of the case was refused, because a refused job need not run', async () => {
     const refuses = harmedBy('reset create', (service) => (service.refuses = ({ type }) => type === 'submit'));
     expect(listCases(await bootJobs([caseAt(create, 'reset', 'first')], refuses))).toEqual(['reset create (first)']);
   });

@@ -44,7 +44,8 @@ export class SerialClients implements Generator {
   constructor(controls: RunControls) {
     const { workload, plan } = controls.test;
     this.#controls = controls;
-    // With one client per node, a workload has no read-only clients. Those may return to the key of an earlier case.
+    // Tell the workload that it has one client per node, so that it reserves no read-only clients. They would read the
+    // previous case's key.
     this.#generator = workload.generator({ ...workloadPlanOf(plan), concurrency: plan.nodes.length });
     this.servers = servingNodes(controls.test);
     this.functions = workload

@@ -172,7 +172,7 @@ describe('a suspect', () => {
     expect([boots, outcomes.at(-1)]).toEqual([['c d', 'c', ...laterBoots], outcome]);
   });
 
-  it('is not taken for alike if the other one has passed on its own', async () => {
+  it('is not treated as a duplicate if the other one has passed on its own', async () => {
     const { boots, outcomes } = await runStage(plan('a b c'), { harm: { b: after('a', crashes), c: crashes } });
     expect([boots, outcomes]).toEqual([
       ['a b c', 'b', 'c'],
@@ -180,7 +180,7 @@ describe('a suspect', () => {
     ]);
   });
 
-  it('is not taken for alike if the service also stayed down for long after its crash', async () => {
+  it('is not treated as a duplicate if the service also stayed down for long after its crash', async () => {
     const recoversLate: Harm = (service) => {
       const end = service.world.now() + seconds(62.5);
       service.refuses = () => service.world.now() < end;
@@ -189,7 +189,7 @@ describe('a suspect', () => {
     expect((await runStage(plan('a b'), { harm: { a: crashes, b: recoversLate } })).boots).toEqual(['a b', 'a', 'b']);
   });
 
-  it('is not taken for alike after a crash in a boot that has also failed', async () => {
+  it('is not treated as a duplicate after a crash in a boot that has also failed', async () => {
     const harm = { a: crashes, b: (service: FakeService) => [crashes(service), exitsUnnoticed(service)] };
     expect(await runStage(plan('a b'), { harm })).toMatchObject({
       boots: ['a b', 'a', 'b'],

@@ -39,11 +39,11 @@ export const site = (id: string, more: Partial<SeenSite> = {}): SeenSite => ({
 
 export const select: SeenSite = site('select', { role: 'read' });
 export const commit: SeenSite = site('commit');
-/** Is sent in the first update of a key. */
+/** A message that is sent in the first update of a key. */
 export const create: SeenSite = site('create');
-/** Is sent in the first call after a reset of all connections. */
+/** A message that is sent in the first call after a reset of all connections. */
 export const login: SeenSite = site('login', { role: 'handshake' });
-/** Is sent after 5 s without a call. */
+/** A message that is sent after 5 s without a call. */
 export const ping: SeenSite = site('ping', { role: 'handshake' });
 
 export const caseAt = (at: SeenSite, effect: MessageEffect = 'reset', moment: Moment = 'steady'): PackedCase => ({

@@ -53,7 +53,7 @@ export function describeServers(runner: Runner): void {
         const home = mkdtempSync(join(folder(), 'home-'));
         writeFileSync(join(home, 'secret'), 'a\n', { mode: 0o600 });
         for (const path of [home, join(home, 'secret')]) chownSync(path, 1000, 1000);
-        // Neither file capabilities nor capset may cost the server its access.
+        // The server must keep its access after capset, and in a program that has file capabilities.
         copyFileSync('/bin/cat', join(home, 'cat'));
         const capability = "bytes.fromhex('01000002' + '00040000' + '00' * 12)";
         const setCapability = `import os; os.setxattr('cat', 'security.capability', ${capability})`;

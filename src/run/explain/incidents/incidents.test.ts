@@ -577,7 +577,7 @@ async function explainSplitBrainAndKill(lost: readonly string[]) {
   }));
 }
 
-it('reports a wipe before an earlier split brain, and charges it with the writes of that split brain too', async () => {
+it('reports a wipe before an earlier split brain, and attributes the lost writes of both to it', async () => {
   expect(await explainSplitBrainAndKill(['a', 'b', 'c', 'k'])).toEqual([
     { isSplitBrain: false, lost: 10, wipe: { keys: 4, emptyKeys: 4 } },
     { isSplitBrain: true },

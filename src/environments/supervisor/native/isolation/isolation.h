@@ -76,7 +76,7 @@ bool users_drop_capabilities(void);
 // The limits of a server's file systems in memory, which hold its POSIX shared memory and its files in /tmp.
 #define SERVER_MOUNT_OPTIONS "size=1g,nr_inodes=100k"
 
-// The capabilities that the supervisor and a server in an image really have. See users_drop_capabilities.
+// The real capabilities of the supervisor and of a server in an image. users_drop_capabilities says why they match.
 enum {
   CAPABILITIES = CAP_TO_MASK(CAP_CHOWN) | CAP_TO_MASK(CAP_DAC_OVERRIDE) | CAP_TO_MASK(CAP_FOWNER) |
                  CAP_TO_MASK(CAP_FSETID) | CAP_TO_MASK(CAP_KILL) | CAP_TO_MASK(CAP_SETGID) | CAP_TO_MASK(CAP_SETUID) |

@@ -11,7 +11,6 @@
 #include <sched.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/mount.h>
 #include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -21,12 +20,13 @@
 enum {
   // The user and the group of a program that has a network.
   SERVER_ID = 1000,
-  // Other ids are shifted by this amount, so that the usual ids stay invalid, as they are for an ordinary user.
+  // Other ids are shifted by this offset, so that the lower ids stay unmapped, as when an ordinary user runs harness.
   ID_OFFSET = 1000000,
   ALL_USERS = 1,
   ALL_GROUPS = 2,
-  // Headers older than Linux 5.12 lack SYS_mount_setattr and AT_RECURSIVE.
+  // Headers older than Linux 5.12 lack SYS_mount_setattr, MOUNT_ATTR_NOSUID and AT_RECURSIVE.
   MOUNT_SETATTR = 442,
+  NO_SET_UID = 2,
   RECURSIVE = 0x8000,
 };
 
@@ -47,8 +47,7 @@ static void add_range(Buffer *map, uint64_t inside, uint64_t first, uint64_t end
   if (first < end) buffer_append(map, line, snprintf(line, sizeof line, "%lu %lu %lu\n", inside, first, end - first));
 }
 
-// Writes a map with the id `own`, and with all other ids of `outer`, the map of the parent namespace, unless it is
-// null.
+// Writes an id map that contains `own`. If `outer`, the parent namespace's map, is not null, its other ids are added.
 static bool write_map(int process, const char *name, uint64_t own, FILE *outer) {
   static Buffer map;
   map.length = 0;
@@ -66,8 +65,8 @@ static bool create_namespace(int process) {
   return unshare(CLONE_NEWUSER | CLONE_NEWNS) == 0 && write_file(process, "setgroups", "deny", strlen("deny"));
 }
 
-// Only a process outside the new namespace may map other ids than its own, so a child does that. It fails in a
-// container without CAP_SETUID and CAP_SETGID.
+// Only a process in the parent namespace may map more than one id, so a child writes the maps. Without CAP_SETUID and
+// CAP_SETGID it cannot, and the caller then maps only root.
 static bool unshare_as_root(int process) {
   int ends[2];
   if (pipe(ends) != 0) return false;
@@ -107,8 +106,9 @@ bool users_drop_capabilities(void) {
   if (kept != 0) {
     // Without this bit, access(2) ignores the capability.
     if (prctl(PR_SET_SECUREBITS, SECBIT_NO_SETUID_FIXUP) != 0) return false;
-    // Ignore file capabilities, because a program that has them would lose the ambient one.
-    const uint64_t attributes[4] = {MS_NOSUID};
+    // Remount everything nosuid, which disables file capabilities. Executing a file that has them would clear the
+    // ambient set. The call fails before Linux 5.12, which matters only to such programs.
+    const uint64_t attributes[4] = {NO_SET_UID};
     syscall(MOUNT_SETATTR, AT_FDCWD, "/", RECURSIVE, attributes, sizeof attributes);
   }
   struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
