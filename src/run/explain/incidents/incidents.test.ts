@@ -130,6 +130,17 @@ it('reports stale reads of several keys on one node as a single incident', async
   ]);
 });
 
+it('finds a later offending operation of the first incident, even if the time limit has run out', async () => {
+  const first = stale(
+    operation('a', 'write', 1, 1, 1.1, 'n1'),
+    operation('a', 'write', 2, 4, 4.1, 'n2'),
+    operation('a', 'read', 1, 6, 6.1, 'n1'),
+  );
+  const others = [7, 8].map((at) => operation('a', 'read', 1, at, at + 0.1, 'n1'));
+  const { incidents } = await findIncidents({ ...failures([first], [], { others }), searchTime: 0 });
+  expect(incidents).toMatchObject([{ evidence: { impossible: first.impossible, alsoImpossible: [others[0]] } }]);
+});
+
 it('lists the kill before the first wrong read, not a later kill that preceded another read', async () => {
   const lost = (key: string, seenAt: number, wrongAt: number): Counterexample =>
     stale(

@@ -167,7 +167,7 @@ export async function findIncidents(failures: Failures): Promise<{
     log: excerpts[index]?.lines ?? [],
     logLeftOut: excerpts[index]?.leftOut ?? 0,
     ...(others.length === 0 ? {} : { keyLogs: others.flatMap((symptom) => keyLogs.get(symptom) ?? []) }),
-    evidence: withLaterViolations(incident.evidence, dataType, operationsOn, searchTime),
+    evidence: withLaterViolations(incident.evidence, dataType, operationsOn, searchTime, index === 0),
   }));
   return { incidents, missed, ...total };
 }
@@ -211,10 +211,17 @@ function withLaterViolations(
   model: DataTypeName | undefined,
   operationsOn: (key: Value) => readonly Operation[],
   milliseconds: number,
+  isFirst: boolean,
 ): Incident['evidence'] {
   if (evidence.kind !== 'key' || model === undefined) return evidence;
   const all = operationsOn(evidence.counterexample.key);
-  const others = new Set(impossibleOperations(all, { model, most: limits.others, milliseconds }));
+  const deadline = performance.now() + milliseconds;
+  let found = impossibleOperations(all, { model, most: limits.others, milliseconds });
+  // A busy machine can use up the time before it finds any further operation. The first incident then gets a second
+  // attempt, so that its report still shows that the violation was repeated.
+  if (isFirst && found.length < 2 && performance.now() >= deadline)
+    found = impossibleOperations(all, { model, most: 2, milliseconds: 2_000 });
+  const others = new Set(found);
   others.delete(evidence.impossible);
   return { ...evidence, alsoImpossible: all.filter(({ id }) => others.has(id)) };
 }
