@@ -119,11 +119,11 @@ describe('the images', needs(whyNoEngine), () => {
 });
 
 describe('harness doctor with an engine', needs(whyNoEngine), () => {
-  test('tries the faults on a trial node, and leaves nothing behind', async () => {
+  test('tries the faults on a trial node, and leaves nothing behind', async ({ signal }) => {
     const { usable, faults } = await dockerCapabilities({
       pull: 'never',
       progress: () => {},
-      signal: AbortSignal.timeout(50_000),
+      signal,
     });
     expect(usable).toBe(true);
     const possible = faults.filter(({ can }) => can).map(({ fault }) => fault);
