@@ -27,9 +27,14 @@ export const jobCases: readonly JobCase[] = [
   { file: nightly, job: 'plan' },
   { file: nightly, job: 'extended', omitted: ['sudo env "PATH=$PATH" "SAMPLES=$SAMPLES" .ci/run'] },
   { file: nightly, job: 'machine', omitted: ['sudo env "PATH=$PATH" .ci/run'] },
-  { file: nightly, job: 'random', omitted: ['npm run test:random'] },
-  { file: ci, job: 'arm64', omitted: ['.ci/supervisor'] },
-  { file: nightly, job: 'mongodb', omitted: ['sudo env "PATH=$PATH:$RUNNER_TEMP/mongodb/bin"', 'sudo chown', upload] },
+  // In the next three jobs, only omitted steps need `npm ci`, which is the same as in `plan`.
+  { file: nightly, job: 'random', omitted: ['npm ci', 'npm run test:random'] },
+  { file: ci, job: 'arm64', omitted: ['npm ci', '.ci/supervisor'] },
+  {
+    file: nightly,
+    job: 'mongodb',
+    omitted: ['npm ci', 'sudo env "PATH=$PATH:$RUNNER_TEMP/mongodb/bin"', 'sudo chown', upload],
+  },
   {
     file: release,
     job: 'packages',
