@@ -112,7 +112,7 @@ build_tools() {
 
 build_harness() {
   local addons
-  npm install --silent --global --prefix "$work/harness/usr/local" "${packages[@]}"
+  npm install --loglevel=error --global --prefix "$work/harness/usr/local" "${packages[@]}"
   mapfile -t addons < <(find "$work/harness" -name '*.node')
   copy_libraries harness "${addons[@]}"
   pack harness base node harness

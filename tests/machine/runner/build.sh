@@ -67,7 +67,9 @@ inside configure
 # The package sources may have certificates that only the host trusts.
 cp "${NODE_EXTRA_CA_CERTS:-/etc/ssl/certs/ca-certificates.crt}" "$root/etc/ssl/host.crt"
 cat "$root/etc/ssl/certs/ca-certificates.crt" >>"$root/etc/ssl/host.crt"
-printf 'registry=%s\ncafile=/etc/ssl/host.crt\nprefer-offline=true\n' "$(npm config get registry)" | tee "$root$tools"/node/{20,22,24,26}/etc/npmrc >/dev/null
+# npm ignores its global settings under --prefix, and the user's settings if a test changes HOME, so both are written.
+printf 'registry=%s\ncafile=/etc/ssl/host.crt\nprefer-offline=true\n' "$(npm config get registry)" |
+  tee "$root$tools"/node/{20,22,24,26}/etc/npmrc "$root"/{root,home/runner}/.npmrc >/dev/null
 echo 'ssl_verify: /etc/ssl/host.crt' | install -D -m 644 /dev/stdin "$root/etc/conda/.condarc"
 # Only the stand-in for setup-micromamba puts this program on the PATH.
 install -D "$(command -v micromamba)" "$root/srv/micromamba"
