@@ -13,7 +13,7 @@ tools=/opt/hostedtoolcache
 
 # Runs inside the new root folder.
 install_packages() {
-  # Ubuntu 24.04 lies between Debian 12 and 13. It has the release series of Debian 12 for these servers.
+  # Ubuntu 24.04 has the same major versions of these servers as Debian 12, so install them from there.
   sed -n '1s/ trixie / bookworm /p' /etc/apt/sources.list >/etc/apt/sources.list.d/bookworm.list
   printf 'Package: %s\nPin: release n=bookworm\nPin-Priority: %s\n\n' \
     'src:etcd src:redis src:mariadb src:galera-4' 990 '*' 100 >/etc/apt/preferences.d/bookworm
@@ -23,7 +23,7 @@ install_packages() {
   apt-get install -y -qq --no-install-recommends docker.io docker-cli docker-buildx docker-compose iptables \
     gcc-13 libc6-dev make clang-tidy-18 golang-1.24-go python3 chromium postgresql-17 \
     ca-certificates curl git iproute2 iputils-ping netbase openssl procps rsync sudo xz-utils
-  # The runner lacks these. machine.sh serves its mirrors with them.
+  # A real runner lacks these, but machine.sh needs them to serve its mirrors.
   apt-get install -y -qq --no-install-recommends busybox-static docker-registry
   apt-get clean
   rm /usr/sbin/policy-rc.d

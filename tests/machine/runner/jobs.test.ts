@@ -14,6 +14,11 @@ test('jobs.ts lists every job', () => {
   expect(jobCases.map(({ file, job }) => `${file} ${job}`).toSorted()).toEqual(jobs.toSorted());
 });
 
+test('each job has a folder of its own', () => {
+  const folders = ['base', 'gitlab', 'lint', 'npm', 'project', ...jobCases.map(({ job }) => job)];
+  expect([...new Set(folders)]).toEqual(folders);
+});
+
 test.for(jobCases)('each step of $job either runs or is omitted by name', ({ file, job, omitted = [] }) => {
   const steps = readWorkflow(file).jobs[job]?.steps ?? [];
   expect(() => steps.map(resolveStep)).not.toThrow();

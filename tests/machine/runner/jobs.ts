@@ -8,7 +8,7 @@ export interface JobCase {
   readonly matrix?: Strings;
   /** Variables that shorten the job. They replace those of the workflow. */
   readonly budgets?: Strings;
-  /** The beginnings of the names or commands of the steps to leave out. All other steps run. */
+  /** The steps to omit, each as a prefix of its name or command. All other steps run. */
   readonly omitted?: readonly string[];
   /** For each artifact, a file that it must contain. */
   readonly uploads?: Strings;
@@ -41,7 +41,7 @@ export const jobCases: readonly JobCase[] = [
     omitted: ['npm run check', 'npm test', '.ci/lint-packages', '.ci/installed', 'for tarball'],
     uploads: { packages: 'harness-ts-' },
   },
-  // The image of kind's machines is in a public registry.
+  // kind pulls its node image from a public registry, which the stand-in cannot reach.
   { file: nightly, job: 'kubernetes', omitted: ['Start the cluster', '.ci/run'] },
   { file: nightly, job: 'etcd', budgets: { SEARCH_TIME: '10s' }, uploads: { 'reports-simulated-etcd': report } },
   { file: 'examples/ci/github.yml', job: 'nightly', uploads: { 'harness-runs': report } },

@@ -12,7 +12,7 @@ import { checkout, expand, expandAll, expandMatrix, formatStep, isEnabled, readW
 const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as { version: string };
 const temp = '/home/runner/work/_temp';
 
-/** A workflow's first run, started by hand so that it has every job, on a tag so that it can be a release. */
+/** The `github` context: a manual run, which enables every job, on a version tag, which release.yml requires. */
 const github = {
   actions: 'true',
   event_name: 'workflow_dispatch',
@@ -88,7 +88,9 @@ export async function runJob(runner: Runner, jobCase: JobCase, repository: strin
   const path: string[] = [];
   for (const step of job.steps) {
     const title = formatStep(step);
-    if (!isEnabled(step, contexts) || omitted.some((start) => title.startsWith(start))) continue;
+    if (step.if === 'failure()' || omitted.some((start) => title.startsWith(start))) continue;
+    if (!isEnabled(step, contexts))
+      throw new Error(`The condition of the step "${title}" is false. Omit it in jobs.ts.`);
     const { script, inputs } = resolveStep(step);
     const variables = { ...env, ...expandAll({ ...step.env, ...inputs }, contexts), ...defaults };
     runner.note(title.replace(/\n.*/s, ''));

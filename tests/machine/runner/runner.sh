@@ -42,12 +42,12 @@ build() {
   [ -x "$folder/lint/bin/actionlint" ] ||
     micromamba create --quiet --yes --prefix "$folder/lint" --override-channels --channel conda-forge actionlint shellcheck
   [ -d "$folder/npm/_cacache" ] || fill_npm_cache
-  # The first start fills the registry, so that the copies need not.
+  # The first start fills the registry, so that each copy starts with the images.
   trap '"$machine" down' EXIT
   "$machine" up classic
 }
 
-# Copies the machine. Programs are replaced rather than changed in place, so hard links are enough for them.
+# Copies the machine. Packages replace files instead of editing them, so /usr, /opt and /srv can be hard links.
 create() {
   local path
   mkdir -p "$root"
@@ -107,7 +107,7 @@ start_step() {
   mapfile -t variables < <(grep -v '^#' /etc/environment)
   ulimit -s 16384
   ulimit -n 65536 2>/dev/null || ulimit -n hard
-  # Ubuntu restricts user namespaces until a step allows them. A process in a chroot may not create one either.
+  # Ubuntu restricts user namespaces until a step allows them. A chroot imitates that, because a process in one cannot create them.
   grep -qsx 0 /run/sysctl/kernel.apparmor_restrict_unprivileged_userns ||
     restrict=(unshare --mount --propagation slave sh -ec 'mount --rbind / /mnt; exec chroot /mnt "$@"' sh)
   exec "${restrict[@]}" setpriv --reuid=runner --regid=runner --init-groups \

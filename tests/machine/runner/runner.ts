@@ -7,10 +7,10 @@ import type { Strings } from './workflow.ts';
 /** The folder in which `runner.sh build` has run. */
 export const runnerFolder = process.env['HARNESS_TEST_RUNNER'] ?? '';
 export const whyNoRunner =
-  runnerFolder === '' ? 'The test needs the machines of tests/machine/runner/runner.sh.' : null;
+  runnerFolder === '' ? 'Run tests/machine/runner/runner.sh build, and set HARNESS_TEST_RUNNER to its folder.' : null;
 
 const script = join(import.meta.dirname, 'runner.sh');
-/** The longest step takes several times as long on a busy machine as on a real runner. */
+/** The timeout of a step. It is generous, because a busy machine is several times slower than a real runner. */
 export const maxStepMs = 2 * 3_600_000;
 
 export const quote = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
