@@ -13,7 +13,7 @@ import { parseSync } from 'rolldown/utils';
 export const bindImports = {
   // Vitest's cache knows a plugin only by its name, so the name must change with this file.
   name: `bind-imports-${createHash('sha1')
-    .update(readFileSync(import.meta.filename))
+    .update(readFileSync(new URL('./bind-imports.js', import.meta.url)))
     .digest('hex')}`,
   enforce: /** @type {const} */ ('post'),
   /**
