@@ -22,6 +22,8 @@ export interface Inspection {
    * cluster is one group.
    */
   readonly groups?: readonly GroupStatus[];
+  /** Set if harness answered in place of a node that gets only faults. The node's real role is unknown. */
+  readonly unasked?: boolean;
   /** See `NodeStatus.id`. */
   readonly memberId?: string;
   /** Whether the node never writes to its disk. Disk faults skip such a node, because they could not take effect. */

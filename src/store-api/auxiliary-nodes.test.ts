@@ -11,7 +11,7 @@ const ask = (nodes: AuxiliaryNodes, type: string) =>
 test('answers for a node that gets only faults, which is in no group', async () => {
   const nodes = new AuxiliaryNodes([node], { status });
   for (const type of ['ready', 'inspect', 'peek', 'after-restart'])
-    expect(await ask(nodes, type)).toMatchObject({ inspection: { groups: [] }, abstains: true });
+    expect(await ask(nodes, type)).toMatchObject({ inspection: { groups: [], unasked: true }, abstains: true });
   expect(ask(new AuxiliaryNodes([{ ...node, serves: true }], { status }), 'ready')).toBeUndefined();
 });
 

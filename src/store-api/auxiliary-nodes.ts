@@ -41,7 +41,7 @@ export class AuxiliaryNodes {
   answer(node: NodeId, type: string, endpoint: Endpoint): Promise<ResponseBody> | undefined {
     const own = this.#nodes[Number(node.slice(1)) - 1];
     if (own === undefined || own.serves || !type.startsWith('harness/') || type === 'harness/set-up') return undefined;
-    const inspection = this.#hasStatus ? { role: 'node', groups: [] } : { role: 'node' };
+    const inspection = this.#hasStatus ? { role: 'node', groups: [], unasked: true } : { role: 'node' };
     const reply = { type: `${type}_ok`, inspection, abstains: true };
     if (type === 'harness/ready') return (own.port === noPort ? Promise.resolve() : reach(endpoint)).then(() => reply);
     const isInspection = type === 'harness/inspect';

@@ -187,6 +187,26 @@ describe('a run', () => {
     expect(await findings({ ...leaderless, heal: () => ({ ok: false, error: 'still cut' }) })).toEqual([]);
   });
 
+  it('does not blame a cluster whose leader may be a node that gets only faults', async () => {
+    const test = fakeTest({ timeLimit: 3, nemesis: ['cut'], nemesisInterval: 1 });
+    const claims = (...given: Parameters<typeof test.system.claims>): readonly Claim[] =>
+      test.system.claims(...given).map((claim) => ({ ...claim, recoversWithin: seconds(9) }));
+    const { marks } = await driveTest(
+      { ...test, system: { ...test.system, claims } },
+      {
+        trace: { events: 0, hash: '' },
+        inspect: (node) => ({
+          ok: true,
+          value: node === 'n3' ? { role: 'node', groups: [], unasked: true } : { role: 'follower', term: 2 },
+        }),
+      },
+    );
+    expect(marks.filter(({ mark }) => mark === 'finding')).toEqual([]);
+    expect(marks.flatMap((mark) => (mark.mark === 'note' ? [mark.text] : []))).toEqual([
+      'The cluster did not recover in time: no node that reports its status leads term 2. The leader may be n3, which harness does not ask. List every node that can lead in --services, without ":faults".',
+    ]);
+  });
+
   it('starts as soon as all nodes respond if the system has no terms', async () => {
     const { marks } = await driveTest(fakeTest({ timeLimit: 1 }), {
       inspect: () => ({ ok: true, value: { role: 'replica' } }),

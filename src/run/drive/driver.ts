@@ -508,7 +508,13 @@ class Driver {
     const state = this.#watch.atRest(this.#test, this.#injector.corrupted);
     this.#hasRecovered = state.ready;
     if (state.ready || !late) return state.ready;
-    const { unsettled } = state;
+    const { unsettled, possibleLeaders } = state;
+    if (possibleLeaders !== undefined) {
+      // The store may be healthy, so it is not blamed. After the setup, the operations show whether it serves.
+      const hint = ` The leader may be ${possibleLeaders.join(' or ')}, which harness does not ask. List every node that can lead in --services, without ":faults".`;
+      if (phase === 'quiesce') this.#observe({ kind: 'not-ready', phase, why: state.why, hint });
+      return true;
+    }
     const { reportsRoles, advice } = capabilitiesOf(this.#test.system);
     const unshared = this.#writers?.isChecking === true ? " They were not seen to read each other's writes." : '';
     const hint = phase === 'setup' ? unshared + (this.#watch.hasUngroupedLeaders ? advice.groups : '') : '';

@@ -27,6 +27,8 @@ interface Unready {
   readonly nodes?: readonly NodeId[];
   /** Set if `nodes` did not respond. */
   readonly isSilent?: true;
+  /** Set if a term has no known leader, but harness does not ask these nodes for their status, so one of them may lead. */
+  readonly possibleLeaders?: readonly NodeId[];
 }
 
 type Readiness = { readonly ready: true } | ({ readonly ready: false; readonly unsettled?: Unsettled } & Unready);
@@ -127,13 +129,14 @@ export class LeaderWatch {
     const responded = this.#haveResponded(nodes);
     if (!responded.ready) return responded;
     const inspections = new Map(nodes.map((node) => [node, this.#inspections.get(node) as Inspection]));
+    const unasked = nodes.filter((node) => inspections.get(node)?.unasked === true);
     const groups = splitByGroup(inspections);
     for (const [name, members] of groups) {
-      const unready = explainUnready(members, !this.leaderless.has(name));
+      const unready = explainUnready(members, !this.leaderless.has(name), unasked);
       if (unready !== null) return { ready: false, ...unready, why: `in group ${name}, ${unready.why}` };
     }
-    const unready =
-      groups.size > 0 ? null : explainUnready(inspections, this.#leaders.size > 0 && this.leaderless.size === 0);
+    const needsLeader = this.#leaders.size > 0 && this.leaderless.size === 0;
+    const unready = groups.size > 0 ? null : explainUnready(inspections, needsLeader, unasked);
     return unready === null ? { ready: true } : { ready: false, ...unready };
   }
 
@@ -192,7 +195,11 @@ export class LeaderWatch {
 }
 
 /** Explains why the nodes of one group do not agree on a leader and a term. Returns null if they do. */
-function explainUnready(members: ReadonlyMap<NodeId, Inspection>, needsLeader: boolean): Unready | null {
+function explainUnready(
+  members: ReadonlyMap<NodeId, Inspection>,
+  needsLeader: boolean,
+  unasked: readonly NodeId[],
+): Unready | null {
   const terms = [...members.values()].flatMap(({ term }) => term ?? []);
   if (terms.length === 0) {
     const leaders = [...members].flatMap(([node, one]) => (isLeading(one) ? [node] : []));
@@ -203,6 +210,8 @@ function explainUnready(members: ReadonlyMap<NodeId, Inspection>, needsLeader: b
   const current = [...members].filter(([, { term }]) => term === highest);
   if (current.some(([, one]) => isLeading(one)))
     return current.length === terms.length ? null : { why: `not all nodes have reached term ${highest}` };
+  if (unasked.length > 0)
+    return { why: `no node that reports its status leads term ${highest}`, possibleLeaders: unasked };
   if (current.some(([, { active }]) => active !== false)) return { why: `term ${highest} has no leader` };
   const roles = current.map(([node, { role }]) => `${node} is ${role}`);
   const why = `the configuration of term ${highest} is not active (${roles.join(', ')})`;
