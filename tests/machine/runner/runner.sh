@@ -31,17 +31,20 @@ find_init() { pgrep --parent "$(cat "$MACHINE/pid")"; }
 
 # A real runner starts without a cache. Here, downloading the same packages for every job would take most of the time.
 fill_npm_cache() {
-  git clone --quiet --depth=1 "file://$here/../../.." "$folder/npm/checkout"
-  npm ci --silent --ignore-scripts --prefix "$folder/npm/checkout" --cache "$folder/npm"
-  rm -rf "$folder/npm/checkout"
-  chown -R 1001:1001 "$folder/npm"
+  local partial=$folder/npm.partial
+  rm -rf "$partial"
+  git clone --quiet --depth=1 "file://$here/../../.." "$partial/checkout"
+  npm ci --silent --ignore-scripts --prefix "$partial/checkout" --cache "$partial"
+  rm -rf "$partial/checkout"
+  chown -R 1001:1001 "$partial"
+  mv "$partial" "$folder/npm"
 }
 
 build() {
   "$here/build.sh" "$MACHINE"
   [ -x "$folder/lint/bin/actionlint" ] ||
     micromamba create --quiet --yes --prefix "$folder/lint" --override-channels --channel conda-forge actionlint shellcheck
-  [ -d "$folder/npm/_cacache" ] || fill_npm_cache
+  [ -d "$folder/npm" ] || fill_npm_cache
   # The first start fills the registry, so that each copy starts with the images.
   trap '"$machine" down' EXIT
   "$machine" up classic
