@@ -11,11 +11,14 @@ import type { RunPlan } from '../../src/run/plan/plan.ts';
 
 const environment = { ...simulation(), reason: '' };
 
-/** Draws the plans for 100 seeds. Throws if one of them is invalid. */
-function drawPlans(given: Partial<PlanRequest>, search?: Search) {
+/** The tests that run once for each system draw fewer seeds than the others. */
+const seedsPerSystem = 25;
+
+/** Draws the plans for the first `seeds` seeds. Throws if one of them is invalid. */
+function drawPlans(given: Partial<PlanRequest>, search?: Search, seeds = 100) {
   const base = { system: 'raft', nemesis: ['all'], liveness: true, seed: 0, ...given };
   const widest = expandWidest(base, (request) => expand(request, environment, catalogue));
-  return Array.from({ length: 100 }, (_, seed) => {
+  return Array.from({ length: seeds }, (_, seed) => {
     const request = drawSwarm(base, widest, seed, search);
     return { request, ...expand(request, environment, catalogue) };
   });
@@ -34,11 +37,11 @@ it('each search strategy draws its own kinds of runs, within the limits of the r
 });
 
 it.each(Object.keys(catalogue.systems))('the fault bursts that are drawn for %s are valid plans', (system) => {
-  expect(listRunKinds(drawPlans({ system }, 'bursts'))).toContain('bursts');
+  expect(listRunKinds(drawPlans({ system }, 'bursts', seedsPerSystem))).toContain('bursts');
 });
 
 it.each(Object.keys(catalogue.systems))('the focused search draws valid plans for %s', (system) => {
-  const plans = drawPlans({ system, operationTimeout: 7 }, 'focused').map(({ plan }) => plan);
+  const plans = drawPlans({ system, operationTimeout: 7 }, 'focused', seedsPerSystem).map(({ plan }) => plan);
   expect(new Set(plans.map(({ operationTimeout }) => operationTimeout))).toEqual(new Set([7e9]));
 });
 

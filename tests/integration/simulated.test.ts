@@ -1,4 +1,4 @@
-/** End-to-end tests in simulation, from arguments to exit code. simulated.slow.test.ts has more. */
+/** End-to-end tests in simulation, from arguments to exit code. simulated.extended.test.ts has more. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { TempProject } from './temp-project.ts';

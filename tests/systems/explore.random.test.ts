@@ -1,5 +1,6 @@
 /** Explores a few seeds of every registered system. The nightly workflow explores many more. */
 import { expect, it } from 'vitest';
+import { sampleSize } from '../../knossos-ts/src/testing/sample-size.ts';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulated } from '../../src/campaigns/environments.ts';
 import { createSwarm } from '../../src/campaigns/explore/seed-draws.ts';
@@ -9,16 +10,17 @@ import { TempProject } from '../integration/temp-project.ts';
 import { planTest } from '../scripts/runs.ts';
 
 const systems = Object.keys(catalogue.systems);
+const seeds = sampleSize(2, 6, 30);
 
 it.each([...systems, 'two-phase-commit --workload txn-bank'])('%s passes and is deterministic', async (system) => {
   using project = new TempProject();
-  const words = `explore --system ${system} --nemesis all --seeds 6 --seed 1 --check-determinism 1 --keep-going`;
+  const words = `explore --system ${system} --nemesis all --seeds ${seeds} --seed 1 --check-determinism 1 --keep-going`;
   const { out } = await project.inProcess(...words.split(' '), '--json');
   // The exit code may be 2, because so few seeds need not confirm every kind of fault.
   expect(JSON.parse(out)).toMatchObject({
     failures: [],
     compared: 1,
-    kinds: { valid: expect.toSatisfy((seeds: number) => seeds >= 4) },
+    kinds: { valid: expect.toSatisfy((valid: number) => valid >= Math.floor((2 * seeds) / 3)) },
   });
 });
 
