@@ -11,9 +11,11 @@ const genericParts = list('checks');
 const listOwnParts = (release) => list(`releases/${release}/checks`);
 const parts = [...new Set([...genericParts, ...releases.flatMap(listOwnParts)])];
 
-/** The parts that start servers or the supervisor, which --quick leaves out. */
-const skipped = process.argv.includes('--quick') ? ['stores', 'sweep'] : [];
-const words = process.argv.slice(2).filter((word) => word !== '--quick');
+/** The parts that only some releases have start new runs, which takes most of the time. */
+const skippedBy = { '--quick': parts.filter((part) => !genericParts.includes(part)), '--slow': genericParts };
+const isFlag = (word) => Object.hasOwn(skippedBy, word);
+const skipped = process.argv.filter(isFlag).flatMap((flag) => skippedBy[flag]);
+const words = process.argv.slice(2).filter((word) => !isFlag(word));
 const select = (names) =>
   names.some((name) => words.includes(name)) ? names.filter((name) => words.includes(name)) : names;
 const timeOut = () => new Promise((_, reject) => setTimeout(reject, 600_000, new Error('no answer within 10 minutes')));
