@@ -7,6 +7,8 @@ import { formatDuration, formatElapsed, formatTime } from '../src/core/time-form
 import { capitalize, formatCount, pluralize } from '../src/core/format.ts';
 import type { ReportFiles, Reporter } from '../src/report/reporter.ts';
 import { describeCaveat } from '../src/report/caveats.ts';
+import { qualifyHolding } from '../src/report/checks.ts';
+import { describeReason } from '../src/report/reasons.ts';
 import type { Incident } from '../src/report/incident.ts';
 import { coverageLabel, modelNoun, describeTiming } from '../src/report/labels.ts';
 import type { FaultReport, ModelReport, RunReport } from '../src/report/run-report.ts';
@@ -92,7 +94,15 @@ export function summaryText(
 
 const maxVerboseReasons = 12;
 
-const verbatimRows: ReadonlySet<string> = new Set(['output', 'errors', 'by fault', 'request', 'report', 'repeat']);
+const verbatimRows: ReadonlySet<string> = new Set([
+  'output',
+  'errors',
+  'by fault',
+  'request',
+  'intended?',
+  'report',
+  'repeat',
+]);
 
 /**
  * Returns the rows that explain a failed run. They are limited so that the whole output takes at most eleven lines, not
@@ -144,7 +154,13 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
   const outage: Row = ['outage', optionalLine(describeOutages(run))];
   // An outage that never ended comes first, because it is the worse news.
   const [before, after] = endsInOutage(run) ? [[outage], []] : [[], [outage]];
-  const rest: readonly Row[] = [['also', optionalLine(describeOtherKind(run))], ...after, ['stacks', stackLines(run)]];
+  const declarable = (run.reasonData ?? []).filter(({ kind }) => kind === 'declarable');
+  const rest: readonly Row[] = [
+    ['intended?', declarable.map((reason) => sanitize(describeReason(reason)))],
+    ['also', optionalLine(describeOtherKind(run))],
+    ...after,
+    ['stacks', stackLines(run)],
+  ];
   return [...before, ...fitted, ...rest, ...requestRows(run)].filter(([, lines]) => lines.length > 0);
 }
 
@@ -154,16 +170,17 @@ export const requestRows = ({ requestTrace }: RunReport): readonly Row[] =>
 
 /**
  * Removes the reasons that advise changing the load or the timing, such as "Run longer". The run has already found a
- * failure, so this advice would only distract from the cause.
+ * failure, so this advice would only distract from the cause. Also removes the reason that has a row of its own.
  */
 function withoutAdviceToTestMore(run: RunReport): RunReport {
-  const advisesFlag = (index: number): boolean => {
+  const isLeftOut = (index: number): boolean => {
     const reason = run.reasonData?.[index];
+    if (reason?.kind === 'declarable') return true;
     return reason !== undefined && 'advice' in reason && reason.advice.some(({ flag }) => flag !== undefined);
   };
   return {
     ...run,
-    outcome: { ...run.outcome, reasons: run.outcome.reasons.filter((_, index) => !advisesFlag(index)) },
+    outcome: { ...run.outcome, reasons: run.outcome.reasons.filter((_, index) => !isLeftOut(index)) },
   };
 }
 
@@ -357,7 +374,7 @@ function modelLine(report: ModelReport, run: RunReport, width: number, paint: Pa
         ? ['open', '?', 'unknown']
         : [claimed && judged ? 'bad' : 'quiet', '✗', claimed ? 'violated' : 'does not hold']
   ) as readonly [Tone, string, string];
-  return `${paint(tone, mark)} ${sanitize(model, 24).padEnd(width)}  ${paint(tone, word)} (${claimStatus(report, run)}): ${sanitize(summary)}`;
+  return `${paint(tone, mark)} ${sanitize(model, 24).padEnd(width)}  ${paint(tone, word)} (${claimStatus(report, run)}): ${sanitize(summary)}${valid === true ? qualifyHolding(run.checks) : ''}`;
 }
 
 /** Describes the stale reads. Returns no lines if there were none. */

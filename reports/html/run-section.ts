@@ -1,4 +1,5 @@
 /** The section on the run as a whole: its command, claims and figures, with the longer lists folded. */
+import { qualifyHolding } from '../../src/report/checks.ts';
 import { printable } from 'knossos-ts';
 import { formatTime } from '../../src/core/time-format.ts';
 import { capitalize, pluralize } from '../../src/core/format.ts';
@@ -140,7 +141,8 @@ function claimItem(model: ModelReport, run: RunReport): Markup {
   const [tone, word] = modelStatus(model, run);
   return html`<li class="claim ${tone}">
     ${mark(tone)}<span
-      ><b>${modelTitle(model.model)}</b> <span class="word">${word}</span> <small>${model.summary}</small></span
+      ><b>${modelTitle(model.model)}</b> <span class="word">${word}</span>
+      <small>${model.summary}${model.valid === true && qualifyHolding(run.checks)}</small></span
     >
   </li>`;
 }

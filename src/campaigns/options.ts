@@ -2,6 +2,7 @@
  * The options of the commands that run tests. Each has a flag in `src/frontend/options/`, and the API derives its
  * types from these. `harness COMMAND --help-all` shows the defaults.
  */
+import type { FailOn } from '../core/fail-on.ts';
 import type { EnvironmentName } from '../core/environment-traits.ts';
 import type { NemesisList } from '../core/nemesis-list.ts';
 import type { Bytes, Optional, Path, Seconds } from '../core/option-values.ts';
@@ -49,6 +50,11 @@ export type RunOptions = StoreOption &
     claim: string;
     /** The fraction of calls that must succeed. */
     availability: 'total' | number;
+    /**
+     * The events that also count as failures: a crash that a fault may explain, a node that may stay down and does, or a
+     * status that breaks a rule, such as a term that goes back.
+     */
+    failOn: readonly FailOn[];
     /** The faults to inject, such as `['partition:ring', 'kill']` or `['all']`. */
     nemesis: NemesisList;
     /** The average length of a fault, and of the pause between faults. */
@@ -156,10 +162,6 @@ export type ExploreOptions = RunOptions &
     checkDeterminism: number;
   }>;
 
-export const sweepReactions = ['crash', 'down'] as const;
-
-export type SweepReaction = (typeof sweepReactions)[number];
-
 /** The options of a run that a sweep does not accept. A sweep chooses its own faults, and does not test protocols. */
 type NotInSweeps =
   | 'nemesis'
@@ -179,8 +181,6 @@ export type DiskSweepOptions = Omit<RunOptions, NotInSweeps> &
      * place in the store that changes the disk, or each kind of message.
      */
     stages: number;
-    /** The reactions to a fault that also count as failures: a node crashes, or it refuses to start again. */
-    failOn: readonly SweepReaction[];
     /**
      * Restricts the sweep to these sites. Each entry is a site's id from the table that a sweep prints, or a part of
      * the text that describes the site's disk call or message.

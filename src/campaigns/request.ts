@@ -78,6 +78,7 @@ export function buildSharedRequest(options: TestOptions, source: Source | undefi
     upgradeFrom: options.upgradeFrom?.replace(/^\..*/, (folder) => resolve(folder)),
     stopsEarly: options.stopEarly === true,
     availability: availability === 'total' ? 1 : availability,
+    failOn: options.failOn,
     set: { ...options.set, ...(topology !== undefined && { topology }) },
   };
 }

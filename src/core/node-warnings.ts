@@ -1,6 +1,6 @@
 /**
  * Signs that a node broke a rule of its protocol or lost a thread. Most come from guessed message fields, polled status
- * and logs, so they explain a failure but never decide a verdict.
+ * and logs, so they explain a failure, and decide a verdict only if `--fail-on` names them.
  */
 
 /** Causes come before their consequences. */
@@ -30,6 +30,8 @@ export interface NodeWarning {
   readonly term: number;
   readonly group?: string;
   readonly text: string;
+  /** Set if the nodes' own status has shown the broken rule, so that nothing was guessed. */
+  readonly isFromStatus?: true;
 }
 
 /** A term that a node must remember, and what it did in that term. */

@@ -23,6 +23,8 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
   'policy-restarts': ({ service, count, exit }) =>
     `The restart policy restarted ${service} ${pluralize(count, 'time')}. ${exit}`,
   'exit-after-message': ({ exit }) => `After a fault at a message, ${exit.split('\n', 3).join(' ')}`,
+  'assertion-after-stall': ({ node, line }) =>
+    `If ${node} does this on purpose, add to the store's definition: intendedExits: [${JSON.stringify(line)}]`,
   'repeated-call': ({ process, f, node, when }) =>
     `Process ${process} repeated its ${f} with the same id, ${when}, at ${node}.`,
   'ended-attempt': ({ process, attempt, node, error }) =>
@@ -73,6 +75,7 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
     `${nodes.join(', ')} still differed on ${pluralize(keys.length, 'key')}, such as ${keys[0]}, ${formatElapsed(waited)} after the last operation.`,
   'unserving-majority': ({ leader, waited }) =>
     `The other nodes did not serve within ${formatElapsed(waited)} after the leader ${leader} was cut off. If any majority must serve, declare anyMajorityServes: true.`,
+  'finished-tour': ({ cuts }) => `The check of anyMajorityServes was complete after ${pluralize(cuts, 'cut')}.`,
   'abandoned-tour': ({ because, cuts }) =>
     `The check of anyMajorityServes stopped ${cuts === 0 ? 'before its first cut' : `after ${pluralize(cuts, 'cut')}`}, because ${because === 'no-leader' ? 'status showed no single leader although the store served' : 'the store needed more than half of the recovery time to serve'}.`,
   'uncompared-replicas': ({ nodes }) =>

@@ -94,6 +94,8 @@ type NodeObservation =
       /** Set if the exit code was 0. Some workers leave it to their restart policy to reconnect. */
       readonly isClean?: true;
     }
+  /** A node ended with the failed assertion or panic in `line` after one of its threads had stalled. That is a finding. */
+  | { readonly kind: 'assertion-after-stall'; readonly node: NodeId; readonly line: string }
   /** A client sent a call of an idempotent function again, with the same id, to `node`. */
   | {
       readonly kind: 'repeated-call';
@@ -195,6 +197,8 @@ type DriverObservation =
     }
   /** A store without `anyMajorityServes` did not serve for the time `waited` after its leader was cut off. */
   | { readonly kind: 'unserving-majority'; readonly leader: NodeId; readonly waited: number }
+  /** The check of `anyMajorityServes` has cut off every leader that it had to. */
+  | { readonly kind: 'finished-tour'; readonly cuts: number }
   /** The check of `anyMajorityServes` ended without a verdict, after this many leaders had been cut off. */
   | { readonly kind: 'abandoned-tour'; readonly because: 'slow-round' | 'no-leader'; readonly cuts: number }
   /** The check of `converges` never got the values of these nodes. */

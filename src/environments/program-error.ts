@@ -19,9 +19,12 @@ export class ProgramError extends Error {
   readonly kind: 'protocol' | 'exit' | 'unsupported' | 'spin';
   /** Whether the program has exited with code 0. */
   readonly isClean: boolean;
+  /** The line of a server's output that explains its exit. */
+  readonly causeLine: string;
 
-  constructor(kind: ProgramError['kind'], message: string, isClean = false) {
+  constructor(kind: ProgramError['kind'], message: string, isClean = false, causeLine = '') {
     super(message);
+    this.causeLine = causeLine;
     this.isClean = isClean;
     this.kind = kind;
   }

@@ -21,6 +21,10 @@ const maxInconclusiveReasons = 3;
 const maxRareInputs = 5;
 const maxUnseenInputs = 12;
 
+/** A batch without a failure has few reasons, and each says what the batch has not shown, so all are printed. */
+const selectReasons = ({ exitCode, reasons }: BatchReport['outcome']): readonly string[] =>
+  exitCode === 1 ? reasons.slice(0, maxReasons) : reasons;
+
 export function formatBatch(report: BatchReport, seconds: number, nemesis: string, saved: FinishedRun | null): string {
   const { proven, outcome } = report;
   const faults = formatCounts(Object.entries(proven));
@@ -28,7 +32,7 @@ export function formatBatch(report: BatchReport, seconds: number, nemesis: strin
   return [
     '',
     `${statusMark(outcome)} ${outcome.headline}`,
-    ...outcome.reasons.slice(0, maxReasons).map(indent),
+    ...selectReasons(outcome).map(indent),
     '',
     ...(tested === '' ? [] : [field('tested', tested)]),
     ...formatStatistics(report, seconds, {
@@ -43,7 +47,7 @@ export function formatBatch(report: BatchReport, seconds: number, nemesis: strin
 
 /** The first lines of an exploration's result. They do not depend on saved runs, so they can be printed at once. */
 export function formatVerdict({ outcome, failures }: Pick<Exploration, 'outcome' | 'failures'>): string {
-  const reasons = failures.length === 0 ? outcome.reasons.slice(0, maxReasons) : [];
+  const reasons = failures.length === 0 ? selectReasons(outcome) : [];
   return [`${statusMark(outcome)} ${outcome.headline}`, ...reasons.map(indent)].join('\n');
 }
 
@@ -340,7 +344,13 @@ export const savedFailures = (
       if (run?.folder == null) return [];
       const { report, warnings, folder } = run;
       const isStall = ['liveness', 'no-restart'].includes(report.findings[0]?.kind ?? '');
-      const details = isFailing(result) ? (isStall ? warnings : []) : [...listProblems(report), ...warnings];
+      if (!isFailing(result)) {
+        // The verdict has already given one line for each kind of seed, so only the first undecided seed gets details.
+        const isExplained = index === 0 && result.kind !== 'valid';
+        const details = isExplained ? [...listProblems(report), ...warnings] : [];
+        return [[result.seed, { path: folder.path, cause: null, details }]];
+      }
+      const details = isStall ? warnings : [];
       const shown = (index === 0 ? shrunkReport : undefined) ?? report;
       // A seed also fails if it does not repeat, and its saved run then does not show why.
       const showsFailure = shown.outcome.exitCode === 1 && result.isNondeterministic !== true;

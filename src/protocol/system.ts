@@ -421,6 +421,8 @@ interface StoreChecks {
   survives?(options: SystemOptions): Survival;
   /** Whether a node may need a manual repair before it starts again after a crash. Default: false. */
   readonly mayNeedRepair?: boolean;
+  /** Parts of the lines with which a node panics on purpose when one of its threads stalls. */
+  readonly intendedExits?: readonly string[] | undefined;
   /** Whether all replicas must end with the same values once the faults have healed. Default: false. */
   readonly converges?: boolean;
   /** Whether the other nodes must serve, whichever leader is cut off. Default: false. */

@@ -1,6 +1,7 @@
 /** The reasons for a verdict as data, and their wording. `RunOutcome.reasons` is derived from them. */
 import { capitalize, formatCount, pluralize } from '../core/format.ts';
 import { serviceLabel } from '../core/ids.ts';
+import { describeObservation } from '../core/observation-text.ts';
 import type { Observation } from '../core/observations.ts';
 import { formatElapsed } from '../core/time-format.ts';
 import { modelNoun } from './labels.ts';
@@ -91,6 +92,8 @@ export type VerdictReason =
    * that the history violates, and `model` is the model to suggest for `--claim`.
    */
   | { readonly kind: 'unenforced'; readonly model: string; readonly violated: readonly string[] }
+  /** The finding may be intended. The text of `observation` says how a definition declares that. */
+  | { readonly kind: 'declarable'; readonly observation: Observation }
   /** A command that repeats an inconclusive run, with a change that should make it conclusive. */
   | { readonly kind: 'rerun'; readonly change: 'more-time' | 'minority-kills'; readonly command: string };
 
@@ -143,6 +146,8 @@ export function describeReason(reason: VerdictReason): string {
         ? `No claim applies to such a run. ${advice}`
         : `The history violates ${listModels(reason.violated)}, which is not claimed for such a run. ${advice}`;
     }
+    case 'declarable':
+      return describeObservation(reason.observation);
     case 'rerun':
       return reason.change === 'more-time'
         ? `To give the store more time: ${reason.command}`
@@ -157,7 +162,7 @@ export function describeReason(reason: VerdictReason): string {
 /** Returns a reason such as `crash on n1, n2 (12 times): an entry is missing`. */
 function describeFinding({ finding, nodes, count, error }: Extract<VerdictReason, { kind: 'finding' }>): string {
   // For these kinds of finding, `error` is already a full sentence, so it needs no prefix.
-  if (['liveness', 'availability', 'unsettled'].includes(finding)) return error;
+  if (['liveness', 'availability', 'unsettled', 'status'].includes(finding)) return error;
   if (['no-restart', 'unreadable'].includes(finding) && count === 1) return error;
   const times = count === 1 ? '' : ` (${pluralize(count, 'time')})`;
   return `${finding}${nodes.length === 0 ? '' : ` on ${nodes.join(', ')}`}${times}: ${error}`;

@@ -16,6 +16,8 @@ import type {
 import type { NodeWarning } from '../core/node-warnings.ts';
 import type { Json } from '../core/json.ts';
 import type { Caveat } from './caveats.ts';
+import type { CheckAccount } from './checks.ts';
+import type { Excuse } from './excuses.ts';
 import type { ClockOffset, FalseSuspicion, Incident, Interval, RoleChange } from './incident.ts';
 import type { MessageTrace } from './message-trace.ts';
 import type { NodeStacks } from './node-stacks.ts';
@@ -106,7 +108,11 @@ export interface RunReport {
   readonly fixedRoles?: readonly { readonly name: string; readonly nodes: readonly string[] }[];
   /** The Compose service of each node. Missing if the system is not a Compose project. */
   readonly services?: { readonly [node: string]: string };
-  /** Up to 50 warnings, sorted by time. They never affect the outcome. Missing if there are none. */
+  /** The first event of each kind that may show a bug, but did not count against the system. Missing if there are none. */
+  readonly excuses?: readonly Excuse[];
+  /** Whether the checks at the end of the run were complete. Missing if none has started, and in older reports. */
+  readonly checks?: readonly CheckAccount[];
+  /** Up to 50 warnings, sorted by time. They affect the outcome only with `--fail-on`. Missing if there are none. */
   readonly warnings?: readonly NodeWarning[];
   /** The two parts of the nodes' timeline; see `Timeline`. Missing in older reports. */
   readonly roles?: readonly RoleChange[];

@@ -79,6 +79,7 @@ export function createStore<C extends StoreClient>(
     startFirst: store.order ?? [],
     survives: ({ values }) => claimedSurvival(store, values),
     mayNeedRepair: store.mayNeedRepair === true,
+    intendedExits: store.intendedExits,
     ...(store.converges !== undefined && { converges: store.converges }),
     ...(store.anyMajorityServes !== undefined && { anyMajorityServes: store.anyMajorityServes }),
     ...(store.status === undefined ? { leadership: 'unreported' } : {}),

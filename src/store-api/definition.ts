@@ -448,6 +448,11 @@ export interface CheckFields<C extends StoreClient> {
    */
   readonly mayNeedRepair?: boolean;
   /**
+   * A failed assertion or a panic after `pause:thread` has stalled a thread fails the run. If the store has a watchdog
+   * that ends the node in that way, list a part of its line here, such as `'disk stall detected'`.
+   */
+  readonly intendedExits?: readonly string[];
+  /**
    * Set this if every replica catches up by itself once the faults have healed. In simulation, replicas that still differ
    * after the recovery time then fail the run. Requires `peek`. Default: false, and a difference is only a note.
    */

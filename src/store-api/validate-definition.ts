@@ -61,6 +61,7 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   isolation: 'string|function',
   survives: 'string|function',
   mayNeedRepair: 'boolean',
+  intendedExits: 'list',
   converges: 'boolean',
   anyMajorityServes: 'boolean',
   settings: 'function',
@@ -192,11 +193,11 @@ function validateOrigin(owner: StoreRole, hasCompose: boolean, title: string): v
     );
   if (owner.image !== undefined && owner.build !== undefined)
     throw new UsageError(`The fields image and build of ${title} exclude each other. Remove one of them.`);
-  for (const field of ['compose', 'services', 'skipServices', 'data'])
+  for (const field of ['compose', 'services', 'skipServices', 'data', 'intendedExits'])
     for (const entry of [fields[field] ?? []].flat())
       if (typeof entry !== 'string' || !(field === 'data' ? /^\/[^/]/ : /./).test(entry))
         throw new UsageError(
-          `The field ${field} of ${title} must list ${field === 'data' ? 'absolute paths of folders' : 'names'}; got ${formatValue(entry)}.`,
+          `The field ${field} of ${title} must list ${field === 'data' ? 'absolute paths of folders' : field === 'intendedExits' ? 'texts' : 'names'}; got ${formatValue(entry)}.`,
         );
 }
 

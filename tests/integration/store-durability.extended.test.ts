@@ -90,6 +90,13 @@ it.each<[string, Case]>([
   expect(summarize(report)).toMatchSnapshot();
 });
 
+it('a store that may stay down, and does, fails with --fail-on down', async () => {
+  using project = prepare({ behavior: 'exit', faults: ['full'] });
+  const [excused, failed] = [await simulate(project, flags), await simulate(project, `${flags} --fail-on down`)];
+  expect(excused.report).toMatchObject({ findings: [], excuses: [{ kind: 'down' }] });
+  expect(failed.report).toMatchObject({ outcome: { exitCode: 1 }, findings: [{ kind: 'no-restart', node: 'n1' }] });
+});
+
 const ownReady = "ready: (_, address) => call(address, 'get k').then(() => true)";
 
 it('a store passes if the other nodes serve while one refuses to start', async () => {

@@ -75,6 +75,20 @@ it('blames a node that crashes after a stall', async () => {
   expect(readReport(project).findings.map(({ kind }) => kind)).toContain('exit');
 });
 
+it('blames a failed assertion after a stall, unless the definition has the line that the summary suggests', async () => {
+  using project = smallStores(store);
+  replaceText(project, `${store}.c`, 'raise(atoi(getenv("WATCHDOG")))', 'assert(!"the disk is too slow")');
+  execFileSync('cc', ['-pthread', '-include', 'assert.h', '-o', store, `${store}.c`], { cwd: project.folder });
+  const failed = await runStore(project, 'pause:thread', 'mistake=false');
+  expect([failed.code, failed.out]).toEqual([1, expect.stringContaining('the disk is too slow')]);
+  const [field = ''] = /intendedExits: \[.*\]/.exec(failed.out) ?? [];
+  replaceText(project, 'harness.config.mjs', "      survives: 'kill',", `survives: 'kill', ${field},`);
+  const words = `test --system ${store} --env sim --seed 1 --time-limit 10 --nemesis-interval 1 --rate 20 --nemesis pause:thread --set keys=1,mistake=false`;
+  expect((await project.harness(...words.split(' '))).code).toBe(0);
+  expect(readReport(project).excuses).toMatchObject([{ kind: 'crash' }]);
+  expect((await project.harness(...words.split(' '), '--fail-on', 'crash')).code).toBe(1);
+});
+
 it('refuses the fault for a system that is not a simulated store', async () => {
   using project = smallStores();
   expect(

@@ -27,6 +27,7 @@ import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { requireFolder } from '../writable.ts';
 import type { DeterminismCheck } from './determinism.ts';
 import { listAddedNemeses } from './draw-failovers.ts';
+import { Examples } from './examples.ts';
 import { type Exploration, judgeExploration } from './exploration.ts';
 import { FollowUps } from './follow-ups.ts';
 import { describeOmittedFaults } from './omitted-faults.ts';
@@ -183,7 +184,7 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
     isOutOfTime,
   };
   const isCutShort = ({ count }: SeedTotals): boolean => signal.aborted && count < seeds.count;
-  const firstOfKind: { [Outcome in SeedResult['kind']]?: SeedResult } = {};
+  const examples = new Examples(search.kind.savesUndecidedSeed);
   const explainExit = explainFirstExit(seeds, setup.observer);
   let { cpuSeconds } = pool;
   let stoppedSeeds = 0;
@@ -195,7 +196,7 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
       preparation && searches[options.search ?? defaultSearch].isDeep === true ? search.seeds.runSeed : undefined,
     determinism: checkDeterminism(search),
     onResult: (result) => {
-      firstOfKind[result.kind] ??= result;
+      examples.add(result);
       if (isStopped(result) && stoppedSeeds++ === 0) note(setup.observer, `Seed ${result.seed}: ${result.reasons[0]}`);
       explainExit(result);
     },
@@ -208,9 +209,7 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
       emit({ type: 'judged', report, seconds, testFor: planSeed(search) });
     },
     selectSeedsToSave: ({ failures }) =>
-      failures.length === 0 && search.kind.savesUndecidedSeed && !signal.aborted
-        ? [firstOfKind.unknown ?? firstOfKind.inconclusive ?? []].flat()
-        : selectExamples(failures, maxSavedRuns),
+      failures.length === 0 && !signal.aborted ? examples.all : selectExamples(failures, maxSavedRuns),
   };
   const result = await runCampaign(setup, campaign, pool, signal);
   return { ...result, cpuSeconds, isOutOfTime: isOutOfTime?.() === true && !isCutShort(result.totals) };

@@ -48,7 +48,7 @@ export function readShardResult(store: string, record: string): ShardResult | nu
   if (!existsSync(path)) return null;
   const part = JSON.parse(readFileSync(path, 'utf8')) as ShardResult | null;
   if (part?.schema !== 1) return null;
-  return { ...part, asked: upgradeSweepFlags(upgradeFlags(part.asked)), totals: withCauses(part.totals) };
+  return { ...part, asked: upgradeSweepFlags(upgradeFlags(part.asked)), totals: withExcuses(withCauses(part.totals)) };
 }
 
 /** Fills in each missing `cause` by parsing the text of the reason, because older releases saved only that text. */
@@ -60,6 +60,15 @@ const withCauses = (totals: SeedTotals): SeedTotals => ({
     return finding === undefined ? failure : { cause: readSeedFinding(finding, reason), ...failure };
   }),
 });
+
+/** Older releases saved only the first warning of a shard, and did not count its seeds. */
+function withExcuses({
+  warning,
+  ...totals
+}: SeedTotals & { readonly warning?: { seed: number; text: string } }): SeedTotals {
+  if (warning === undefined) return totals;
+  return { ...totals, excuses: [{ excuse: { kind: 'warning', text: warning.text }, seeds: 1, first: warning.seed }] };
+}
 
 /** Returns how many seeds the shard has yet to run. A shard that stopped at a failure, or at the end of its time, has none left. */
 export function countRemainingSeeds(part: ShardResult, shard: Shard): number {

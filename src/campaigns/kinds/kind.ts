@@ -23,7 +23,7 @@ export interface Kind {
    * which chooses only a few faults at random.
    */
   readonly ignoresUnusedNemeses: boolean;
-  /** Whether a search without failures saves an undecided seed, for its logs. */
+  /** Whether a search without failures saves an undecided seed of each kind, for its logs. */
   readonly savesUndecidedSeed: boolean;
   /** Whether a search runs a seed a second time before its verdict, because the simulation may not repeat it. */
   readonly runsTwice: (seed: { readonly isFirst: boolean; readonly hasFailed: boolean }) => boolean;

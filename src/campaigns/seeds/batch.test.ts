@@ -28,12 +28,60 @@ const seeds = (count: number, more: (seed: number) => Partial<SeedResult> = () =
   Array.from({ length: count }, (_, index) => result(index + 1, more(index + 1)));
 
 describe('batchReport', () => {
-  it('passes despite warnings, and mentions the first', () => {
-    const warnings = [{ kind: 'double-vote', at: 0, nodes: [], term: 1, text: 'Two votes.' }] as const;
-    const { outcome } = batchReport(addUp(seeds(4, (seed) => (seed > 1 ? { warnings } : {}))), 4, []);
-    expect(outcome).toMatchObject({
+  it('passes despite excuses, counts each kind, and says what would make it a failure', () => {
+    const vote = { kind: 'warning', rule: 'double-vote', text: 'Two votes.' } as const;
+    const term = {
+      kind: 'status',
+      rule: 'term-regression',
+      text: 'n2 restarted in term 1 after leading term 4.',
+    } as const;
+    const down = { kind: 'down', text: 'n3 exited with code 2: panic: a hole' } as const;
+    const majority = { kind: 'unserving-majority', text: 'The other nodes did not serve.' } as const;
+    const excuses = [[], [vote], [vote, down], [term, majority, { ...down, text: 'n1 exited.' }]];
+    const { outcome } = batchReport(addUp(seeds(4, (seed) => ({ excuses: excuses[seed - 1] }))), 4, []);
+    expect(outcome).toMatchInlineSnapshot(`
+      {
+        "exitCode": 0,
+        "headline": "All 4 seeds passed.",
+        "kind": "valid",
+        "reasons": [
+          "2 seeds had a warning (double-vote), such as seed 2: Two votes. It is guessed from messages or logs, so it fails a run only through its effect on a client.",
+          "2 seeds had a node that did not start again, such as seed 3: n3 exited with code 2: panic: a hole. To fail on it, add --fail-on down.",
+          "Seed 4 had a node whose status broke a rule (term-regression): n2 restarted in term 1 after leading term 4. To fail on it, add --fail-on status.",
+          "Seed 4 had a majority that did not serve: The other nodes did not serve. To fail on it, declare anyMajorityServes: true.",
+        ],
+      }
+    `);
+  });
+
+  it.each([
+    [2, 0, ['Complete tours of anyMajorityServes: 2 of 4. Seed 3 abandoned its tour, because a round took too long.']],
+    [4, 0, ['Complete tours of anyMajorityServes: 4 of 4.']],
+    [
+      1,
+      2,
+      [
+        'Most tours were abandoned, so anyMajorityServes was hardly checked.',
+        'Complete tours of anyMajorityServes: 1 of 4. Seed 2 abandoned its tour, because a round took too long.',
+      ],
+    ],
+  ])('with %d of 4 tours complete, exits with %d', (complete, exitCode, reasons) => {
+    const tour = (seed: number) =>
+      ({ name: 'tour', ...(seed > complete && { gap: 'a round took too long' }) }) as const;
+    const totals = addUp(seeds(5, (seed) => (seed === 5 ? {} : { checks: [tour(seed)] })));
+    expect(batchReport(totals, 5, []).outcome).toMatchObject({ exitCode, reasons });
+  });
+
+  it('names a seed and a reason for each kind of inconclusive run in a pass', () => {
+    const unmet = (name: string): Partial<SeedResult> => ({
+      kind: 'inconclusive',
+      reasons: [`No ${name}.`],
+      cause: { kind: 'coverage', name, text: '' },
+    });
+    const totals = addUp(seeds(20, (seed) => (seed === 2 ? unmet('reads') : seed > 17 ? unmet('recovery') : {})));
+    expect(batchReport(totals, 20, []).outcome).toMatchObject({
       exitCode: 0,
-      reasons: ['Warning from seed 2, which does not affect the verdict: Two votes.'],
+      reasons: ['3 seeds were inconclusive, such as seed 18: No recovery.', 'Seed 2 was inconclusive: No reads.'],
     });
   });
 
@@ -46,8 +94,9 @@ describe('batchReport', () => {
   };
 
   it('names a seed that was stopped in a message loop', () => {
-    expect(judgeStopped({ kind: 'message-loop', steps: 9, elapsed: 1 }).reasons).toEqual(['Seed 3: Stopped.']);
-    expect(judgeStopped({ kind: 'late-healing' }).reasons).toEqual([]);
+    expect(judgeStopped({ kind: 'message-loop', steps: 9, elapsed: 1 }).reasons).toEqual([
+      'Seed 3 was inconclusive: Stopped.',
+    ]);
   });
 
   it('names a node that spins in one of many seeds', () => {

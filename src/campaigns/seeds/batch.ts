@@ -1,10 +1,11 @@
 /**
  * Judges many seeds together. Coverage is required of the whole batch, not of each seed. Each nemesis must have a
  * confirmed fault in some seed, each other coverage goal must be met by some seed, and at least 80% of the seeds must
- * be conclusive. A violation takes precedence over an unknown outcome.
+ * be conclusive. At least half of the tours must be complete. A violation takes precedence over an unknown outcome.
  */
-import { formatPercentFloor, pluralize } from '../../core/format.ts';
+import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import { type Observation, ofKind } from '../../core/observations.ts';
+import { adviseOnExcuse, nameExcuse } from '../../report/excuses.ts';
 import { coverageLabel } from '../../report/labels.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import { type SeedResult, areRunaways, isFailing } from './seed-result.ts';
@@ -74,7 +75,7 @@ interface CoverageGate {
 }
 
 function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
-  const { count, kinds, undecided, undecidable, failures, doubts, warning } = totals;
+  const { count, kinds, undecided, undecidable, failures, doubts } = totals;
   const [failing] = failures;
   if (failing !== undefined) {
     const { kind, headline, reasons, seed } = failing;
@@ -110,25 +111,63 @@ function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
     return { kind: 'inconclusive', exitCode: 2, headline, reasons: [text, ...gaps] };
   }
   if (gaps.length > 0)
-    return { kind: 'inconclusive', exitCode: 2, headline: 'The batch was inconclusive.', reasons: gaps };
+    return {
+      kind: 'inconclusive',
+      exitCode: 2,
+      headline: 'The batch was inconclusive.',
+      reasons: [...gaps, ...describeLimits(totals)],
+    };
   const headline =
     kinds.valid === count
       ? count === 1
         ? 'The seed passed.'
         : `All ${count} seeds passed.`
       : `${kinds.valid} of ${count} seeds passed; the rest were inconclusive.`;
-  const loop = doubts.find((doubt) => observationsOf(doubt).some(({ kind }) => kind === 'message-loop'));
-  const reasons = [
-    ...(loop === undefined ? [] : [`Seed ${loop.first}: ${loop.reason}`]),
-    ...(warning === undefined
-      ? []
-      : [`Warning from seed ${warning.seed}, which does not affect the verdict: ${warning.text}`]),
-  ];
-  return { kind: 'valid', exitCode: 0, headline, reasons };
+  return {
+    kind: 'valid',
+    exitCode: 0,
+    headline,
+    reasons: [...describeInconclusive(totals), ...describeLimits(totals)],
+  };
 }
 
+/** Returns the start of a sentence, such as `3 seeds had a warning, such as seed 7`. */
+const countSeeds = ({ seeds, first }: { readonly seeds: number; readonly first: number }, predicate: string): string =>
+  seeds === 1 ? `Seed ${first} ${predicate}` : `${pluralize(seeds, 'seed')} ${predicate}, such as seed ${first}`;
+
+/** The most reasons for inconclusive seeds that a pass lists. */
+const maxDoubts = 5;
+
+/** Lists the reasons why the seeds of a passing batch were inconclusive, the most frequent first. */
+function describeInconclusive({ doubts }: SeedTotals): readonly string[] {
+  const sorted = doubts.toSorted((one, other) => other.seeds - one.seeds);
+  const others = sorted.slice(maxDoubts).reduce((sum, { seeds }) => sum + seeds, 0);
+  return [
+    ...sorted
+      .slice(0, maxDoubts)
+      .map((doubt) => `${countSeeds(doubt, `${doubt.seeds === 1 ? 'was' : 'were'} inconclusive`)}: ${doubt.reason}`),
+    ...(others === 0
+      ? []
+      : [`${pluralize(others, 'more seed was', 'more seeds were')} inconclusive for other reasons.`]),
+  ];
+}
+
+/** Lists what the seeds have excused, and how many of their tours were complete. */
+function describeLimits({ excuses = [], tours }: SeedTotals): readonly string[] {
+  const lines = excuses.map(
+    ({ excuse, ...count }) =>
+      `${countSeeds(count, `had ${nameExcuse(excuse)}`)}: ${asSentence(excuse.text)} ${adviseOnExcuse(excuse)}`,
+  );
+  if (tours === undefined) return lines;
+  const { started, complete, abandoned } = tours;
+  const why = abandoned === undefined ? '' : ` Seed ${abandoned.seed} abandoned its tour, because ${abandoned.gap}.`;
+  return [...lines, `Complete tours of anyMajorityServes: ${formatCount(complete)} of ${formatCount(started)}.${why}`];
+}
+
+const asSentence = (text: string): string => (/[.!?]$/.test(text) ? text : `${text}.`);
+
 function findCoverageGaps(
-  { count, coverage, doubts }: SeedTotals,
+  { count, coverage, doubts, tours }: SeedTotals,
   { requested: wanted, proven, conclusiveShare }: CoverageGate,
 ): string[] {
   const gaps: string[] = [];
@@ -137,6 +176,8 @@ function findCoverageGaps(
     if (faults === 0) gaps.push(`No ${nemesis} fault was confirmed in any seed.`);
   for (const [name, met] of Object.entries(coverage))
     if (!met && !faultGoals.has(name)) gaps.push(`No seed met the coverage goal "${coverageLabel(name)}".`);
+  if (tours !== undefined && 2 * tours.complete < tours.started)
+    gaps.push('Most tours were abandoned, so anyMajorityServes was hardly checked.');
   if (conclusiveShare < minConclusiveFraction) {
     gaps.push(
       `Only ${formatPercentFloor(conclusiveShare)} of the seeds were conclusive; the minimum is ${formatPercentFloor(minConclusiveFraction)}.`,

@@ -34,6 +34,8 @@ export interface SeedResult {
   readonly findings: readonly string[];
   /** Sorted by time. Absent if there are none. */
   readonly warnings?: readonly NodeWarning[];
+  readonly excuses?: RunReport['excuses'];
+  readonly checks?: RunReport['checks'];
   /** The seconds from the start of the main phase to the first warning that a committed entry was lost, if any. */
   readonly lostCommitAfter?: number;
   /** Set if the replicas of a store still differed at the end of the run. */
@@ -149,6 +151,8 @@ export function seedResult(
     inputs: inputs ?? {},
     findings: findings.map(({ kind }) => kind),
     ...(report.warnings === undefined ? {} : { warnings: report.warnings }),
+    ...(report.excuses && { excuses: report.excuses }),
+    ...(report.checks && { checks: report.checks }),
     ...findLostCommit(report, history),
     ...(report.differingReplicas && { hasDifferingReplicas: true }),
     ...(atCall && {

@@ -2,6 +2,7 @@
  * Totals over a range of seeds. They are plain data of bounded size, and the totals of consecutive ranges can be
  * merged, so several machines can share a campaign.
  */
+import type { Excuse } from '../../report/excuses.ts';
 import { combineFigures } from '../../report/figures.ts';
 import type { VerdictReason } from '../../report/reasons.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
@@ -21,6 +22,20 @@ export interface InconclusiveReason {
   readonly cause?: VerdictReason | undefined;
   readonly seeds: number;
   readonly first: number;
+}
+
+/** The seeds that had one kind of excuse. `excuse` is that of the seed `first`. */
+export interface ExcuseCount {
+  readonly excuse: Excuse;
+  readonly seeds: number;
+  readonly first: number;
+}
+
+/** How many seeds started a tour, and how many completed it. `abandoned` says why the first incomplete one ended. */
+export interface TourCounts {
+  readonly started: number;
+  readonly complete: number;
+  readonly abandoned?: { readonly seed: number; readonly gap: string } | undefined;
 }
 
 /** Numbers of seeds that had a change of leader, a stalled thread, and a successful admin call. */
@@ -54,15 +69,18 @@ export interface SeedTotals {
   readonly undecided: readonly { readonly seed: number; readonly reason: string }[];
   /** The reasons why seeds were inconclusive, in order of first occurrence. */
   readonly doubts: readonly InconclusiveReason[];
-  /** The first warning of any seed. */
-  readonly warning?: { readonly seed: number; readonly text: string } | undefined;
+  /** The excuses of the seeds that did not fail, in order of first occurrence. The shards of older versions lack them. */
+  readonly excuses?: readonly ExcuseCount[] | undefined;
+  /** Absent if no seed has started a tour. */
+  readonly tours?: TourCounts | undefined;
   /** The first failures, up to `maxFailures`. */
   readonly failures: readonly SeedResult[];
 }
 
 /** The maximum length of the list of failures. `kinds` still counts all of them. */
 const maxFailures = 10_000;
-const maxInconclusiveReasons = 1_000;
+/** The maximum number of different reasons or excuses that are counted. */
+const maxKinds = 1_000;
 const maxUndecided = 3;
 
 export const emptyTotals: SeedTotals = {
@@ -91,7 +109,7 @@ export function toTotals(result: SeedResult): SeedTotals {
   const { seed, kind, reasons, trace, coverage, counts, figures, leaderChanges } = result;
   const { nemeses, proven, provenVariants, inputs, undecidable } = result;
   const [reason] = reasons;
-  const [warning] = result.warnings ?? [];
+  const tour = result.checks?.find(({ name }) => name === 'tour');
   const conclusive = isConclusive(result);
   return {
     count: 1,
@@ -117,7 +135,12 @@ export function toTotals(result: SeedResult): SeedTotals {
     undecidable,
     undecided: kind === 'unknown' ? [{ seed, reason: reason ?? '' }] : [],
     doubts: conclusive || reason === undefined ? [] : [{ reason, cause: result.cause, seeds: 1, first: seed }],
-    warning: warning && { seed, text: warning.text },
+    excuses: isFailing(result) ? [] : result.excuses?.map((excuse) => ({ excuse, seeds: 1, first: seed })),
+    tours: tour && {
+      started: 1,
+      complete: Number(tour.gap === undefined),
+      abandoned: tour.gap === undefined ? undefined : { seed, gap: tour.gap },
+    },
     failures: isFailing(result) ? [result] : [],
   };
 }
@@ -147,8 +170,9 @@ export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals 
     coverage: mergeCoverage(earlier.coverage, later.coverage),
     undecidable: union(earlier.undecidable, later.undecidable),
     undecided: concatUpTo(earlier.undecided, later.undecided, maxUndecided),
-    doubts: mergeReasons(earlier.doubts, later.doubts),
-    warning: earlier.warning ?? later.warning,
+    doubts: mergeCounts(earlier.doubts, later.doubts, identifyReason),
+    excuses: mergeCounts(earlier.excuses ?? [], later.excuses ?? [], identifyExcuse),
+    tours: mergeTours(earlier.tours, later.tours),
     failures: concatUpTo(earlier.failures, later.failures, maxFailures),
   };
 }
@@ -185,17 +209,36 @@ function identifyReason({ cause, reason }: InconclusiveReason): string {
   return [cause.kind, cause.name, ...new Set(cause.observations?.map(({ kind }) => kind))].join();
 }
 
-function mergeReasons(
-  one: readonly InconclusiveReason[],
-  later: readonly InconclusiveReason[],
-): readonly InconclusiveReason[] {
+const identifyExcuse = ({ excuse }: ExcuseCount): string => `${excuse.kind} ${excuse.rule}`;
+
+/** Returns the keys by which the totals count a seed's excuses, and its reason for being inconclusive or undecided. */
+export function listKinds(result: SeedResult): { readonly [Name in 'excuses' | 'doubts']: readonly string[] } {
+  const { excuses = [], doubts } = toTotals(result);
+  return { excuses: excuses.map(identifyExcuse), doubts: doubts.map(identifyReason) };
+}
+
+/** Adds up the seeds of the entries that have the same key, and keeps the other fields of the first. */
+function mergeCounts<Entry extends { readonly seeds: number }>(
+  one: readonly Entry[],
+  later: readonly Entry[],
+  identify: (entry: Entry) => string,
+): readonly Entry[] {
   if (later.length === 0) return one;
-  const all = new Map(one.map((doubt) => [identifyReason(doubt), doubt]));
-  for (const doubt of later) {
-    const key = identifyReason(doubt);
+  const all = new Map(one.map((entry) => [identify(entry), entry]));
+  for (const entry of later) {
+    const key = identify(entry);
     const known = all.get(key);
-    if (known !== undefined) all.set(key, { ...known, seeds: known.seeds + doubt.seeds });
-    else if (all.size < maxInconclusiveReasons) all.set(key, doubt);
+    if (known !== undefined) all.set(key, { ...known, seeds: known.seeds + entry.seeds });
+    else if (all.size < maxKinds) all.set(key, entry);
   }
   return [...all.values()];
 }
+
+const mergeTours = (one: TourCounts | undefined, later: TourCounts | undefined): TourCounts | undefined =>
+  one === undefined || later === undefined
+    ? (one ?? later)
+    : {
+        started: one.started + later.started,
+        complete: one.complete + later.complete,
+        abandoned: one.abandoned ?? later.abandoned,
+      };

@@ -63,6 +63,7 @@ const findingNouns: ReadonlyMap<string, string> = new Map([
   ['client', 'a client failure'],
   ['no-restart', 'a node that does not start again'],
   ['unreadable', 'unreadable data'],
+  ['status', 'a status that breaks a rule'],
 ]);
 
 const listFailures = ({ models, findings, falseSuspicions }: Verdicts): readonly Failure[] => [

@@ -1,5 +1,6 @@
 /** The outcome of each case of a sweep, and the verdict on all of them. It is plain data, so that shards can save it. */
 import type { CallProblem, CallSite } from '../../core/disk-calls.ts';
+import type { FailOn } from '../../core/fail-on.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { MessageSite } from '../../core/messages.ts';
@@ -7,7 +8,6 @@ import { formatEstimate } from '../../core/time-format.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
 import { formatShard } from '../../run/plan/shard.ts';
-import type { SweepReaction } from '../options.ts';
 import { minConclusiveFraction } from '../seeds/batch.ts';
 import { type SeedResult, isConclusive, isFailing } from '../seeds/seed-result.ts';
 import type { Scope } from './cases.ts';
@@ -87,7 +87,7 @@ export interface SweepResults {
   /** Whether `--site` or `--skip-site` was given. */
   readonly selectsSites?: boolean | undefined;
   readonly shard?: Shard | undefined;
-  readonly failOn?: readonly SweepReaction[] | undefined;
+  readonly failOn?: readonly FailOn[] | undefined;
 }
 
 type Verdict = Pick<CommonResult, 'outcome' | 'kind' | 'fault' | 'text' | 'isUnconfirmed' | 'folder'>;
@@ -174,10 +174,10 @@ export const listFindings = (cases: readonly CaseResult[]): readonly Finding[] =
 const reactions = {
   crash: { outcome: 'crashed', verb: 'crashed' },
   down: { outcome: 'refused', verb: 'refused to start again' },
-} as const satisfies { readonly [Name in SweepReaction]: { outcome: CaseOutcome; verb: string } };
+} as const satisfies { readonly [Name in Exclude<FailOn, 'status'>]: { outcome: CaseOutcome; verb: string } };
 
 export const failsSweep = ({ outcome }: CaseResult, { failOn = [] }: Pick<SweepResults, 'failOn'>): boolean =>
-  outcome === 'failed' || failOn.some((name) => reactions[name].outcome === outcome);
+  outcome === 'failed' || failOn.some((name) => name !== 'status' && reactions[name].outcome === outcome);
 
 /** Returns a phrase such as `crashed at 7 sites and refused to start again at 1 site`, which may be empty. */
 function describeReactions(findings: readonly Finding[]): string {

@@ -136,7 +136,9 @@ async function reportBaseline(
 function planSweep(options: SweepRequest, definitions: Definitions, observer: Observer<SweepEvent>) {
   const { catalogue } = definitions;
   const { store = defaultResultsFolder, keepData, standIn } = options;
-  const given = buildRequest(options, definitions, listReadySystems(catalogue));
+  // A crash and a refusal to start are outcomes of their own, so the sweep judges them, and its runs do not.
+  const failOn = options.failOn?.filter((one) => one === 'status');
+  const given = buildRequest({ ...options, failOn }, definitions, listReadySystems(catalogue));
   const system = catalogue.systems[given.system];
   const request = { ...given, nodeCount: given.nodeCount ?? system?.nodeCount ?? 3 };
   const setup: SweepSetup = { request, chosen: simulated(), catalogue, store, keepData, observer, standIn };

@@ -247,6 +247,7 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
       ...warnings.map((warning) => ({ kind: 'node-warning', warning }) as const),
       ...(this.#hasFailed ? [] : (this.#programs?.finalObservations() ?? [])),
       ...(this.#servers?.finalObservations() ?? []),
+      ...(this.#servers?.stalls.observations ?? []),
       ...this.faults.finalObservations(),
       ...(this.#loop instanceof RealTime ? this.#loop.finalObservations() : []),
     ];

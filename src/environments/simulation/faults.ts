@@ -127,12 +127,15 @@ export class SimulatedFaults implements Faults {
    * Must be called when a node's program has exited. Returns true if the node will restart, because a fault explains
    * the exit or a restart policy covers it.
    */
-  excuseExit(node: NodeId, { message: text, isClean }: ProgramError): boolean {
+  excuseExit(node: NodeId, error: ProgramError): boolean {
+    const { message: text, isClean } = error;
     this.#calls?.exited(node, text);
     this.#messages?.exited(node, text, isClean);
     if (this.#serverMembers?.mayExit(node) === true) return true;
     if (this.#serverDisks?.excuseExit(node) === true) return true;
-    if (this.#parts.servers?.stalls.explainsExit(node, text) === true) this.#parts.servers.expectRecovery(node);
+    const afterStall = this.#parts.servers?.stalls.judgeExit(node, error);
+    if (afterStall === 'bug') return false;
+    if (afterStall === 'excused') this.#parts.servers?.expectRecovery(node);
     const delay = this.#parts.servers?.restartDelay(node, this.#active.size > 0) ?? null;
     if (delay !== null) this.#nodes.restartAfter(delay, node);
     return delay !== null;

@@ -19,7 +19,7 @@ export type FormerOptions = Optional<{
 }>;
 
 /** The options that make `explore` run a sweep, as in earlier releases. */
-export type FormerSweepOptions = Pick<NetworkSweepOptions, 'stages' | 'failOn' | 'site' | 'skipSite' | 'hold'> &
+export type FormerSweepOptions = Pick<NetworkSweepOptions, 'stages' | 'site' | 'skipSite' | 'hold'> &
   Optional<{
     /** @deprecated Call `sweep('disk', options)` or `sweep('network', options)`. */
     sweep: boolean;

@@ -12,9 +12,9 @@ const findGiven = (values: { readonly [flag: string]: unknown }): string | undef
  * @throws UsageError if they mix the options of a sweep with those of a random search.
  */
 export function toSweep({ sweep, nemesis, ...given }: ExploreArguments): SweepArguments | null {
-  const { stages, failOn, site, skipSite, hold } = given;
+  const { stages, site, skipSite, hold } = given;
   if (sweep !== true) {
-    const flag = findGiven({ hold, stages, 'fail-on': failOn, site, 'skip-site': skipSite });
+    const flag = findGiven({ hold, stages, site, 'skip-site': skipSite });
     if (flag === undefined) return null;
     const commands = `${flag === 'hold' ? '' : 'harness sweep disk or '}harness sweep network`;
     throw new UsageError(`--${flag} is a flag of a sweep. Remove it, or run ${commands}.`);

@@ -1,4 +1,5 @@
 /** The flags of `test`, `explore`, `sweep` and `matrix`. */
+import { failOnChoices } from '../../core/fail-on.ts';
 import { type Search, searches } from '../../campaigns/explore/searches.ts';
 import {
   type DiskSweepOptions,
@@ -8,7 +9,6 @@ import {
   type SweepOptions,
   type TestOptions,
   maxSeeds,
-  sweepReactions,
 } from '../../campaigns/options.ts';
 import { stageNumbers } from '../../campaigns/sweep/stages.ts';
 import type { Selection, StoreSelection } from '../../catalogue/selection.ts';
@@ -116,6 +116,11 @@ export const availability: Flag<'total' | number> = withReader(
   asAvailability,
   'total|FRACTION',
   'fail unless all calls, or this fraction of them, succeed (default: no requirement)',
+);
+const failOn = withReader(
+  (given, flag) => asNames(given, flag).map((name) => asOneOf('value of --fail-on', failOnChoices)(name, flag)),
+  'EVENTS',
+  'also fail if a node crashes after a fault (crash), does not start again (down), or reports a status that breaks a rule (status)',
 );
 export const topology: Flag<string> = withReader(
   asOneOf('topology', topologyNames),
@@ -232,6 +237,7 @@ export const testFlags = ({ systems, stores, workloads, nemeses }: Choices): Fla
     assertions,
     claim,
     availability,
+    'fail-on': failOn,
     ...compose,
     config,
   }),
@@ -292,11 +298,6 @@ const sweptCases = {
   ),
   site: withReader(asNames, 'SITES', 'sweep only these sites: names from the table, or parts of the text beside them'),
   'skip-site': withReader(asNames, 'SITES', 'leave these sites out of the sweep'),
-  'fail-on': withReader(
-    (given, flag) => asNames(given, flag).map((name) => asOneOf('value of --fail-on', sweepReactions)(name, flag)),
-    'crash,down',
-    'also fail if a node crashes after a fault, or refuses to start again',
-  ),
 };
 
 const hold = withReader(
@@ -330,6 +331,7 @@ const sweepFlags = <Own extends Flags>(
     set,
     claim,
     availability,
+    'fail-on': failOn,
     ...compose,
     config: withPath('FILE', `configuration with your own stores; ${someDefaults}`),
   }),
@@ -384,6 +386,7 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): FlagsFor
     assertions,
     claim,
     availability,
+    'fail-on': failOn,
     ...compose,
     config: withPath('FILE', `configuration with your own protocols, workloads and nemeses; ${someDefaults}`),
   }),
@@ -447,6 +450,7 @@ export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): F
     bug: withValue('SYSTEM:BUG', 'enable a planted bug in the cells whose faults reveal it, to see a matrix fail'),
     claim,
     availability,
+    'fail-on': failOn,
     ...compose,
     config,
   }),

@@ -1,6 +1,6 @@
 /**
  * Detects two leaders in one term, and terms that go back after a restart. Inspections are not proof, so these are only
- * warnings. To avoid false positives, only stable states count:
+ * warnings, unless `--fail-on status` is given. To avoid false positives, only stable states count:
  *
  * - A store may read its role and its term at different moments, so a leader must report the same term twice in a row.
  * - A follower may report a term before it is durable, or an old term while it replays its log, so it must keep the
@@ -48,7 +48,7 @@ export class TermWatch {
   }
 
   get warnings(): readonly NodeWarning[] {
-    return this.#warnings.all;
+    return this.#warnings.all.map((warning) => ({ ...warning, isFromStatus: true }));
   }
 
   /** Must be called with every mark, to learn of restarts. */

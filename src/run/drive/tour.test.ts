@@ -129,6 +129,7 @@ class FakeStore {
   get reported(): readonly unknown[] {
     return this.marks.flatMap((one): readonly unknown[] => {
       if (one.mark === 'finding') return [{ nodes: one.nodes, text: one.text }];
+      if (one.mark === 'observation') return [one.observation];
       return 'observations' in one ? (one.observations ?? []) : [];
     });
   }
@@ -216,7 +217,10 @@ describe('the rounds of a tour', () => {
     const store = new FakeStore();
     const states = [store.poll(1), store.serve('n1'), store.poll(1), store.serve('n2'), store.serve('n3')];
     expect(states).toEqual(['running', 'running', 'running', 'running', 'done']);
-    expect([store.requests, store.reported]).toEqual([['new keys', 'cut n1', 'cut n2', 'heal n1'], []]);
+    expect([store.requests, store.reported]).toEqual([
+      ['new keys', 'cut n1', 'cut n2', 'heal n1'],
+      [{ kind: 'finished-tour', cuts: 2 }],
+    ]);
   });
 
   it('isolate the leader in both directions, and require the same operations of the other nodes', () => {
@@ -233,7 +237,10 @@ describe('the rounds of a tour', () => {
   it('end after one cut more than there are nodes, if the same two nodes keep winning', () => {
     const store = new FakeStore();
     const states = ['n1', 'n2', 'n1', 'n2', 'n1'].map((leader) => store.serve(leader));
-    expect([states, store.reported]).toEqual([['running', 'running', 'running', 'running', 'done'], []]);
+    expect([states, store.reported]).toEqual([
+      ['running', 'running', 'running', 'running', 'done'],
+      [{ kind: 'finished-tour', cuts: 4 }],
+    ]);
   });
 
   it('end without a further cut when the user interrupts the run', () => {
@@ -298,7 +305,7 @@ describe('a tour is abandoned', () => {
   it('unless the slow round was the last one', () => {
     const store = afterFirstCut();
     store.serve('n2');
-    expect([store.serve('n3', 40), store.reported]).toEqual(['done', []]);
+    expect([store.serve('n3', 40), store.reported]).toEqual(['done', [{ kind: 'finished-tour', cuts: 2 }]]);
   });
 
   it('unless the round has served in time, and only its status was late', () => {

@@ -136,6 +136,7 @@ export class Tour {
     if (this.#readsEnd === null) this.#readSuspectKeys(leader);
     if (world.now() < (this.#readsEnd ?? Infinity)) return 'running';
     const isComplete = this.#cut.length > nodes.length || others(nodes, [...this.#cut, leader]).length === 0;
+    if (isComplete && this.#isDeclared) this.#options.mark(toMark({ kind: 'finished-tour', cuts: this.#cut.length }));
     if (isComplete || script?.player.isExhausted === true || !owesFullRecovery(this.#options)) return 'done';
     // Nodes reconnect with an exponential backoff, so a long round could use up the recovery time of the next one.
     if (this.#servedAt - this.#roundStart > this.#recoveryTime / 2) return this.#abandon('slow-round');

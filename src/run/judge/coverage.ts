@@ -456,7 +456,7 @@ export function finalReadId(
   return JSON.stringify([isPinned(clients, f) ? home : null, f, key === null || key === noKey ? input : key]);
 }
 
-type FinalReadsInput = Pick<
+export type FinalReadsInput = Pick<
   CoverageInput,
   'operations' | 'finalFrom' | 'clients' | 'servers' | 'mayFailOften' | 'corrupted'
 >;
@@ -465,7 +465,7 @@ type FinalReadsInput = Pick<
  * Counts the planned final reads, and how many of them eventually succeeded. `nodes` lists the nodes on which the
  * remaining reads kept failing.
  */
-function tallyFinalReads({
+export function tallyFinalReads({
   operations,
   finalFrom,
   clients,

@@ -3,7 +3,7 @@ import { describeObservation } from '../../core/observation-text.ts';
 import type { Observation } from '../../core/observations.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import type { MarkEvent } from '../results/marks.ts';
+import { type MarkEvent, observationsIn } from '../results/marks.ts';
 
 /**
  * None of these counts against the system.
@@ -66,6 +66,8 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'pending-restart': 'evidence',
   'silent-node': 'evidence',
   'differing-replicas': 'evidence',
+  'finished-tour': 'evidence',
+  'assertion-after-stall': 'evidence',
 };
 
 export const effectOf = ({ kind }: Observation): Effect => effects[kind];
@@ -74,7 +76,7 @@ export const withEffect = (all: readonly Observation[], effect: Effect): readonl
   all.filter((one) => effectOf(one) === effect);
 
 export function listWarnings(marks: readonly MarkEvent[], report: RunReport, plan: RunPlan): readonly string[] {
-  const all = marks.flatMap(({ mark }) => (mark.mark === 'observation' ? mark.observation : []));
+  const all = observationsIn(marks);
   const silent = all.filter(({ kind }) => kind === 'silent-node' && isSilenceRelevant(report, plan));
   return [...withEffect(all, 'console-only'), ...silent].map(describeObservation);
 }

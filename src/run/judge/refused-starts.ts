@@ -31,10 +31,10 @@ const excuseTexts = {
   'newer-format': 'an old version may refuse a newer format',
 } as const;
 
-type Excuse = keyof typeof excuseTexts;
+type DownReason = keyof typeof excuseTexts;
 
 /** Returns the reason why the node need not start again after these faults, or null if it must. */
-export function whyMayStayDown(test: Test, faults: readonly Fault[], node: string): Excuse | null {
+export function whyMayStayDown(test: Test, faults: readonly Fault[], node: string): DownReason | null {
   const own = faults.filter((fault) => affectedNodes(fault).some((one) => one === node));
   if (test.system.kind !== 'protocol' && own.some(failsDiskCalls)) return 'disk-error';
   const crashes = own.filter((fault) => crashOf(fault) !== null);
@@ -55,13 +55,17 @@ export function excuseRefusedStarts(
   readonly notes: readonly VerdictReason[];
   readonly findings: readonly FindingReport[];
   readonly hasFailedFirstStart: boolean;
+  /** The excused findings of the nodes that stayed down. */
+  readonly down: readonly FindingReport[];
+  /** The excused stalls of the cluster. */
+  readonly stalls: readonly FindingReport[];
 } {
   const startFaults = listStartFaults(test.plan);
-  const excuses = recorded.map(({ kind, node, at, text }): Excuse | null => {
+  const findExcuse = ({ kind, node, at, text }: FindingReport): DownReason | null => {
     if ((kind === 'exit' || kind === 'no-restart') && refusesNewerFormat(faults, { node, at, text }))
       return 'newer-format';
     const healed = faults.filter(({ active }) => active.to <= at);
-    const why = (one: string, early = startFaults, later = healed): Excuse | null =>
+    const why = (one: string, early = startFaults, later = healed): DownReason | null =>
       whyMayStayDown(test, [...early, ...later.map(({ begin }) => begin.fault)], one);
     // A fault during a node's first start excuses a stall only if that node also has a finding, such as an exit. A node
     // without a finding has recovered from the fault.
@@ -79,14 +83,24 @@ export function excuseRefusedStarts(
     if (kind === 'no-restart' || last === undefined) return why(node);
     const since = healed.filter(({ active }) => active.to >= last.invokedAt);
     return why(node, [], since);
+  };
+  // A node that refused a newer format must work again after its own upgrade.
+  const staysDown = ({ node }: FindingReport, why: DownReason): boolean =>
+    node !== '' && (why !== 'newer-format' || findUpgrade(faults, node) === undefined);
+  const excuses = recorded.map((finding) => {
+    const why = findExcuse(finding);
+    // As in a sweep, a node that has never started has no data to lose, so --fail-on down leaves it out.
+    const isFailedOn = test.plan.failOn?.includes('down') === true && why !== 'first-start';
+    return why !== null && isFailedOn && staysDown(finding, why) ? null : why;
   });
   const excused = excuses.flatMap((why, index) => (why === null ? [] : { ...(recorded[index] as FindingReport), why }));
   const notes = excused.map(
     ({ why, text }) => ({ kind: 'excused-finding', why: excuseTexts[why], error: firstLine(text) }) as const,
   );
-  // A node that refused a newer format must work again after its own upgrade.
-  const down = excused.filter(({ node, why }) => why !== 'newer-format' || findUpgrade(faults, node) === undefined);
+  const down = excused.filter((finding) => staysDown(finding, finding.why));
   return {
+    down: down.filter(({ why }) => why !== 'first-start'),
+    stalls: excused.filter(({ kind }) => kind === 'liveness'),
     findings: recorded.filter((_, index) => excuses[index] === null),
     hasFailedFirstStart: excuses.includes('first-start'),
     refusedToStart: test.plan.nodes.filter((node) => down.some((one) => one.node === node)),

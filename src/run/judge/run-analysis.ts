@@ -20,15 +20,17 @@ import {
   scriptIn,
   requiredNemesisNames,
 } from '../plan/plan.ts';
-import { type MarkEvent, type MarkOf, marksOf } from '../results/marks.ts';
+import { type MarkEvent, type MarkOf, marksOf, observationsIn } from '../results/marks.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
 import { type RunConditions, excuseFindings } from './assumptions.ts';
 import { checkAvailability, excuseRelayOutages } from './availability-target.ts';
 import { describePass } from './caveats.ts';
+import { accountForChecks } from './check-accounts.ts';
 import { readClocks, withClockOffsets } from './clock-error.ts';
 import { hasTraceableReads, keyType, reportDataType } from './consistency.ts';
 import { judgeCorruption } from './corruption.ts';
 import { type Coverage, toCoverageItem } from './coverage-item.ts';
+import { type ExcusedFindings, failOnEvents, listExcuses } from './excuses.ts';
 import { excuseFailedRestarts } from './failed-restarts.ts';
 import { findFalseSuspicions } from './false-suspicions.ts';
 import { type ImpactInput, measureImpacts } from './fault-impact.ts';
@@ -47,6 +49,7 @@ import {
   endedAtStall,
   findMemoryStop,
   missedDeadlines,
+  servingNodes,
   systemTitle,
 } from './recording.ts';
 import { type AfterRefusals, excuseAfterRefusals } from './refusals.ts';
@@ -116,12 +119,18 @@ export async function analyze(
   const facts = { ...subject, models, ...describeWorst(incidents), findings, coverage, notes, refusedCalls };
   const unserving = await findUnservingNodes(recording, injected, { coverage, finalFrom }, readLogs);
   const judged = judge({ ...excuses, ...facts, unserving, failedRestarts, openOutage: outages?.open?.all });
+  const untolerated = [...excuses.excused, ...excuses.stalls];
   const verdict = adviseMoreTime(judged, { ...recording, coverage, operations, marks });
   return {
     schema: 1,
     ...identifyRun(recording),
     ...describeRepeat(recording),
     ...reportVerdict(verdict, coverage),
+    ...reportLimits(
+      test,
+      { ...injected, finalFrom },
+      { down: excuses.down, untolerated, hasUnjudgedDifference: differences.length > 0 },
+    ),
     ...reportFields,
     ...describeCluster(test, conditions, marks),
     ...(shrunk === undefined ? {} : { shrunk }),
@@ -265,6 +274,18 @@ const reportVerdict = (
   reasonData: verdict.reasons,
   coverage: coverage.map(toCoverageItem),
 });
+
+/** Returns the fields of the report that say what the run has excused, and which of its checks were complete. */
+function reportLimits(
+  test: Test,
+  run: InjectedRun & Pick<Ending, 'finalFrom'>,
+  excused: ExcusedFindings,
+): Pick<RunReport, 'excuses' | 'checks'> {
+  const excuses = listExcuses(test.plan, run, excused);
+  const finalReads = { ...run, clients: test.plan, servers: servingNodes(test), corrupted: run.damaged };
+  const checks = accountForChecks(finalReads, observationsIn(run.marks));
+  return { ...(excuses.length > 0 && { excuses }), ...(checks.length > 0 && { checks }) };
+}
 
 /** Finds the incidents. They mention clocks only if the violated claim can depend on them, or shrinking kept the fault. */
 async function explainFailures(
@@ -419,5 +440,6 @@ function extractFindings(
   });
   const functions = test.workload.functions(test.plan.workloadOptions);
   const { findings, excused } = excuseFindings(recorded, claimsOf(test), functions, conditions);
-  return { excused, ...excuseRefusedStarts(test, { ...conditions, operations }, findings) };
+  const starts = excuseRefusedStarts(test, { ...conditions, operations }, findings);
+  return { excused, ...starts, findings: [...starts.findings, ...failOnEvents(test.plan, { ...conditions, marks })] };
 }

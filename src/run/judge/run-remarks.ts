@@ -2,6 +2,7 @@
 import { repeatableReadNote } from 'knossos-ts';
 import { traitsOf } from '../../core/environment-traits.ts';
 import { capitalize, formatCount } from '../../core/format.ts';
+import { ofKind } from '../../core/observations.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import type { Incident } from '../../report/incident.ts';
 import { runLonger } from '../../report/reasons.ts';
@@ -17,7 +18,7 @@ import {
   hasFixedFaults,
   paceIn,
 } from '../plan/plan.ts';
-import { type MarkEvent, mainPhaseStart } from '../results/marks.ts';
+import { type MarkEvent, mainPhaseStart, observationsIn } from '../results/marks.ts';
 import { callsAdmin } from '../schedule/selection.ts';
 import { adminRemarks } from './admin-coverage.ts';
 import type { RunConditions } from './assumptions.ts';
@@ -73,6 +74,9 @@ export function collectNotes(
   return [
     ...(early === undefined ? [] : [describeEarlyStop(early, marks, inSeconds(plan.timeLimit))]),
     ...marks.flatMap(({ mark }) => (mark.mark === 'remark' ? mark.text : [])),
+    ...ofKind(observationsIn(marks), 'assertion-after-stall')
+      .slice(0, 1)
+      .map((observation) => ({ kind: 'declarable', observation }) as const),
     ...(pattern.kind === 'churn' && reachedTimeLimit(plan, marks)
       ? [
           {

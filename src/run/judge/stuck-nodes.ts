@@ -7,7 +7,7 @@ import { wordsOf } from '../explain/incidents/line-topics.ts';
 import { withoutTeardown } from '../explain/incidents/teardown.ts';
 import { withNodeNames } from '../explain/names.ts';
 import type { Test } from '../plan/plan.ts';
-import type { MarkEvent } from '../results/marks.ts';
+import { type MarkEvent, observationsIn } from '../results/marks.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
 import type { InjectedRun } from './recording.ts';
 import { findLogLine } from './unserving-nodes.ts';
@@ -53,8 +53,7 @@ export function reportDifference(
   marks: readonly MarkEvent[],
   { models, findings }: Pick<RunReport, 'models' | 'findings'>,
 ): Pick<RunReport, 'differingReplicas'> & { readonly notes: readonly string[] } {
-  const observations = marks.flatMap(({ mark }) => (mark.mark === 'observation' ? mark.observation : []));
-  const [difference] = ofKind(observations, 'differing-replicas');
+  const [difference] = ofKind(observationsIn(marks), 'differing-replicas');
   if (difference === undefined) return { notes: [] };
   const isJudged =
     findings.some(({ kind }) => kind === 'divergence') ||

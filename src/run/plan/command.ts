@@ -95,6 +95,7 @@ function planFlags(test: Test): readonly string[] {
   if (plan.claim !== undefined) args.push(`--claim ${plan.claim}`);
   if (plan.availability !== undefined)
     args.push(`--availability ${plan.availability === 1 ? 'total' : String(plan.availability)}`);
+  if (plan.failOn !== undefined) args.push(`--fail-on ${plan.failOn.join(',')}`);
   args.push(...changedSettings(test).map(formatSetFlag));
   if (plan.cluster === undefined) args.push(`--env ${plan.environment}`);
   else args.push(`--nodes ${quote(plan.cluster.nodes)}`);

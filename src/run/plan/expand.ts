@@ -110,6 +110,7 @@ export interface PlanRequest {
   readonly claim?: string | undefined;
   /** The fraction of calls that must succeed. */
   readonly availability?: number | undefined;
+  readonly failOn?: RunPlan['failOn'];
   readonly source?: Source | undefined;
 }
 
@@ -182,6 +183,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     ...readPrepared(request, system.kind === 'store' && traitsOf(environment.name).simulatesHardware),
     ...readSearchSettings(request),
     ...(claim === undefined ? {} : { claim }),
+    ...((request.failOn ?? []).length === 0 ? {} : { failOn: request.failOn }),
     ...(request.availability === undefined ? {} : { availability: request.availability }),
   };
   const parts = { plan, system: restricted, bug, workload, selections };

@@ -2,6 +2,7 @@
  * The plan of a run: everything that determines the run, as plain data. It is saved in test.json, so that the run can
  * be analyzed and repeated. A `Test` is a plan whose names have been resolved.
  */
+import type { FailOn } from '../../core/fail-on.ts';
 import { type EnvironmentName, traitsOf } from '../../core/environment-traits.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { KubernetesTarget } from '../../protocol/origin.ts';
@@ -117,6 +118,8 @@ export interface RunPlan {
   readonly claim?: Guarantee | undefined;
   /** `--availability`: the fraction of calls that must succeed. */
   readonly availability?: number | undefined;
+  /** `--fail-on`: the kinds of excused events that count as failures. */
+  readonly failOn?: readonly FailOn[] | undefined;
   /** Set if this run is the result of shrinking another run. */
   readonly shrunk?: Shrinkage | undefined;
 }

@@ -299,6 +299,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
       nodes: nodeNames,
       term: number,
       group: v.exactOptional(text),
+      isFromStatus: v.exactOptional(v.literal(true)),
       text,
     }),
   }),
@@ -351,6 +352,13 @@ export function marksOf(events: readonly HistoryEvent[]): readonly MarkEvent[] {
 /** The start of the main phase, or null if the run ended during setup. */
 export const mainPhaseStart = (marks: readonly MarkEvent[]): Instant | null =>
   (marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'main')?.at ?? null) as Instant | null;
+
+/** Returns the observations that have no dedicated type of mark. Older runs have some of them only as text. */
+export const observationsIn = (marks: readonly MarkEvent[]): readonly Observation[] =>
+  marks.flatMap(({ mark }) => {
+    if (mark.mark === 'observation') return mark.observation;
+    return mark.mark === 'remark' || mark.mark === 'note' ? (mark.observations ?? []) : [];
+  });
 
 export const warningsIn = (marks: readonly MarkEvent[]): readonly NodeWarning[] =>
   marks.flatMap(({ mark }) => (mark.mark === 'warning' ? [mark.warning] : []));

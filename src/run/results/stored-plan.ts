@@ -2,6 +2,7 @@
  * Reads and writes test.json, which holds the complete plan of a run so that it can be analyzed or repeated later. A
  * script file has the same fields and also the script, so that it can be replayed on its own.
  */
+import { failOnChoices } from '../../core/fail-on.ts';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import * as v from 'valibot';
@@ -206,6 +207,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     stopsEarly: v.optional(v.boolean()),
     promise: v.optional(v.picklist([...anyConsistencyModels, ...workloadProperties])),
     availability: v.optional(fraction),
+    failOn: v.optional(v.array(v.picklist(failOnChoices))),
     shrunk: v.optional(shrinkage),
     script: v.optional(v.literal(scriptFile)),
   }),

@@ -1,7 +1,8 @@
 /** Explains why a supervised server has ended. */
 import type { Reaction } from '../../../core/fault-effects.ts';
 import type { NodeId } from '../../../core/ids.ts';
-import { ProgramError, describeEnd, explainEnd } from '../../program-error.ts';
+import { findCrash } from '../../crash-excerpt.ts';
+import { ProgramError, describeEnd, explainEnd, quotedLogLines } from '../../program-error.ts';
 import { type ProgramEnd, maxOutputBytes } from '../../program-process.ts';
 import { type StartFailure, classifyExit, describeProblem } from '../../stores/start-failure.ts';
 
@@ -16,8 +17,15 @@ export function toFailure(node: NodeId, end: ProgramEnd, log: string, isInImage:
 
 export function explainServerEnd(node: NodeId, end: ProgramEnd, output: string, isInImage: boolean): ProgramError {
   const failure = toFailure(node, end, output, isInImage);
-  if (failure !== null)
-    return new ProgramError('exit', describeProblem(node, failure), end.kind === 'exit' && end.code === 0);
+  if (failure !== null) {
+    const isClean = end.kind === 'exit' && end.code === 0;
+    return new ProgramError(
+      'exit',
+      describeProblem(node, failure),
+      isClean,
+      findCrash(output, quotedLogLines).cause ?? '',
+    );
+  }
   // Report too much log output as a limitation of the simulation, and not as a protocol violation.
   const reason = `it wrote more than ${maxOutputBytes / 2 ** 20} MiB of output within a second`;
   return explainEnd(
@@ -47,3 +55,14 @@ export function classifyReaction(message: string): Exit {
   const [line = ''] = message.slice(sign.index).split('\n', 1);
   return { kind: 'crashed', text: `crashed (${line.replace(/[.:]? ?$/, '')})` };
 }
+
+/** The first lines of a failed assertion or a panic in C, Go, Rust and Java. */
+const assertionSigns = [
+  /Assertion .*failed/,
+  /^(?:panic|fatal error): /,
+  /^thread '.*panicked at/,
+  /\bAssertionError\b/,
+];
+
+/** Whether the line that explains an exit reports a failed assertion or a panic. */
+export const isAssertion = (causeLine: string): boolean => assertionSigns.some((sign) => sign.test(causeLine));

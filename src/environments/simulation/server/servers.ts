@@ -145,7 +145,7 @@ export class Servers {
   constructor(options: ServersOptions) {
     const { system, deployment, timeline, network, messages, random, clock } = options;
     this.#options = options;
-    this.stalls = new ThreadStalls(timeline);
+    this.stalls = new ThreadStalls(timeline, system.intendedExits);
     for (const path of options.prepared?.executed ?? []) this.#executed.add(path);
     const project = projectOf(system);
     const { nodes, hasMessageFaults, onTcpMessage } = deployment;

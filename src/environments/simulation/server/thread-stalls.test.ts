@@ -4,6 +4,7 @@ import { milliseconds, nanoseconds } from '../../../core/time.ts';
 import type { StallSite } from '../../../core/thread-stalls.ts';
 import type { Result, StallCandidate, ThreadStall } from '../../faults.ts';
 import { Timeline } from '../runtime/timeline.ts';
+import { explainServerEnd } from './server-end.ts';
 import { ThreadStalls } from './thread-stalls.ts';
 
 const elected: StallSite = { call: 'log', text: 'elected in term', functions: [] };
@@ -17,7 +18,7 @@ const stack = 'b\t10\tserver\tflush\nb\t20\tserver\tappend';
 /** The threads of some servers. All times are in milliseconds. */
 class Servers {
   readonly timeline = new Timeline();
-  readonly stalls = new ThreadStalls(this.timeline);
+  readonly stalls = new ThreadStalls(this.timeline, ['disk stall detected']);
   /** The releases of threads and the results of faults, each with its time. */
   readonly events: string[] = [];
   readonly results: Result<string>[] = [];
@@ -59,7 +60,7 @@ class Servers {
   }
 
   exit(node: string, how = 'exited with code 1'): boolean {
-    return this.stalls.explainsExit(nodeId(node), `${node} ${how}.`);
+    return this.stalls.judgeExit(nodeId(node), { message: `${node} ${how}.`, causeLine: '' }) === 'excused';
   }
 
   #log(text: string): void {
@@ -272,7 +273,7 @@ describe('the exit of a node', () => {
               "n1",
             ],
             "term": 0,
-            "text": "n1 exited with code 1 after one of its threads had stalled. Check its log: an exit by a watchdog is expected, but a failed assertion is a bug.",
+            "text": "n1 exited with code 1 after one of its threads had stalled. Check its log: an exit by a watchdog is expected, but any other is a bug.",
           },
         ],
       ]
@@ -308,6 +309,52 @@ describe('the exit of a node', () => {
     const servers = withStalledThread();
     expect([servers.exit('n1', 'was killed by SIGSEGV'), servers.exit('n2')]).toEqual([false, false]);
     expect([servers.heal().at(500).exit('n2'), servers.stalls.warnings.size]).toEqual([false, 0]);
+  });
+
+  /** Judges an exit with this output, as the simulation does. */
+  const judgeOutput = ({ stalls }: Servers, output: string) =>
+    stalls.judgeExit(
+      nodeId('n1'),
+      explainServerEnd(nodeId('n1'), { kind: 'exit', code: 2, signal: null }, output, false),
+    );
+
+  it.each([
+    [
+      'C',
+      "server: raft.c:88: apply: Assertion `index <= commit' failed.",
+      "apply: Assertion `index <= commit' failed.",
+    ],
+    [
+      'Go',
+      'panic: tocommit(12) is out of range [lastIndex(9)]\n\ngoroutine 7 [running]:\nmain.commitTo()\n\t/src/log.go:204 +0x1a',
+      'is out of range',
+    ],
+    [
+      'Rust',
+      "thread 'raft' panicked at src/log.rs:31:9:\nthe log has a hole\nnote: run with `RUST_BACKTRACE=1` environment variable to display a backtrace",
+      "thread 'raft' panicked at",
+    ],
+    [
+      'Java',
+      'Exception in thread "sync" java.lang.AssertionError: the log has a hole\n\tat kv.Log.append(Log.java:40)',
+      'Exception in thread "sync" java.lang.AssertionError: the log has a hole',
+    ],
+  ])('is a bug if it is an assertion or a panic of %s, and the definition may declare its line', (_, report, line) => {
+    const servers = withStalledThread();
+    expect(judgeOutput(servers, `12:00:01 elected\n${report}\n`)).toBe('bug');
+    expect(servers.stalls.observations).toEqual([{ kind: 'assertion-after-stall', node: 'n1', line }]);
+    expect(servers.stalls.warnings.size).toBe(0);
+  });
+
+  it.each([
+    ['a panic that the definition declares', 'panic: disk stall detected after 20s\n'],
+    ['a fatal log line', '{"level":"fatal","msg":"lost the lease"}\n'],
+    [
+      'an old panic that the node has survived',
+      `thread 'x' panicked at a.rs:1:1:\n${'12:00:01 serving\n'.repeat(200)}`,
+    ],
+  ])('is excused after %s', (_, output) => {
+    expect(judgeOutput(withStalledThread(), output)).toBe('excused');
   });
 
   it('is not excused while the fault still waits for its site', () => {

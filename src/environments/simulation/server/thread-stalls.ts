@@ -9,14 +9,17 @@
 import type { NodeId } from '../../../core/ids.ts';
 import { increment } from '../../../core/increment.ts';
 import type { NodeWarning } from '../../../core/node-warnings.ts';
+import type { Observation } from '../../../core/observations.ts';
+import { redact } from '../../../core/secrets.ts';
 import { type StallSite, describeStallSite, generalizeLine, identifyStallSite } from '../../../core/thread-stalls.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { type Cancel, type Instant, instant, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
 import { type Done, type FaultId, type StallWatch, type ThreadStall, failure, success } from '../../faults.ts';
+import type { ProgramError } from '../../program-error.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import { readStack } from './call-stack.ts';
 import { generalizePath } from './call-watch.ts';
-import { classifyReaction } from './server-end.ts';
+import { classifyReaction, isAssertion } from './server-end.ts';
 
 /** How long an injected fault waits for its site. */
 const siteTimeout = seconds(5);
@@ -50,9 +53,11 @@ interface Stall {
 }
 
 export class ThreadStalls {
-  /** The first excused exit of each node. It is a warning, because harness cannot distinguish a watchdog from a failed assertion. */
+  /** The first excused exit of each node. It is a warning, because a bare abort or exit code may come from a watchdog or a bug. */
   readonly warnings: Map<NodeId, NodeWarning> = new Map();
+  readonly observations: Observation[] = [];
   readonly #timeline: Timeline;
+  readonly #intendedExits: readonly string[];
   readonly #stalls = new Map<FaultId, Stall>();
   /** How often each site has been reached, on all nodes together. */
   readonly #counts = new Map<string, number>();
@@ -64,7 +69,9 @@ export class ThreadStalls {
   /** The thread that the watch has accepted, until a fault takes it over. */
   #accepted: HeldThread | null = null;
 
-  constructor(timeline: Timeline) {
+  /** See `StoreDefinition.intendedExits`. */
+  constructor(timeline: Timeline, intendedExits: readonly string[] = []) {
+    this.#intendedExits = intendedExits;
     this.#timeline = timeline;
   }
 
@@ -148,26 +155,45 @@ export class ThreadStalls {
     this.#timeline.after(reactionTime, finish, false);
   }
 
-  /** Must be called when a node has exited. Returns true if it did so on purpose, during a stall or shortly after one. */
-  explainsExit(node: NodeId, message: string): boolean {
+  /**
+   * Must be called when a node has exited. An exit during a stall or shortly after one is `excused`, because the node may
+   * have a watchdog. A failed assertion or a panic is a `bug` instead, unless the definition says that it is intended.
+   * Returns null if the exit has nothing to do with a stall, or is a crash.
+   */
+  judgeExit(
+    node: NodeId,
+    { message, causeLine }: Pick<ProgramError, 'message' | 'causeLine'>,
+  ): 'excused' | 'bug' | null {
     const stall = [...this.#stalls.values()].find(({ held }) => held?.node === node);
     const { kind, text } = classifyReaction(message);
     const at = this.#timeline.now();
     const isRecent = stall !== undefined || at < (this.#releasedAt.get(node) ?? -Infinity) + shutdownTime;
-    if (kind !== 'exited' || !isRecent) return false;
+    if (kind !== 'exited' || !isRecent) return null;
+    if (isAssertion(causeLine) && !this.#intendedExits.some((part) => causeLine.includes(part))) {
+      this.observations.push({ kind: 'assertion-after-stall', node, line: redact(findStablePart(causeLine)) });
+      return 'bug';
+    }
     if (stall !== undefined) stall.exit ??= text;
     this.#releasedAt.delete(node);
-    const advice = 'Check its log: an exit by a watchdog is expected, but a failed assertion is a bug.';
+    const advice = 'Check its log: an exit by a watchdog is expected, but any other is a bug.';
     const warning = `${node} ${text} after one of its threads had stalled. ${advice}`;
     if (!this.warnings.has(node))
       this.warnings.set(node, { kind: 'exit-after-stall', at, nodes: [node], term: 0, text: warning });
-    return true;
+    return 'excused';
   }
 
   #afterStep(fire: () => void): void {
     this.#timeline.after(nanoseconds(0), fire, false);
   }
 }
+
+/** Returns the longest part of a line that has no digits, because times and addresses differ between runs. */
+const findStablePart = (line: string): string =>
+  line
+    .split(/\S*\d\S*/)
+    .reduce((longest, part) => (part.length > longest.length ? part : longest))
+    .trim()
+    .slice(0, maxQuotedLength);
 
 const isAt = ({ nodes, thread }: ThreadStall, node: NodeId, site: string): boolean =>
   nodes.includes(node) && identifyStallSite(thread) === site;

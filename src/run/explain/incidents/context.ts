@@ -113,7 +113,7 @@ export const warningAdvice: { readonly [kind in NodeWarning['kind']]: string } =
   'outdated-leader': 'Either the log was chosen wrongly, or a node had lost or misreported its entries before.',
   'discarded-commit': 'Either the entry was committed too early, or the node that replaced it should have had it.',
   'conflicting-decision': 'Either decision may be the wrong one.',
-  'exit-after-stall': 'If the node exited on a failed assertion, the same race may have caused this failure.',
+  'exit-after-stall': 'If a bug made the node exit, the same race may have caused this failure.',
   'dead-thread': 'The node kept running without the thread.',
 };
 

@@ -246,6 +246,7 @@ const findingNames: ReadonlyMap<string, string> = new Map([
   ['divergence', divergedReplicas],
   ['unsettled', 'no stabilization'],
   ['no-restart', 'no restart'],
+  ['status', 'broken rule'],
   ['unreadable', 'unreadable data'],
 ]);
 

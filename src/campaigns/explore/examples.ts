@@ -1,0 +1,31 @@
+/** Chooses the seeds that a search without a failure saves, so that the user can look at what it did not count. */
+import type { SeedResult } from '../seeds/seed-result.ts';
+import { listKinds } from '../seeds/seed-totals.ts';
+
+/** Saving a seed runs it again, so a search saves at most this many. */
+const maxExamples = 8;
+
+export class Examples {
+  readonly #first = new Map<string, SeedResult>();
+  readonly #includesUndecided: boolean;
+
+  /** The inconclusive and undecided seeds are examples only if `includesUndecided` is set. */
+  constructor(includesUndecided: boolean) {
+    this.#includesUndecided = includesUndecided;
+  }
+
+  /** The first seed of each kind. The seeds without a verdict come first, because they may explain that of the search. */
+  get all(): readonly SeedResult[] {
+    const order: readonly SeedResult['kind'][] = ['unknown', 'inconclusive', 'valid'];
+    return [...new Set(this.#first.values())].toSorted(
+      (one, other) => order.indexOf(one.kind) - order.indexOf(other.kind),
+    );
+  }
+
+  /** Must be called with each result, in the order of the seeds. */
+  add(result: SeedResult): void {
+    const { excuses, doubts } = listKinds(result);
+    for (const kind of [...excuses, ...(this.#includesUndecided ? doubts : [])])
+      if (!this.#first.has(kind) && this.#first.size < maxExamples) this.#first.set(kind, result);
+  }
+}
