@@ -1,7 +1,9 @@
 /** Runs every command of docs/lessons.md. */
-import { describe, it } from 'vitest';
-import { expectRun, lessons } from './lessons.ts';
+import { describe, expect, it } from 'vitest';
+import { lessons, runLesson } from './lessons.ts';
 
 describe.each(lessons)('$title', ({ runs }) => {
-  it.each(runs)('run %$ exits with $code, and its report has the quoted text', expectRun);
+  it.each(runs)('run %$ exits with $code, and its report has the quoted text', async (run) => {
+    expect(await runLesson(run)).toEqual({ code: run.code, missing: [] });
+  });
 });

@@ -4,7 +4,6 @@
  * such a paragraph quotes must be in the text of the run's report.
  */
 import { readFileSync } from 'node:fs';
-import { expect } from 'vitest';
 import { TempProject } from '../integration/temp-project.ts';
 
 interface Run {
@@ -37,12 +36,10 @@ const extractText = (html: string): string =>
     .replaceAll('&#39;', "'")
     .replaceAll(/\s+/g, ' ');
 
-/** Runs a command of a lesson, and checks its exit code and the text of its report. */
-export async function expectRun({ command, code, quotes }: Run): Promise<void> {
+/** Runs a command of a lesson. Returns its exit code, and the quotes that the text of its report lacks. */
+export async function runLesson({ command, quotes }: Run): Promise<{ code: number; missing: readonly string[] }> {
   using project = new TempProject();
-  const result = await project.inProcess(...command.split(' '));
-  expect(result).toMatchObject({ code });
-
+  const { code } = await project.inProcess(...command.split(' '));
   const report = extractText(readFileSync(project.path('store', 'latest', 'index.html'), 'utf8'));
-  expect(quotes.filter((quote) => !report.includes(quote))).toEqual([]);
+  return { code, missing: quotes.filter((quote) => !report.includes(quote)) };
 }
