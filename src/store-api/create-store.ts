@@ -78,10 +78,7 @@ export function createStore<C extends StoreClient>(
     ...(definition.startWithin === undefined ? {} : { declaredStartWithin: seconds(definition.startWithin) }),
     startFirst: store.order ?? [],
     survives: ({ values }) => claimedSurvival(store, values),
-    mayNeedRepair: store.mayNeedRepair === true,
-    intendedExits: store.intendedExits,
-    ...(store.converges !== undefined && { converges: store.converges }),
-    ...(store.anyMajorityServes !== undefined && { anyMajorityServes: store.anyMajorityServes }),
+    ...describeRecovery(store),
     ...(store.status === undefined ? { leadership: 'unreported' } : {}),
     setOperations: (found) => void (operations = found),
     load: () => explainMissingPackage(store.name, Promise.resolve(store.load?.())),
@@ -540,3 +537,13 @@ function missingPackage(store: string, error: unknown): UsageError | null {
     cause: error,
   });
 }
+
+/** Returns the fields that say how a store behaves during and after faults. */
+const describeRecovery = ({ mayNeedRepair, intendedExits, converges, anyMajorityServes }: RecoveryFields) => ({
+  mayNeedRepair: mayNeedRepair === true,
+  intendedExits,
+  ...(converges !== undefined && { converges }),
+  ...(anyMajorityServes !== undefined && { anyMajorityServes }),
+});
+
+type RecoveryFields = Pick<StoreDefinition, 'mayNeedRepair' | 'intendedExits' | 'converges' | 'anyMajorityServes'>;

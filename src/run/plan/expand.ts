@@ -183,8 +183,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     ...readPrepared(request, system.kind === 'store' && traitsOf(environment.name).simulatesHardware),
     ...readSearchSettings(request),
     ...(claim === undefined ? {} : { claim }),
-    ...((request.failOn ?? []).length === 0 ? {} : { failOn: request.failOn }),
-    ...(request.availability === undefined ? {} : { availability: request.availability }),
+    ...readRequirements(request),
   };
   const parts = { plan, system: restricted, bug, workload, selections };
   const pattern = choosePattern(parts, readPattern(request), includesAll(nemesis));
@@ -192,6 +191,12 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   validate(test);
   return test;
 }
+
+/** Returns what the run must satisfy besides the claims. */
+const readRequirements = ({ failOn = [], availability }: PlanRequest): Pick<RunPlan, 'failOn' | 'availability'> => ({
+  ...(failOn.length > 0 && { failOn }),
+  ...(availability !== undefined && { availability }),
+});
 
 const readFixedFaults = ({ schedule, script }: PlanRequest): RunPlan['pattern'] | undefined =>
   script === undefined ? schedule && { kind: 'schedule', schedule } : { kind: 'script', script };
