@@ -1,6 +1,7 @@
 /** Reports what a run has measured of a store's speed, and how to give an inconclusive run more time. */
 import type { Operation } from 'knossos-ts';
 import { traitsOf } from '../../core/environment-traits.ts';
+import { isErrorLine } from '../../core/log-message.ts';
 import { type Duration, inSeconds, nanoseconds } from '../../core/time.ts';
 import {
   type Timing,
@@ -10,6 +11,7 @@ import {
   maxRecovery,
   roundTime,
 } from '../../protocol/store-timing.ts';
+import type { Statement, VerdictReason } from '../../report/reasons.ts';
 import type { CoverageItem, RunReport } from '../../report/run-report.ts';
 import { repeatCommand } from '../plan/command.ts';
 import { type RunPlan, type Test, durationLimits } from '../plan/plan.ts';
@@ -53,6 +55,8 @@ interface Inconclusive {
   readonly coverage: readonly CoverageItem[];
   readonly operations: readonly Operation[];
   readonly marks: readonly MarkEvent[];
+  /** Whether a node exited by itself, or refused to start again. Default: false. */
+  readonly hasDeadNode?: boolean;
 }
 
 /** Adds to an inconclusive outcome of a store a command that avoids the cause, usually by giving it more time. */
@@ -65,7 +69,8 @@ export function adviseMoreTime(outcome: Verdict, run: Inconclusive): Verdict {
     return outcome;
   const sparing = planWithMajority(run);
   const plan = sparing ?? planMoreTime(run, unmet);
-  if (plan === null || (sparing === null && staysDown(outcome, plan, marks))) return outcome;
+  if (plan === null || (sparing === null && (run.hasDeadNode === true || staysDown(outcome, plan, marks))))
+    return outcome;
   const command = repeatCommand({ ...test, plan }, program, customResultsFolder);
   const rerun = { kind: 'rerun', change: sparing === null ? 'more-time' : 'minority-kills', command } as const;
   const { reasons } = outcome;
@@ -80,14 +85,38 @@ export function adviseMoreTime(outcome: Verdict, run: Inconclusive): Verdict {
 }
 
 /**
- * Whether a node was still not serving at the end of the run, even though it had already had more time to recover than
- * `plan` allows. A rerun with `plan` would then not help.
+ * Whether a rerun with `plan` would not bring back a node that was not serving at the end of the run. That is so if the
+ * node has already had more time since its own last fault than `plan` allows, or if its log keeps repeating an error, as
+ * in a crash loop inside a container.
  */
 function staysDown({ reasons }: Verdict, { timing = {} }: RunPlan, marks: readonly MarkEvent[]): boolean {
-  const healedAt = marks.findLast(({ mark }) => mark.mark === 'ended')?.at ?? Infinity;
-  const waited = (marks.at(-1)?.at ?? 0) - healedAt;
-  return reasons.some(({ kind }) => kind === 'unserving-nodes') && waited > deadlinesOf(timing).recovery;
+  const { nodes = [], log } = reasons.find((reason) => reason.kind === 'unserving-nodes') ?? {};
+  const faults = faultLog(marks);
+  const hasWaited = ({ name }: { readonly name: string }): boolean => {
+    const own = faults.filter(({ begin }) => begin.nodes.includes(name));
+    const ends = (own.length > 0 ? own : faults).map(({ endedAt }) => endedAt ?? Infinity);
+    return ends.length > 0 && (marks.at(-1)?.at ?? 0) - Math.max(...ends) > deadlinesOf(timing).recovery;
+  };
+  return nodes.some(hasWaited) || (log?.kind === 'repeated' && isErrorLine(log.text));
 }
+
+const advisesTiming = ({ advice = [] }: Statement): boolean => advice.some(({ flag }) => flag !== undefined);
+
+/** Removes the advice to change the load or the timing, such as "make the faults longer". */
+export const withoutTimingAdvice = <One extends Statement>(one: One): One =>
+  advisesTiming(one) ? { ...one, advice: one.advice?.filter(({ flag }) => flag === undefined) } : one;
+
+/**
+ * Adapts the reasons for a run that lost a node, which longer faults or a longer run would not bring back. If the run has
+ * failed, a reason that asks for more testing is dropped, because it would only distract from the failure.
+ */
+export const withLostNode = (verdict: Verdict): Verdict => ({
+  ...verdict,
+  reasons: verdict.reasons.flatMap((reason): readonly VerdictReason[] => {
+    if (reason.kind !== 'coverage' && reason.kind !== 'remark') return [reason];
+    return verdict.exitCode === 1 && advisesTiming(reason) ? [] : [withoutTimingAdvice(reason)];
+  }),
+});
 
 /** Returns null unless the store has served nothing for long after a kill of most nodes had ended. */
 function planWithMajority({ test: { plan }, operations, marks }: Inconclusive): RunPlan | null {
