@@ -32,6 +32,7 @@ import {
   describeOutages,
   describeTotalLoss,
   endsInOutage,
+  maxOutageText,
 } from './run-totals.ts';
 import { shrinkageLines, shrinkageRow } from './shrinkage.ts';
 import { type Verdict, getReasons, getVerdict } from './verdict.ts';
@@ -151,7 +152,7 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
     left = Math.max(0, left - shown.length);
     return shown.length === 0 ? [] : [[name, shown]];
   });
-  const outage: Row = ['outage', optionalLine(describeOutages(run))];
+  const outage: Row = ['outage', outageLines(run)];
   // An outage that never ended comes first, because it is the worse news.
   const [before, after] = endsInOutage(run) ? [[outage], []] : [[], [outage]];
   const declarable = (run.reasonData ?? []).filter(({ kind }) => kind === 'declarable');
@@ -209,7 +210,7 @@ const passRows = (run: RunReport, paint: Paint): readonly Row[] => [
   ['tested', [describeTested(run, paint)]],
   ['settings', optionalLine(describeSettings(run))],
   ['lost', optionalLine(describeTotalLoss(run))],
-  ['outage', optionalLine(describeOutages(run))],
+  ['outage', outageLines(run)],
   ['note', paragraph(noteLines(run))],
   ['warnings', paragraph([...caveatLines(run), ...warningLines(run, paint)])],
 ];
@@ -232,7 +233,7 @@ function noteLines(run: RunReport): readonly string[] {
 const undecidedRows = (run: RunReport, paint: Paint): readonly Row[] => [
   ['why', reasonLines(run, 3)],
   ['lost', optionalLine(describeTotalLoss(run))],
-  ['outage', optionalLine(describeOutages(run))],
+  ['outage', outageLines(run)],
   ['stacks', stackLines(run)],
   ['tested', [describeTested(run, paint)]],
   [
@@ -289,7 +290,7 @@ function detailRows(run: RunReport, paint: Paint): readonly Row[] {
     [run.outcome.exitCode === 1 ? 'incident' : 'example', incidentLines(run)],
     ['extent', optionalLine(first && describeExtent(first, run))],
     ['lost', [...optionalLine(describeTotalLoss(run)), ...lostWriteLines(findLoss(run) ?? {}, 2).slice(1)]],
-    ['outage', optionalLine(describeOutages(run))],
+    ['outage', outageLines(run)],
     ['clocks', clockLines(run)],
     ['output', outputLines(run)],
     ['stacks', stackLines(run)],
@@ -378,7 +379,7 @@ function modelLine(report: ModelReport, run: RunReport, width: number, paint: Pa
 }
 
 /** Describes the stale reads. Returns no lines if there were none. */
-function stalenessLines({ staleness }: RunReport): readonly string[] {
+function stalenessLines({ staleness, losses }: RunReport): readonly string[] {
   if (staleness === undefined || staleness.stale === 0) return [];
   const { reads, stale, writes, age, delta } = staleness;
   // Omit an age of 0 if the read missed writes. The age is only a lower bound, and is 0 for a read that starts at the
@@ -388,11 +389,14 @@ function stalenessLines({ staleness }: RunReport): readonly string[] {
   return [
     `${formatCount(stale)} of ${pluralize(reads, 'read')} ${stale === 1 ? 'was' : 'were'} stale, by up to ${lag('max')}`,
     ...(writes.p99 === 0 && age.p99 === 0 ? [] : [`lag of all reads: p50 ${lag('p50')}, p99 ${lag('p99')}`]),
-    describeDelta(delta),
+    describeDelta(delta, losses),
   ];
 }
 
-const optionalLine = (text: string | undefined): readonly string[] => (text === undefined ? [] : [sanitize(text, 600)]);
+const outageLines = (run: RunReport): readonly string[] => optionalLine(describeOutages(run), maxOutageText);
+
+const optionalLine = (text: string | undefined, limit = 600): readonly string[] =>
+  text === undefined ? [] : [sanitize(text, limit)];
 
 /** Describes replicas that ended with wrong values. Returns no lines if there are none. */
 function replicaLines(run: RunReport): readonly string[] {
@@ -466,7 +470,7 @@ function impactLines(run: RunReport): readonly string[] {
     sanitize(faultName(fault), 44),
     formatElapsed(fault.begunAt),
     fault.endedAt === null ? 'rest' : formatElapsed(fault.endedAt - fault.begunAt),
-    ...columns.map((column) => sanitize(impactCell(column, fault), 24)),
+    ...columns.map((column) => sanitize(impactCell(column, fault), 48)),
   ];
   const header = ['during and after', 'from', 'for', ...columns.map(({ title }) => title.toLowerCase())];
   const rows = [header, ...faults.slice(0, maxImpactRows).map(cellsOf)];

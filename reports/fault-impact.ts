@@ -2,6 +2,7 @@
 import { formatCount } from '../src/core/format.ts';
 import { formatElapsed } from '../src/core/time-format.ts';
 import type { FaultImpact, FaultReport, RunReport } from '../src/report/run-report.ts';
+import { formatGroupCounts, formatGroups } from './groups.ts';
 import { withObservedEnds } from './incidents.ts';
 
 /** Returns the faults with the ends that the timeline shows, because their figures were counted until then. */
@@ -18,7 +19,10 @@ export interface ImpactColumn {
 
 const counted = (title: string, name: 'lostWrites' | 'staleReads'): ImpactColumn => ({
   title,
-  cell: ({ [name]: count }) => (count === null ? null : count === 0 ? 'none seen' : formatCount(count)),
+  cell: ({ [name]: count, lostByGroup }) => {
+    if (count === null || count === 0) return count === null ? null : 'none seen';
+    return formatCount(count) + (name === 'lostWrites' ? formatGroupCounts(lostByGroup) : '');
+  },
   isBad: (impact) => (impact[name] ?? 0) > 0,
 });
 
@@ -27,9 +31,10 @@ const columns: readonly ImpactColumn[] = [
     title: 'Counted until',
     cell: ({ until }) => (until === undefined ? null : until === null ? 'the end' : formatElapsed(until)),
   },
+  { title: 'Counted in', cell: ({ groups }) => (groups === undefined ? null : formatGroups(groups)) },
   { title: 'New leader', cell: ({ newLeaders }) => newLeaders && (newLeaders.slice(0, 3).join(', ') || 'no') },
   {
-    title: 'No writes for',
+    title: 'Write outage',
     cell: ({ writeGap: gap }) => gap && `${gap.hasEnded ? '' : '≥ '}${formatElapsed(gap.length)}`,
   },
   counted('Lost writes', 'lostWrites'),

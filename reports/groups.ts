@@ -13,7 +13,7 @@ export const describeGroup = ({ faults, leaderChanges }: GroupReport): string =>
   `${faults.length === 0 ? 'no fault' : pluralize(faults.length, 'fault')}, ${pluralize(leaderChanges, 'leader change')}`;
 
 /** Returns the names of one or two groups, or the number of groups if there are more. */
-const formatGroups = (names: readonly string[]): string =>
+export const formatGroups = (names: readonly string[]): string =>
   names.length > 2 ? `${names.length} groups` : names.map(groupName).join(' and ');
 
 /** Returns ` of shard1` for a leader, ` in shard1` for another member, and an empty string without groups. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { RunReport } from '../src/report/run-report.ts';
+import type { Outage, RunReport } from '../src/report/run-report.ts';
 import { summaryText } from './console.ts';
 import { describeOutages, endsInOutage } from './run-totals.ts';
 import { crashed } from './testing/incident-runs.ts';
@@ -43,5 +43,41 @@ it('prints a crash besides the violation that leads the report', () => {
   );
   expect(/^ {2}also .*/m.exec(text)?.[0]).toMatchInlineSnapshot(
     `"  also        n5 crashed 92 ms after it was restarted: entry 811 would be replaced, but all up to 811 are committed."`,
+  );
+});
+
+it('lists the outages that are nearly as long as the longest, or that started with a majority', () => {
+  const [longest, short] = [outage(19, 29, true), outage(34, 36, true)];
+  const others = (...list: Outage[]) => describe({ all: longest, list: [longest, ...list] }).replace(/.*?”\. ?/, '');
+  expect(others(short)).toBe('');
+  expect(others(outage(43.2, 52, true), { ...short, majority: 'intact' })).toMatchInlineSnapshot(
+    `"Other outages: No operation succeeded for 8.8 s from 43.2 s, starting during “pause n3 (primary)”. No operation succeeded for 2 s from 34 s, starting during “kill n2 n5”, although a majority was connected."`,
+  );
+});
+
+it('keeps a short outage that no failover explains, although three failovers took longer', () => {
+  const failovers = [19, 23, 34, 44].map((at): Outage => ({ ...outage(at, at + 3, true), majority: 'without-leader' }));
+  expect(describe({ all: outage(19, 22, true), list: [...failovers, outage(5, 6.5, true)] })).toMatchInlineSnapshot(
+    `"last: The longest outage lasted 3 s: no operation succeeded from 19 s to 22 s. It started during “partition n1 (primary) n2 | n3 n4 n5”. Other outages: No operation succeeded for 3 s from 23 s, starting during “partition n1 (primary) n2 | n3 n4 n5”, which left a majority connected. No operation succeeded for 3 s from 34 s, starting during “kill n2 n5”, which left a majority connected. No operation succeeded for 1.5 s from 5 s, starting while no fault was active. More outages are in results.json."`,
+  );
+});
+
+it('names the fault that took the majority away, at the start of an outage or later', () => {
+  const [first, second] = run.faults.map(({ id }) => id) as [number, number];
+  const loss = (at: number, fault: number) => ({ majorityLoss: { at: at * 1e9, fault, otherFaults: [] } });
+  expect(describe({ all: { ...outage(18.2, 29, true), ...loss(18.1, first) } })).toMatchInlineSnapshot(
+    `"last: The longest outage lasted 10.8 s: no operation succeeded from 18.2 s to 29 s. It started when “partition n1 (primary) n2 | n3 n4 n5” took away the majority at 18.1 s."`,
+  );
+  expect(describe({ all: { ...outage(19, 39, true), ...loss(33.1, second) } })).toMatchInlineSnapshot(
+    `"last: The longest outage lasted 20 s: no operation succeeded from 19 s to 39 s. It started during “partition n1 (primary) n2 | n3 n4 n5”. Then “kill n2 n5” took away the majority at 33.1 s."`,
+  );
+});
+
+it('leads with a group that never served again', () => {
+  const all = { ...outage(44, 70, false), group: 'shard2' };
+  expect(
+    describe({ all: outage(19, 21, true), byGroup: [{ group: 'shard2', all, open: { all } }] }),
+  ).toMatchInlineSnapshot(
+    `"first: No operation of shard2 succeeded for 26 s, from 44 s until the run ended, 16.8 s after the last fault. This started during “pause n3 (primary)”. 30 calls failed, most often with: refused."`,
   );
 });

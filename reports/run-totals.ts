@@ -1,10 +1,11 @@
 /** The sentences about the whole run that a summary gives besides its first incident. None is escaped. */
 import { formatCount, joinNames, pluralize } from '../src/core/format.ts';
 import { formatElapsed } from '../src/core/time-format.ts';
-import type { Incident, Interval } from '../src/report/incident.ts';
-import type { FaultReport, Losses, Outages, RunReport } from '../src/report/run-report.ts';
+import type { Incident } from '../src/report/incident.ts';
+import { isSameOutage, lengthOf, nearly, overlap, startOf, weightOf } from '../src/report/outages.ts';
+import type { FaultReport, Losses, Outage, Outages, RunReport } from '../src/report/run-report.ts';
 import { describeFailure, quoteFaults } from './failure-summary.ts';
-import { formatGroupCounts } from './groups.ts';
+import { formatGroupCounts, groupName } from './groups.ts';
 import { getIncidents, incidentTime, withObservedEnds } from './incidents.ts';
 
 /**
@@ -30,54 +31,131 @@ export function describeTotalLoss(run: RunReport): string | undefined {
  */
 const minOutage = { store: 1e9, other: 20e9, open: 10e9 };
 
-const lengthOf = (outage: Interval | undefined): number => (outage === undefined ? 0 : outage.to - outage.from);
+/** The number of characters at which a summary cuts the result of `describeOutages`. */
+export const maxOutageText = 1200;
 
-const overlap = (one: Interval | undefined, other: Interval | undefined): boolean =>
-  one !== undefined && other !== undefined && one.from < other.to && other.from < one.to;
+const isMentioned = (outage: Outage | undefined, { versions }: RunReport): outage is Outage =>
+  lengthOf(outage) >= (versions.store === undefined ? minOutage.other : minOutage.store);
+
+/** Prefers the total outage to the write outage if it overlaps it and is nearly as long. */
+const mainOutage = ({ all, writes }: Outages): Outage | undefined =>
+  lengthOf(all) >= (overlap(all, writes) ? nearly : 1) * lengthOf(writes) ? all : writes;
+
+/** Chooses among the outages of the cluster and those of its groups. */
+const findWorst = (candidates: readonly Outages[]): Outages | undefined =>
+  candidates.toSorted((one, other) => weightOf(mainOutage(other)) - weightOf(mainOutage(one)))[0];
 
 /**
- * Whether the run ended in an outage that should lead its summary. The clients stop writing when the last faults are
- * healed, so an outage of writes counts only if it went on without a fault.
+ * Returns the outage at the end of the run if it should lead the summary. The clients stop writing when the last faults
+ * are healed, so an outage of writes counts only if it went on without a fault.
  */
-export function endsInOutage({ outages, faults }: RunReport): boolean {
-  const { all, writes } = outages?.open ?? {};
-  const since = faults.reduce((last, { endedAt }) => Math.max(last, endedAt ?? Infinity), writes?.from ?? 0);
-  return Math.max(lengthOf(all), (writes?.to ?? 0) - since) >= minOutage.open;
+function findFinalOutage({ outages = {}, faults }: RunReport): Outages | undefined {
+  const healedAt = faults.reduce((last, { endedAt }) => Math.max(last, endedAt ?? Infinity), 0);
+  const isLong = ({ all, writes }: Outages): boolean =>
+    Math.max(lengthOf(all), (writes?.to ?? 0) - Math.max(healedAt, writes?.from ?? 0)) >= minOutage.open;
+  return findWorst([outages, ...(outages.byGroup ?? [])].flatMap(({ open }) => open ?? []).filter(isLong));
 }
 
-/** Describes the longest outage. If the run ended in another one, describes that first. */
+export const endsInOutage = (run: RunReport): boolean => findFinalOutage(run) !== undefined;
+
+/** Describes the longest outage, and lists others that matter. If the run ended in another one, describes that first. */
 export function describeOutages(run: RunReport): string | undefined {
-  const { open = {}, ...longest } = run.shrunk === undefined ? (run.outages ?? {}) : {};
-  const isSame = overlap(open.writes ?? open.all, longest.writes ?? longest.all);
-  const shown = endsInOutage(run) ? [open, ...(isSame ? [] : [longest])] : [longest];
-  return shown.flatMap((one) => describeOutage(one, run)).join(' ') || undefined;
+  if (run.shrunk !== undefined || run.outages === undefined) return undefined;
+  const [open, longest = {}] = [findFinalOutage(run), findWorst([run.outages, ...(run.outages.byGroup ?? [])])];
+  const [last, worst] = [open?.writes ?? open?.all, longest.writes ?? longest.all];
+  const shown = [...(open ? [open] : []), ...(last && worst && isSameOutage(last, worst) ? [] : [longest])];
+  const sentences = shown.flatMap((one) => describeOutage(one, run));
+  return [...sentences, ...listOtherOutages(shown, run)].join(' ') || undefined;
 }
+
+const nameCalls = (outage: Outage, noun: string): string =>
+  outage.group === undefined ? noun : `${noun} of ${groupName(outage.group)}`;
 
 /** Describes the total outage or the write outage: its length, whether it ended, and the faults during it. */
-function describeOutage({ all, writes }: Outages, run: RunReport): readonly string[] {
-  // Prefer the total outage if it overlaps the write outage and is at least 80% as long.
-  const outage = lengthOf(all) >= (overlap(all, writes) ? 0.8 : 1) * lengthOf(writes) ? all : writes;
-  if (outage === undefined || lengthOf(outage) < (run.versions.store === undefined ? minOutage.other : minOutage.store))
-    return [];
+function describeOutage(outages: Outages, run: RunReport): readonly string[] {
+  const [outage, { all }] = [mainOutage(outages), outages];
+  if (!isMentioned(outage, run)) return [];
   const { from, to, hasEnded, failed, error } = outage;
   const faults = withObservedEnds(run.faults, run).filter(({ begunAt }) => begunAt <= to);
-  // The last success may precede the fault by a moment.
-  const start = from + Math.min(1e9, lengthOf(outage) / 4);
-  const active = faults.filter(({ begunAt, endedAt }) => begunAt <= start && (endedAt ?? Infinity) > from);
-  const later = faults.filter(({ begunAt }) => begunAt > start && begunAt < to);
-  const [subject, length] = [outage === all ? 'operation' : 'write', formatElapsed(to - from)] as const;
+  const [noun, length] = [outage === all ? 'operation' : 'write', formatElapsed(to - from)] as const;
+  const subject = nameCalls(outage, noun);
   return [
     hasEnded
       ? `The longest outage lasted ${length}: no ${subject} succeeded from ${formatElapsed(from)} to ${formatElapsed(to)}.`
-      : `No ${subject} succeeded for ${length}, from ${formatElapsed(from)} until ${describeOpenEnd(subject, to, faults)}.`,
-    `${hasEnded ? 'It' : 'This'} started ${active.length === 0 ? 'while no fault was active' : `during ${quoteFaults(active)}`}${later.length === 0 ? '' : `, and ${quoteFaults(later)} followed`}.`,
+      : `No ${subject} succeeded for ${length}, from ${formatElapsed(from)} until ${describeOpenEnd(noun, to, faults)}.`,
+    `${hasEnded ? 'It' : 'This'} started ${describeStart(outage, run)}${describeSequel(outage, run)}.`,
     ...(all !== undefined && outage !== all && lengthOf(all) >= minOutage.store
-      ? [`No operation at all succeeded from ${formatElapsed(all.from)} to ${formatElapsed(all.to)}.`]
+      ? [
+          `No ${nameCalls(all, 'operation')} at all succeeded from ${formatElapsed(all.from)} to ${formatElapsed(all.to)}.`,
+        ]
       : []),
     ...(hasEnded || error === undefined
       ? []
       : [`${pluralize(failed, 'call')} failed, most often with: ${error.replace(/\.?$/, '.')}`]),
   ];
+}
+
+/**
+ * Returns the faults that were active when an outage started, and those that started during it. For the outage of a
+ * group, the faults of other groups count only if the group had none of its own.
+ */
+function findFaults(outage: Outage, run: RunReport): Record<'active' | 'later', readonly FaultReport[]> {
+  const [faults, start] = [withObservedEnds(run.faults, run), startOf(outage)];
+  const group = run.groups?.find(({ name }) => name === outage.group);
+  const isOwn = ({ id }: FaultReport): boolean => group?.faults.includes(id) ?? true;
+  const active = faults.filter(({ begunAt, endedAt }) => begunAt <= start && (endedAt ?? Infinity) > outage.from);
+  const later = faults.filter(({ begunAt }) => begunAt > start && begunAt < outage.to).filter(isOwn);
+  return { active: active.some(isOwn) ? active.filter(isOwn) : active, later };
+}
+
+/** Returns `“pause n2” took away the majority at 12 s, together with “kill n1”`. */
+function describeMajorityLoss(outage: Outage, loss: NonNullable<Outage['majorityLoss']>, run: RunReport): string {
+  const quote = (ids: readonly number[]): string => quoteFaults(run.faults.filter(({ id }) => ids.includes(id)));
+  const others = loss.otherFaults.length === 0 ? '' : `, together with ${quote(loss.otherFaults)}`;
+  return `${quote([loss.fault])} took away the ${nameCalls(outage, 'majority')} at ${formatElapsed(loss.at)}${others}`;
+}
+
+/** Completes the sentence "It started ...". */
+function describeStart(outage: Outage, run: RunReport): string {
+  const [{ from, majority, majorityLoss: loss }, { active }] = [outage, findFaults(outage, run)];
+  if (loss !== undefined && loss.at <= startOf(outage))
+    return `${from - loss.at > startOf(outage) - from ? 'after' : 'when'} ${describeMajorityLoss(outage, loss, run)}`;
+  if (active.length === 0) return 'while no fault was active';
+  const clause = majority === 'intact' ? ', although a majority was connected' : ', which left a majority connected';
+  return `during ${quoteFaults(active)}${majority === undefined ? '' : clause}`;
+}
+
+/** Names the fault that took the majority away in the middle of an outage, or else all faults that started in it. */
+function describeSequel(outage: Outage, run: RunReport): string {
+  const [{ majorityLoss: loss }, { later }] = [outage, findFaults(outage, run)];
+  if (loss !== undefined && loss.at > startOf(outage)) return `. Then ${describeMajorityLoss(outage, loss, run)}`;
+  return later.length === 0 ? '' : `, and ${quoteFaults(later)} followed`;
+}
+
+/**
+ * Lists the other outages that are nearly as long as the longest, or that started although a majority was connected.
+ * If there are too many, it keeps the longest. It also keeps one that no failover explains, because it started without a
+ * fault, or with the leader in the majority.
+ */
+function listOtherOutages(shown: readonly Outages[], run: RunReport): readonly string[] {
+  const known = shown.flatMap((one) => [one.all, mainOutage(one)]);
+  const minLength = nearly * Math.max(...known.map(lengthOf));
+  const isUnexplained = (one: Outage): boolean => one.majority === 'intact' || findFaults(one, run).active.length === 0;
+  const others = (run.outages?.list ?? [])
+    .filter((one) => isMentioned(one, run) && !known.some((other) => other && isSameOutage(other, one)))
+    .filter((one) => lengthOf(one) >= minLength || one.majority !== undefined || isUnexplained(one))
+    .toSorted((one, other) => lengthOf(other) - lengthOf(one));
+  const kept = [...new Set([...others.filter(isUnexplained).slice(0, 1), ...others])].slice(0, maxListed);
+  const listed = others
+    .filter((one) => kept.includes(one))
+    .map((one) => {
+      const subject = nameCalls(one, one.onlyWrites ? 'write' : 'operation');
+      return `No ${subject} succeeded for ${formatElapsed(lengthOf(one))} from ${formatElapsed(one.from)}, starting ${describeStart(one, run)}.`;
+    });
+  const rest = others.length > maxListed ? ['More outages are in results.json.'] : [];
+  return listed.length === 0
+    ? []
+    : [`${listed.length === 1 ? 'Another outage' : 'Other outages'}:`, ...listed, ...rest];
 }
 
 function describeOpenEnd(subject: 'operation' | 'write', to: number, faults: readonly FaultReport[]): string {

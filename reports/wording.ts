@@ -4,7 +4,14 @@ import { formatDuration } from '../src/core/time-format.ts';
 import { serviceLabel } from '../src/core/ids.ts';
 import { capitalize, formatCount, formatPercentFloor, pluralize } from '../src/core/format.ts';
 import { unmarkNumbers } from '../src/core/json.ts';
-import type { DeltaReport, FaultReport, ModelReport, RunPlanSummary, RunReport } from '../src/report/run-report.ts';
+import type {
+  DeltaReport,
+  FaultReport,
+  Losses,
+  ModelReport,
+  RunPlanSummary,
+  RunReport,
+} from '../src/report/run-report.ts';
 import type { RunSummary } from '../src/report/run-summary.ts';
 import { describeWatchCall } from './watch-labels.ts';
 
@@ -110,13 +117,17 @@ export function tally(names: readonly string[]): string {
   return [...counts].map(([name, times]) => `${formatCount(times)} ${name}`).join(', ');
 }
 
-/** Describes the run's Delta-atomicity in a sentence. */
-export function describeDelta(delta: DeltaReport): string {
+/**
+ * Describes the run's Delta-atomicity in a sentence. In a finite history, a lost write also looks like a late one, so
+ * the figure is omitted if the run has `losses`.
+ */
+export function describeDelta(delta: DeltaReport, losses?: Losses): string {
   if (delta.kind === 'none')
     return 'Stale reads are not the only problem: the history is not linearizable even if reads may be arbitrarily stale (no Delta-atomicity).';
   if (delta.kind === 'unknown')
     return `Delta-atomicity is unknown: the check timed out after ${formatDuration(delta.seconds * 1e9)}.`;
   if (delta.nanoseconds === 0) return 'Delta-atomicity is 0: the history is linearizable.';
+  if (losses !== undefined) return 'Acknowledged writes were lost, so no bound on staleness describes this run.';
   return `The history is linearizable if reads may be ${formatDuration(delta.nanoseconds)} stale (Delta-atomicity).`;
 }
 

@@ -45,7 +45,9 @@ function faultsTable(run: RunReport): Content {
     <p class="sub caption">
       “Served” covers the fault itself. The later columns continue until the next fault starts, so overlapping faults
       share their figures. A lost write counts for every fault that was active after its data was last seen, and before
-      it was first found missing. ${left > 0 && `${pluralize(left, 'more fault')} in results.json.`}
+      it was first found missing.
+      ${run.outages?.byGroup !== undefined && '“Served” counts all groups, and the later columns only those under “Counted in”.'}
+      ${left > 0 && `${pluralize(left, 'more fault')} in results.json.`}
     </p>`;
 }
 

@@ -90,7 +90,7 @@ const missed = (from: number, upTo: number): string =>
 
 type Numbers = readonly [title: string, text: string, bars?: Content];
 
-function numbers({ staleness, convergence }: RunReport): readonly Numbers[] {
+function numbers({ staleness, convergence, losses: total }: RunReport): readonly Numbers[] {
   const all: Numbers[] = [];
   if (staleness !== undefined) {
     const { reads, stale, undecided, writes, age, delta } = staleness;
@@ -102,7 +102,7 @@ function numbers({ staleness, convergence }: RunReport): readonly Numbers[] {
     all.push([
       `Staleness: ${formatCount(stale)} of ${pluralize(reads, 'read')} ${stale === 1 ? 'was' : 'were'} stale`,
       `Writes missed: p50 ${formatCount(writes.p50)}, p99 ${formatCount(writes.p99)}, max ${formatCount(writes.max)}. ` +
-        `${ages}${describeDelta(delta)}${unclear}`,
+        `${ages}${describeDelta(delta, total)}${unclear}`,
       stale === 0
         ? null
         : [

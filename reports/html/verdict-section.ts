@@ -6,7 +6,7 @@ import type { Incident } from '../../src/report/incident.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { describeAffectedCall, describeExtent, describeFailure, findCause } from '../failure-summary.ts';
 import { findDivergence } from '../incidents.ts';
-import { describeOtherKind, describeOutages, describeTotalLoss } from '../run-totals.ts';
+import { describeOtherKind, describeOutages, describeTotalLoss, maxOutageText } from '../run-totals.ts';
 import { type Judged, type Verdict, getReasons, getVerdict } from '../verdict.ts';
 import { clip, serviceNamer } from '../wording.ts';
 import { type Note, firstScreen } from './first-screen.ts';
@@ -78,7 +78,9 @@ const listTotals = (run: RunReport): readonly Note[] =>
     lost: describeTotalLoss(run),
     also: run.outcome.exitCode === 1 ? describeOtherKind(run) : undefined,
     outage: describeOutages(run),
-  }).flatMap(([label, text]) => (text === undefined ? [] : { label, text: clip(printable(text), 600) }));
+  }).flatMap(([label, text]) =>
+    text === undefined ? [] : { label, text: clip(printable(text), label === 'outage' ? maxOutageText : 600) },
+  );
 
 function listNotes(incident: Incident, run: RunReport): readonly Note[] {
   const cause = findCause(incident, run);

@@ -56,9 +56,10 @@ export function rateCaption({ counts, faults, outages }: Pick<RunReport, 'counts
   if (outages?.all === undefined) return writesText.trim();
   const { from, to } = outages.all;
   const length = formatDuration(to - from);
+  const [where, whose] = outages.byGroup === undefined ? ['', ''] : [' in some group', ' of all groups at once'];
   return to - from < minStall
-    ? `${writesText}Clients never waited more than ${length} for the next success.`
-    : `${writesText}The longest stall lasted ${length}, starting at ${formatTime(from)}.`;
+    ? `${writesText}Clients never waited more than ${length} for the next success${where}.`
+    : `${writesText}The longest stall${whose} lasted ${length}, starting at ${formatTime(from)}.`;
 }
 
 /** A period without a successful operation counts as a stall if it lasts at least this many nanoseconds. */

@@ -122,11 +122,8 @@ export interface RunReport {
    * incidents. Missing if there are none, and in older reports.
    */
   readonly losses?: Losses;
-  /**
-   * The longest outages, and in `open` those that had not ended when the clients stopped. Missing if only the claims
-   * were checked, and in older reports.
-   */
-  readonly outages?: Outages & { readonly open?: Outages };
+  /** Missing if only the claims were checked, and in older reports. */
+  readonly outages?: RunOutages;
   /** All checked models, claimed or not, strongest first. */
   readonly models: readonly ModelReport[];
   /**
@@ -201,6 +198,25 @@ export interface Outages {
   readonly writes?: Outage;
 }
 
+export interface LongestOutages extends Outages {
+  /** The outages that had not ended when the clients stopped. */
+  readonly open?: Outages;
+}
+
+/** The longest outages of the whole cluster, and the other outages of the run. */
+export interface RunOutages extends LongestOutages {
+  /**
+   * The longest outages of each replication group. A call belongs to the group that serves its key. Missing unless
+   * several groups served calls, and each key was served by only one of them.
+   */
+  readonly byGroup?: readonly (LongestOutages & { readonly group: string })[];
+  /**
+   * Up to 30 outages of at least 1 s in which many calls failed or hung, of the cluster and of its groups. The most
+   * important comes first, and each event is listed once. Missing if there are none, and in older reports.
+   */
+  readonly list?: readonly Outage[];
+}
+
 /** A period in which the clients kept calling. It ends with a success, or when the clients stopped. */
 export interface Outage extends Interval {
   /** Whether an operation succeeded later. For a write outage, only writes count. */
@@ -209,6 +225,21 @@ export interface Outage extends Interval {
   readonly failed: number;
   /** The most frequent error of these calls. */
   readonly error?: string;
+  /** Set if only the calls of this replication group count. */
+  readonly group?: string;
+  /** Set if only writes count. Missing in older reports. */
+  readonly onlyWrites?: true;
+  /**
+   * Set if a majority of the nodes was running and fully connected when the outage started. It is `without-leader` if
+   * the last known leader was not among them.
+   */
+  readonly majority?: 'intact' | 'without-leader';
+  /**
+   * Set if the fault with the id `fault` left no connected majority at time `at`, before or during the outage, and the
+   * store did not serve again without one. If that fault alone would have left a majority, `otherFaults` has the
+   * faults that added to it.
+   */
+  readonly majorityLoss?: { readonly at: number; readonly fault: number; readonly otherFaults: readonly number[] };
 }
 
 export interface GroupReport {
@@ -344,7 +375,10 @@ export interface StalenessReport {
   readonly delta: DeltaReport;
 }
 
-/** Delta-atomicity: how much earlier all reads would have to start for the history to be linearizable. */
+/**
+ * Delta-atomicity: how much earlier all reads would have to start for the history to be linearizable. If the run lost
+ * writes, this is no bound on staleness: it only shows how long the run went on after the loss.
+ */
 export type DeltaReport =
   | { readonly kind: 'delta'; readonly nanoseconds: number }
   /** Starting the reads earlier never makes the history linearizable, so staleness is not the only problem. */
@@ -491,11 +525,16 @@ export interface FaultImpact {
    * only the time in which the fault was confirmed. Missing in older reports.
    */
   readonly served?: { readonly reads: Served; readonly writes: Served };
-  /** The nodes that took over as leader, in order. */
+  /**
+   * The replication groups whose calls count for `writeGap`, `lostWrites` and `staleReads`. They are the groups that the
+   * fault hit, or all groups if it hit a node that holds no keys. Missing if `RunOutages.byGroup` is.
+   */
+  readonly groups?: readonly string[];
+  /** The nodes that took over as leader, in order. If the fault hit only members of groups, only those groups count. */
   readonly newLeaders: readonly string[] | null;
   /**
-   * The longest time without a successful write, in nanoseconds. If `hasEnded` is false, the gap was still open at the
-   * end of the period, so it may have lasted longer.
+   * The longest outage of writes within the period, in nanoseconds, in the cluster or in any of `groups`. If `hasEnded`
+   * is false, no write had succeeded when the period ended or the clients stopped, so it may have lasted longer.
    */
   readonly writeGap: { readonly length: number; readonly hasEnded: boolean } | null;
   /**
@@ -503,6 +542,8 @@ export interface FaultImpact {
    * counts for every fault that was active between the last operation that showed its data and the first miss.
    */
   readonly lostWrites: number | null;
+  /** The parts of `lostWrites`. Set only if `groups` has several entries. */
+  readonly lostByGroup?: Losses['byGroup'];
   readonly staleReads: number | null;
 }
 

@@ -23,11 +23,11 @@ it('starts with a split brain of MySQL, although stale reads came first', async 
 it('measures each fault of that run', async () => {
   const text = summaryText(await recheck('two-primaries'), { folder: null, colour: false, verbose: true });
   expect(/^ {2}by fault(?:.*\n){5}/m.exec(text)?.[0]).toMatchInlineSnapshot(`
-    "  by fault    during and after                from    for     counted until  new leader  no writes for  lost writes  stale reads
-                  partition n1 (primary) | n2 n3  48.3 s  34 s    110 s          n2          ≥ 39.2 s       none seen    4
-                  kill n2 (primary)               110 s   58.8 s  210 s          n3          66.9 s         none seen    135
-                  partition n2 | n1 n3            130 s   38.3 s  210 s          n3          46.1 s         none seen    135
-                  kill n1 n2 (primary) n3         210 s   21.5 s  the end        n1          –              none seen    none seen
+    "  by fault    during and after                from    for     counted until  new leader  write outage  lost writes  stale reads
+                  partition n1 (primary) | n2 n3  48.3 s  34 s    110 s          n2          24.9 ms       none seen    4
+                  kill n2 (primary)               110 s   58.8 s  210 s          n3          78.1 ms       none seen    135
+                  partition n2 | n1 n3            130 s   38.3 s  210 s          n3          78.1 ms       none seen    135
+                  kill n1 n2 (primary) n3         210 s   21.5 s  the end        n1          –             none seen    none seen
     "
   `);
 });
@@ -52,14 +52,14 @@ it('starts with the loss of all keys of Redis, although stale reads and a smalle
       lost        at least 684 acknowledged writes in the whole run, up to 637 of them in this incident
       hint        If a node restarts with missing data and then acts as primary, the replicas copy that state. Check that its data survives a restart, or that it rejoins as a replica. (not verified)
       others      3 more incidents: at least 47 writes lost between 53.5 s and 56.8 s; stale read on n1 (redis-redis-ha-server-0) at 18.9 s; stale read on n1 at 25.6 s
-      outage      The longest outage lasted 25.1 s: no write succeeded from 58.1 s to 83.2 s. It started during “partition n3 (primary) | n1 n2” and “kill n1 n2 (primary)”. No operation at all succeeded from 58.1 s to 64.4 s."
+      outage      The longest outage lasted 25.1 s: no write succeeded from 58.1 s to 83.2 s. It started when “kill n1 n2 (primary)” took away the majority at 57.7 s. No operation at all succeeded from 58.1 s to 64.4 s. Another outage: No write succeeded for 7.5 s from 50.6 s, starting during “partition n3 (primary) | n1 n2”, which left a majority connected."
   `);
 });
 
 it('reports the outage of PostgreSQL that never ended, and the restart after which a node exited', async () => {
   expect(summary(await recheck('pgaf-outage'))).toMatchInlineSnapshot(`
     "! Tutorial exited unexpectedly. n3 did not come back after a kill. No operation succeeded in the last 373 s of the run.
-      outage      No operation succeeded for 373 s, from 403 s until the run ended, 361 s after the last fault. This started during “kill n3” and “partition ring n2 (primary) n1 n4 n3”. 359 calls failed, most often with: connect ECONNREFUSED <address>.
+      outage      No operation succeeded for 373 s, from 403 s until the run ended, 361 s after the last fault. This started during “kill n3” and “partition ring n2 (primary) n1 n4 n3”. 359 calls failed, most often with: connect ECONNREFUSED <address>. Another outage: No write succeeded for 70.4 s from 188 s, starting while no fault was active.
       incident    n3 (node3) exited with code 3: 18:30:42 1 FATAL pg_autoctl is already running with pid 1
       context     This happened 1.5 s after n3 was restarted, following “kill n3”.
       output          18:30:42 1 INFO  Using --ssl-self-signed: pg_autoctl will create self-signed certificates, allowing for encrypted network traffic
@@ -75,6 +75,6 @@ it('starts with the lost update of NATS that happened while no fault was active'
       incident    Process 46 and process 35 both ran a successful cas from 40 on key k10 (to 42 and to 41), although 40 was written only once.
       context     No fault was active. “stop n1 (leader)” had ended 2.76 s earlier.
       others      1 more incident: lost update on n2 (nats-1) at 54 s
-      outage      The longest outage lasted 8.32 s: no operation succeeded from 42.1 s to 50.4 s. It started during “pause n3 (leader)”."
+      outage      The longest outage lasted 8.32 s: no operation succeeded from 42.1 s to 50.4 s. It started during “pause n3 (leader)”, which left a majority connected. Other outages: No operation succeeded for 8.1 s from 18.7 s, starting during “stop n2 (leader)” and “pause n3 (leader)”. No operation succeeded for 6.92 s from 33 s, starting during “stop n1 (leader)” and “pause n3”. No operation succeeded for 1.44 s from 28.6 s, starting while no fault was active. More outages are in results.json."
   `);
 });

@@ -119,6 +119,26 @@ const changes: readonly (readonly [title: string, expected: RegExp, change: Chan
   ['an outage includes a success', /^outages: .* succeeded$/, changeOutage(({ to }) => ({ to: to + 5 * second }))],
   ['a longer outage is left out', /^outages: .* for longer$/, changeOutage(({ from }) => ({ to: from + second }))],
   ['an outage that ended is open', /^outages: .*hasEnded/, changeOutage(() => ({ hasEnded: false }))],
+  [
+    'a write gap is shorter than the outage',
+    /^fault rows: the write gap/,
+    changeImpact({ writeGap: { length: second, hasEnded: true } }),
+  ],
+  [
+    'an outage without a majority has one',
+    /^outages: .* the faults left none/,
+    changeOutage(({ from }) => ({ from: from + second, majority: 'intact' })),
+  ],
+  [
+    'the majority is lost to a partition of one node',
+    /^outages: .* faults that leave one/,
+    changeOutage(({ from }) => ({ majorityLoss: { at: from, fault: 3, otherFaults: [] } })),
+  ],
+  [
+    'the majority is lost before the fault',
+    /^outages: .* outside the time of fault 4/,
+    changeOutage(() => ({ majorityLoss: { at: second, fault: 4, otherFaults: [] } })),
+  ],
   ['an outage has no failures', /^outages: .*failed/, changeOutage(() => ({ failed: 0 }))],
   [
     'a lost write was never acknowledged',
@@ -133,7 +153,44 @@ const changes: readonly (readonly [title: string, expected: RegExp, change: Chan
   ['a loss counts for no fault', /^lost writes: .* counts for fault/, changeImpact({ lostWrites: 0 })],
 ];
 
+const shardChanges: typeof changes = [
+  [
+    'the outages of the shards are left out',
+    /^outages: outages.shard3.all .* for longer$/,
+    ({ outages }) => ({ outages: { ...outages, byGroup: [] } }),
+  ],
+  [
+    'an outage is that of another shard',
+    /^outages: outages.list.* succeeded$/,
+    ({ outages }) => ({
+      outages: { ...outages, list: (outages?.list ?? []).map((one) => ({ ...one, group: 'shard1' })) },
+    }),
+  ],
+  [
+    'a fault has the losses of another shard',
+    /^fault groups: the lost writes of fault 2/,
+    changeImpact({ lostWrites: 1 }),
+  ],
+  [
+    'a fault has the leader of another shard',
+    /^fault groups: fault 1 .* leader n4/,
+    changeImpact({ newLeaders: ['n4'] }),
+  ],
+  [
+    'a fault is counted in another shard',
+    /^fault groups: fault 1 is not counted/,
+    changeImpact({ groups: ['shard3'] }),
+  ],
+  ['the losses of a fault do not add up', /^fault groups: the sum/, changeImpact({ lostByGroup: [] })],
+];
+
 describe('a contradiction is found if', () => {
+  it.each(shardChanges)('%s', async (_, expected, change) => {
+    expect(tamper(await recheckFixture('redis-cluster-shards'), change)).toContainEqual(
+      expect.stringMatching(expected),
+    );
+  });
+
   it.each(changes)('%s', async (_, expected, change) => {
     expect(tamper(await recheckFixture('redis-ha-wipe'), change)).toContainEqual(expect.stringMatching(expected));
   });

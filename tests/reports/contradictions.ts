@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { runOperations } from '../../reports/operations/run-operations.ts';
 import { listFaultRows } from '../../reports/fault-impact.ts';
 import type { Interval, RoleChange } from '../../src/report/incident.ts';
-import type { Outage } from '../../src/report/run-report.ts';
+import type { LongestOutages, Outage } from '../../src/report/run-report.ts';
 import { visibleRoles } from '../../src/report/timeline.ts';
 import {
   type Call,
@@ -16,6 +16,8 @@ import {
   type Statement,
   asksForWrite,
   collectFacts,
+  divideByGroup,
+  groupsOf,
   isWrite,
   listStatements,
   logPrecision,
@@ -204,7 +206,7 @@ function* checkCounts({ report, calls, faults }: Facts): Found {
 
 /** The figures in a fault's row cover the time that the row shows. */
 function* checkFaultRows(facts: Facts): Found {
-  const { report, calls, successes } = facts;
+  const [{ report, calls }, groups] = [facts, divideByGroup(facts)];
   for (const { id, begunAt: from, endedAt, impact, served: confirmed } of listFaultRows(report)) {
     const [shown, served] = [{ from, to: endedAt ?? Infinity }, impact?.served ?? confirmed];
     if (served === undefined) continue;
@@ -228,12 +230,46 @@ function* checkFaultRows(facts: Facts): Found {
       yield `${name} served writes includes some during the write outage ${period(outage)}`;
     if (!impact?.writeGap) continue;
     const measured = { from, to: impact.until ?? facts.history.at(-1)?.time ?? from };
-    const gaps = listGaps(
-      successes.filter((call) => isWrite(call) === true),
-      measured,
+    const gaps = (impact.groups?.map((group) => groups.get(group) ?? facts) ?? [facts]).flatMap((own) =>
+      listGaps(
+        own.successes.filter((call) => isWrite(call) === true),
+        measured,
+      ),
     );
     const longest = Math.max(...gaps.map((gap) => gap.to - gap.from));
-    yield* expectRange(`the write gap of fault ${id} (${period(measured)})`, impact.writeGap.length, 0, longest);
+    // The row must also agree with the longest outages of writes that the report gives for the same calls.
+    const own = report.outages?.byGroup?.filter(({ group }) => impact.groups?.includes(group)) ?? [report.outages];
+    const reported = Math.max(
+      0,
+      ...own.flatMap((one) =>
+        one?.writes ? Math.min(one.writes.to, measured.to) - Math.max(one.writes.from, from) : [],
+      ),
+    );
+    yield* expectRange(`the write gap of fault ${id} (${period(measured)})`, impact.writeGap.length, reported, longest);
+  }
+}
+
+/** A fault that hit only some groups is not charged with the lost writes or the new leaders of the others. */
+function* checkFaultGroups(facts: Facts): Found {
+  const [{ report }, groups] = [facts, divideByGroup(facts)];
+  for (const { id, nodes, impact } of report.faults) {
+    const hit = nodes.flatMap((node) => groupsOf(facts, node));
+    if (!impact || hit.length === 0 || nodes.some((node) => groupsOf(facts, node).length === 0)) continue;
+    for (const leader of impact.newLeaders ?? [])
+      if (!groupsOf(facts, leader).some((group) => hit.includes(group)))
+        yield `fault ${id} is credited with the leader ${leader} of another group`;
+    if (!hit.every((group) => groups.has(group))) continue;
+    if (!isDeepStrictEqual(new Set(impact.groups), new Set(hit)))
+      yield `fault ${id} is not counted in the groups it hit`;
+    const lost = (report.losses?.byGroup ?? []).filter(({ group }) => hit.includes(group));
+    yield* expectRange(
+      `the lost writes of fault ${id}`,
+      impact.lostWrites ?? 0,
+      0,
+      sum(lost.map(({ count }) => count)),
+    );
+    const parts = impact.lostByGroup?.map(({ count }) => count);
+    if (parts) yield* expectRange(`the sum of lostByGroup of fault ${id}`, sum(parts), impact.lostWrites ?? 0);
   }
 }
 
@@ -244,19 +280,62 @@ function listGaps(successes: readonly Call[], { from, to }: Interval): readonly 
   return starts.map((start, index) => ({ from: start, to: starts[index + 1] ?? to }));
 }
 
-/** No call succeeded during an outage, and no longer outage was left out. */
+/** No call succeeded during an outage, and no longer outage was left out, in the cluster or in any of its groups. */
 function* checkOutages(facts: Facts): Found {
-  const { outages } = facts.report;
+  const [{ outages }, groups] = [facts.report, divideByGroup(facts)];
   if (outages === undefined) return;
-  for (const [kind, counts] of [['all', (): boolean => true] as const, ['writes', isWrite] as const]) {
-    const [longest, open] = [outages[kind], outages.open?.[kind]];
-    if (longest) yield* checkOutage(facts, `outages.${kind}`, longest, counts);
-    if (open) yield* checkOutage(facts, `outages.open.${kind}`, open, counts);
-    yield* checkLongest(facts, `outages.${kind}`, longest ?? { from: 0, to: 0 }, counts);
+  yield* checkLongestOutages(facts, 'outages', outages);
+  for (const [group, own] of groups)
+    yield* checkLongestOutages(own, `outages.${group}`, outages.byGroup?.find((one) => one.group === group) ?? {});
+  for (const [index, outage] of (outages.list ?? []).entries()) {
+    const own = outage.group === undefined ? facts : groups.get(outage.group);
+    if (own) yield* checkOutage(own, `outages.list[${index}]`, outage, outage.onlyWrites ? isWrite : () => true);
   }
 }
 
+function* checkLongestOutages(facts: Facts, name: string, outages: LongestOutages): Found {
+  for (const [kind, counts] of [['all', (): boolean => true] as const, ['writes', isWrite] as const]) {
+    const [longest, open] = [outages[kind], outages.open?.[kind]];
+    if (longest) yield* checkOutage(facts, `${name}.${kind}`, longest, counts);
+    if (open) yield* checkOutage(facts, `${name}.open.${kind}`, open, counts);
+    yield* checkLongest(facts, `${name}.${kind}`, longest ?? { from: 0, to: 0 }, counts);
+  }
+}
+
+/** Whether more than half of the nodes can reach each other, directly or not, if these faults are all in effect. */
+function leavesMajority(nodes: readonly string[], faults: Facts['faults']): boolean {
+  const cut = faults.flatMap(({ fault }) => (fault.kind === 'partition' ? fault.cut : []));
+  const halted = faults.flatMap(({ fault }): readonly string[] =>
+    fault.kind === 'kill' || (fault.kind === 'pause' && fault.thread === undefined) ? fault.nodes : [],
+  );
+  const up = nodes.filter((node) => !halted.includes(node));
+  return up.some((first) => {
+    const side = new Set([first]);
+    for (const one of side)
+      for (const other of up)
+        if (!cut.some((link) => link.every((end) => end === one || end === other))) side.add(other);
+    return 2 * side.size > nodes.length;
+  });
+}
+
+/** An outage has a majority only if the faults left one, and loses it only to faults that could take it away. */
+function* checkMajority(facts: Facts, name: string, { from, group, majority, majorityLoss: loss }: Outage): Found {
+  const nodes = facts.report.plan.nodes.filter((node) => group === undefined || groupsOf(facts, node).includes(group));
+  const active = listFaultRows(facts.report).filter((row) => (row.endedAt ?? Infinity) > from);
+  const certain = facts.faults.filter(
+    ({ id, confirmedAt, healingAt }) => confirmedAt <= from && from < healingAt && active.some((row) => row.id === id),
+  );
+  if (majority && !leavesMajority(nodes, certain)) yield `${name} has a majority, but the faults left none`;
+  if (loss === undefined) return;
+  const named = facts.faults.filter(({ id }) => id === loss.fault || loss.otherFaults.includes(id));
+  if (leavesMajority(nodes, named)) yield `${name} lost its majority to faults that leave one`;
+  const own = named.find(({ id }) => id === loss.fault);
+  if (!own || loss.at < own.requestedAt - logPrecision || loss.at > own.healedAt)
+    yield `${name} lost its majority outside the time of fault ${loss.fault}`;
+}
+
 function* checkOutage(facts: Facts, name: string, outage: Outage, counts: typeof isWrite): Found {
+  yield* checkMajority(facts, name, outage);
   const certain = facts.successes.filter((call) => counts(call) === true);
   const possible = facts.successes.filter((call) => counts(call) !== false);
   const inside = certain.find(({ to }) => to > outage.from && to < outage.to);
@@ -303,14 +382,14 @@ function* checkLostWrites(facts: Facts): Found {
   const { report, successes } = facts;
   const writes = successes.filter((call) => isWrite(call) !== false);
   yield* expectRange('losses.count', report.losses?.count ?? 0, 0, writes.length);
-  for (const { lostWrites, keys } of report.incidents ?? []) {
+  for (const { lostWrites, keys, group } of report.incidents ?? []) {
     if (lostWrites === undefined) continue;
     for (const { id } of lostWrites.operations) {
       const write = writes.find((call) => call.id === id);
       if (write === undefined) yield `operation ${id} is listed as lost, but is not an acknowledged write`;
     }
     const { between, wipe } = lostWrites;
-    if (between) yield* checkLossInterval(facts, keys[0], between, wipe !== undefined);
+    if (between) yield* checkLossInterval(facts, keys[0], { ...between, group }, wipe !== undefined);
     if (wipe === undefined) continue;
     const emptied = successes.filter(
       (read) => shownValue(read) === null && writes.some(({ key, to }) => key === read.key && to < read.from),
@@ -321,7 +400,12 @@ function* checkLostWrites(facts: Facts): Found {
 }
 
 /** Checks `LostWrites.between`. In a wipe, its two ends may come from any key. */
-function* checkLossInterval(facts: Facts, key: unknown, between: Interval, isWipe: boolean): Found {
+function* checkLossInterval(
+  facts: Facts,
+  key: unknown,
+  between: Interval & { readonly group: string | undefined },
+  isWipe: boolean,
+): Found {
   const { report, successes, faults } = facts;
   const name = `the loss on key ${JSON.stringify(key)} is dated ${period(between)}`;
   const calls = successes.filter((call) => isDeepStrictEqual(call.key, key));
@@ -337,7 +421,13 @@ function* checkLossInterval(facts: Facts, key: unknown, between: Interval, isWip
   }
   for (const { id, begunAt, endedAt, impact } of listFaultRows(report)) {
     const isConfirmed = faults.some((fault) => fault.id === id && fault.confirmedAt < between.to);
-    if (isConfirmed && impact?.lostWrites === 0 && overlaps({ from: begunAt, to: endedAt ?? Infinity }, between))
+    const isCounted = impact?.groups?.includes(between.group ?? '') ?? true;
+    if (
+      isConfirmed &&
+      isCounted &&
+      impact?.lostWrites === 0 &&
+      overlaps({ from: begunAt, to: endedAt ?? Infinity }, between)
+    )
       yield `${name}, but no lost write counts for fault ${id}, which was active then`;
   }
 }
@@ -350,6 +440,7 @@ const checks = {
   totals: checkTotals,
   counts: checkCounts,
   'fault rows': checkFaultRows,
+  'fault groups': checkFaultGroups,
   outages: checkOutages,
   'lost writes': checkLostWrites,
 };

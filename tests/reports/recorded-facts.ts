@@ -117,6 +117,34 @@ function listFaults(marks: readonly MarkEvent[]): readonly RecordedFault[] {
   });
 }
 
+/** Returns the groups that a node has ever reported. */
+export const groupsOf = ({ marks }: Facts, node: string | undefined): readonly string[] => [
+  ...new Set(
+    marks.flatMap(({ mark }) =>
+      mark.mark === 'groups' && mark.node === node ? mark.groups.map(({ name }) => name) : [],
+    ),
+  ),
+];
+
+/**
+ * Returns the facts of each group, which have only the calls on the keys that its nodes served. The result is empty if a
+ * key does not belong to exactly one group, or if only one group served calls.
+ */
+export function divideByGroup(facts: Facts): ReadonlyMap<string, Facts> {
+  const groupsByNode = new Map(facts.report.plan.nodes.map((node) => [node, groupsOf(facts, node)]));
+  const owners = new Map<string, string>();
+  for (const { key, node = '' } of facts.successes) {
+    const [[group, ...others], id] = [groupsByNode.get(node) ?? [], JSON.stringify(key)];
+    if (group === undefined || others.length > 0 || (owners.get(id) ?? group) !== group) return new Map();
+    owners.set(id, group);
+  }
+  const parts = [...new Set(owners.values())].map((group) => {
+    const calls = facts.calls.filter(({ key }) => owners.get(JSON.stringify(key)) === group);
+    return [group, { ...facts, calls, successes: calls.filter(({ type }) => type === 'ok') }] as const;
+  });
+  return new Map(parts.length < 2 ? [] : parts);
+}
+
 const writeFunctions = new Set(['write', 'delete', 'add', 'increment', 'enqueue', 'send']);
 
 /** Whether a successful call changed the data. Undefined if that depends on the workload's own functions. */

@@ -1,10 +1,12 @@
 /** Reconstructs from a history which node was in which replication group, and which groups the faults reached. */
 import type { Operation } from 'knossos-ts';
+import { groupBy } from '../../core/group-by.ts';
 import { type GroupStatus, compareGroups, roleInGroups } from '../../core/inspection.ts';
 import type { RoleChange } from '../../report/incident.ts';
 import type { GroupReport } from '../../report/run-report.ts';
 import { type MarkEvent, mainPhaseStart } from '../results/marks.ts';
 import type { LoggedFault } from './fault-log.ts';
+import { valueId } from './value-id.ts';
 
 interface Change {
   readonly at: number;
@@ -49,12 +51,34 @@ export class GroupHistory {
       .map((group) => ({ group, count: groups.filter((one) => one === group).length }));
   }
 
+  /**
+   * Divides the calls among the groups that serve their keys. A failed call says nothing about its group, because the
+   * node that it reached may not hold the key. A key on which nothing succeeded is therefore left out. The result is
+   * empty unless several groups served calls, and each key was served by exactly one, which is unknown behind a router.
+   */
+  divide(operations: readonly Operation[]): ReadonlyMap<string, readonly Operation[]> {
+    if (new Set(this.#changes.flatMap(({ groups }) => groups.map(({ name }) => name))).size < 2) return new Map();
+    const owners = new Map<Operation, string>();
+    for (const own of groupBy(operations, ({ key }) => valueId(key)).values()) {
+      const group = this.groupServing(own);
+      if (group !== undefined) for (const one of own) owners.set(one, group);
+      else if (own.some(({ type }) => type === 'ok')) return new Map();
+    }
+    const parts = [...groupBy(operations, (one) => owners.get(one))].flatMap(([group, own]) =>
+      group === undefined ? [] : [[group, own] as const],
+    );
+    return new Map(parts.length < 2 ? [] : parts.toSorted(([one], [other]) => compareGroups(one, other)));
+  }
+
+  /** Returns the groups of the nodes that a fault hit, or undefined if one of them is in no group, as a router is. */
+  groupsHit({ begin, begunAt }: LoggedFault): readonly string[] | undefined {
+    const groups = begin.nodes.map((node) => this.groupsOf(node, begunAt));
+    return groups.some(({ length }) => length === 0) ? undefined : [...new Set(groups.flat())].toSorted(compareGroups);
+  }
+
   /** Drops the faults that affected only other groups. */
   faultsAround(group: string | undefined, faults: readonly LoggedFault[]): readonly LoggedFault[] {
-    if (group === undefined) return faults;
-    return faults.filter(({ begin, begunAt }) =>
-      begin.nodes.map((node) => this.groupsOf(node, begunAt)).some((own) => own.length === 0 || own.includes(group)),
-    );
+    return group === undefined ? faults : faults.filter((fault) => this.groupsHit(fault)?.includes(group) ?? true);
   }
 
   /**

@@ -75,3 +75,19 @@ test('an admin call explains an outage only if it succeeds', () => {
   expect(check(60, stops, { faults: [[10, 40, 'admin', true]] })).toBeNull();
   expect(check(60, stops, { faults: [[10, 40, 'admin', false]] })).toMatch(/no fault was active for 30 s/);
 });
+
+test('a group must keep serving, but only while it gets calls', () => {
+  const checkGroup = (isCalled: (at: number) => boolean): string | null => {
+    const calls = Array.from({ length: 600 }, (_, index) => index / 10)
+      .filter(isCalled)
+      .map((at) => {
+        const type = at > 20 && at < 40 ? 'fail' : 'ok';
+        return { f: 'read', key: 'j', type, invokedAt: at * 1e9, completedAt: at * 1e9 } as Operation;
+      });
+    return check(60, () => false, { groups: new Map([['shard2', calls]]) });
+  };
+  expect(checkGroup(() => true)).toBe(
+    'No read succeeded in shard2 from 20.1 s until 40 s, although no fault was active for 19.9 s of that time; 199 calls failed.',
+  );
+  expect(checkGroup((at) => at < 25 || at > 39)).toBeNull();
+});

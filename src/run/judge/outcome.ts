@@ -49,7 +49,7 @@ export interface OutcomeInput {
   readonly isFindingWorse?: boolean;
   /** Set if the store lost every key at once, or every key of this replication group. */
   readonly wiped?: { readonly group?: string } | undefined;
-  /** The period at the end of the run in which no operation succeeded. */
+  /** The period at the end of the run in which no operation succeeded, in the cluster or in one group. */
   readonly openOutage?: Outage | undefined;
   readonly findings: readonly FindingReport[];
   readonly coverage: readonly Coverage[];
@@ -94,7 +94,8 @@ export function judge(input: OutcomeInput): Verdict {
   // The headline of a stall, or of a system that never worked, already says as much.
   if (length < minFinalOutage || hasResults === false || findings.some(({ kind }) => kind === 'liveness'))
     return verdict;
-  const headline = `${verdict.headline.replace(/\.?$/, '.')} No operation succeeded in the last ${formatElapsed(length)} of the run.`;
+  const subject = openOutage?.group === undefined ? 'No operation' : `No operation of ${openOutage.group}`;
+  const headline = `${verdict.headline.replace(/\.?$/, '.')} ${subject} succeeded in the last ${formatElapsed(length)} of the run.`;
   return { ...verdict, headline };
 }
 

@@ -1,5 +1,6 @@
 /** Analyzes the plan and history of a run and builds its report. Used by the `test` and `analyze` commands. */
 import { type Operation, operationsIn } from 'knossos-ts';
+import type { NodeId } from '../../core/ids.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { anyConsistencyModels, membersOf } from '../../protocol/system.ts';
 import type { Incident } from '../../report/incident.ts';
@@ -29,17 +30,19 @@ import { accountForChecks } from './check-accounts.ts';
 import { readClocks, withClockOffsets } from './clock-error.ts';
 import { hasTraceableReads, keyType, reportDataType } from './consistency.ts';
 import { judgeCorruption } from './corruption.ts';
-import { type Coverage, toCoverageItem } from './coverage-item.ts';
+import { toCoverageItem } from './coverage-item.ts';
 import { type ExcusedFindings, failOnEvents, listExcuses } from './excuses.ts';
 import { excuseFailedRestarts } from './failed-restarts.ts';
 import { findFalseSuspicions } from './false-suspicions.ts';
 import { type ImpactInput, measureImpacts } from './fault-impact.ts';
 import { corruptedIn, faultLog } from './fault-log.ts';
 import { faultReports } from './fault-reports.ts';
+import { GroupHistory } from './group-history.ts';
+import { withMajority } from './majority.ts';
 import { type CheckLimits, claimedProperty, modelReports, unclaimedFunctions } from './model-reports.ts';
 import { operationErrors } from './operation-errors.ts';
-import { measureOutages } from './outages.ts';
-import { type OutcomeInput, type Verdict, judge, toOutcome } from './outcome.ts';
+import { findOpenOutage, measureServices, reportOutages } from './outages.ts';
+import { type OutcomeInput, judge, toOutcome } from './outcome.ts';
 import { checkProperty, checkSettlement } from './property.ts';
 import {
   type Ending,
@@ -68,7 +71,7 @@ import {
 import { assumptionNotes, collectNotes } from './run-remarks.ts';
 import { quoteStuckNodes, reportDifference } from './stuck-nodes.ts';
 import { buildTimeline, withReleases } from './timeline.ts';
-import { adviseMoreTime, reportTiming } from './timing-report.ts';
+import { adviseMoreTime, reportTiming, withLostNode, withoutTimingAdvice } from './timing-report.ts';
 import { findDecider } from './transactions.ts';
 import { findUnservingNodes } from './unserving-nodes.ts';
 import { describeRefusal, listLeftBehind, reportVersions } from './upgrades.ts';
@@ -78,6 +81,9 @@ const timePerOperation = 0.02;
 
 /** The maximum number of counterexamples stored per model. Further ones usually show the same problem on other keys. */
 const maxCounterexamples = 10;
+
+/** The kinds of finding that mean that a node's process ended by itself, or did not start again. */
+const deathKinds: ReadonlySet<string> = new Set(['exit', 'crash', 'no-restart']);
 
 /**
  * Checks a recorded run and returns its report.
@@ -118,14 +124,14 @@ export async function analyze(
   const subject = describeTest(test, operations, replicas !== null, isComplete || findings.length > 0);
   const facts = { ...subject, models, ...describeWorst(incidents), findings, coverage, notes, refusedCalls };
   const unserving = await findUnservingNodes(recording, injected, { coverage, finalFrom }, readLogs);
-  const judged = judge({ ...excuses, ...facts, unserving, failedRestarts, openOutage: outages?.open?.all });
+  const input = { ...excuses, ...facts, unserving, failedRestarts, openOutage: findOpenOutage(outages) };
   const untolerated = [...excuses.excused, ...excuses.stalls];
-  const verdict = adviseMoreTime(judged, { ...recording, coverage, operations, marks });
+  const verdict = reportVerdict(input, recording, injected);
   return {
     schema: 1,
     ...identifyRun(recording),
     ...describeRepeat(recording),
-    ...reportVerdict(verdict, coverage),
+    ...verdict,
     ...reportLimits(
       test,
       { ...injected, finalFrom },
@@ -137,7 +143,7 @@ export async function analyze(
     models: models.map((model) => ({ ...model, counterexamples: model.counterexamples.slice(0, maxCounterexamples) })),
     ...reportDataType(test.workload),
     ...(limits.onlyClaims === true ? {} : measureConsistency(recording, models, operations, limits)),
-    ...(limits.onlyClaims !== true && toOutcome(verdict).exitCode === 0 && describePass(test, injected)),
+    ...(limits.onlyClaims !== true && verdict.outcome.exitCode === 0 && describePass(test, injected)),
     ...(replicas === null ? {} : { convergence: replicas.report }),
     ...differing,
     ...readCounters(recording, marks, operations),
@@ -181,11 +187,18 @@ async function explainRun(
     missed: measureMissedWrites(test, injected, models, limits),
   };
   const { missed, ...explained } = await explainFailures(test, failures, clocks);
-  const outages = limits.onlyClaims === true ? undefined : measureOutages(operations, marks, events);
+  const [shards, end] = [new GroupHistory(marks), events.at(-1)?.time ?? 0];
+  const services = limits.onlyClaims === true ? [] : measureServices(operations, shards.divide(operations), marks, end);
+  const roleOf = (node: NodeId): string | undefined => test.system.roleOf?.(node);
+  const cluster = { ...timeline, nodes: test.plan.nodes, operations, marks, faults, shards, roleOf };
+  const outages =
+    services.length === 0
+      ? undefined
+      : reportOutages(services, events, (one, until) => withMajority(one, until, cluster));
   const [roles, { disruptions }] = [nameRoles(timeline.roles, test.system.vocabulary), timeline];
   return {
     reportFields: { ...explained, roles, disruptions, ...(outages && { outages }), operationErrors: errors },
-    impactInput: { operations, marks, faults, missed },
+    impactInput: { operations, marks, faults, missed, services },
     failedRestarts:
       test.system.kind === 'store' ? findFailedRestarts(found.findings, { ...timeline, operations, faults }) : [],
   };
@@ -266,14 +279,22 @@ const describeWorst = (
 });
 
 /** Returns the fields of the report that state the verdict and the coverage, with their reasons turned into text. */
-const reportVerdict = (
-  verdict: Verdict,
-  coverage: readonly Coverage[],
-): Pick<RunReport, 'outcome' | 'reasonData' | 'coverage'> => ({
-  outcome: toOutcome(verdict),
-  reasonData: verdict.reasons,
-  coverage: coverage.map(toCoverageItem),
-});
+function reportVerdict(
+  input: OutcomeInput,
+  recording: Recording,
+  { operations, marks }: InjectedRun,
+): Pick<RunReport, 'outcome' | 'reasonData' | 'coverage'> {
+  const { coverage, findings, refusedToStart = [], unserving = null } = input;
+  const hasDeadNode = refusedToStart.length > 0 || findings.some(({ kind }) => deathKinds.has(kind));
+  const advised = adviseMoreTime(judge(input), { ...recording, coverage, operations, marks, hasDeadNode });
+  const hasLostNode = recording.test.system.kind === 'store' && (hasDeadNode || unserving !== null);
+  const verdict = hasLostNode ? withLostNode(advised) : advised;
+  return {
+    outcome: toOutcome(verdict),
+    reasonData: verdict.reasons,
+    coverage: (hasLostNode ? coverage.map(withoutTimingAdvice) : coverage).map(toCoverageItem),
+  };
+}
 
 /** Returns the fields of the report that say what the run has excused, and which of its checks were complete. */
 function reportLimits(

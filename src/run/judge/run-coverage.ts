@@ -7,6 +7,7 @@ import { primaryTargets } from '../plan/plan.ts';
 import type { MarkOf } from '../results/marks.ts';
 import type { Coverage } from './coverage-item.ts';
 import { checkByzantineCoverage, checkCoverage } from './coverage.ts';
+import { GroupHistory } from './group-history.ts';
 import { checkOutages } from './outage-coverage.ts';
 import { memoryItem } from './outcome.ts';
 import {
@@ -75,6 +76,7 @@ export function findCoverage(
   // protocol systems: they may need all their nodes, and the liveness phase checks their claimed availability.
   const keepsMajority = plan.pattern.kind === 'churn' && !capabilitiesOf(system).claimsLiveness && damaged.length === 0;
   const recovery = deadlinesOf(findTiming(test, marks)).outage;
-  const outages = main === null ? [] : [checkOutages({ events, operations, faults, main, keepsMajority, recovery })];
+  const calls = { events, operations, groups: new GroupHistory(marks).divide(operations) };
+  const outages = main === null ? [] : [checkOutages({ ...calls, faults, main, keepsMajority, recovery })];
   return [...common, ...outages, ...checkByzantineCoverage(byzantineNodes(test), findCounters(marks)?.counters)];
 }

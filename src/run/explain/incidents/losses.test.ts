@@ -4,6 +4,7 @@ import { between } from '../../../nemesis/grudge.ts';
 import { measureImpacts } from '../../judge/fault-impact.ts';
 import { type TimedEvent, call, fault, mark, timedHistory } from '../../testing/timed-history.ts';
 import { GroupHistory } from '../../judge/group-history.ts';
+import { measureServices } from '../../judge/outages.ts';
 import { Aftermaths } from './extent.ts';
 import { assessLosses } from './losses.ts';
 import { findMissedWrites } from './missed-writes.ts';
@@ -15,12 +16,13 @@ function analyze(parts: readonly (readonly TimedEvent[])[], isFromDeposed = fals
   const run = timedHistory(...parts, mark(90, { mark: 'phase', phase: 'final' }));
   const missed = findMissedWrites(run.operations, run.marks, run.faults);
   const lost = assessLosses(missed.lost, { ...run, isFromDeposed: () => isFromDeposed });
+  const services = measureServices(run.operations, new Map(), run.marks, Infinity);
   return {
     lost: lost.map(
       ({ write, from, to, wasStable }) =>
         `${write.key as string} ${from / 1e9}-${to / 1e9}${wasStable ? ' stable' : ''}`,
     ),
-    charged: measureImpacts({ ...run, missed: { ...missed, lost } }).map(({ lostWrites }) => lostWrites),
+    charged: measureImpacts({ ...run, services, missed: { ...missed, lost } }).map(({ lostWrites }) => lostWrites),
     wipe: lost.find(({ wipe }) => wipe)?.wipe,
   };
 }

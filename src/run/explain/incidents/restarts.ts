@@ -25,7 +25,7 @@ export interface Restart {
 const maxDelay = { running: 2e9, silent: 60e9, unobserved: 5e9 };
 
 /** Whether the node served a call or reported a role between two times. */
-const wasRunning = (node: string, from: number, to: number, { operations, roles }: RestartInput): boolean =>
+export const wasRunning = (node: string, from: number, to: number, { operations, roles }: RestartInput): boolean =>
   roles.some((one) => one.node === node && one.at >= from && one.at < to && !unknownRoles.has(one.role)) ||
   operations.some((one) => one.type === 'ok' && one.node === node && one.invokedAt >= from && one.completedAt < to);
 

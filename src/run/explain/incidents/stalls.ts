@@ -2,6 +2,7 @@
 import type { Operation } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { Interval } from '../../../report/incident.ts';
+import { listGaps } from '../../judge/outages.ts';
 import { valueId } from '../../judge/value-id.ts';
 
 export interface Stall {
@@ -30,15 +31,15 @@ export function findStall(all: readonly Operation[], phase: Interval): Stall | n
   );
   const byFunction = [...groupBy(operations, ({ f }) => f).values()];
   const stalls = [...byFunction, ...tried].flatMap((group, index): Stall[] => {
-    const successes = group.filter(({ type, completedAt }) => type === 'ok' && completedAt <= phase.to);
-    const lastSuccess = successes.reduce((last, { completedAt }) => Math.max(last, completedAt), -Infinity);
-    const lastInvoked = successes.at(-1)?.invokedAt ?? -Infinity;
+    const gap = [...listGaps(group)].find(({ until }) => until > phase.to);
+    if (gap === undefined || gap.since >= phase.from) return [];
+    const { since, lastInvoked } = gap;
     const first = group.find(({ invokedAt }) => invokedAt > lastInvoked);
-    if (first === undefined || lastSuccess >= phase.from) return [];
-    const onset = Math.min(phase.to, Math.max(lastSuccess, first.invokedAt + typical));
+    if (first === undefined) return [];
+    const onset = Math.min(phase.to, Math.max(since, first.invokedAt + typical));
     const { f, key } = first;
     const name = index < byFunction.length ? f : `${f} on key ${typeof key === 'string' ? key : valueId(key)}`;
-    return [{ name, lastSuccess: successes.length === 0 ? first.invokedAt : lastSuccess, onset }];
+    return [{ name, lastSuccess: since === -Infinity ? first.invokedAt : since, onset }];
   });
   return stalls.reduce<Stall | null>((best, one) => (best === null || one.onset < best.onset ? one : best), null);
 }
