@@ -90,12 +90,16 @@ function summarize(all: readonly FaultReport[]): string {
   ].join('; ');
 }
 
+/** A cell with more characters, such as a list of groups, may wrap, so that the fault's name keeps its room. */
+const maxUnwrapped = 12;
+
 function row(fault: FaultReport, columns: readonly ImpactColumn[], run: RunReport): Markup {
   const { nemesis, kind, targets, label = targets, begunAt, endedAt, impact } = fault;
   const cells = columns.map((column) => {
     const text = impactCell(column, fault);
     const isBad = impact !== undefined && column.isBad?.(impact) === true;
-    return html`<td data-label="${column.title}">${isBad ? html`<b class="harm">${text}</b>` : text}</td>`;
+    const content = text.length > maxUnwrapped ? html`<span class="wraps">${text}</span>` : text;
+    return html`<td data-label="${column.title}">${isBad ? html`<b class="harm">${content}</b>` : content}</td>`;
   });
   return html`<tr>
     <td>

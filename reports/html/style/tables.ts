@@ -29,6 +29,9 @@ export const tablesStyle: string = css`
   .faults td:not(:first-child) {
     white-space: nowrap;
   }
+  .faults .wraps {
+    white-space: normal;
+  }
   .faults .harm {
     color: var(--bad);
   }
