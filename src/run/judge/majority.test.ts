@@ -36,6 +36,11 @@ it('attributes an outage to the second of two faults, which took the majority aw
   });
 });
 
+it('names a partition that took the majority away only together with a kill', async () => {
+  const bridge = fault(1, { kind: 'partition', cut: between([[n1], [n2]]) }, 2, 18);
+  expect(await assess(bridge, kill(2, n3, 10, 18))).toEqual({ loss: { at: 10, fault: 2, otherFaults: [1] } });
+});
+
 it('dates the loss of the majority in the middle of a failover', async () => {
   expect(await assess(kill(1, n1, 10, 18), kill(2, n2, 13, 18))).toEqual({
     majority: 'without-leader',

@@ -4,7 +4,7 @@
  */
 import { type NodeId, nodeId } from '../../core/ids.ts';
 import { groupBy } from '../../core/group-by.ts';
-import type { Fault } from '../../environments/faults.ts';
+import { type Fault, affectedNodes } from '../../environments/faults.ts';
 import { largestConnectedGroup } from '../../nemesis/bounds.ts';
 import { startOf } from '../../report/outages.ts';
 import type { Outage } from '../../report/run-report.ts';
@@ -78,12 +78,14 @@ const listEffects = ({ faults, disruptions }: MajorityInput): readonly Effect[] 
 function findLoss(outage: Outage, servedAt: number, run: MajorityInput): Outage['majorityLoss'] {
   const members = membersOf(outage.group, outage.from, run);
   const effects = listEffects(run).filter(({ from, to }) => from <= servedAt && (to ?? Infinity) > outage.from);
-  const countConnected = (some: readonly Effect[]): number =>
-    largestConnectedGroup(
-      some.map(({ fault }) => fault),
-      members,
-    ).length;
-  const hasMajority = (some: readonly Effect[]): boolean => 2 * countConnected(some) > members.length;
+  const hasMajority = (some: readonly Effect[]): boolean => {
+    const faults = some.map(({ fault }) => fault);
+    return 2 * largestConnectedGroup(faults, members).length > members.length;
+  };
+  const hitsMembers = ({ fault }: Effect): boolean =>
+    fault.kind === 'partition'
+      ? fault.cut.some((link) => link.every((node) => members.includes(node)))
+      : affectedNodes(fault).some((node) => members.includes(node));
   const activeAt = (at: number): readonly Effect[] => effects.filter((one) => covers(one, at));
   // A store that serves again without a majority does not need one.
   if (outage.hasEnded && !hasMajority(activeAt(servedAt))) return undefined;
@@ -95,7 +97,7 @@ function findLoss(outage: Outage, servedAt: number, run: MajorityInput): Outage[
     const active = activeAt(Math.max(at, outage.from));
     const [own, others] = [effects.filter((one) => one.id === id), active.filter((one) => one.id !== id)];
     if (hasMajority(active) || !hasMajority(others)) continue;
-    const helpers = hasMajority(own) ? others.filter((one) => countConnected([one]) < members.length) : [];
+    const helpers = hasMajority(own) ? others.filter(hitsMembers) : [];
     return { at, fault: id, otherFaults: [...new Set(helpers.map((one) => one.id))] };
   }
   return undefined;
