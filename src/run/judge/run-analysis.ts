@@ -30,7 +30,7 @@ import { accountForChecks } from './check-accounts.ts';
 import { readClocks, withClockOffsets } from './clock-error.ts';
 import { hasTraceableReads, keyType, reportDataType } from './consistency.ts';
 import { judgeCorruption } from './corruption.ts';
-import { toCoverageItem } from './coverage-item.ts';
+import { type Coverage, toCoverageItem } from './coverage-item.ts';
 import { type ExcusedFindings, failOnEvents, listExcuses } from './excuses.ts';
 import { excuseFailedRestarts } from './failed-restarts.ts';
 import { findFalseSuspicions } from './false-suspicions.ts';
