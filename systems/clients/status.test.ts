@@ -23,6 +23,21 @@ test.each([
   expect(await describeNode(etcd, own)).toEqual([[], 'unknown']);
 });
 
+test("a new leader of etcd does not report its predecessor's term, and is asked for a read only once", async () => {
+  const server = { raftTerm: '7', canCommit: false, reads: 0 };
+  const exec = async () => {
+    server.reads++;
+    if (!server.canCommit) throw new Error('etcdserver: request timed out');
+    server.raftTerm = '9';
+  };
+  const status = async () => ({ header: { member_id: '1' }, leader: '1', raftTerm: server.raftTerm, version: '' });
+  const own = { connection: { maintenance: { status }, get: () => ({ exec }) } } as unknown as EtcdClient;
+  await expect(describeNode(etcd, own)).rejects.toThrow('timed out');
+  server.canCommit = true;
+  const leader = [{ leader: true, term: 9, id: '1' }, 'unknown'];
+  expect([await describeNode(etcd, own), await describeNode(etcd, own), server.reads]).toEqual([leader, leader, 2]);
+});
+
 test.each([59, 115, 238, 303, 8000])('MongoDB falls back to isMaster after the error %i', async (code) => {
   const command = async (name: object) =>
     'isMaster' in name ? { ismaster: true } : await Promise.reject(Object.assign(new Error('declined'), { code }));

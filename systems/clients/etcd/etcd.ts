@@ -53,6 +53,25 @@ const limit = () => ({ deadline: Date.now() + connectTimeoutMs });
 const isDeclined = (error: unknown): boolean => /UNIMPLEMENTED|PERMISSION_DENIED|permission denied/.test(String(error));
 
 const askStatus = ({ connection }: EtcdClient) => optional(isDeclined, connection.maintenance.status());
+const readThroughLeader = ({ connection }: EtcdClient) => optional(isDeclined, connection.get('status').exec());
+
+/** For each client, the last term in which its node has served a read as the leader. */
+const confirmedTerms = new WeakMap<EtcdClient, string>();
+
+/**
+ * etcd reports the term of the last entry that it has applied. A new leader therefore reports its predecessor's term
+ * until it has committed an entry, which would look like two leaders in one term. A linearizable read waits for that
+ * entry, so each new leader is asked for one first.
+ */
+async function askCurrentStatus(own: EtcdClient): ReturnType<typeof askStatus> {
+  const status = await askStatus(own);
+  if (status === null || status.raftTerm === '0' || status.leader !== status.header.member_id) return status;
+  if (confirmedTerms.get(own) === status.raftTerm) return status;
+  await readThroughLeader(own);
+  const current = await askStatus(own);
+  if (current?.leader === status.leader) confirmedTerms.set(own, current.raftTerm);
+  return current;
+}
 
 interface GrpcCredentials {
   _createSecureConnector(...args: unknown[]): { connectionOptions: object };
@@ -187,7 +206,7 @@ export const etcd: ClientDefinition<EtcdClient> = {
   },
   version: async (own) => (await askStatus(own))?.version || unknownVersion,
   async status(own) {
-    const status = await askStatus(own);
+    const status = await askCurrentStatus(own);
     // A store without Raft, such as Kine, reports no term.
     if (status === null || status.raftTerm === '0') return [];
     const { header, leader, raftTerm } = status;
@@ -195,7 +214,7 @@ export const etcd: ClientDefinition<EtcdClient> = {
     if (leader === '0') throw new Error('it has no leader');
     // Check with a read that a follower can reach its leader. After a partition heals, the follower may receive
     // heartbeats for seconds before TCP retransmits its own requests.
-    if (leader !== header.member_id) await optional(isDeclined, own.connection.get('status').exec());
+    if (leader !== header.member_id) await readThroughLeader(own);
     return { leader: leader === header.member_id, term: Number(raftTerm), id: BigInt(header.member_id).toString(16) };
   },
   peek: async ({ connection }, key) => decode(await connection.get(key).serializable(true)),
