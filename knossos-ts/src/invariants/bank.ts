@@ -1,15 +1,15 @@
 /**
  * The bank workload of Jepsen (`jepsen.tests.bank`): transfers move money between accounts, and every read of all
- * accounts must show the same total, with no balance missing or negative. Reads may be stale, so the inputs of transfers
- * are not examined.
+ * accounts must show the same total, with no balance missing or negative. Reads may be stale, so the amounts of
+ * transfers are not examined.
  */
 import { sum, wholeNumber, type Count } from '../data-types/counter.ts';
 import { InvalidInitialValue, malformed } from '../data-types/malformed.ts';
 import { describeLocation } from '../data-types/phrase.ts';
-import { count } from '../text/format.ts';
+import { count, pluralize } from '../text/format.ts';
 import { reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
-import { isList, sameValue, showKey, showValue } from '../history/value.ts';
+import { fieldOf, isList, sameValue, showKey, showValue } from '../history/value.ts';
 import type { Verdict } from '../verdict.ts';
 import { undecided, violation, type Invariant, type InvariantOptions, type KeyChecker } from './invariant.ts';
 
@@ -38,7 +38,16 @@ class Bank implements KeyChecker {
   #reads = 0;
   #hasBalances = false;
   #lastReadReturned = -1;
+  /** The earliest call of a successful transfer. Those in `#earlyTransfers` are left out. */
   #firstTransferCalled = Infinity;
+  /** The positions at which transfers were acknowledged while the total was still unknown, in ascending order. */
+  readonly #earlyTransfers: number[] = [];
+  /** The first read that found no accounts, although it started after a transfer had been acknowledged. */
+  #emptyRead: Operation | undefined;
+  /** For each account, the number of reads that list it, and the first read in which it holds money. */
+  readonly #listed = new Map<string, { reads: number; funded?: Operation }>();
+  /** The accounts that transfers name. Undefined if some transfer does not name both of its accounts. */
+  #named: Set<string> | undefined = new Set();
   /** The first read with an invalid balance, whether or not the total was correct. */
   #badBalance: { readonly read: Operation; readonly what: string } | undefined;
 
@@ -57,17 +66,17 @@ class Bank implements KeyChecker {
 
   add(operation: Operation): void {
     const { f, type, output, called, returned } = operation;
+    if (f === 'transfer') return this.#addTransfer(operation);
     if (type !== 'ok') return;
-    if (f === 'transfer') {
-      if (!reportsNoEffect(output)) this.#firstTransferCalled = Math.min(this.#firstTransferCalled, called);
-      return;
-    }
     const balances = parseBalances(output ?? []);
     if (balances === undefined)
       throw malformed(operation, 'the result of a read', 'a map or a list of whole numbers', output);
     // Ignore an early empty read, because the accounts may not have been created yet.
-    if (balances.length === 0 && called < (this.#firstRead?.returned ?? (this.#total === undefined ? Infinity : -1)))
+    if (balances.length === 0 && called < (this.#firstRead?.returned ?? (this.#total === undefined ? Infinity : -1))) {
+      if (called > (this.#earlyTransfers[0] ?? Infinity)) this.#emptyRead ??= operation;
       return;
+    }
+    this.#listAccounts(operation, balances);
     this.#reads++;
     this.#lastReadReturned = returned;
     this.#hasBalances ||= balances.length > 0;
@@ -80,8 +89,27 @@ class Bank implements KeyChecker {
     this.#wrong ??= { read: operation, total };
   }
 
-  #problemIn(balances: Balances): string | undefined {
+  #addTransfer({ type, input, output, called, returned }: Operation): void {
+    for (const account of [fieldOf(input, 'from'), fieldOf(input, 'to')])
+      if (account === undefined) this.#named = undefined;
+      else this.#named?.add(nameAccount(account));
+    if (type !== 'ok' || reportsNoEffect(output)) return;
+    if (this.#total === undefined) this.#earlyTransfers.push(returned);
+    else this.#firstTransferCalled = Math.min(this.#firstTransferCalled, called);
+  }
+
+  #listAccounts(read: Operation, balances: Balances): void {
     for (const [account, balance] of balances) {
+      const listed = this.#listed.get(account) ?? { reads: 0 };
+      if (listed.reads++ === 0) this.#listed.set(account, listed);
+      if (balance !== 0) listed.funded ??= read;
+    }
+  }
+
+  #problemIn(balances: Balances): string | undefined {
+    if (new Set(balances.map(([account]) => account)).size < balances.length) return 'an account is listed twice';
+    for (const [account, balance] of balances) {
+      if (this.#accounts === undefined && (account === 'nil' || account === 'null')) return 'a balance has no account';
       if (this.#accounts?.has(account) === false) return `account ${showKey(account)} is not an initial account`;
       if (balance === null) return `account ${showKey(account)} has no balance`;
       if (balance < 0 && !this.#allowsNegative)
@@ -96,12 +124,40 @@ class Bank implements KeyChecker {
       return violation('wrong-total', `${describeRead(bad.read)}, in which ${bad.what}.`, bad.read);
     if (wrong !== undefined) return this.#wrongTotal(wrong);
     if (!this.#hasBalances) return undecided('no read returned a balance, so no total was checked');
-    if (this.#firstTransferCalled === Infinity)
-      return undecided('no transfer succeeded, so the invariant was not tested');
-    if (this.#lastReadReturned < this.#firstTransferCalled) return undecided('no read succeeded after a transfer');
+    const doubt = this.#findDoubt();
+    return doubt === undefined ? { valid: true } : undecided(doubt);
+  }
+
+  /** Returns why reads with equal totals do not show that the bank is correct, or undefined if they do. */
+  #findDoubt(): string | undefined {
+    if (this.#firstTransferCalled === Infinity && this.#earlyTransfers.length === 0)
+      return 'no transfer succeeded, so the invariant was not tested';
+    if (this.#earlyTransfers.length === 0 && this.#lastReadReturned < this.#firstTransferCalled)
+      return 'no read succeeded after a transfer';
     if (this.#firstRead !== undefined && this.#reads === 1)
-      return undecided('only one read succeeded, and the total is unknown; specify it with --init');
-    return { valid: true };
+      return 'only one read succeeded, and the total is unknown; specify it with --init';
+    if (this.#emptyRead !== undefined)
+      return `${describeRead(this.#emptyRead)}, an empty result, after a transfer was acknowledged. The read may be older than the accounts; if they existed from the start, specify their total with --init`;
+    if (this.#lastReadReturned < this.#firstTransferCalled && this.#countUntested() === this.#earlyTransfers.length)
+      return `no transfer succeeded between two reads, so the total of ${this.#total} is only assumed; specify the initial total with --init`;
+    // A store may create an account with its first transfer, and delete it when it is empty.
+    for (const [account, { reads, funded }] of this.#accounts === undefined ? this.#listed : [])
+      if (funded !== undefined && reads < this.#reads && this.#named?.has(account) === false)
+        return `${describeRead(funded)}, but other reads lack the account ${showKey(account)}, and no transfer names it; specify the initial balances with --init`;
+    return undefined;
+  }
+
+  /** Counts the transfers that completed before the read from which the total was taken. No read can test them. */
+  #countUntested(): number {
+    return this.#earlyTransfers.filter((returned) => returned < (this.#firstRead?.called ?? 0)).length;
+  }
+
+  warnings(): readonly string[] {
+    const untested = this.#countUntested();
+    if (untested === 0) return [];
+    return [
+      `the total of ${this.#total} was taken from the first read, so the ${pluralize(untested, 'transfer')} before that read went untested. Specify the initial total with --init.`,
+    ];
   }
 
   #wrongTotal({ read, total }: WrongTotal): Verdict {
@@ -136,9 +192,12 @@ function parseBalances(value: Value): Balances | undefined {
     const [account = null, amount = null] = isPair ? entry : [name, entry];
     const balance = amount === null ? null : wholeNumber(amount);
     if (balance === undefined) return undefined;
-    balances.push([(typeof account === 'string' ? account : showValue(account)).replace(/^:/, ''), balance]);
+    balances.push([nameAccount(account), balance]);
   }
   return balances;
 }
+
+const nameAccount = (account: Value): string =>
+  (typeof account === 'string' ? account : showValue(account)).replace(/^:/, '');
 
 const sumBalances = (balances: Balances): Count => balances.reduce<Count>((total, [, one]) => sum(total, one ?? 0), 0);
