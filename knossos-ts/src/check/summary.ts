@@ -56,11 +56,13 @@ function summarize(keys: readonly KeyVerdict[]): string {
     const key = keys[0]?.key ?? null;
     return key === null ? result : `${result} on key ${showKey(key)}`;
   }
-  const passed = keys.length - violated.length - undecided.length;
+  const untested = keys.filter((one) => one.untested && one.verdict.valid === true).map(({ key }) => showKey(key));
+  const passed = keys.length - violated.length - undecided.length - untested.length;
   return [
     `${count(passed)} of ${pluralize(keys.length, 'key')} passed`,
     ...(violated.length > 0 ? [`violated on ${formatKeys(violated)}`] : []),
     ...(undecided.length > 0 ? [`undecided on ${formatKeys(undecided)}`] : []),
+    ...(untested.length > 0 ? [`nothing succeeded on ${formatKeys(untested)}`] : []),
   ].join('; ');
 }
 
