@@ -128,7 +128,7 @@ function decide(events: readonly HistoryEvent[]): Result {
   const timing = { ties: 'concurrent' } as const;
   const router = new Router(events, { model: 'cas-register', initial: null, wantsWitness: false, timing });
   for (const _ of router.reading.pieces());
-  for (const _ of router.judge());
+  for (const _ of router.judge(() => false));
   let isValid = router.decisions.every((decision) => decision?.verdict.valid !== false);
   for (const [number, key] of router.keys.entries()) {
     if (router.decisions[number] !== undefined) continue;

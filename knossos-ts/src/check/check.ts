@@ -68,7 +68,7 @@ export class StreamCheck {
   /** Checks the history after its last event was added. The time budget counts from this call. */
   async judge(options: CheckOptions): Promise<Analysis> {
     const started = this.#finish();
-    return runEngines(this.#router, options, toLimits(options, started), started);
+    return this.#markUntested(await runEngines(this.#router, options, toLimits(options, started), started));
   }
 
   /** Like `judge`, but returns undefined if the verdict needs more than `maxObjects` operation objects. */
@@ -78,12 +78,22 @@ export class StreamCheck {
     if (router.reading.columns.size > maxObjects && router.needsOperations) return undefined;
     const limits = toLimits(options, started);
     const remaining = await runStructuralEngines(router, options, limits, maxObjects);
-    if (remaining.operations <= maxObjects) return runSearch(router, remaining, options, limits, started);
+    if (remaining.operations <= maxObjects)
+      return this.#markUntested(await runSearch(router, remaining, options, limits, started));
     // Skip the search. Still return a violation that was already found, because a second check of the history might run
     // out of time.
     findRemaining(router, 'memory');
-    const analysis = analyze(router, started);
-    return analysis.verdict.valid === false ? analysis : undefined;
+    const analysis = analyze(router, limits, started);
+    return analysis.verdict.valid === false ? this.#markUntested(analysis) : undefined;
+  }
+
+  #markUntested(analysis: Analysis): Analysis {
+    const keys = analysis.keys.map((one, number): KeyVerdict => {
+      const history = this.#router.keys[number] as KeyHistory;
+      for (let at = 0; at < history.size; at++) if (history.slice(at, at + 1)[0]?.type === 'ok') return one;
+      return { ...one, untested: true };
+    });
+    return keys.some(({ untested }) => untested) ? buildAnalysis(keys, analysis.tied, analysis.milliseconds) : analysis;
   }
 
   #finish(): number {
@@ -104,7 +114,13 @@ const runStructuralEngines = async (
   limits: Limits,
   maxObjects?: number,
 ): Promise<Remaining> =>
-  findRemaining(router, await runYielding(router.judge(maxObjects), createStopTest(options, limits)));
+  findRemaining(
+    router,
+    await runYielding(
+      router.judge(() => overdue(limits) !== undefined, maxObjects),
+      createStopTest(options, limits),
+    ),
+  );
 
 async function runSearch(
   router: Router,
@@ -124,7 +140,7 @@ async function runSearch(
     rounds.giveUp('aborted');
     remaining.decide(verdicts);
   }
-  return analyze(router, started);
+  return analyze(router, limits, started);
 }
 
 const abortReason = ({ signal }: CheckOptions): UnknownReason | undefined =>
@@ -144,12 +160,13 @@ export function checkSync(history: Iterable<HistoryEvent>, options: SyncCheckOpt
     if (overdue(limits) !== undefined) return incompleteAnalysis(router.reading, 'time', started);
   }
   let stopped: UnknownReason | undefined;
-  for (const _ of router.judge()) if ((stopped = overdue(limits)) !== undefined) break;
+  for (const _ of router.judge(() => overdue(limits) !== undefined))
+    if ((stopped = overdue(limits)) !== undefined) break;
   const remaining = findRemaining(router, stopped);
   const { pieces, verdicts } = createRounds(router.dataType, remaining.keys, options, limits);
   while (pieces.next().done !== true);
   remaining.decide(verdicts);
-  return analyze(router, started);
+  return analyze(router, limits, started);
 }
 
 const routerOptions = (
@@ -246,13 +263,17 @@ function createRounds(
   return { rounds, pieces: pieces(), verdicts };
 }
 
-function analyze({ keys, decisions, reading, dataType, initial }: Router, started: number): Analysis {
+/** How many milliseconds after the deadline the anomaly of a violation may still be named. */
+const namingGrace = 300;
+
+function analyze({ keys, decisions, reading, dataType, initial }: Router, limits: Limits, started: number): Analysis {
+  const isLate = (): boolean => clock() > limits.deadline + namingGrace;
   const wrongType = new WrongType(dataType, keys);
   const all = keys.map((history, number) => {
     const { verdict, engine } = decisions[number] ?? { verdict: notStarted('aborted'), engine: undefined };
     const why = verdict.valid === false ? wrongType.reasonFor(history) : undefined;
     const decided = {
-      verdict: why === undefined ? annotate(verdict, dataType, initial, history) : unknown('error', why),
+      verdict: why === undefined ? annotate(verdict, { dataType, initial }, history, isLate) : unknown('error', why),
       ...(engine === undefined ? {} : { engine }),
     };
     return { key: history.key, operations: history.size, ...decided };
@@ -268,13 +289,19 @@ function analyze({ keys, decisions, reading, dataType, initial }: Router, starte
 const withoutRealTime = (key: KeyVerdict): KeyVerdict =>
   key.verdict.valid === true ? { ...key, verdict: unknown('error', needsRealTime) } : key;
 
-function annotate(verdict: Verdict, dataType: DataType<unknown>, given: Value, history: KeyHistory): Verdict {
+function annotate(
+  verdict: Verdict,
+  { dataType, initial: given }: Pick<Router, 'dataType' | 'initial'>,
+  history: KeyHistory,
+  isLate: () => boolean,
+): Verdict {
   if (verdict.valid !== false) return verdict;
   let read: Interpretation | undefined;
   const reading = (): Interpretation => (read ??= interpretOperations(dataType, operationsOf(history)));
   const on = (keys: readonly Value[]): Interpretation =>
     history.on === undefined ? reading() : interpretOperations(dataType, history.on(keys));
-  const named = dataType.name === 'key-value' ? withAnomaly(verdict.counterexample, given, on) : verdict.counterexample;
+  const named =
+    dataType.name === 'key-value' ? withAnomaly(verdict.counterexample, given, on, isLate) : verdict.counterexample;
   const counterexample = withRecordingHint(named, given, (key) => on([key]).operations);
   // If the explanation was interrupted, the counterexample may blame a later operation than the first offending one.
   // The verdict must not depend on that, so also check whether the first operations suggest a different initial value.

@@ -36,14 +36,17 @@ export function* judgeListTransactions(
   dataType: DataType<unknown>,
   key: Value,
   history: ListHistory,
+  isLate: () => boolean,
 ): Generator<void, Judgement> {
   if (history.lists.unsupported !== undefined) return { kind: 'undecided' };
-  const judged = judgeLists(history, () => false);
+  const judged = judgeLists(history, isLate);
   yield;
   if (judged.levels.get('strict-serializable') === true)
     return { kind: 'legal', witness: () => legalListOrder(history) };
   const proof = findProof('strict-serializable', judged);
-  return proof === undefined ? { kind: 'undecided' } : new ListViolation(dataType, key, history, judged, proof);
+  return proof === undefined
+    ? { kind: 'undecided' }
+    : new ListViolation(dataType, key, new JudgedPrefixes(history, isLate), judged, proof);
 }
 
 /**
@@ -55,13 +58,14 @@ export function* judgeListGroup(
   dataType: DataType<unknown>,
   { key, transactions }: KeyGroup,
   whole: ListHistory,
+  isLate: () => boolean,
 ): Generator<void, Judgement> {
   if (4 * transactions.length > whole.lists.columns.size) {
-    const found = yield* judgeListTransactions(dataType, key, restrictLists(whole, transactions));
+    const found = yield* judgeListTransactions(dataType, key, restrictLists(whole, transactions), isLate);
     if (found.kind !== 'undecided') return found;
   }
   const operations = Array.from(transactions, (number) => whole.operation(number));
-  const judgement = yield* judgeListTransactions(dataType, key, buildListHistory(operations));
+  const judgement = yield* judgeListTransactions(dataType, key, buildListHistory(operations), isLate);
   if (judgement.kind !== 'legal') return judgement;
   return { kind: 'legal', witness: () => judgement.witness().map((number) => transactions[number] as number) };
 }
@@ -81,12 +85,12 @@ export class ListViolation implements Violation {
   #other: Counterexample | undefined;
 
   /** `proof` must show that the history is not strictly serializable. `key` is the key or list of keys to report. */
-  constructor(dataType: DataType<unknown>, key: Value, history: ListHistory, judged: JudgedLists, proof: Proof) {
+  constructor(dataType: DataType<unknown>, key: Value, prefixes: JudgedPrefixes, judged: JudgedLists, proof: Proof) {
     this.#dataType = dataType;
     this.#key = key;
-    this.#history = history;
+    this.#history = prefixes.history;
     this.#isAmbiguous = judged.isAmbiguous;
-    this.#offenderSearch = new OffenderSearch(new JudgedPrefixes(history), 'strict-serializable', proof);
+    this.#offenderSearch = new OffenderSearch(prefixes, 'strict-serializable', proof);
   }
 
   *search(): Generator<void> {

@@ -48,7 +48,11 @@ export type Ordered = { readonly order: readonly number[] } | { readonly tried: 
  * Searches for a strictly serializable order. If `last` is given, only the history up to the return of that transaction
  * is considered. Returns undefined if the search cannot decide, for example because of duplicate values.
  */
-function* orderRegisters(history: RegisterHistory, last?: number): Generator<void, Ordered | undefined> {
+function* orderRegisters(
+  history: RegisterHistory,
+  isLate: () => boolean,
+  last?: number,
+): Generator<void, Ordered | undefined> {
   const { registers, positions } = history;
   if (registers.unsupported !== undefined || registers.isIncomplete) return undefined;
   const known = knownHistory(registers.columns, positions, last);
@@ -56,7 +60,7 @@ function* orderRegisters(history: RegisterHistory, last?: number): Generator<voi
   const sources = new RegisterSources(registers, known);
   yield;
   if (sources.isAmbiguous.includes(1)) return undefined;
-  const orders = new RegisterOrders(sources, known);
+  const orders = new RegisterOrders(sources, known, isLate);
   yield;
   if (sources.findings.all.length > 0) return { tried: orders };
   const verdict = orders.hasOrder(strictestRules(known));
@@ -78,10 +82,11 @@ export function* judgeRegisterTransactions(
   dataType: DataType<unknown>,
   initial: Value,
   { key, operations: recorded }: Part,
+  isLate: () => boolean,
 ): Generator<void, Judgement> {
   const { operations, doubt } = interpretOperations(dataType, recorded);
   if (doubt !== undefined || !operations.every(isSupported) || !isForAllKeys(initial)) return { kind: 'undecided' };
-  const found = yield* orderRegisters(buildRegisterHistory(operations, initial));
+  const found = yield* orderRegisters(buildRegisterHistory(operations, initial), isLate);
   if (found === undefined) return { kind: 'undecided' };
   if ('order' in found) return { kind: 'legal', witness: () => found.order };
   const { tried } = found;
@@ -176,7 +181,7 @@ export interface JudgedGroups {
  */
 export function* judgeRegisterColumns(input: RegisterInput): Generator<void, JudgedGroups | undefined> {
   const { registers, columns } = input;
-  const found = yield* orderRegisters(streamedRegisters(registers, columns));
+  const found = yield* orderRegisters(streamedRegisters(registers, columns), input.isLate);
   if (found === undefined) return undefined;
   const parts = groupByKeys(registers.columns);
   if ('order' in found) {
@@ -196,6 +201,7 @@ export interface RegisterInput {
   readonly initial: Value;
   readonly registers: RegisterTransactions;
   readonly columns: EventColumns;
+  readonly isLate: () => boolean;
 }
 
 /** Evidence that some transactions have no legal order. */
@@ -244,7 +250,10 @@ class ColumnViolation implements Violation {
     let isEarlier = false;
     for (let round = 0; round < maxRounds; round++) {
       const before = lastBefore(this.#input, this.#proof.last);
-      const earlier = before < 0 ? undefined : yield* orderRegisters(streamedRegisters(registers, columns), before);
+      const earlier =
+        before < 0
+          ? undefined
+          : yield* orderRegisters(streamedRegisters(registers, columns), this.#input.isLate, before);
       if (earlier === undefined || 'order' in earlier) break;
       this.#proof = extractProof(this.#input, earlier.tried);
       isEarlier = true;
@@ -272,7 +281,7 @@ function* explainProof(input: RegisterInput, { keys, last }: Proof): Generator<v
   const { key, operations } = projectOnto(keys, input);
   const part = { key, operations: until(columns.operation(last), operations) };
   const refutation = yield* refuteByKey(dataType, initial, part);
-  const violation = refutation ?? (yield* judgeRegisterTransactions(dataType, initial, part));
+  const violation = refutation ?? (yield* judgeRegisterTransactions(dataType, initial, part, input.isLate));
   if (violation.kind !== 'violated') return undefined;
   yield* violation.search();
   return violation.explain();
@@ -334,8 +343,8 @@ function lastBefore({ registers, columns }: RegisterInput, end: number): number 
 }
 
 /**
- * The maximum number of operations that `withAnomaly` checks. The limit is a count, because a time limit would make the
- * result nondeterministic.
+ * The maximum number of operations that `withAnomaly` checks. The limit is a count, so that the result is deterministic
+ * unless the whole check runs out of time.
  */
 const maxOperations = 20_000;
 
@@ -356,8 +365,9 @@ export function withAnomaly(
   found: Counterexample,
   initial: Value,
   on: (keys: readonly Value[]) => Interpretation,
+  isLate: () => boolean,
 ): Counterexample {
-  if (!found.operations.some(({ f }) => f === 'txn') || !isForAllKeys(initial)) return found;
+  if (!found.operations.some(({ f }) => f === 'txn') || !isForAllKeys(initial) || isLate()) return found;
   const keys = found.operations.flatMap((one) => keysOf(one));
   const wanted = new Set(keys.map((key) => valueKey(key)));
   const { operations: read, doubt } = on(keys);
@@ -367,7 +377,9 @@ export function withAnomaly(
   const operations = knownAt(last, related).map((one) => narrowedToAll(wanted, one));
   const narrowed = buildRegisterHistory(operations, initial);
   if (narrowed.registers.unsupported !== undefined || !related.every(isSupported)) return found;
-  const { anomalies } = registerIsolation(narrowed, initial, (one) => operations[one] as Operation).isolation;
+  const { anomalies } = registerIsolation(narrowed, initial, (one) => operations[one] as Operation, {
+    isLate,
+  }).isolation;
   const [anomaly] = anomalies;
   if (anomaly === undefined) return found;
   const isClearer = wanted.size > 1 || missedBySingleKey.has(anomaly.anomaly);

@@ -84,6 +84,8 @@ export class Router {
   readonly #registerIntake: TransactionIntake<RegisterColumns, RegisterTransactions> | undefined;
   #keys: readonly KeyHistory[] | undefined;
   #maxObjects = Infinity;
+  /** Interrupts the searches among transactions, which cannot yield. */
+  #isLate: () => boolean = () => false;
   /** The work on small keys since the last yield, in operations. */
   #workSinceYield = 0;
 
@@ -124,9 +126,10 @@ export class Router {
 
   /**
    * Runs the structural engines, yielding regularly. The history must have been read. `maxObjects` limits how many
-   * operation objects may be created.
+   * operation objects may be created. The caller must stop at the first yield after `isLate` returns true.
    */
-  *judge(maxObjects: number = Infinity): Generator<void> {
+  *judge(isLate: () => boolean, maxObjects: number = Infinity): Generator<void> {
+    this.#isLate = isLate;
     this.#maxObjects = maxObjects;
     if (yield* this.#hasUninterpretableKeyless()) return;
     if (this.dataType.partsOf !== undefined && this.#hasTransactions()) {
@@ -178,11 +181,13 @@ export class Router {
     // If one group holds nearly all transactions, check the groups separately: checking the whole history first would
     // save little work.
     const isApart = parts.length > 1 && largest > 0.99 * columns.size;
-    const whole = isApart ? undefined : yield* judgeListTransactions(this.dataType, only?.key ?? null, history);
+    const whole = isApart
+      ? undefined
+      : yield* judgeListTransactions(this.dataType, only?.key ?? null, history, this.#isLate);
     this.#keys = parts.map((part) => keyHistoryFromColumns(columns, history.lists.columns, part));
     const shared = parts.length === 1 || (whole?.kind === 'legal' && !wantsWitness) ? whole : undefined;
     for (const [number, part] of parts.entries()) {
-      yield* this.#decide(number, 'list-append', shared ?? judgeListGroup(this.dataType, part, history));
+      yield* this.#decide(number, 'list-append', shared ?? judgeListGroup(this.dataType, part, history, this.#isLate));
       if (this.decisions[number] === undefined && part.transactions.length <= this.#maxObjects)
         yield* this.#refutePart(number, { key: part.key, operations: operationsOf(this.#keys[number] as KeyHistory) });
     }
@@ -195,7 +200,13 @@ export class Router {
     const { initial } = this.#options;
     const { transactions: registers, isMixed = true } = this.#registerIntake ?? {};
     if (registers === undefined || isMixed || !isForAllKeys(initial)) return false;
-    const judged = yield* judgeRegisterColumns({ dataType: this.dataType, initial, registers, columns });
+    const judged = yield* judgeRegisterColumns({
+      dataType: this.dataType,
+      initial,
+      registers,
+      columns,
+      isLate: this.#isLate,
+    });
     if (judged === undefined) return false;
     this.#keys = judged.parts.map((part) => keyHistoryFromColumns(columns, registers.columns, part));
     for (const number of judged.parts.keys()) yield* this.#decide(number, 'chain-zone', judged.judgementOf(number));
@@ -219,7 +230,7 @@ export class Router {
 
   *#judgeRegisterPart(part: Part): Generator<void, Judgement> {
     if (this.dataType.name !== 'key-value') return { kind: 'undecided' };
-    const judgement = yield* judgeRegisterTransactions(this.dataType, this.#options.initial, part);
+    const judgement = yield* judgeRegisterTransactions(this.dataType, this.#options.initial, part, this.#isLate);
     if (judgement.kind !== 'legal') return judgement;
     const { columns } = this.reading;
     return {

@@ -65,10 +65,11 @@ export class IsolationCheck {
     const { reader, columns } = this;
     const { initial = null, milliseconds = 60_000, levels } = options;
     const deadline = started + milliseconds;
+    const isLate = (): boolean => performance.now() > deadline;
     const isOfLists = reader instanceof ListTransactions;
     const found = isOfLists
       ? checkListColumns(reader, columns, initial, { started, deadline })
-      : checkRegisterColumns(reader, columns, initial, { deadline, levels: levels ?? isolationLevels });
+      : checkRegisterColumns(reader, columns, initial, { isLate, deadline, levels: levels ?? isolationLevels });
     if (found === undefined) return undefined;
     const isolation =
       levels?.includes('read-atomic') === true
@@ -77,7 +78,7 @@ export class IsolationCheck {
             initial,
             size: columns.size,
             operation: (one) => columns.operation(one),
-            isLate: () => performance.now() > deadline,
+            isLate,
           })
         : found.isolation;
     const analysis = { ...found, isolation, milliseconds: performance.now() - started };

@@ -239,17 +239,24 @@ export interface Step {
 /** The default budget of a cycle search, in edges visited. */
 const defaultBudget = 30_000_000;
 
+export interface CycleBudget {
+  /** The maximum number of edges to visit. Default: `defaultBudget`. */
+  readonly edges?: number;
+  /** Polled before the search from each vertex. */
+  readonly isLate: () => boolean;
+}
+
 /**
  * Finds a shortest cycle by breadth-first search from each vertex that may lie on a cycle. No search goes deeper than
  * the shortest cycle found so far. Consecutive process edges count as one step. Returns undefined if there is no cycle,
- * or if none was found after visiting `budget` edges.
+ * or if none was found within the budget.
  */
 export const findShortestCycle = (
   graph: DependencyGraph,
   rules: Rules,
   among: Selection,
-  budget: number = defaultBudget,
-): readonly Step[] | undefined => new CycleSearch(graph, rules, among, budget).run();
+  { edges = defaultBudget, isLate }: CycleBudget,
+): readonly Step[] | undefined => new CycleSearch(graph, rules, among, edges).run(isLate);
 
 class CycleSearch {
   readonly #graph: DependencyGraph;
@@ -284,10 +291,10 @@ class CycleSearch {
   }
 
   /** Searches with increasing depth limits. Most cycles are short, so shallow searches usually suffice. */
-  run(): readonly Step[] | undefined {
+  run(isLate: () => boolean): readonly Step[] | undefined {
     for (const maxDepth of [2, 4, Infinity])
       for (const vertex of this.#among.vertices) {
-        if (this.#best?.length === 2 || this.#budget < 0) return this.#best;
+        if (this.#best?.length === 2 || this.#budget < 0 || isLate()) return this.#best;
         if (vertex < this.#graph.size) this.#searchFrom(vertex, maxDepth);
       }
     return this.#best;

@@ -89,21 +89,21 @@ export function judgeLevels(
         ? weaker?.[base] !== false
         : among === undefined || isLate()
           ? 'unknown'
-          : judge(graph, { kinds: kinds | order, isSnapshot }, among);
+          : judge(graph, { kinds: kinds | order, isSnapshot }, among, isLate);
     }
     for (const [base, { kinds, isSnapshot }] of bases.entries()) {
       const isWeakest = own[base] === false && weaker?.[base] !== false && own[base - 1] !== false;
       if (!isWeakest || among === undefined || isLate()) continue;
       const rules = { kinds: kinds | order, isSnapshot };
-      const steps = findShortestCycle(graph, rules, among);
-      const found = steps === undefined ? findWriteConflictCycle(graph, rules, among) : { steps };
+      const steps = findShortestCycle(graph, rules, among, { isLate });
+      const found = steps === undefined ? findWriteConflictCycle(graph, rules, among, isLate) : { steps };
       if (found !== undefined) cycles.push({ level: levelAt({ form, base }), ...found });
       // A history can violate snapshot isolation although no single cycle proves it: the version order of each key may
       // be possible on its own, but not together with the others. In that case, report a cycle that violates
       // serializability instead.
       const skew =
         found === undefined && isSnapshot
-          ? findShortestCycle(graph, { ...rules, isSnapshot: false }, among)
+          ? findShortestCycle(graph, { ...rules, isSnapshot: false }, among, { isLate })
           : undefined;
       if (skew !== undefined) cycles.push({ level: levelAt({ form, base: base + 1 }), steps: skew });
     }
@@ -111,10 +111,10 @@ export function judgeLevels(
   return { levels: levelsBy(({ form, base }) => base < floor && verdicts[form]![base]!), cycles };
 }
 
-function judge(graph: VersionGraph, rules: Rules, among: Selection): LevelVerdict {
+function judge(graph: VersionGraph, rules: Rules, among: Selection, isLate: () => boolean): LevelVerdict {
   if (among.vertices.length === 0) return true;
   if (!isAcyclic(graph, rules, among)) return false;
-  return rules.isSnapshot ? canOrderUnreadWrites(graph, rules, among) : true;
+  return rules.isSnapshot ? canOrderUnreadWrites(graph, rules, among, isLate) : true;
 }
 
 function levelsBy(
@@ -141,15 +141,22 @@ const maxEdgesPerOrder = 300_000;
  * each of the two orders in turn. If both lead to a cycle, it removes the assumed edge from each cycle and joins the
  * two remaining paths into one cycle of known dependencies.
  */
-function findWriteConflictCycle(graph: VersionGraph, rules: Rules, among: Selection): WriteConflictCycle | undefined {
+function findWriteConflictCycle(
+  graph: VersionGraph,
+  rules: Rules,
+  among: Selection,
+  isLate: () => boolean,
+): WriteConflictCycle | undefined {
   const pairs = graph.versions.groups.flatMap((group) => {
-    const members = group.filter((member) => among.isInside[member] === 1);
+    // Later members of a large group cannot be in one of the first `maxPairs` pairs.
+    const members = group.filter((member) => among.isInside[member] === 1).slice(0, maxPairs + 1);
     return members.flatMap((one, index) => members.slice(index + 1).map((other) => [one, other] as const));
   });
   for (const conflictingWriters of pairs.slice(0, maxPairs)) {
+    if (isLate()) break;
     const [one, other] = conflictingWriters;
-    const there = pathBetween(graph, rules, among, [one, other]);
-    const back = there === undefined ? undefined : pathBetween(graph, rules, among, [other, one]);
+    const there = pathBetween(graph, rules, among, [one, other], isLate);
+    const back = there === undefined ? undefined : pathBetween(graph, rules, among, [other, one], isLate);
     if (there !== undefined && back !== undefined) return { steps: [...there, ...back], conflictingWriters };
   }
   return undefined;
@@ -164,10 +171,11 @@ function pathBetween(
   rules: Rules,
   among: Selection,
   [from, to]: readonly [number, number],
+  isLate: () => boolean,
 ): readonly Step[] | undefined {
   graph.extra = new Map([[to, [from]]]);
   try {
-    const cycle = findShortestCycle(graph, rules, among, maxEdgesPerOrder);
+    const cycle = findShortestCycle(graph, rules, among, { edges: maxEdgesPerOrder, isLate });
     const assumed = cycle?.findIndex(
       (step) => step.from === to && step.to === from && step.kind === Dependency.ww && step.version < 0,
     );
@@ -185,7 +193,12 @@ const maxTries = 1_000;
  * but snapshot isolation depends on that order. The function therefore tries every order of the appending transactions
  * that may lie on a cycle, up to `maxTries` orders.
  */
-function canOrderUnreadWrites(graph: VersionGraph, rules: Rules, within: Selection): LevelVerdict {
+function canOrderUnreadWrites(
+  graph: VersionGraph,
+  rules: Rules,
+  within: Selection,
+  isLate: () => boolean,
+): LevelVerdict {
   const groups = graph.versions.groups
     .map((members) => members.filter((member) => within.isInside[member] === 1))
     .filter((members) => members.length > 1);
@@ -193,7 +206,7 @@ function canOrderUnreadWrites(graph: VersionGraph, rules: Rules, within: Selecti
   let tries = 0;
   try {
     for (const orders of choices(groups)) {
-      if (++tries > maxTries) return 'unknown';
+      if (++tries > maxTries || isLate()) return 'unknown';
       graph.extra = toEdges(orders);
       if (isAcyclic(graph, rules, within)) return true;
     }
@@ -203,17 +216,20 @@ function canOrderUnreadWrites(graph: VersionGraph, rules: Rules, within: Selecti
   }
 }
 
+/** Yields every combination of the groups' orders. Each takes linear time, however many or large the groups are. */
 function* choices(groups: readonly (readonly number[])[]): Generator<readonly (readonly number[])[]> {
-  const [first, ...others] = groups;
-  if (first === undefined) yield [];
-  else for (const order of permutations(first)) for (const rest of choices(others)) yield [order, ...rest];
+  const ranks = groups.map((members) => [...members.keys()]);
+  do yield ranks.map((order, group) => order.map((rank) => groups[group]![rank]!));
+  while (ranks.findLast(advance) !== undefined);
 }
 
-function* permutations(members: readonly number[]): Generator<readonly number[]> {
-  if (members.length < 2) yield members;
-  else
-    for (const first of members)
-      for (const rest of permutations(members.filter((one) => one !== first))) yield [first, ...rest];
+/** Steps to the next permutation in lexicographic order. After the last one, returns to the first and returns false. */
+function advance(order: number[]): boolean {
+  const pivot = order.findLastIndex((one, index) => one < (order[index + 1] ?? -1));
+  const larger = order.findLastIndex((one) => one > (order[pivot] ?? Infinity));
+  if (pivot >= 0) [order[pivot], order[larger]] = [order[larger]!, order[pivot]!];
+  for (const one of order.splice(pivot + 1).toReversed()) order.push(one);
+  return pivot >= 0;
 }
 
 function toEdges(orders: readonly (readonly number[])[]): ReadonlyMap<number, readonly number[]> {

@@ -134,7 +134,7 @@ function judgeCycles(
     if (isLate()) break;
     // A cycle that violates a weaker model also violates this model. Search again anyway, because this model may have a
     // shorter cycle, unless the known cycle has only two edges.
-    const steps = shortest?.cycle.length === 2 ? undefined : findCycle(graph, orders[model]);
+    const steps = shortest?.cycle.length === 2 ? undefined : findCycle(graph, orders[model], isLate);
     if (steps !== undefined && steps.length < (shortest?.cycle.length ?? Infinity)) {
       const explanation = explainCycle(steps, graph, sources);
       shortest = { ...explanation, verified: verifyCycle(model, explanation.cycle, operations, initial) };
@@ -145,7 +145,7 @@ function judgeCycles(
 }
 
 /** Returns a short cycle of the most severe kind, or undefined if the graph is acyclic. */
-function findCycle(graph: VersionedGraph, order: number): readonly Step[] | undefined {
+function findCycle(graph: VersionedGraph, order: number, isLate: () => boolean): readonly Step[] | undefined {
   for (const kinds of bySeverity) {
     const rules = { kinds: kinds | order, isSnapshot: false };
     const among = findSuspects(graph, rules.kinds);
@@ -155,8 +155,8 @@ function findCycle(graph: VersionedGraph, order: number): readonly Step[] | unde
     // transaction that returned before the suspect was invoked.
     const last = { ...among, vertices: among.vertices.slice(-1) };
     const steps =
-      findShortestCycle(graph, rules, among, 24 * graph.causes.length) ??
-      findShortestCycle(graph, rules, last, Infinity);
+      findShortestCycle(graph, rules, among, { edges: 24 * graph.causes.length, isLate }) ??
+      findShortestCycle(graph, rules, last, { edges: Infinity, isLate: () => false });
     if (steps === undefined) throw new Error(`No cycle was found through transaction ${last.vertices[0]}`);
     return steps;
   }

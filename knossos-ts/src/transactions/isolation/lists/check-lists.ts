@@ -114,10 +114,11 @@ export function checkListColumns(
   const history = { ...streamedLists(lists, columns), positions: levelPositions(columns) };
   if (initial !== null && !(isList(initial) && initial.length === 0))
     throw new HistoryError(`Lists must start empty, but the initial value is ${showValue(initial)}`);
-  const judged = judgeLists(history, () => performance.now() > deadline);
+  const isOverdue = (): boolean => performance.now() > deadline;
+  const judged = judgeLists(history, isOverdue);
   const isolation = isolationAnalysis(history, judged);
   const isLate = offenderSearchTimeout(started, deadline);
-  const prefixes = new JudgedPrefixes(history);
+  const prefixes = new JudgedPrefixes(history, isOverdue);
   const verdicts = new Map(transactionModels.map((model) => [model, listVerdict(model, prefixes, judged, isLate)]));
   const lostAppends = judged.findLost();
   return { verdicts, transactions: judged.happened, isolation, ...(lostAppends && { lostAppends }) };
@@ -165,11 +166,14 @@ export interface Offense extends IsolationAnomaly {
  */
 export class JudgedPrefixes {
   readonly history: ListHistory;
+  readonly #isLate: () => boolean;
   #ends: Int32Array | undefined;
   readonly #proofs = new Map<number, readonly Proof[]>();
 
-  constructor(history: ListHistory) {
+  /** Once `isLate` returns true, a prefix may seem to have no proofs. */
+  constructor(history: ListHistory, isLate: () => boolean) {
     this.history = history;
+    this.#isLate = isLate;
   }
 
   /** The acknowledged transactions, ordered by return. */
@@ -179,7 +183,7 @@ export class JudgedPrefixes {
 
   /** Returns the proofs for the prefix that ends with `ends[end]`. */
   proofsUntil(end: number): readonly Proof[] {
-    const proofs = this.#proofs.get(end) ?? judgeLists(this.history, () => false, this.ends[end]).proofs;
+    const proofs = this.#proofs.get(end) ?? judgeLists(this.history, this.#isLate, this.ends[end]).proofs;
     this.#proofs.set(end, proofs);
     return proofs;
   }

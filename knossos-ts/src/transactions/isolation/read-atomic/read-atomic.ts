@@ -102,7 +102,7 @@ class FracturedReadSearch {
     const kinds = Dependency.wr | Dependency.ww;
     const suspects = findSuspects(this.#graph, kinds);
     if (suspects.vertices.length === 0) return true;
-    const steps = findShortestCycle(this.#graph, { kinds, isSnapshot: false }, suspects);
+    const steps = findShortestCycle(this.#graph, { kinds, isSnapshot: false }, suspects, { isLate });
     return steps === undefined ? 'unknown' : this.#reportCycle(steps);
   }
 

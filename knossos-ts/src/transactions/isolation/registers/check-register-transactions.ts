@@ -23,10 +23,13 @@ import { RegisterSources } from './register-sources.ts';
 import type { RegisterHistory, RegisterTransactions } from './register-transactions.ts';
 import { pickWording } from '../../../evidence.ts';
 
-/** The scope of the search for a version order: its deadline, and the levels for which it runs. */
+/** The scope of the search for a version order. */
 interface Search {
-  readonly deadline: number;
-  readonly levels: readonly IsolationLevel[];
+  readonly isLate: () => boolean;
+  /** The time until which the search may run. Default: it has a work limit instead. */
+  readonly deadline?: number;
+  /** The levels for which the search runs. Default: all. */
+  readonly levels?: readonly IsolationLevel[];
 }
 
 /** Returns undefined if the history has no transactions, or has operations that this checker does not support. */
@@ -54,20 +57,18 @@ export function checkRegisterColumns(
   };
 }
 
-/**
- * Decides the isolation levels. If `search` is omitted, all levels are checked, and a work limit replaces the deadline.
- */
+/** Decides the isolation levels. */
 export function registerIsolation(
   { registers, positions }: RegisterHistory,
   initial: Value,
   operation: (transaction: number) => Operation,
-  search?: Search,
+  search: Search,
 ): { readonly isolation: IsolationAnalysis; readonly sources: RegisterSources } {
   const known = knownHistory(registers.columns, positions);
   const sources = new RegisterSources(registers, known);
   const { levels, proofs } = judgeRegisters(
-    new RegisterOrders(sources, known, search?.deadline),
-    search?.levels ?? isolationLevels,
+    new RegisterOrders(sources, known, search.isLate, search.deadline),
+    search.levels ?? isolationLevels,
   );
   const anomalies = new RegisterAnomalies(sources, known, initial, operation).all(proofs);
   return { isolation: withLevels(levels, anomalies), sources };

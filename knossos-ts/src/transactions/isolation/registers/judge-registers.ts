@@ -87,7 +87,10 @@ class LevelJudge {
   #judgeUncommitted(form: number): void {
     const level = levelAt({ form, base: 0 });
     if (this.#verdicts.has(level)) return;
-    const steps = findWriteCycle(this.#orders.graph, this.#orders.sources, this.#forms[form]!);
+    const { graph, sources, isLate } = this.#orders;
+    const steps = findWriteCycle(graph, sources, this.#forms[form]!, isLate);
+    // An interrupted search does not show that there is no cycle.
+    if (steps === undefined && isLate()) return;
     this.#set(level, steps === undefined);
     if (steps !== undefined) this.#proofs.push({ level, transactions: steps.map(({ from }) => from), steps });
   }
@@ -100,8 +103,8 @@ class LevelJudge {
     const holds = this.#orders.isAcyclic(rules);
     this.#set(level, holds);
     if (holds) return;
-    const { graph } = this.#orders;
-    const steps = findShortestCycle(graph, rules, findSuspects(graph, rules.kinds));
+    const { graph, isLate } = this.#orders;
+    const steps = findShortestCycle(graph, rules, findSuspects(graph, rules.kinds), { isLate });
     if (steps !== undefined) this.#proofs.push({ level, transactions: steps.map(({ from }) => from), steps });
   }
 
@@ -133,7 +136,7 @@ function guessWithoutOffenders(orders: RegisterOrders, first: readonly number[])
   const strictest = strictestRules(orders.known);
   const free = new Set<number>();
   let offenders: readonly number[] | undefined = first;
-  for (let guess = 0; guess < maxGuesses && offenders !== undefined; guess++) {
+  for (let guess = 0; guess < maxGuesses && offenders !== undefined && !orders.isLate(); guess++) {
     for (const one of offenders) free.add(one);
     orders.guessWithout(free);
     if (orders.isAcyclic({ kinds: dataDependencies, isSnapshot: false }) || orders.hasOrder(strictest) !== false)

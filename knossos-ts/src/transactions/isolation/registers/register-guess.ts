@@ -5,6 +5,9 @@
  * A transaction waits if it would overwrite a version that still has pending readers, or overtake a block (see
  * register-blocks.ts) that must come first. If all transactions would wait, the transaction with the earliest window
  * end runs anyway, and the order is repaired later.
+ *
+ * If most transactions overlap, the simulation takes quadratic time. When `isLate` returns true, the remaining
+ * transactions therefore run without waiting. That is safe, because a guess is never trusted without a test.
  */
 import { never } from '../../graph/dependency-graph.ts';
 import type { RegisterBlocks } from './register-blocks.ts';
@@ -18,7 +21,11 @@ export const guessOrder = (
   blocks: RegisterBlocks,
   windows: Windows,
   times: BlockTimes,
-): WriteOrder => new Guess(sources, blocks, windows, times).run();
+  isLate: () => boolean,
+): WriteOrder => new Guess(sources, blocks, windows, times).run(isLate);
+
+/** The number of active transactions that the simulation may visit between two polls of the clock. */
+const workPerPoll = 2_000;
 
 class Guess {
   readonly #sources: RegisterSources;
@@ -55,23 +62,29 @@ class Guess {
     this.#firstUnstarted = blocks.first.slice();
   }
 
-  run(): WriteOrder {
+  run(isLate: () => boolean): WriteOrder {
     const { from, to } = this.#windows;
     const { happened } = this.#sources;
     const all = Int32Array.from(happened.keys()).filter((one) => happened[one] === 1);
     const byStart = countingSort(all, from, happened.length);
     const byEnd = countingSort(byStart, to, happened.length + 1);
-    let [started, ended] = [0, 0];
+    let [started, ended, work] = [0, 0, 0];
     for (;;) {
+      if ((work += this.#active.length) > workPerPoll) {
+        if (isLate()) break;
+        work = 0;
+      }
       while (ended < byEnd.length && this.#isDone[byEnd[ended]!] === 1) ended++;
       // `horizon` is the earliest window end among the remaining transactions. A transaction whose window starts later
       // than that cannot run yet.
       const horizon = ended < byEnd.length ? to[byEnd[ended]!]! : Infinity;
-      while (started < byStart.length && (from[byStart[started]!]! < horizon || this.#active.length === 0))
+      if (started < byStart.length && (from[byStart[started]!]! < horizon || this.#active.length === 0))
         this.#activate(byStart[started++]!);
-      if (this.#active.length === 0) return this.#order;
-      this.#execute(this.#next());
+      else if (this.#active.length === 0) break;
+      else this.#execute(this.#next());
     }
+    for (const one of byEnd.subarray(ended)) if (this.#isDone[one] === 0) this.#execute(one);
+    return this.#order;
   }
 
   /**
@@ -185,17 +198,19 @@ const maxSweeps = 100;
  * transaction `to`. The timestamps of the transactions in `free` are ignored.
  *
  * The blocks of a key cannot overlap (Gibbons & Korach 1997), so each window narrows other windows, across all keys.
+ * Once `isLate` returns true, the windows stay wider than they could be.
  */
 export function narrow(
   sources: RegisterSources,
   blocks: RegisterBlocks,
   until: Int32Array,
   free: ReadonlySet<number>,
+  isLate: () => boolean,
 ): { readonly windows: Windows; readonly times: BlockTimes } {
   const windows = { from: Int32Array.from(until.keys()), to: until.slice() };
   for (const one of free) [windows.from[one], windows.to[one]] = [0, never];
   const narrowing = new Narrowing(sources, blocks, windows);
-  narrowing.run();
+  narrowing.run(isLate);
   return { windows, times: narrowing };
 }
 
@@ -227,9 +242,9 @@ class Narrowing implements BlockTimes {
     this.#isChanged = new Uint8Array(blocks.initialReads.length).fill(1);
   }
 
-  run(): void {
+  run(isLate: () => boolean): void {
     const { first } = this.#blocks;
-    for (let sweep = 0; sweep < maxSweeps && this.#isChanged.includes(1); sweep++)
+    for (let sweep = 0; sweep < maxSweeps && this.#isChanged.includes(1) && (sweep === 0 || !isLate()); sweep++)
       for (let key = 0; key < this.#isChanged.length; key++) {
         if (this.#isChanged[key] === 0) continue;
         this.#isChanged[key] = 0;

@@ -32,6 +32,8 @@ export class RegisterOrders {
   readonly sources: RegisterSources;
   readonly blocks: RegisterBlocks;
   readonly known: KnownHistory;
+  /** Whether the time limit of the check has been reached. Every search then gives up. */
+  readonly isLate: () => boolean;
   readonly #deadline: number;
   /** Cached results for the whole history, keyed by rules. */
   readonly #whole = new Map<string, Repair>();
@@ -45,9 +47,11 @@ export class RegisterOrders {
   contradiction: readonly number[] = [];
 
   /**
-   * `deadline` is a `performance.now()` time. Without a deadline, only work limits apply and results are deterministic.
+   * `deadline` is the `performance.now()` time until which the search of the whole history may run. Without a deadline,
+   * that search has a work limit, so results are deterministic unless `isLate` returns true.
    */
-  constructor(sources: RegisterSources, known: KnownHistory, deadline: number = Infinity) {
+  constructor(sources: RegisterSources, known: KnownHistory, isLate: () => boolean, deadline: number = Infinity) {
+    this.isLate = isLate;
     this.#deadline = deadline;
     const { columns } = sources.registers;
     this.sources = sources;
@@ -59,10 +63,6 @@ export class RegisterOrders {
     [this.#windows, this.#graph] = this.#guess(new Set());
   }
 
-  isLate(): boolean {
-    return performance.now() > this.#deadline;
-  }
-
   /** Guesses the version order again, ignoring the timestamps of the transactions in `free`. */
   guessWithout(free: ReadonlySet<number>): void {
     [this.#windows, this.#graph] = this.#guess(free);
@@ -70,8 +70,8 @@ export class RegisterOrders {
 
   #guess(free: ReadonlySet<number>): [Windows, RegisterGraph] {
     const { until } = this.known;
-    const { windows, times } = narrow(this.sources, this.blocks, until, free);
-    const order = guessOrder(this.sources, this.blocks, windows, times);
+    const { windows, times } = narrow(this.sources, this.blocks, until, free, this.isLate);
+    const order = guessOrder(this.sources, this.blocks, windows, times, this.isLate);
     return [windows, new RegisterGraph(order, this.sources, { until, next: this.#next })];
   }
 
@@ -110,10 +110,12 @@ export class RegisterOrders {
     if (known !== undefined) return known;
     const isPlain = (rules.kinds & (Dependency.process | Dependency.realtime)) === 0;
     const stronger = isPlain ? this.#solveWhole({ ...rules, kinds: rules.kinds | Dependency.process }) : undefined;
-    if (stronger?.kind === 'solved') return stronger;
+    if (stronger !== undefined && (stronger.kind === 'solved' || (stronger.kind === 'unknown' && this.isLate())))
+      return stronger;
     // Use at most half of the remaining time, saving the rest for the other isolation levels.
     const until = (performance.now() + this.#deadline) / 2;
-    const isExhausted = (work: number): boolean => (until === Infinity ? work > maxWork : performance.now() > until);
+    const isExhausted = (work: number): boolean =>
+      until === Infinity ? work > maxWork || this.isLate() : performance.now() > until;
     const { happened } = this.sources;
     const all = [...happened.keys()].filter((one) => happened[one] === 1);
     const found = this.#repair(all, rules, this.#times, { isExhausted, estimate: stronger?.estimate });
@@ -192,7 +194,11 @@ export class RegisterOrders {
   }
 
   #localSearch({ from }: Windows): Search {
-    return { isExhausted: (work) => work > maxWork, estimate: (one) => from[one]!, position: this.#graph.position };
+    return {
+      isExhausted: (work) => work > maxWork || this.isLate(),
+      estimate: (one) => from[one]!,
+      position: this.#graph.position,
+    };
   }
 
   #repair(transactions: readonly number[], rules: Rules, windows: Windows, search: Search): Repair {
@@ -240,27 +246,26 @@ export function smallestContradiction(
     for (const one of found)
       for (let other = Math.max(0, one - near); other < Math.min(sources.happened.length, one + near); other++)
         if (sources.happened[other] === 1) wider.add(other);
-    if (wider.size > maxTransactions || wider.size === all.length) return undefined;
+    if (wider.size > maxTransactions || wider.size === all.length || orders.isLate()) return undefined;
     all = [...wider];
     result = orders.solve(sources.withWriters(all), rules);
   }
   const whole = sources.withWriters(all.length > maxWithoutCore ? result.core() : all);
   if (whole.length > maxTransactions) return undefined;
   const sorted = whole.toSorted((one, other) => one - other);
-  const isImpossible = (some: readonly number[]): boolean =>
-    !orders.isLate() && orders.solve(some, rules).kind === 'impossible';
-  const one = minimize(sorted, isImpossible);
-  const other = minimize(sorted.toReversed(), isImpossible);
+  const one = minimize(sorted, orders, rules);
+  const other = minimize(sorted.toReversed(), orders, rules);
   return (one.length <= other.length ? one : other).toSorted((some, next) => some - next);
 }
 
-function minimize(all: readonly number[], isImpossible: (some: readonly number[]) => boolean): readonly number[] {
+function minimize(all: readonly number[], orders: RegisterOrders, rules: Rules): readonly number[] {
   let left = all;
   for (let size = left.length >> 1 || 1; ; size = size >> 1 || 1) {
     let isSmaller = false;
     for (let index = 0; index < left.length;) {
+      if (orders.isLate()) return left;
       const less = [...left.slice(0, index), ...left.slice(index + size)];
-      if (less.length > 0 && isImpossible(less)) {
+      if (less.length > 0 && orders.solve(less, rules).kind === 'impossible') {
         left = less;
         isSmaller = true;
       } else index += size;

@@ -22,12 +22,13 @@ export function findOverwrittenRead(sources: RegisterSources, first: number, sec
 
 /**
  * Returns a shortest cycle whose edges are known write dependencies, or have one of the `Dependency` kinds in the mask
- * `orders`.
+ * `orders`. The search gives up once `isLate` returns true.
  */
 export function findWriteCycle(
   graph: DependencyGraph,
   sources: RegisterSources,
   orders: number,
+  isLate: () => boolean,
 ): readonly Step[] | undefined {
   const [to, kind, over]: [number[], number[], number[]] = [[], [], []];
   const { size, vertices, until, next } = graph;
@@ -54,5 +55,5 @@ export function findWriteCycle(
     },
   };
   const rules = { kinds: Dependency.wr | orders, isSnapshot: false };
-  return findShortestCycle(overwrites, rules, findSuspects(overwrites, rules.kinds));
+  return findShortestCycle(overwrites, rules, findSuspects(overwrites, rules.kinds), { isLate });
 }

@@ -86,7 +86,11 @@ export function tryListLevels(random: Random): readonly string[] {
   for (const { anomaly, verified } of analysis.anomalies) if (!verified) fail(`${anomaly} could not be verified`);
   for (const level of ['serializable', 'strong-session-serializable', 'strict-serializable'] as const) {
     if (analysis.levels.get(level) !== false) continue;
-    const offenderSearch = new OffenderSearch(new JudgedPrefixes(transactions), level, findProof(level, judged)!);
+    const offenderSearch = new OffenderSearch(
+      new JudgedPrefixes(transactions, () => false),
+      level,
+      findProof(level, judged)!,
+    );
     for (const _ of offenderSearch.search());
     const offense = offenderSearch.result();
     if (!offense.verified || !isFirst(offense, history, rankOf.get(level)!.form))

@@ -23,6 +23,9 @@ interface Cause {
 /** The maximum number of starting edges to try when searching for a short cycle. */
 const maxCycleStarts = 200;
 
+/** The closure takes quadratic time, so the budget is polled after about this many of its rows. */
+const verticesPerPoll = 256;
+
 export class Pruning {
   /** The estimated time of each vertex, computed in the last round in which the graph was acyclic. */
   time: Float64Array | undefined;
@@ -46,22 +49,26 @@ export class Pruning {
     for (let edges = -1; edges < graph.edges;) {
       const order = graph.sortBy(new Float64Array(graph.vertices));
       if (order === undefined) return 'impossible';
-      this.#close(order);
+      if (!this.#close(order, isExhausted)) return 'unknown';
       edges = graph.edges;
       for (const key of keys) if (!this.#pruneKey(key, edges, isExhausted)) return 'unknown';
     }
     return 'pruned';
   }
 
-  /** Computes the closure, and estimates the time of each vertex as its depth minus its height in the graph. */
-  #close(order: Int32Array): void {
+  /**
+   * Computes the closure, and estimates the time of each vertex as its depth minus its height in the graph. Returns
+   * false if the budget is exhausted.
+   */
+  #close(order: Int32Array, isExhausted: () => boolean): boolean {
     const { graph } = this.#polygraph;
     const { firstOut, nextOut, to } = graph;
     const words = this.#words;
     if (this.#closure.length === 0) this.#closure = new Int32Array(graph.vertices * words);
     const rows = this.#closure.fill(0);
     const [depth, height] = [new Float64Array(graph.vertices), new Float64Array(graph.vertices)];
-    for (const vertex of order.toReversed())
+    for (const vertex of order.toReversed()) {
+      if (vertex % verticesPerPoll === verticesPerPoll - 1 && isExhausted()) return false;
       for (let edge = firstOut[vertex]!; edge >= 0; edge = nextOut[edge]!) {
         const target = to[edge]!;
         height[vertex] = Math.max(height[vertex]!, height[target]! + 1);
@@ -71,10 +78,12 @@ export class Pruning {
         rows[row + (target >> 5)]! |= 1 << (target & 31);
         graph.work += words >> 3;
       }
+    }
     for (const vertex of order)
       for (let edge = firstOut[vertex]!; edge >= 0; edge = nextOut[edge]!)
         depth[to[edge]!] = Math.max(depth[to[edge]!]!, depth[vertex]! + 1);
     this.time = depth.map((one, vertex) => one - height[vertex]!);
+    return true;
   }
 
   readonly #leads = (from: number, to: number): boolean =>
