@@ -37,7 +37,11 @@ export function withRecordingHint(
   const scan = new SourceScan(suspect, offending as Operation);
   for (const operation of history(suspect.key)) scan.add(operation);
   const { lookalike, failed, isInitialValue: isFromTheBeginning } = scan;
-  if (failed !== undefined) return { ...found, failed };
+  const value = offending?.f === 'dequeue' ? [suspect.value] : suspect.value;
+  // A failed write of the value may be a coincidence, so it does not rule out the initial value. The aborted read of a
+  // transaction has a unique value.
+  if (failed !== undefined)
+    return { ...found, failed, ...(isFromTheBeginning && offending?.f !== 'txn' && { initial: value }) };
   if (lookalike !== undefined) {
     const sentence = found.sentence.replace(
       /\.$/,
@@ -46,7 +50,7 @@ export function withRecordingHint(
     return { ...found, sentence };
   }
   if (!isFromTheBeginning) return found;
-  return { ...found, initial: offending?.f === 'dequeue' ? [suspect.value] : suspect.value };
+  return { ...found, initial: value };
 }
 
 /** Returns a value other than `initial` that a register seems to start with, judging by its first operations. */
@@ -104,7 +108,7 @@ class SourceScan {
       );
     for (const written of strictEffectsOf(operation).attempts) {
       if (!sameValue(written.key, key)) continue;
-      this.#writes.add(operation, written);
+      if (type !== 'fail') this.#writes.add(operation, written);
       for (const element of elementsOf(value)) {
         if (type === 'fail' && called <= this.#offending.returned && sameValue(element, written.value))
           this.failed ??= operation.id;
@@ -162,6 +166,12 @@ export class FirstWrites {
     // other write counts only from its return, because until then a read can still return the initial value.
     if (type !== 'fail') writes.changed = Math.min(writes.changed, f === 'add' ? called : returned);
     writes.attempts.set(value, Math.min(writes.attempts.get(value) ?? Infinity, called));
+  }
+
+  /** Forgets the attempt of a pending operation that has since failed, if it was the first attempt to write the value. */
+  retract({ called }: Operation, { key, value }: KeyedValue): void {
+    const attempts = this.#keys.get(valueKey(key))?.attempts;
+    if (attempts?.get(valueKey(value)) === called) attempts.delete(valueKey(value));
   }
 
   /** Whether the operation saw the value before any write could have produced or overwritten it. */

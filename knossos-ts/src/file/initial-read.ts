@@ -42,6 +42,7 @@ export class InitialReadFinder {
         if (this.#found !== undefined && type === 'invoke' && event.f === 'txn') this.#addLate(event, this.#found.seen);
       } else if (type === 'invoke') this.#invoke(process, event);
       else if (type === 'ok') this.#complete(this.#invocations.get(process) as HistoryEvent, event);
+      else if (type === 'fail' && event.f !== 'txn') this.#retract(this.#invocations.get(process) as HistoryEvent);
     } catch (error) {
       if (!(error instanceof MalformedOperation)) throw error;
       // Ignore the malformed event here; the check reports it.
@@ -58,6 +59,11 @@ export class InitialReadFinder {
     this.#invocations.set(process, event);
     const operation = operationFrom(event);
     for (const written of strictEffectsOf(operation).attempts) this.#writes.add(operation, written);
+  }
+
+  #retract(invocation: HistoryEvent): void {
+    const operation = operationFrom(invocation);
+    for (const written of strictEffectsOf(operation).attempts) this.#writes.retract(operation, written);
   }
 
   #complete(invocation: HistoryEvent, completion: HistoryEvent): void {
