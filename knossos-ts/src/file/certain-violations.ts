@@ -17,6 +17,8 @@ import { detectionDoubt, zeroDoubt } from './detection-doubts.ts';
 import type { FileAnalysis } from './file-options.ts';
 import type { Usages } from './model-choice.ts';
 import {
+  asksToShare,
+  exclusiveHolds,
   indeterminate,
   lenientRegister,
   numericStatuses,
@@ -126,16 +128,22 @@ const isNilAcquire = ({ type, f, value }: HistoryEvent): boolean => type === 'ok
 
 /**
  * Returns the violations that remain under two more lenient interpretations of a lock's history:
- * - The lock is reentrant. `lenient(false)` rewrites the history for this case.
- * - There are several reentrant locks, and each operation's argument names its lock. `lenient(true)` rewrites the
+ * - The lock is reentrant. `variant(false)` rewrites the history for this case.
+ * - There are several reentrant locks, and each operation's argument names its lock. `variant(true)` rewrites the
  *   history for this case.
+ *
+ * In both cases, an argument such as `:read` makes an acquire shared.
  */
 async function findInLock(
   analysis: FileAnalysis,
   usages: Usages,
   rechecks: Rechecks,
-  lenient: (isNamed: boolean) => Rewrite,
+  variant: (isNamed: boolean) => Rewrite,
 ): Promise<readonly Counterexample[] | undefined> {
+  const lenient = (isNamed: boolean): Rewrite => {
+    const [exclusive, rewrite] = [exclusiveHolds(({ value }) => asksToShare(value)), variant(isNamed)];
+    return (event) => rewrite(exclusive(event));
+  };
   const reentrant = await rechecks.rewritten(() => lenient(false));
   const found = reentrant && violationsOn(reentrant);
   if (found?.length === 0 || !usages.hasLockArguments) return found;

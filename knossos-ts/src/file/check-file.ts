@@ -8,7 +8,7 @@ import { StreamCheck } from '../check/check.ts';
 import { hasColumns } from '../check/router.ts';
 import { buildAnalysis } from '../check/summary.ts';
 import { renamer } from '../data-types/function-names.ts';
-import { mayMatter } from '../formats/ignored-fields.ts';
+import { mayBeToken, mayMatter } from '../formats/ignored-fields.ts';
 import { HistoryError } from '../history/history-error.ts';
 import {
   initialProblem,
@@ -21,6 +21,7 @@ import {
 import { InvariantCheck } from '../invariants/invariant-check.ts';
 import { undecided } from '../invariants/invariant.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
+import { showValue } from '../history/value.ts';
 import { keepCertainViolations, type Rechecks } from './certain-violations.ts';
 import { checkModelsFile } from './check-models-file.ts';
 import { UnwrittenReadFinder } from './unwritten-read.ts';
@@ -43,7 +44,7 @@ import type { Reading } from './ordered-file.ts';
 import { columnsFitInMemory, heapLimit } from './read-events.ts';
 import { checkParts, partitionByKey } from './partitioned-file.ts';
 import { withPlainFile } from './plain-file.ts';
-import { findFileDoubt } from './reread-file.ts';
+import { findFileDoubt, readTokens } from './reread-file.ts';
 import { EnvelopeFinder } from './envelopes.ts';
 import { withCopy } from './temporary-file.ts';
 
@@ -74,7 +75,8 @@ async function checkPlain(path: string, options: CheckFileOptions, startedAt: nu
       ? ((first.model.endsWith('-queue') ? await rechecks.envelope() : undefined) ??
         (await findDoubt(path, options, { ...analysis, milliseconds: performance.now() - startedAt })))
       : undefined;
-  const kept = doubt === undefined ? analysis : downgradeViolations(analysis, doubt);
+  const kept =
+    doubt === undefined ? await withCheckedTokens(path, options, analysis) : downgradeViolations(analysis, doubt);
   return unlessUntested({ ...kept, milliseconds: performance.now() - startedAt });
 }
 
@@ -88,10 +90,32 @@ function withUncheckedToken(analysis: FileAnalysis, { lock }: Usages, options: C
   return { ...analysis, ignoredFields: [...new Set(analysis.ignoredFields).add(name)] };
 }
 
+/**
+ * Downgrades the pass of a lock to `unknown` if an ignored field seems to hold fencing tokens, and they do not grow. A
+ * user who asks for the model `mutex` has decided against checking tokens.
+ */
+async function withCheckedTokens(
+  path: string,
+  options: CheckFileOptions,
+  analysis: FileAnalysis,
+): Promise<FileAnalysis> {
+  const { model, verdict, ignoredFields, milliseconds } = analysis;
+  const field = ignoredFields?.find(mayBeToken);
+  const isLock = model === 'owned-lock' || (model === 'mutex' && options.model === undefined);
+  if (field === undefined || !isLock || verdict.valid !== true) return analysis;
+  const [createRewrite, rename] = [await readTokens(path, analysis, field), renamer(vocabularyOf(model))];
+  const rewrite = (reading: Reading): Reading => rewriteReading(reading, rename, createRewrite());
+  const again = { ...options, model: 'owned-lock', witness: false, rewrite } as const;
+  const fenced = await checkModel(path, again, new ModelChoice(again.model), performance.now());
+  if (fenced.verdict.valid === true) return analysis;
+  const why = `That follows if the ignored field ${showValue(field)} holds fencing tokens. In that case, record the owner as the argument of an acquire and the token as its result. If the field is irrelevant, name it in --ignore-fields`;
+  return { ...analysis, ...buildAnalysis(downgradeViolations(fenced, why).keys, analysis.tied, milliseconds) };
+}
+
 /** Returns why a violation is uncertain, if an ignored field explains it. */
 function findDoubt(path: string, options: CheckFileOptions, analysis: FileAnalysis): Promise<string | undefined> {
   const rename = renamer(vocabularyOf(analysis.model));
-  return findFileDoubt(path, analysis, async (createRewrite, milliseconds) => {
+  return findFileDoubt(path, analysis, options.budget?.milliseconds, async (createRewrite, milliseconds) => {
     const rewrite = (reading: Reading): Reading => rewriteReading(reading, rename, createRewrite());
     const again = { ...options, witness: false, budget: { ...options.budget, milliseconds }, rewrite };
     const { verdict } = unlessUntested(
@@ -175,6 +199,8 @@ function checkModel(path: string, options: InternalOptions, choice: ModelChoice,
       unread: (verdict, facts) => unreadAnalysis(verdict, facts, 0),
       isViolated: ({ verdict }) => verdict.valid === false,
       confirmed: (one, other, doubt) => ({ ...one, ...confirmAnalysis(one, other, doubt) }),
+      withoutElementOrder: (one, why) =>
+        choice.model === 'list-append' || choice.model === 'fifo-queue' ? downgradeViolations(one, why) : one,
     },
   );
 }

@@ -5,13 +5,19 @@
  * If the events have indices, the indices define the order. Timestamps are less reliable, because they may come from
  * different client clocks. A violation in timestamp order is therefore reported only if it also occurs in line order,
  * or if no order at all explains the operations.
+ *
+ * If the events have neither, another field may turn out to be a clock that contradicts the lines (see `FieldClocks`).
+ * The file is then checked again with that field as its time.
  */
 import type { Budget } from '../check/options.ts';
+import { isNamedAsTime } from '../formats/field-clocks.ts';
+import type { ReaderOptions } from '../formats/format.ts';
 import { filePieces } from '../formats/history-file.ts';
 import { Interpretations } from '../formats/interpretations.ts';
 import { readHistory, type HistoryReading, type ReadOptions } from '../formats/read-history.ts';
 import { BrokenRule } from '../formats/well-formed.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
+import { showValue } from '../history/value.ts';
 import type { ReadingFacts } from './file-options.ts';
 import { describeFile, whyUnread, type FileFacts, type Pass, type Undecided } from './file-pass.ts';
 import { orderFile, type OrderedFile, type Reading, inLineOrder } from './ordered-file.ts';
@@ -28,6 +34,8 @@ export interface HistoryCheck<Result> {
    * it. If `doubt.holds` is `doubted`, valid results become `unknown` as well.
    */
   readonly confirmed: (result: Result, other: Result, doubt: Doubt) => Result;
+  /** Downgrades the violations to `unknown` if the model depends on the order of the elements in a result. */
+  readonly withoutElementOrder?: (result: Result, why: string) => Result;
 }
 
 /** Describes how to downgrade verdicts when the order of the events is uncertain. */
@@ -40,7 +48,7 @@ export interface Doubt {
 
 const readingFacts = ({ hasRealTime }: HistoryReading): ReadingFacts => (hasRealTime ? {} : { realTime: false });
 
-export interface SourceOptions extends ReadOptions {
+export interface SourceOptions extends ReadOptions, Pick<ReaderOptions, 'timeField'> {
   readonly initial?: Value;
   readonly budget?: Partial<Budget>;
   readonly signal?: AbortSignal;
@@ -66,14 +74,28 @@ export async function judgeInOrder<Result extends object>(
   check: HistoryCheck<Result>,
 ): Promise<Result & ReadingFacts> {
   const found = new Interpretations();
-  const result = await judgeSorted(path, { ...options, onInterpretation: found.add }, limits, check);
-  const [interpretations, ignoredFields] = [found.sentences(), found.fields];
-  return {
-    ...result,
+  let last: HistoryReading | undefined;
+  const reading = { ...options, onInterpretation: found.add };
+  const judged = await judgeSorted(path, reading, limits, check, () => (last = readHistory(filePieces(path), reading)));
+  const { rival: timeField, unclear = [] } = last?.clocks ?? {};
+  const [interpretations, ignoredFields] = [found.sentences(), [...new Set([...found.fields, ...unclear])]];
+  const { setLine } = found;
+  const result = {
+    ...judged,
+    ...(setLine !== undefined && check.withoutElementOrder?.(judged, describeSets(setLine))),
     ...(interpretations.length > 0 && { interpretations }),
     ...(ignoredFields.length > 0 && { ignoredFields }),
   };
+  if (timeField === undefined || options.timeField !== undefined) return result;
+  const byField = await judgeInOrder(path, { ...options, timeField }, limits, check);
+  if (isNamedAsTime(timeField) || !check.isViolated(result)) return byField;
+  // The field may be a version. Sorting by a version would move a stale read to where it is legal.
+  const detail = `violated in line order, but the field ${showValue(timeField)} behaves like a clock and gives another order; rename it to "time" if it is one, and otherwise name it in --ignore-fields`;
+  return { ...result, ...check.confirmed(result, byField, { detail, holds: 'believed' }) };
 }
+
+const describeSets = (line: number): string =>
+  `The check needs the order of the elements, but line ${line} has a set, which has no order. Record the elements as a vector, in the order in which the store returned them; a store of sets has the operations add and read`;
 
 interface Limits {
   readonly startedAt: number;
@@ -85,9 +107,9 @@ async function judgeSorted<Result extends object>(
   options: SourceOptions,
   { startedAt, limit = heapLimit() / 32 }: Limits,
   { judge, unread, ...combination }: HistoryCheck<Result>,
+  lines: () => HistoryReading,
 ): Promise<Result & ReadingFacts> {
   const pace = { deadline: startedAt + (options.budget?.milliseconds ?? Infinity), signal: options.signal };
-  const lines = (): HistoryReading => readHistory(filePieces(path), options);
   let first = lines();
   const unused = [first];
   const { initial = first.initial ?? null } = options;

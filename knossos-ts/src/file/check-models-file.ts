@@ -58,11 +58,16 @@ export async function checkModelsFile(path: string, options: ModelsFileOptions):
 async function checkPlain(path: string, options: ModelsFileOptions, startedAt: number): Promise<ModelsFileAnalysis> {
   const analysis = await checkRewritten(path, options, startedAt);
   if (overallVerdict(analysis) !== false) return analysis;
-  const doubt = await findFileDoubt(path, analysis, async (createRewrite, milliseconds) => {
-    const limited = { ...options, budget: { ...options.budget, milliseconds } };
-    const { verdicts, levels } = await checkRewritten(path, limited, performance.now(), createRewrite);
-    return isCleared(analysis.verdicts, verdicts) && isCleared(analysis.levels, levels);
-  });
+  const doubt = await findFileDoubt(
+    path,
+    analysis,
+    options.budget?.milliseconds,
+    async (createRewrite, milliseconds) => {
+      const limited = { ...options, budget: { ...options.budget, milliseconds } };
+      const { verdicts, levels } = await checkRewritten(path, limited, performance.now(), createRewrite);
+      return isCleared(analysis.verdicts, verdicts) && isCleared(analysis.levels, levels);
+    },
+  );
   return doubt === undefined ? analysis : downgradeViolatedModels(analysis, doubt);
 }
 
@@ -78,6 +83,7 @@ async function checkRewritten(
   startedAt: number,
   createRewrite?: () => Rewrite,
 ): Promise<ModelsFileAnalysis> {
+  const history = { hasAppends: false };
   const rewritten = (pass: Pass): Pass =>
     createRewrite === undefined
       ? pass
@@ -87,10 +93,11 @@ async function checkRewritten(
     options,
     { startedAt },
     {
-      judge: (pass) => readAndCheck(rewritten(pass), { ...options, initial: pass.initial }),
+      judge: (pass) => readAndCheck(rewritten(pass), { ...options, initial: pass.initial }, history),
       unread: (verdict, facts) => ({ ...unreadAnalysis(options, verdict), ...facts }),
       isViolated: (found) => hasRealTimeViolation(found) || isRuledOutByTime(found),
       confirmed: (found, other, doubt) => confirmLevels(confirmModels(found, other, doubt), other, doubt),
+      withoutElementOrder: (found, why) => (history.hasAppends ? downgradeViolatedModels(found, why) : found),
     },
   );
   const whole = { ...analysis, milliseconds: performance.now() - startedAt };
@@ -101,9 +108,15 @@ async function checkRewritten(
 
 /**
  * Reads and checks the events. If `mayStream` is true, transactions are checked without keeping their events in memory.
- * If that check is inconclusive, the file is read again and the events are kept.
+ * If that check is inconclusive, the file is read again and the events are kept. Sets `history.hasAppends` if the
+ * first write is an append.
  */
-async function readAndCheck(pass: Pass, options: ModelsFileOptions, mayStream = true): Promise<ModelsFileAnalysis> {
+async function readAndCheck(
+  pass: Pass,
+  options: ModelsFileOptions,
+  history: { hasAppends: boolean },
+  mayStream = true,
+): Promise<ModelsFileAnalysis> {
   const events: HistoryEvent[] = [];
   const seen = new ObservationTracker();
   const initial = new InitialReadFinder(options.initial);
@@ -118,6 +131,7 @@ async function readAndCheck(pass: Pass, options: ModelsFileOptions, mayStream = 
     events.push(event);
     if (!isBeforeWrites || !hasWrite(event)) return;
     isBeforeWrites = false;
+    history.hasAppends = inferKindFromWrite(event) === 'lists';
     if (event.f !== 'txn' || hasCompare(event)) return;
     stream = new TransactionStream(inferKindFromWrite(event), options);
     for (const earlier of events.splice(0)) stream.add(earlier);
@@ -132,9 +146,14 @@ async function readAndCheck(pass: Pass, options: ModelsFileOptions, mayStream = 
   });
   if (stream === undefined) return whole(await checkModels(events, limited));
   const streamed = stream.judge(limited);
-  if (streamed === undefined) return readAndCheck(pass, options, false);
+  if (streamed === undefined) return readAndCheck(pass, options, history, false);
   if (streamed.isFinal) return whole(streamed.analysis);
-  const again = await readAndCheck({ ...pass, pace: { ...pass.pace, maxHeap: heapLimit() / 3 } }, options, false);
+  const again = await readAndCheck(
+    { ...pass, pace: { ...pass.pace, maxHeap: heapLimit() / 3 } },
+    options,
+    history,
+    false,
+  );
   const losesViolation = overallVerdict(streamed.analysis) === false && overallVerdict(again) !== false;
   const isBetter =
     again.transactions !== undefined && !losesViolation && countDecided(again) >= countDecided(streamed.analysis);

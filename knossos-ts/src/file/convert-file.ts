@@ -43,6 +43,7 @@ export async function convertFile(
       hasWritten = true;
       print(text);
     });
+    for (const name of lines.clocks.unclear) options.onInterpretation?.('fields', 1, name);
     return { torn: reading.torn, disorder: undefined };
   } catch (error) {
     if (!(error instanceof BrokenRule) || lines.order === undefined) throw error;

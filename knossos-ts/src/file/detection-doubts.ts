@@ -5,7 +5,7 @@ import { isList, sameValue } from '../history/value.ts';
 import type { FileModel } from '../invariants/catalogue.ts';
 import type { Counterexample } from '../verdict.ts';
 import type { LockUsage } from './lock-usage.ts';
-import { isArgument } from './variants.ts';
+import { asksToShare, isArgument } from './variants.ts';
 
 interface Detected {
   readonly model: FileModel;
@@ -76,6 +76,8 @@ function tokenDoubt({ f, input, output }: Operation, { model, lock }: Detected):
 
 function lockDoubt(offending: Operation, others: readonly Operation[]): string | undefined {
   const { f, process, input, called } = offending;
+  if ([offending, ...others].some((one) => asksToShare(one.input)))
+    return 'If this is a read-write lock, record only its exclusive acquires and their releases';
   if (input !== null && others.some((one) => one.input !== null && !sameValue(one.input, input)))
     return 'If the arguments name different locks, record them in the field "key"';
   const holder = others.findLast((one) => one.f === 'acquire' && one.output !== false && one.called < called);

@@ -99,7 +99,7 @@ const cases: readonly (readonly [title: string, calls: readonly Call[], code: nu
     1,
     ['result.revision'],
   ],
-  ...['replica', 'node_id', 'awsRegion', 'served-by', 'elapsed_ms', 'threadName'].map(
+  ...['replica', 'node_id', 'awsRegion', 'served-by', 'latency_ms', 'threadName'].map(
     (name) => [`the field ${name}`, field(name, 'a', 'b'), 1, []] as const,
   ),
   [

@@ -1,9 +1,11 @@
 /**
  * Decides whether a field that the reader ignored explains a violation. The field may really be a part of the key, like
- * a table's name, or the outcome of the operation, like an HTTP status. The field's name does not settle that, so the
- * history is checked again with the field in each of these roles.
+ * a table's name, the outcome of the operation, like an HTTP status, or the mode of a read-write lock. The field's name
+ * does not settle that, so the history is checked again with the field in each of these roles.
  */
+import { withAliases } from '../data-types/function-names.ts';
 import { isSameField, mayBeKeyOrOutcome } from '../formats/ignored-fields.ts';
+import { keywordName } from '../formats/names.ts';
 import { meansSuccess } from '../formats/operation-records.ts';
 import { recordedProcess } from '../formats/well-formed.ts';
 import { groupBy } from '../grouping.ts';
@@ -15,11 +17,12 @@ import type { WrittenEvent } from './written-file.ts';
 /** Another way to read a history, in which ignored fields have a meaning. */
 export interface Rereading {
   readonly fields: readonly string[];
-  readonly role: 'key' | 'outcome';
+  readonly role: 'key' | 'outcome' | 'mode';
   /**
    * Starts a pass over the history, and returns a function that must be called for each client event in order. For the
    * role `key`, that function returns the fields' values, which extend the key of the event's operation. For the role
-   * `outcome`, it returns whether the operation is indeterminate.
+   * `outcome`, it returns whether the operation is indeterminate. For the role `mode`, which only locks have, it
+   * returns whether an acquire is shared.
    */
   readonly follow: () => (event: { readonly process: number; readonly type: EventType }) => Value;
 }
@@ -46,13 +49,17 @@ export async function findFieldDoubt(
   return undefined;
 }
 
+/** The meaning of each role, and how to record a field that has it. */
+const roleWords = {
+  key: ['part of the key', 'record the whole key in the field "key"'],
+  outcome: ['the outcome of an operation', 'record the operations that it marks as info or fail'],
+  mode: ['the mode of a read-write lock', 'record only the exclusive acquires and their releases'],
+} as const;
+
 function describeDoubt({ fields, role }: Rereading): string {
   const names = listed(fields.map(showValue));
   const [subject, pronoun] = fields.length === 1 ? [`field ${names} is`, 'it is'] : [`fields ${names} are`, 'they are'];
-  const [meaning, remedy] =
-    role === 'key'
-      ? ['part of the key', 'record the whole key in the field "key"']
-      : ['the outcome of an operation', 'record the operations that it marks as info or fail'];
+  const [meaning, remedy] = roleWords[role];
   const list = fields.join(',');
   const flag = `--ignore-fields ${/^[\w.,-]+$/.test(list) ? list : `'${list.replaceAll("'", String.raw`'\''`)}'`}`;
   return `The history passes if the ignored ${subject} ${meaning}. In that case, ${remedy}. If ${pronoun} irrelevant, use ${flag}`;
@@ -113,6 +120,25 @@ const keyOf =
   ({ invocation, completion }) =>
     fields.map((name) => readField(invocation ?? completion, name));
 
+/** Returns a `Rereading.follow` that applies `read` to the operation of each event. */
+const follower =
+  (byProcess: ReadonlyMap<number, readonly WrittenOperation[]>, read: Read): Rereading['follow'] =>
+  () => {
+    const current = new Map<number, number>();
+    return ({ process, type }) => {
+      const own = recordedProcess(process);
+      if (type === 'invoke') current.set(own, (current.get(own) ?? -1) + 1);
+      const operation = byProcess.get(own)?.[current.get(own) ?? 0];
+      return operation === undefined ? null : read(operation);
+    };
+  };
+
+/** Like `Rereading.follow`, but the function returns the value of one field in either event of the operation. */
+export const followField = (events: readonly WrittenEvent[], name: string): Rereading['follow'] =>
+  follower(groupOperations(events), (one) => readField(one.completion, name) ?? readField(one.invocation, name));
+
+const acquires = withAliases(['acquire']);
+
 /**
  * Yields the rereadings that are worth checking. A field that gives every operation the same key or the same outcome is
  * skipped.
@@ -130,15 +156,7 @@ function* listRereadings(
   const reread = (fields: readonly string[], role: Rereading['role'], read: Read): Rereading => ({
     fields,
     role,
-    follow() {
-      const current = new Map<number, number>();
-      return ({ process, type }) => {
-        const own = recordedProcess(process);
-        if (type === 'invoke') current.set(own, (current.get(own) ?? -1) + 1);
-        const operation = byProcess.get(own)?.[current.get(own) ?? 0];
-        return operation === undefined ? null : read(operation);
-      };
-    },
+    follow: follower(byProcess, read),
   });
   const keys = ignored.filter(
     (name) => mayBeKeyOrOutcome(name) && !name.startsWith('result.') && varies(all, keyOf([name])),
@@ -154,4 +172,11 @@ function* listRereadings(
       const groups = isFailure === mayBeError ? byFunction : [succeeded];
       if (groups.some((group) => varies(group, read))) yield reread([name], 'outcome', read);
     }
+  const granted = succeeded.filter(({ completion }) => acquires.has(keywordName(completion?.fields['f']) ?? ''));
+  for (const name of keys) {
+    const modeOf = (operation: WrittenOperation) => valueKey(keyOf([name])(operation));
+    const modes = new Set(granted.map(modeOf));
+    // The values do not say which of the two modes is the shared one, so try both.
+    if (modes.size === 2) for (const mode of modes) yield reread([name], 'mode', (one) => modeOf(one) === mode);
+  }
 }

@@ -122,6 +122,34 @@ export function reentrantLock(isNamed: boolean): Rewrite {
   };
 }
 
+/**
+ * Returns a rewrite for a read-write lock, which leaves only the exclusive holders. It ignores each shared acquire and
+ * the release that follows it. It ignores refusals too, because a shared holder may have caused them. `isShared` is
+ * called for every event, but only its answer for the invocation of an acquire counts.
+ */
+export function exclusiveHolds(isShared: (event: ClientEvent) => boolean): (event: ClientEvent) => ClientEvent {
+  const [sharing, dropped] = [new Set<ValueKey>(), new Set<number>()];
+  let hasShared = false;
+  return (event) => {
+    const [{ process, type, f, key, value }, shares] = [event, isShared(event)];
+    const hold = valueKey([process, key]);
+    if (type === 'invoke') {
+      hasShared ||= f === 'acquire' && shares;
+      if (f === 'acquire') sharing[shares ? 'add' : 'delete'](hold);
+      dropped[sharing.has(hold) ? 'add' : 'delete'](process);
+    }
+    const isRefused = f === 'acquire' && hasShared && tookEffect(value, 'acquired') === false;
+    return type === 'ok' && (dropped.has(process) || isRefused) ? { ...event, type: 'fail', value: null } : event;
+  };
+}
+
+/** Whether the argument of an acquire asks for a shared lock, as `:read` and `{"shared": true}` do. */
+export function asksToShare(input: Value): boolean {
+  if (typeof input === 'string') return /^:?(?:read(?:er|[-_]?only)?|shared?)$/i.test(input);
+  if (typeof input !== 'object' || input === null) return false;
+  return Object.entries(input).some(([name, part]) => asksToShare(part === true ? name : part));
+}
+
 /** Whether a lock's result of 0 is read as false, and a result of 1 as true, instead of as fencing tokens. */
 export interface Statuses {
   readonly zero: boolean;

@@ -3,6 +3,7 @@
  * interpret the operations themselves.
  */
 import { isNoTime } from '../formats/exact-times.ts';
+import { isNamedAsTime } from '../formats/field-clocks.ts';
 import type { EventFields, FormatName } from '../formats/format.ts';
 import { filePieces } from '../formats/history-file.ts';
 import { readAsWritten } from '../formats/read-history.ts';
@@ -30,6 +31,8 @@ export interface WrittenFile {
   readonly byLine?: readonly WrittenEvent[];
   /** Whether the last line was dropped because it was incomplete. */
   readonly torn: boolean;
+  /** The fields that may be timestamps, but were not used to sort the events. Absent if there are none. */
+  readonly unclearFields?: readonly string[];
 }
 
 export interface WrittenFileOptions {
@@ -37,6 +40,8 @@ export interface WrittenFileOptions {
   readonly format?: FormatName | undefined;
   /** Reads only this number of events. Default: all. */
   readonly maxEvents?: number;
+  /** The fields that are declared to be irrelevant. They are never taken as the time of an event. */
+  readonly ignoreFields?: readonly string[] | undefined;
 }
 
 /**
@@ -51,9 +56,11 @@ export const readWrittenFile = (
     ? withPlainFile(source, (path) => readPlainFile(path, options))
     : withCopy(source, (path) => readWrittenFile(path, options));
 
-function readPlainFile(path: string, { format, maxEvents = Infinity }: WrittenFileOptions): WrittenFile {
+function readPlainFile(path: string, options: WrittenFileOptions, timeField?: string): WrittenFile {
+  const { format, maxEvents = Infinity, ignoreFields = [] } = options;
+  const common = { independent: false, allFields: true, ignoreFields, ...(timeField !== undefined && { timeField }) };
   const open = (name: FormatName | undefined) =>
-    readAsWritten(filePieces(path), { ...(name && { format: name }), independent: false, allFields: true });
+    readAsWritten(filePieces(path), { ...(name && { format: name }), ...common });
   let reading = open(format);
   // A file of Jepsen's events may be detected as `jsonl` or as a Porcupine format, whose readers require certain
   // fields. Use the general JSON or EDN reader instead.
@@ -70,14 +77,23 @@ function readPlainFile(path: string, { format, maxEvents = Infinity }: WrittenFi
     // A loop is several times faster here than a rest pattern and `Object.fromEntries`.
     const fields: { [name: string]: Value } = {};
     for (const name in all)
-      if (name !== 'line' && name !== '__proto__' && all[name] !== undefined) fields[name] = all[name];
+      if (name !== 'line' && name !== timeField && name !== '__proto__' && all[name] !== undefined)
+        fields[name] = all[name];
     const hasIndex = reading.order !== 'index' && reading.order?.by === 'index';
     // An event without a timestamp, as the nemesis may write, is sorted right after the event that precedes it.
     const position = hasIndex ? index : isNoTime(fields['time']) ? (read.at(-1)?.[0] ?? 0) : time;
     if (process !== 'nemesis') logs.add(process, time);
     if (read.push([position, { line, time, process, type, fields }]) >= maxEvents) break;
   }
+  const { rival, unclear } = reading.clocks;
+  if (timeField === undefined && rival !== undefined && isNamedAsTime(rival))
+    return readPlainFile(path, options, rival);
   const events = read.toSorted(([one], [other]) => one - other).map(([, event]) => event);
   const isDoubtful = reading.disorder !== undefined && !logs.isConcatenated;
-  return { events, torn: reading.torn !== undefined, ...(isDoubtful && { byLine: read.map(([, event]) => event) }) };
+  return {
+    events,
+    torn: reading.torn !== undefined,
+    ...(isDoubtful && { byLine: read.map(([, event]) => event) }),
+    ...(unclear.length > 0 && { unclearFields: unclear }),
+  };
 }

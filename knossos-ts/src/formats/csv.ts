@@ -7,7 +7,7 @@ import {
   maxEventLength,
   type EventReader,
   type Format,
-  type FormatOptions,
+  type ReaderOptions,
   maxValueDepth,
 } from './format.ts';
 import { isTooDeep, readJson, writeJson } from './json-text.ts';
@@ -67,9 +67,13 @@ class CsvReader implements EventReader {
   #table: { readonly names: readonly string[]; readonly rows: CsvRows } | undefined;
   /** The first line of the current row. */
   #rowLine = 0;
+  readonly #keepsAllFields: boolean;
+  /** For each column, its first plain number, and its first number that may have a thousands separator. */
+  readonly #numbers = new Map<string, { plain?: string; grouped?: string }>();
   readonly torn = undefined;
 
-  constructor(options: FormatOptions) {
+  constructor(options: ReaderOptions) {
+    this.#keepsAllFields = options.allFields === true;
     this.#operations = new OperationEvents(options);
   }
 
@@ -114,8 +118,27 @@ class CsvReader implements EventReader {
       throw isShort && isLast ? cutOff(error) : error;
     }
     const record: { [name: string]: Value | undefined } = {};
-    for (const [column, name] of names.entries()) record[name] = parseCell(cells[column] ?? '');
+    for (const [column, name] of names.entries()) record[name] = this.#readCell(name, cells[column] ?? '');
     this.#operations.add(record, this.#rowLine);
+  }
+
+  /**
+   * Parses a cell. `1.000` is 1 with three decimals, or 1000 with a thousands separator. A program that writes fixed
+   * decimals writes them in every cell, so a column that also has a plain `999` is rejected. A caller that interprets the
+   * fields itself gets the text, because it may compare the cell with numbers from other columns.
+   */
+  #readCell(column: string, cell: string): Value | undefined {
+    const form = cell.length > 7 ? undefined : numberForm.exec(cell);
+    if (!form) return parseCell(cell);
+    const isGrouped = form[1] !== undefined;
+    const found = this.#numbers.get(column) ?? {};
+    this.#numbers.set(column, found);
+    found[isGrouped ? 'grouped' : 'plain'] ??= cell;
+    if (found.plain !== undefined && found.grouped !== undefined)
+      throw this.#error(
+        `the column ${excerpt(column)} has both ${found.plain} and ${found.grouped}, whose point may separate thousands; save the numbers without separators, or all with the same number of decimals`,
+      );
+    return isGrouped && this.#keepsAllFields ? cell : parseCell(cell);
   }
 
   #readHeader(text: string): void {
@@ -135,6 +158,9 @@ class CsvReader implements EventReader {
     return lineError(this.#rowLine, message);
   }
 }
+
+/** Matches a number below 1000, and a point and three digits after it that end in a zero, which no shortest form has. */
+const numberForm = /^[1-9]\d{0,2}(\.\d\d0)?$/;
 
 const noHeader = (): HistoryError =>
   new HistoryError(

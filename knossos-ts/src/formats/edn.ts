@@ -6,15 +6,16 @@ import { HistoryError, lineError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { showKey } from '../history/value.ts';
 import { EdnLineScanner } from './edn-line-scanner.ts';
-import { EdnMap, Keyword, Literal, Tagged, type Edn, EndOfText, readEdn } from './edn-text.ts';
+import { EdnMap, EdnSet, Keyword, Literal, Tagged, type Edn, EndOfText, readEdn } from './edn-text.ts';
 import { ednToValue, writeEdn } from './edn-values.ts';
 import { writtenTime } from './exact-times.ts';
 import { excerpt } from './excerpt.ts';
 import { FormCutter, rejectTrailing, type Cut } from './form-cutter.ts';
 import { maxEventLength, type EventReader, type Format, type FormatOptions, type ReaderOptions } from './format.ts';
-import { JepsenEvents, jepsenFields, reportIgnored, resultsFileError, type JepsenMap } from './jepsen-events.ts';
+import { JepsenEvents, jepsenFields, resultsFileError, type JepsenMap } from './jepsen-events.ts';
 import { asJepsen, withInvocations } from './jepsen-output.ts';
 import type { LineOrder } from './line-order.ts';
+import type { Unused } from './operation-fields.ts';
 import { decodePiece, type Piece } from './piece.ts';
 import { ScannedLines, type LineReader } from './scanned-lines.ts';
 import { tooLong } from './text-lines.ts';
@@ -132,7 +133,9 @@ class EdnReader implements EventReader, LineReader<JepsenMap> {
       if (Array.isArray(inner)) yield* this.#eventsOf(inner as readonly Edn[], cut);
       else if (inner instanceof EdnMap) {
         this.line = inner.line;
-        const event = this.#events.event(toJepsenMap(inner, this.#options));
+        if (cut.text.includes('#{') && holdsSet(inner.entries.filter(isResult)))
+          this.#options.onInterpretation?.('sets', inner.line);
+        const event = this.#events.event(...toJepsenMap(inner, this.#options));
         if (!this.#events.isAsWritten && mayBeIncomplete(cut.text)) rejectUnprinted(event, inner.line);
         yield event;
       } else throw notAMap(inner, cut);
@@ -151,21 +154,36 @@ function notAMap(form: Edn, { text, line }: Cut): HistoryError {
 /** Jepsen tags its operations: `#jepsen.history.Op{...}`. */
 const withoutTag = (form: Edn): Edn => (form instanceof Tagged ? withoutTag(form.form) : form);
 
-function toJepsenMap({ entries, line }: EdnMap, options: ReaderOptions): JepsenMap {
+const isResult = ([key]: readonly Edn[]): boolean =>
+  key instanceof Keyword && (key.name === 'value' || key.name === 'result');
+
+/** Whether the form is a set with several elements, or a list that contains one. */
+const holdsSet = (form: Edn): boolean =>
+  form instanceof EdnSet ? form.items.length > 1 : Array.isArray(form) && (form as readonly Edn[]).some(holdsSet);
+
+/** Converts a field that may be a name or a time, such as `#inst "..."`. Converting a stack trace would be slow. */
+function toScalar(form: Edn): Value | undefined {
+  const inner = withoutTag(form);
+  return typeof inner !== 'object' || inner instanceof Keyword || inner instanceof Literal
+    ? ednToValue(inner)
+    : undefined;
+}
+
+function toJepsenMap({ entries, line }: EdnMap, options: ReaderOptions): [map: JepsenMap, unknown: Unused] {
   const { allFields = false } = options;
-  const ignored: string[] = [];
+  const unknown: Unused = [];
   const fields: { [name: string]: Value } & JepsenMap = { line };
   for (const [key, form] of entries) {
-    if (!(key instanceof Keyword)) ignored.push(showKey(ednToValue(key)));
-    else if (!(allFields ? key.name !== 'line' : jepsenFields.has(key.name))) ignored.push(key.name);
+    const name = key instanceof Keyword ? key.name : showKey(ednToValue(key));
+    if (!(key instanceof Keyword && jepsenFields.has(name)) && name !== 'line') unknown.push([name, toScalar(form)]);
+    if (!(key instanceof Keyword) || !(allFields ? name !== 'line' : jepsenFields.has(name))) continue;
     // Keep the time as text, so that none of its digits are lost.
-    else if (key.name === 'time' && form instanceof Literal) fields.time = form.text;
+    if (key.name === 'time' && form instanceof Literal) fields.time = form.text;
     else fields[key.name] = ednToValue(form instanceof Tagged && isTuple(form) ? form.form : form);
   }
   if (fields.process === undefined && entries.some(([key]) => key instanceof Keyword && key.name === 'valid?'))
     throw resultsFileError(line);
-  reportIgnored(fields.process, ignored, line, options);
-  return fields;
+  return [fields, unknown];
 }
 
 /** Some versions of jepsen.independent tag their pairs. */

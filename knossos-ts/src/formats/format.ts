@@ -2,9 +2,10 @@
  * The interface that all formats implement. A history is read in pieces, so that a file need not fit in memory, and is
  * written line by line.
  */
-import type { HistoryEvent, Value } from '../history/operation.ts';
+import type { EventType, HistoryEvent, Value } from '../history/operation.ts';
 import type { OnInterpretation } from './interpretations.ts';
 import type { LineOrder } from './line-order.ts';
+import type { Unused } from './operation-fields.ts';
 import type { Piece } from './piece.ts';
 
 export type FormatName =
@@ -51,6 +52,10 @@ export interface ReaderOptions extends FormatOptions {
   readonly allFields?: boolean;
   /** The values of registers are `[version value]`. Default false. */
   readonly versioned?: boolean;
+  /** The field to read in place of a missing `time`. */
+  readonly timeField?: string;
+  /** Receives the unknown fields of the events that have neither a time nor an index. */
+  readonly clocks?: { add(process: number, type: EventType, fields?: Unused): void };
 }
 
 /** The fields of an event as written, with all digits of its time, and the line on which it starts. */

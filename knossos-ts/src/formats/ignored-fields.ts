@@ -20,14 +20,17 @@ const places = oneOf(
   'node replica region zone az dc datacenter rack site host hostname server broker peer member leader primary coordinator pod endpoint ip port via served-by',
 );
 const clients = oneOf('client thread worker goroutine pid');
-const durations = oneOf('duration latency elapsed took rtt ns nanos us micros ms millis');
+const durations = oneOf('duration latency took rtt');
 /** The fields that Jepsen and other tools add for diagnosis. */
 const remarks = oneOf(
   'exception ex stacktrace stack debug trace span rebalance-log end-process unseen comment note description op-id request-id req-id txn-id',
 );
-const irrelevant = new RegExp(
-  `(?:^|-)(?:${places}s?|${clients}|${durations}|${remarks})(?:-?${oneOf('id name index number address addr url seconds')})?$`,
-);
+const suffix = `(?:-?${oneOf('id name index number address addr url seconds')})?$`;
+const irrelevant = new RegExp(`(?:^|-)(?:${places}s?|${clients}|${durations}|${remarks})${suffix}`);
+
+/** Matches names such as `poll-ms` and `time_ns`, which do not say whether the field is a duration or a timestamp. */
+const timeUnit = new RegExp(`(?:^|-)${oneOf('elapsed ns nanos us micros ms millis')}${suffix}`);
+const durationWord = new RegExp(`(?:^|-)${durations}(?:-|$)`);
 
 /**
  * Matches the names of fields that the store assigns, such as `revision`, and of fields that identify the caller, such
@@ -47,23 +50,42 @@ const toWords = (name: string): string =>
     .filter(Boolean)
     .join('-');
 
-/** The maximum size of the `relevance` cache. A file that uses data as field names could otherwise fill the memory. */
+/** The maximum size of the `kinds` cache. A file that uses data as field names could otherwise fill the memory. */
 const maxRememberedNames = 1_000;
 /** A field name that is longer than this is assumed to be data. Matching it against the patterns would be slow. */
 const maxNameLength = 200;
 
-const relevance = new Map<string, boolean>();
+type NameKind = 'irrelevant' | 'time-unit' | 'unknown';
+
+const kinds = new Map<string, NameKind>();
+
+function classifyName(name: string): NameKind {
+  let kind = kinds.get(name);
+  if (kind !== undefined) return kind;
+  const words = name.length > maxNameLength ? '' : toWords(name);
+  if (timeUnit.test(words)) kind = durationWord.test(words) ? 'irrelevant' : 'time-unit';
+  else kind = irrelevant.test(words) ? 'irrelevant' : 'unknown';
+  if (kinds.size < maxRememberedNames) kinds.set(name, kind);
+  return kind;
+}
+
+/** Whether the name ends in a unit of time, and does not say that the field is a duration. */
+export const hasTimeUnit = (name: string): boolean => classifyName(name) === 'time-unit';
+
+type Declared = Pick<FormatOptions, 'ignoreFields'>;
+
+export const isDeclaredIrrelevant = (name: string, { ignoreFields }: Declared): boolean =>
+  ignoreFields?.some((one) => isSameField(one, name)) === true;
 
 /**
  * Whether the field could change a verdict. It cannot if it is known to be irrelevant, or if `ignoreFields` names it.
+ * A field with a unit of time matters if its `value` is a word, such as a namespace in `ns`. If it holds numbers, only
+ * the whole file shows whether they are timestamps (see `FieldClocks`).
  */
-export function mayMatter(name: string, { ignoreFields }: Pick<FormatOptions, 'ignoreFields'>): boolean {
-  let isRelevant = relevance.get(name);
-  if (isRelevant === undefined) {
-    isRelevant = name.length > maxNameLength || !irrelevant.test(toWords(name));
-    if (relevance.size < maxRememberedNames) relevance.set(name, isRelevant);
-  }
-  return isRelevant && ignoreFields?.some((one) => isSameField(one, name)) !== true;
+export function mayMatter(name: string, options: Declared, value?: Value): boolean {
+  const kind = classifyName(name);
+  const isRelevant = kind === 'time-unit' ? typeof value === 'string' && /^:?\p{L}/u.test(value) : kind === 'unknown';
+  return isRelevant && !isDeclaredIrrelevant(name, options);
 }
 
 export const isSameField = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase();
@@ -72,9 +94,12 @@ export const isSameField = (one: string, other: string): boolean => one.toLowerC
 export const mayBeKeyOrOutcome = (name: string): boolean =>
   name.length <= maxNameLength && !details.test(toWords(name));
 
+export const mayBeToken = (name: string): boolean =>
+  name.length <= maxNameLength && /(?:^|-)(?:token|fence|fencing)(?:-|$)/.test(toWords(name));
+
 /** Reports a field that the check does not use, unless it cannot matter. */
-export function reportField(name: string, line: number, options: FormatOptions): void {
-  if (mayMatter(name, options)) options.onInterpretation?.('fields', line, name);
+export function reportField(name: string, line: number, options: FormatOptions, value?: Value): void {
+  if (mayMatter(name, options, value)) options.onInterpretation?.('fields', line, name);
 }
 
 const acquires = withAliases(['acquire']);
@@ -92,11 +117,12 @@ export function reportParts(f: string, input: Value, result: Value, line: number
     const token = acquires.has(f) ? tokenFieldOf(result) : undefined;
     for (const name in result)
       if (name !== token && !isUsedPart(name, result[name] ?? null, input))
-        reportField(`result.${name}`, line, options);
+        reportField(`result.${name}`, line, options, result[name]);
   }
   if (!isRecord(input)) return;
   const isUnused = (readers.has(f) || withoutArgument.has(f)) && !sameValue(input, result);
   if (isUnused || f === 'transfer')
     for (const name in input)
-      if (input[name] !== null && (isUnused || !transferParts.has(name))) reportField(`value.${name}`, line, options);
+      if (input[name] !== null && (isUnused || !transferParts.has(name)))
+        reportField(`value.${name}`, line, options, input[name]);
 }

@@ -19,14 +19,17 @@ const sentences = {
   finalNotBoolean: () => 'A final flag that is neither true nor false was ignored',
   errorInResult: () => 'Updates whose result holds an error were taken as indeterminate',
   processes: (names: string) => `The events of named processes were ignored: ${names}`,
+  timeField: (names: string) =>
+    `The field ${names} behaves like a clock, and was read as the time of each event; if it is none, name it in --ignore-fields`,
   logLines: () => 'Log lines with an incomplete operation were ignored',
 } as const;
 
 /**
- * A way in which the reader ignored or reinterpreted data. The kind `fields` means that a field was ignored. It has no
- * entry in `sentences`, because the verdict lists the ignored fields separately.
+ * A way in which the reader ignored or reinterpreted data. The kind `fields` means that a field was ignored, and `sets`
+ * that a set was sorted into a list. Neither has an entry in `sentences`: the verdict lists the ignored fields
+ * separately, and the order of a set matters to few models.
  */
-export type Interpretation = keyof typeof sentences | 'fields';
+export type Interpretation = keyof typeof sentences | 'fields' | 'sets';
 
 /** Reports an interpretation. `name` is that of a field or a process. */
 export type OnInterpretation = (kind: Interpretation, line: number, name?: string) => void;
@@ -50,12 +53,19 @@ export class Interpretations {
     return [...(this.#found.get('fields')?.names ?? [])];
   }
 
+  /** The first line with a set of several elements, or undefined if there is none. */
+  get setLine(): number | undefined {
+    return this.#found.get('sets')?.line;
+  }
+
   /** Returns one sentence for each kind, in line order. */
   sentences(): readonly string[] {
     return [...this.#found]
       .toSorted(([, one], [, other]) => one.line - other.line)
       .flatMap(([kind, { line, names }]) =>
-        kind === 'fields' ? [] : `${sentences[kind](abridged([...names], showValue))} (first on line ${line}).`,
+        kind === 'fields' || kind === 'sets'
+          ? []
+          : `${sentences[kind](abridged([...names], showValue))} (first on line ${line}).`,
       );
   }
 }

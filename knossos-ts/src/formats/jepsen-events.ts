@@ -17,6 +17,8 @@ import { reportField } from './ignored-fields.ts';
 import { LineOrder } from './line-order.ts';
 import { isNonClient, mutators, keywordName, readers } from './names.ts';
 import { observed } from './observations.ts';
+import { exponentOf, type Unused } from './operation-fields.ts';
+import { parseNanoseconds } from './operation-records.ts';
 import { hasParts, TransactionNames } from './transaction-names.ts';
 import { isTransaction, plainParts, withReadPlaceholders } from './transaction-values.ts';
 import { withoutVersion } from './versions.ts';
@@ -56,18 +58,18 @@ export const jepsenFields: ReadonlySet<string> = new Set([
   'final',
 ]);
 
+/** Returns the fields of a JSON event that no format interprets. The readers add the field `line` themselves. */
+export const unknownFieldsOf = (record: object): Unused =>
+  Object.keys(record).flatMap((name) =>
+    jepsenFields.has(name) || name === 'line' ? [] : [[name, (record as EventFields)[name]] as const],
+  );
+
 /** Reports the unknown fields of a client's event, or a named process other than the nemesis. */
-export function reportIgnored(
-  process: Value | undefined,
-  fields: readonly string[],
-  line: number,
-  options: FormatOptions,
-): void {
+export function reportIgnored(process: Value | undefined, fields: Unused, line: number, options: FormatOptions): void {
   const named = keywordName(process);
   if (named !== undefined && named !== 'nemesis') options.onInterpretation?.('processes', line, named);
   if (named !== undefined) return;
-  // The readers add the field `line`.
-  for (const name of fields) if (!jepsenFields.has(name) && name !== 'line') reportField(name, line, options);
+  for (const [name, value] of fields) reportField(name, line, options, value);
 }
 
 /** The fields that are parsed even with `asWritten`: the position, time, process and type of an event. */
@@ -104,13 +106,26 @@ export class JepsenEvents {
 
   /**
    * Interprets one map. A missing index defaults to the position of the event; for a missing time, see `ExactTimes.at`.
+   * `unknown` are the other fields of the map.
    * @throws HistoryError with the line.
    */
-  event(map: JepsenMap): HistoryEvent {
+  event(map: JepsenMap, unknown?: Unused): HistoryEvent {
+    if (unknown !== undefined) reportIgnored(map.process, this.#takeTime(map, unknown), map.line, this.#options);
     const frame = this.#frame(map);
+    if (frame.process !== 'nemesis' && !hasIndex(map) && isNoTime(map.time))
+      this.#options.clocks?.add(frame.process, frame.type, unknown);
     const event = withWrittenTime(this.isAsWritten ? asWritten(frame, map) : this.#event(frame, map), map.time);
     this.order.add(event, { index: hasIndex(map), time: !isNoTime(map.time) }, map.line);
     return event;
+  }
+
+  /** Sets the time of the map from the field `timeField`, if there is one, and returns the remaining fields. */
+  #takeTime(map: JepsenMap, unknown: Unused): Unused {
+    const field = unknown.find(([name]) => name === this.#options.timeField);
+    if (field === undefined) return unknown;
+    this.#options.onInterpretation?.('timeField', map.line, field[0]);
+    if (isNoTime(map.time)) map.time = parseNanoseconds(field[1] ?? null, exponentOf(field[0]));
+    return unknown.filter((one) => one !== field);
   }
 
   get isAsWritten(): boolean {

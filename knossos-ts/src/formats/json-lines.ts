@@ -9,7 +9,7 @@ import { invalidEventError, isEvent, isType, type Fields } from './event-rules.t
 import { ExactTimes, withWrittenTime, writtenTime, type WrittenTime } from './exact-times.ts';
 import type { EventFields, EventReader, Format, ReaderOptions } from './format.ts';
 import { reportField } from './ignored-fields.ts';
-import { reportIgnored } from './jepsen-events.ts';
+import { reportIgnored, unknownFieldsOf } from './jepsen-events.ts';
 import { JsonLineScanner } from './json-line-scanner.ts';
 import { JsonObjects, tooDeep } from './json-objects.ts';
 import { describeInvalidJson, isTooDeep, readLooseJson, writeJson, writtenNumber } from './json-text.ts';
@@ -159,7 +159,7 @@ export class OwnEvents {
     const times = this.#times;
     const time = writtenNumber(text, 'time', record['time'], times.hasFractions);
     const event = toEvent(record, time, line, times);
-    reportIgnored(record['process'] as Value, Object.keys(record), line, this.#options);
+    reportIgnored(record['process'] as Value, unknownFieldsOf(record), line, this.#options);
     if (typeof (record['final'] ?? record['final?'] ?? false) !== 'boolean')
       this.#options.onInterpretation?.('finalNotBoolean', line);
     if ('result' in record) reportField('result', line, this.#options);

@@ -6,7 +6,7 @@ import { writtenTime } from './exact-times.ts';
 import type { Format, ReaderOptions } from './format.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
-import { JepsenEvents, reportIgnored, resultsFileError, type JepsenMap } from './jepsen-events.ts';
+import { JepsenEvents, resultsFileError, unknownFieldsOf, type JepsenMap } from './jepsen-events.ts';
 import { asJepsen, withInvocations } from './jepsen-output.ts';
 import { JsonMapScanner } from './json-line-scanner.ts';
 import { JsonObjects, type JsonRecord } from './json-objects.ts';
@@ -46,8 +46,7 @@ class JsonReader extends JsonObjects implements LineReader<JepsenMap> {
         | Value
         | undefined;
       if (time !== undefined) map.time = time;
-      reportIgnored(map.process, Object.keys(map), line, options);
-      return events.event(map);
+      return events.event(map, unknownFieldsOf(map));
     });
     this.#events = events;
   }

@@ -61,12 +61,12 @@ export class OperationEvents {
     const { unused } = this.#records;
     for (const [name, value] of unused) {
       if (value === undefined || value === null) continue;
-      reportField(name, line, this.#options);
+      reportField(name, line, this.#options, value);
       if (
         this.#unknown.size < 10 &&
         !this.#unknown.has(name) &&
         roleOf(name) === undefined &&
-        mayMatter(name, this.#options)
+        mayMatter(name, this.#options, value)
       )
         this.#unknown.add(name);
     }

@@ -66,6 +66,10 @@ function classifyField(written: string): Meaning | undefined {
   return { role: call === undefined ? 'return' : 'call', rank: 0, exponent };
 }
 
+/** Returns the unit at the end of a time's name, as the power of ten that converts it to nanoseconds. */
+export const exponentOf = (name: string): number =>
+  classifyField(`start${/(?:us|µs|micros|ms|millis|[_-]s|sec|seconds)$/i.exec(name)?.[0] ?? ''}`)?.exponent ?? 0;
+
 export const roleOf = (name: string): Role | undefined => classifyField(name)?.role;
 
 /**

@@ -275,7 +275,7 @@ const decimal = /^[+-]?\d{1,40}(?:\.\d{0,40})?(?:e[+-]?\d{1,2})?$/i;
 /**
  * Returns nanoseconds, or undefined if the value is not a time. The unit is 10^`exponent` ns, so 6 means milliseconds.
  */
-function parseNanoseconds(value: Value, exponent: number): WrittenTime | undefined {
+export function parseNanoseconds(value: Value, exponent: number): WrittenTime | undefined {
   if (typeof value === 'string' && !decimal.test(value)) return parseTimestamp(value);
   if (typeof value !== 'string' && typeof value !== 'number' && typeof value !== 'bigint') return undefined;
   if (exponent === 0) return typeof value === 'string' ? value.replace(/^\+?0*(?=\d)/, '').replace(/\.$/, '') : value;

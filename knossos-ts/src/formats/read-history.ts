@@ -2,6 +2,7 @@
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { formats } from './catalogue.ts';
 import { detectFormat, detectIndependent, detectVersions, enoughToDetect, type Head, createReader } from './detect.ts';
+import { FieldClocks } from './field-clocks.ts';
 import type { EventReader, FormatName, FormatOptions, ReaderOptions } from './format.ts';
 import { Interpretations, type OnInterpretation } from './interpretations.ts';
 import type { LineOrder } from './line-order.ts';
@@ -27,7 +28,7 @@ export function readHistory(text: string | Iterable<Piece>, options: ReadOptions
  */
 export const readAsWritten = (
   pieces: Iterable<Piece>,
-  options: ReadOptions & Pick<ReaderOptions, 'allFields'>,
+  options: ReadOptions & Pick<ReaderOptions, 'allFields' | 'timeField'>,
 ): HistoryReading => new HistoryReading(pieces, options, true);
 
 export class HistoryReading implements Iterable<HistoryEvent> {
@@ -36,6 +37,8 @@ export class HistoryReading implements Iterable<HistoryEvent> {
   readonly independent: boolean;
   /** Whether the values of registers are `[version value]`; only the value is kept. */
   readonly versioned: boolean;
+  /** The unknown fields that may be timestamps. Available after iteration. */
+  readonly clocks: FieldClocks;
   readonly #reader: EventReader;
   readonly #rules: WellFormed;
   readonly #head: Piece;
@@ -52,7 +55,8 @@ export class HistoryReading implements Iterable<HistoryEvent> {
       if (kind === 'fields') this.#interpretations.add(kind, line, name);
       given.onInterpretation?.(kind, line, name);
     };
-    const options = { ...given, onInterpretation };
+    this.clocks = new FieldClocks(given);
+    const options = { ...given, onInterpretation, clocks: this.clocks };
     this.#asWritten = asWritten;
     this.#pieces = pieces[Symbol.iterator]();
     const { text: written, piece } = this.#readHead();
@@ -91,7 +95,7 @@ export class HistoryReading implements Iterable<HistoryEvent> {
 
   /** The names of the ignored fields that could change a verdict. Available after iteration. */
   get ignoredFields(): readonly string[] {
-    return this.#interpretations.fields;
+    return [...new Set([...this.#interpretations.fields, ...this.clocks.unclear])];
   }
 
   /** Describes the first line whose time is out of order, if the events have no indices. Available after iteration. */

@@ -34,7 +34,7 @@ export async function checkMaelstrom(
   const format = options.format === undefined ? undefined : find('format', options.format, formats);
   const test = importedTest({ workload, claim, nemeses: catalogue.nemeses });
   try {
-    const file = read ?? (await readWrittenFile(path === '-' ? process.stdin : path, { format }));
+    const file = read ?? (await readWrittenFile(path === '-' ? process.stdin : path, { format, ignoreFields }));
     const found = await checkImported(test, workload, file, {
       milliseconds: timeLimit && timeLimit * 1000,
       ignoreFields,

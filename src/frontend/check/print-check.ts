@@ -94,7 +94,7 @@ const queueFunctions = /^:?(receive|recv|consume|deq|pop|take|drain|enq|offer|pu
  */
 async function readIfLog(
   file: string,
-  { model, models, format: name }: CheckArguments,
+  { model, models, format: name, ignoreFields }: CheckArguments,
   logFunctions: RegExp,
 ): Promise<WrittenFile | undefined> {
   if (model !== undefined || models !== undefined) return undefined;
@@ -105,7 +105,7 @@ async function readIfLog(
     return process === 'nemesis' ? [] : names.filter((one) => typeof one === 'string');
   });
   const isLog = functions.some((f) => logFunctions.test(f)) && !functions.some((f) => queueFunctions.test(f));
-  return isLog ? readWrittenFile(file, { format }) : undefined;
+  return isLog ? readWrittenFile(file, { format, ignoreFields }) : undefined;
 }
 
 /**

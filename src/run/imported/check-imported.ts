@@ -84,7 +84,7 @@ export async function checkImported(
 async function checkInOrder(
   test: Test,
   workload: ProgramWorkload,
-  { events: written, torn }: WrittenFile,
+  { events: written, torn, unclearFields = [] }: WrittenFile,
   { milliseconds = defaultCheckLimits.milliseconds, ignoreFields = [] }: ImportOptions,
 ): Promise<RunReport> {
   const recorded = asRecorded(workload);
@@ -107,7 +107,9 @@ async function checkInOrder(
   };
   const passes = (rereading: Rereading): Promise<boolean> => passesWhenReread(written, rereading, recorded, check);
   const converted = convertHistory(written, recorded);
-  const ignored = converted.unusedFields.filter((name) => mayMatter(name, { ignoreFields }));
+  const matters = (name: string): boolean =>
+    mayMatter(name, { ignoreFields }, written.find(({ fields }) => name in fields)?.fields[name]);
+  const ignored = [...new Set([...converted.unusedFields.filter(matters), ...unclearFields])];
   const found = await check(converted);
   const report = { ...found, outcome: { ...found.outcome, headline: capitalize(found.outcome.headline) } };
   if (ignored.length === 0) return report;

@@ -1,0 +1,136 @@
+/** Histories whose obvious reading would blame a correct store, or pass one that was not tested. */
+import { describe, expect, test, vi } from 'vitest';
+import { run } from '../cli/testing/run-command.ts';
+import { sequentialEdn } from '../cli/testing/sequential-edn.ts';
+
+const check = (text: string, ...flags: string[]) => run(['check', '-', ...flags], text);
+const codeOf = async (text: string, ...flags: string[]): Promise<number> => (await check(text, ...flags)).code;
+const table = (...rows: string[]): string => `${rows.join('\n')}\n`;
+
+describe('a bank', () => {
+  const transfer = 'transfer {:from 0, :to 1, :amount 3}';
+
+  test.for([
+    ['read -> {0 5, 1 5}; T; read -> {0 2, nil 8}', 1, 'a balance has no account'],
+    ['read -> [[0 5] [1 5]]; T; read -> [[0 5] [0 5]]', 1, 'an account is listed twice'],
+    ['read -> {0 5, 1 5}; T; read -> {0 2, 7 8}', 2, 'no transfer names it'],
+    ['T; read -> {}; read -> {0 2, 1 8}; T; read -> {0 2, 1 8}', 2, 'an empty result'],
+    ['T; T; read -> [6 13]; read -> [6 13]', 2, 'the total of 19 is only assumed'],
+    ['T; read -> [6 13]; T; read -> [3 16]', 0, 'the 1 transfer before that read went untested'],
+    ['read -> {}; read -> {0 10}; T; read -> {0 7, 1 3}', 0, 'true (passed)'],
+  ] as const)('with %s exits with %i and says "%s"', async ([line, code, words]) => {
+    const result = await check(sequentialEdn(line.replaceAll('T', transfer)));
+
+    expect([result.code, result.out + result.err]).toEqual([code, expect.stringContaining(words)]);
+  });
+
+  test('needs no read before its transfers if the total is given', async () => {
+    const history = sequentialEdn(`${transfer}; read -> [7 13]`);
+
+    expect([await codeOf(history, '--init', '20'), await codeOf(history, '--init', '30')]).toEqual([0, 1]);
+  });
+});
+
+describe('a set', () => {
+  const appends = 'txn [[:append :x 2]]; txn [[:r :x nil]] -> [[:r :x [2]]]; txn [[:append :x 1]]';
+
+  test.for([
+    [`${appends}; txn [[:r :x nil]] -> [[:r :x #{1 2}]]`, ['--models', 'serializable']],
+    [`${appends}; txn [[:r :x nil]] -> [[:r :x #{1 2}]]`, ['--model', 'list-append']],
+    ['append 2; append 1; read -> #{1 2}', ['--models', 'linearizable']],
+    ['enqueue 2; enqueue 1; drain -> #{1 2}', ['--model', 'fifo-queue']],
+  ] as const)('has no order that could be wrong: %s with %s', async ([line, flags]) => {
+    const { code, out } = await check(sequentialEdn(line), ...flags);
+    const asVector = await codeOf(sequentialEdn(line.replace('#{1 2}', '[1 2]')), ...flags);
+
+    expect([code, out, asVector]).toEqual([2, expect.stringContaining('has a set'), 1]);
+  });
+
+  test('in a register is a value like any other', async () => {
+    const history = sequentialEdn('write #{1 2}; write #{3 4}; read -> #{1 2}');
+
+    expect(await codeOf(history, '--no-independent', '--models', 'linearizable')).toBe(1);
+  });
+});
+
+describe('a lock', () => {
+  /** Builds a table of operations that run one after the other, each written as `client,op,` and one more column. */
+  const lock = (column: string, line: string): string =>
+    table(`client,op,${column},key,start,end`, ...line.split(' ').map((row, at) => `${row},x,${2 * at},${2 * at + 1}`));
+  const readers = '0,lock,read 1,lock,read 0,unlock, 1,unlock,';
+
+  test.for(['mode', 'value'])(
+    'may be shared if the column %s says so, but writers still exclude each other',
+    async (column) => {
+      const { code, out } = await check(lock(column, `${readers} 2,lock,write 2,unlock,`));
+      const overlapping = await codeOf(lock(column, `${readers} 2,lock,write 3,lock,write`));
+
+      expect([code, out, overlapping]).toEqual([2, expect.stringContaining('read-write lock'), 1]);
+    },
+  );
+
+  test('passes with tokens in a column of their own only if they grow', async () => {
+    const history = (token: number): string => lock('fencing_token', `0,lock,7 0,unlock, 1,lock,${token} 1,unlock,`);
+    const { code, out } = await check(history(3));
+
+    expect([code, out]).toEqual([2, expect.stringContaining('"fencing_token" holds fencing tokens')]);
+    expect([await codeOf(history(8)), await codeOf(history(3), '--model', 'mutex')]).toEqual([0, 0]);
+  });
+});
+
+test('a key on which nothing succeeded is not counted as passed', async () => {
+  const { code, out } = await check(
+    table('client,op,key,value,start,end,status', '0,write,a,1,1,2,ok', '1,read,a,1,3,4,ok', '0,write,b,1,5,,timeout'),
+  );
+
+  expect([code, out.split('\n')[0]]).toMatchInlineSnapshot(`
+    [
+      0,
+      "linearizable as cas-register: true (1 of 2 keys passed; nothing succeeded on key b)",
+    ]
+  `);
+});
+
+test.for([[[]], [['--models', 'sequential']]])(
+  'a rejected cas does not hide the hint --init with %j',
+  async ([flags]) => {
+    const { out, err } = await check(sequentialEdn('fail cas [3 0]; read -> 0; write 2'), ...(flags ?? []));
+
+    expect(out + err).toContain('--init 0');
+  },
+);
+
+test('a column with both 999 and 1.000 is rejected, and one with fixed decimals is read', async () => {
+  const history = (first: string): string =>
+    table(
+      'client,op,key,value,start,end',
+      `0,write,x,${first},0.500,1.000`,
+      '0,write,x,1.000,2.000,3.000',
+      '1,read,x,1.000,4.000,5.000',
+    );
+
+  expect(await codeOf(history('999.000'))).toBe(0);
+  expect((await check(history('999'))).err).toMatchInlineSnapshot(
+    `"standard input: Line 3: the column "value" has both 999 and 1.000, whose point may separate thousands; save the numbers without separators, or all with the same number of decimals."`,
+  );
+});
+
+test('the checks with ignored fields share one time limit, after which the violation is unknown', async () => {
+  const history = table(
+    'client,op,key,value,start,end,table',
+    '0,write,x,1,1,2,a',
+    '0,write,x,2,3,4,a',
+    '1,read,x,1,5,6,a',
+    '1,write,y,1,7,8,b',
+  );
+  const codes: (number | 'late')[] = [];
+  // Let the clock jump after more and more readings, until the jump falls into a repeated check.
+  for (let readings = 0; readings < 200 && !codes.includes('late'); readings += 2) {
+    let read = 0;
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (read++ < readings ? 0 : 1e6));
+    const { code, out } = await check(history, '--time-limit', '5').finally(() => clock.mockRestore());
+    codes.push(out.includes('while checking whether') ? 'late' : code);
+  }
+
+  expect(codes).toContain('late');
+});
