@@ -224,7 +224,7 @@ function checkMessage(log: Log, first: SeenMessage, other: Entry | undefined): r
   // Events with equal timestamps are concurrent.
   if (send === undefined || (send.called > first.source.returned && send.invokedAt !== first.source.completedAt)) {
     const clause = `${describe(log, first)}, but no client had sent that message to this log${send === undefined ? '' : ' yet'}`;
-    return [{ ...anomaly(log, 'invented message', clause, [first.source]), ...explainDigits(log, first.message) }];
+    return [{ ...anomaly(log, 'invented message', clause, [first.source]), ...explainSpelling(log, first.message) }];
   }
   if (send.type === 'fail') {
     const clause = `${describe(log, first)}, but its send ${locate(send)} failed with a definite error`;
@@ -237,13 +237,15 @@ function checkMessage(log: Log, first: SeenMessage, other: Entry | undefined): r
   return [{ ...anomaly(log, 'duplicate message', clause, [other.source, ...new Set([first.source, send])]), hint }];
 }
 
-/** Returns a hint if a message that no client sent differs from a sent message only in type, such as "7" and 7. */
-function explainDigits({ sends }: Log, message: Json): Pick<PropertyViolation, 'hint'> {
-  const other = typeof message === 'number' ? `${message}` : Number(message);
-  if (typeof message === 'object' || `${other}` !== `${message}` || !sends.has(valueKey(other))) return {};
-  return {
-    hint: `A client sent ${brief(other)}, but the number ${message} and the text "${message}" are different messages. Record both in the same form.`,
-  };
+/** Returns a hint if a message that no client sent differs from a send only in spelling, such as "7" and 7. */
+function explainSpelling({ key, findLookalike }: Log, message: Json): Pick<PropertyViolation, 'hint'> {
+  const [sentTo = key, sent = message] = findLookalike(message) ?? [];
+  if (sentTo === key && sameJson(sent, message)) return {};
+  const difference =
+    sentTo === key
+      ? `${brief(sent)}, but ${brief(sent)} and ${brief(message)} are different messages`
+      : `it to ${brief(sentTo)}, but ${brief(sentTo)} and ${brief(key)} are different logs`;
+  return { hint: `A client sent ${difference}. Record both in the same form.` };
 }
 
 /** Finds sends that got a lower offset than the previous send of their process. */

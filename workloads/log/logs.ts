@@ -59,6 +59,8 @@ export interface LogHistory {
    * message twice. Programs need not handle them, so later replies are not checked.
    */
   regularUntil: number;
+  /** Finds a send, in any log, whose key and message are spelled almost like this log's key and `message`. */
+  readonly findLookalike: (message: Json) => Sent | undefined;
 }
 
 /**
@@ -67,9 +69,19 @@ export interface LogHistory {
  */
 export function splitIntoLogs(operations: readonly Operation[], isRecorded: boolean): readonly LogHistory[] {
   const logs = new Map<string, LogBuilder>();
+  let sent: ReadonlyMap<string, Sent> | undefined;
+  const findLookalike = (key: string, message: Json): Sent | undefined => {
+    sent ??= new Map(
+      [...logs].flatMap(([own, { history }]) =>
+        Array.from(history.sends.values(), ({ input }) => [spell(own, input as Json), [own, input as Json]] as const),
+      ),
+    );
+    return sent.get(spell(key, message));
+  };
   const logOf = (key: string): LogBuilder => {
     let log = logs.get(key);
-    if (log === undefined) logs.set(key, (log = new LogBuilder(key, isRecorded)));
+    if (log === undefined)
+      logs.set(key, (log = new LogBuilder(key, isRecorded, (message) => findLookalike(key, message))));
     return log;
   };
   for (const operation of operations) {
@@ -100,15 +112,28 @@ export function splitIntoLogs(operations: readonly Operation[], isRecorded: bool
   return [...logs.values()].map(({ history }) => history);
 }
 
+type Sent = readonly [key: string, message: Json];
+
+/** Drops the differences that saving or typing a history can introduce: type, case, Unicode form and separators. */
+const spell = (...sent: Sent): string =>
+  sent
+    .map((part) =>
+      `${valueKey(part)}`
+        .normalize('NFKC')
+        .toLowerCase()
+        .replaceAll(/[\s.,'"]/g, ''),
+    )
+    .join();
+
 class LogBuilder {
   readonly history: LogHistory;
   /** The offsets that each process has received. */
   readonly #received = new Map<number, Set<number>>();
   readonly #isRecorded: boolean;
 
-  constructor(key: string, isRecorded: boolean) {
+  constructor(key: string, isRecorded: boolean, findLookalike: LogHistory['findLookalike']) {
     const lists = { polls: [], withoutOffsets: [], commits: [], listings: [] };
-    this.history = { key, sends: new Map(), retried: new Map(), ...lists, regularUntil: Infinity };
+    this.history = { key, sends: new Map(), retried: new Map(), ...lists, regularUntil: Infinity, findLookalike };
     this.#isRecorded = isRecorded;
   }
 

@@ -432,9 +432,26 @@ test('numbers that come back as text are named as the cause', async () => {
   expect([onlyDigits.outcome.reasons[0], mixed.incidents?.[0]?.likelyCause]).toMatchInlineSnapshot(`
     [
       "Could not check log integrity: sends have messages such as the number 100, but polls return them in another form, such as "100"; record both in the same form.",
-      "A client sent 100, but the number 100 and the text "100" are different messages. Record both in the same form.",
+      "A client sent 100, but 100 and "100" are different messages. Record both in the same form.",
     ]
   `);
+});
+
+test.for([
+  ['send,Orders,b,1', '""b""', 'A client sent it to "Orders", but "Orders" and "orders" are different logs.'],
+  ['send,orders,1.500,1', '1500', 'A client sent "1.500", but "1.500" and 1500 are different messages.'],
+] as const)('another spelling, as in %s, is named as the cause', async ([row, returned, hint]) => {
+  const { incidents } = await checkText(
+    csv('op,key,value,result', 'send,orders,a,0', row, `poll,orders,0,"[[0,""a""],[1,${returned}]]"`),
+  );
+
+  expect(incidents?.[0]?.likelyCause).toBe(`${hint} Record both in the same form.`);
+});
+
+test('1.000 is not read as offset 1', async () => {
+  const text = csv('op,key,value,result', 'send,t,a,1.000', 'poll,t,0,"[[1000,""a""]]"');
+
+  await expect(checkText(text)).rejects.toThrow('"1.000"');
 });
 
 test('a queue with send and receive is not taken for a log', async () => {
