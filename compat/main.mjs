@@ -11,7 +11,7 @@ const genericParts = list('checks');
 const listOwnParts = (release) => list(`releases/${release}/checks`);
 const parts = [...new Set([...genericParts, ...releases.flatMap(listOwnParts)])];
 
-/** The parts that only some releases have start new runs, which takes most of the time. */
+/** The parts without a file in checks/ belong to single releases. They start new runs, so they are slow. */
 const skippedBy = { '--quick': parts.filter((part) => !genericParts.includes(part)), '--slow': genericParts };
 const isFlag = (word) => Object.hasOwn(skippedBy, word);
 const skipped = process.argv.filter(isFlag).flatMap((flag) => skippedBy[flag]);

@@ -1,6 +1,7 @@
 /**
  * Signs that a node broke a rule of its protocol or lost a thread. Most come from guessed message fields, polled status
- * and logs, so they explain a failure, and decide a verdict only if `--fail-on` names them.
+ * and logs, so they only explain a failure. `--fail-on` can make those from a status, and an exit after a stall, fail
+ * the run. The guessed ones never do.
  */
 
 /** Causes come before their consequences. */

@@ -23,6 +23,7 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
   'policy-restarts': ({ service, count, exit }) =>
     `The restart policy restarted ${service} ${pluralize(count, 'time')}. ${exit}`,
   'exit-after-message': ({ exit }) => `After a fault at a message, ${exit.split('\n', 3).join(' ')}`,
+  'crash-after-disk-error': ({ node, how }) => `After a disk error, ${node} ${how}.`,
   'assertion-after-stall': ({ node, line }) =>
     `If ${node} does this on purpose, add to the store's definition: intendedExits: [${JSON.stringify(line)}]`,
   'repeated-call': ({ process, f, node, when }) =>

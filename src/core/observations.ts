@@ -84,7 +84,14 @@ type NodeObservation =
       readonly partialLine: string;
       readonly isFlooding: boolean;
     }
-  | { readonly kind: 'policy-restarts'; readonly service: string; readonly count: number; readonly exit: string }
+  /** `isClean` is set if every exit had the code 0. */
+  | {
+      readonly kind: 'policy-restarts';
+      readonly service: string;
+      readonly count: number;
+      readonly exit: string;
+      readonly isClean?: true;
+    }
   /** A node exited after a fault had affected a message, and was restarted. `fault` is the id of that fault. */
   | {
       readonly kind: 'exit-after-message';
@@ -94,6 +101,8 @@ type NodeObservation =
       /** Set if the exit code was 0. Some workers leave it to their restart policy to reconnect. */
       readonly isClean?: true;
     }
+  /** A node crashed after a disk error, and was restarted. `how` is a phrase such as `crashed (SIGSEGV)`. */
+  | { readonly kind: 'crash-after-disk-error'; readonly node: NodeId; readonly at: number; readonly how: string }
   /** A node ended with the failed assertion or panic in `line` after one of its threads had stalled. That is a finding. */
   | { readonly kind: 'assertion-after-stall'; readonly node: NodeId; readonly line: string }
   /** A client sent a call of an idempotent function again, with the same id, to `node`. */

@@ -21,7 +21,7 @@ const maxInconclusiveReasons = 3;
 const maxRareInputs = 5;
 const maxUnseenInputs = 12;
 
-/** A batch without a failure has few reasons, and each says what the batch has not shown, so all are printed. */
+/** Without a failure, all reasons are printed, because each one limits the verdict. */
 const selectReasons = ({ exitCode, reasons }: BatchReport['outcome']): readonly string[] =>
   exitCode === 1 ? reasons.slice(0, maxReasons) : reasons;
 

@@ -196,7 +196,9 @@ function printResult({ options, terminal, rows, workFlags, summaries }: View, re
         checksDeterminism: (options.checkDeterminism ?? 0) > 0,
         verbose: terminal.verbose,
         saved,
-        summary: terminal.verbose ? summaries.of(shrunk?.run ?? result.saved[0]?.run) : '',
+        summary: terminal.verbose
+          ? summaries.of(shrunk?.run ?? result.saved.find((one) => one.result.kind !== 'valid')?.run)
+          : '',
         runCommand: (name, path) => formatRunCommand(name, path, setup),
         fullCommand,
         shortCommand: (seed) => singleSeedCommand(workFlags, seed),

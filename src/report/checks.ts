@@ -1,6 +1,6 @@
 /** Says which checks at the end of a run were complete. A pass claims only what the complete ones have shown. */
 
-/** A check that the run has started. A check that does not apply to the run has no account. */
+/** A check that the run has started. Checks that do not apply to the run are omitted. */
 export interface CheckAccount {
   /** `tour` is the check of `anyMajorityServes`. */
   readonly name: 'final-reads' | 'tour';

@@ -15,18 +15,15 @@ export interface Excuse {
 
 /** For each kind, a phrase that follows "3 seeds had", and a sentence that says what would make the event a failure. */
 const texts: { readonly [Kind in Excuse['kind']]: readonly [event: string, advice: string] } = {
-  crash: ['a crash or an exit that a fault may explain', 'To fail on it, add --fail-on crash.'],
+  crash: ['a node that crashed or exited', 'To fail on it, add --fail-on crash.'],
   down: ['a node that did not start again', 'To fail on it, add --fail-on down.'],
-  status: ['a node whose status broke a rule', 'To fail on it, add --fail-on status.'],
-  'unserving-majority': ['a majority that did not serve', 'To fail on it, declare anyMajorityServes: true.'],
+  status: ['inconsistent terms or leaders', 'To fail on it, add --fail-on status.'],
+  'unserving-majority': ['an outage after the leader was cut off', 'To fail on it, declare anyMajorityServes: true.'],
   'differing-replicas': [
     'replicas that differed at the end',
     'That fails a simulated store that declares converges: true, unless a fault may have had a lasting effect.',
   ],
-  'untolerated-fault': [
-    'a failure after a fault that the system need not tolerate',
-    'It counts only with faults that the claims cover.',
-  ],
+  'untolerated-fault': ['a failure after a fault that the system need not tolerate', 'No flag makes that a failure.'],
   warning: ['a warning', 'It is guessed from messages or logs, so it fails a run only through its effect on a client.'],
 };
 

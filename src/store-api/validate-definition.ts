@@ -197,7 +197,7 @@ function validateOrigin(owner: StoreRole, hasCompose: boolean, title: string): v
     for (const entry of [fields[field] ?? []].flat())
       if (typeof entry !== 'string' || !(field === 'data' ? /^\/[^/]/ : /./).test(entry))
         throw new UsageError(
-          `The field ${field} of ${title} must list ${field === 'data' ? 'absolute paths of folders' : field === 'intendedExits' ? 'texts' : 'names'}; got ${formatValue(entry)}.`,
+          `The field ${field} of ${title} must list ${field === 'data' ? 'absolute paths of folders' : field === 'intendedExits' ? 'non-empty strings' : 'names'}; got ${formatValue(entry)}.`,
         );
 }
 

@@ -1,4 +1,5 @@
 /** The verdicts on a store that does not start again, or cannot read its data, after its faults have healed. */
+import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
@@ -95,6 +96,22 @@ it('a store that may stay down, and does, fails with --fail-on down', async () =
   const [excused, failed] = [await simulate(project, flags), await simulate(project, `${flags} --fail-on down`)];
   expect(excused.report).toMatchObject({ findings: [], excuses: [{ kind: 'down' }] });
   expect(failed.report).toMatchObject({ outcome: { exitCode: 1 }, findings: [{ kind: 'no-restart', node: 'n1' }] });
+});
+
+it('a crash after a failed sync is shown, and fails the run with --fail-on crash', async () => {
+  using project = smallStores();
+  replaceText(project, 'short-write.c', 'fsync(log_fd)', '(fsync(log_fd) == 0 ? 0 : *(volatile int *)0)');
+  execFileSync('cc', ['-o', 'short-write', 'short-write.c'], { cwd: project.folder });
+  const words = '--system short-write --nemesis disk:sync-error --nemesis-interval 1 --time-limit 4 --rate 20 --seed 1';
+  const text = 'After a disk error, n1 crashed (SIGSEGV';
+  expect((await simulate(project, words)).report).toMatchObject({
+    outcome: { exitCode: 0 },
+    caveats: expect.arrayContaining([expect.objectContaining({ kind: 'crash-after-disk-error' })]),
+    excuses: [{ kind: 'crash', text: expect.stringContaining(text) }],
+  });
+  expect((await simulate(project, `${words} --fail-on crash`)).report.findings).toMatchObject([
+    { kind: 'exit', node: 'n1', text: expect.stringContaining(text) },
+  ]);
 });
 
 const ownReady = "ready: (_, address) => call(address, 'get k').then(() => true)";

@@ -1,4 +1,4 @@
-/** Chooses the seeds that a search without a failure saves, so that the user can look at what it did not count. */
+/** Selects the example seeds to save when a search finds no failure. */
 import type { SeedResult } from '../seeds/seed-result.ts';
 import { listKinds } from '../seeds/seed-totals.ts';
 
@@ -14,18 +14,18 @@ export class Examples {
     this.#includesUndecided = includesUndecided;
   }
 
-  /** The first seed of each kind. The seeds without a verdict come first, because they may explain that of the search. */
+  /** The first seed of each kind. Undecided seeds come first, because they may explain the search's verdict. */
   get all(): readonly SeedResult[] {
     const order: readonly SeedResult['kind'][] = ['unknown', 'inconclusive', 'valid'];
-    return [...new Set(this.#first.values())].toSorted(
-      (one, other) => order.indexOf(one.kind) - order.indexOf(other.kind),
-    );
+    return [...new Set(this.#first.values())]
+      .toSorted((one, other) => order.indexOf(one.kind) - order.indexOf(other.kind))
+      .slice(0, maxExamples);
   }
 
   /** Must be called with each result, in the order of the seeds. */
   add(result: SeedResult): void {
     const { excuses, doubts } = listKinds(result);
     for (const kind of [...excuses, ...(this.#includesUndecided ? doubts : [])])
-      if (!this.#first.has(kind) && this.#first.size < maxExamples) this.#first.set(kind, result);
+      if (!this.#first.has(kind)) this.#first.set(kind, result);
   }
 }

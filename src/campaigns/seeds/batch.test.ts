@@ -47,22 +47,28 @@ describe('batchReport', () => {
         "reasons": [
           "2 seeds had a warning (double-vote), such as seed 2: Two votes. It is guessed from messages or logs, so it fails a run only through its effect on a client.",
           "2 seeds had a node that did not start again, such as seed 3: n3 exited with code 2: panic: a hole. To fail on it, add --fail-on down.",
-          "Seed 4 had a node whose status broke a rule (term-regression): n2 restarted in term 1 after leading term 4. To fail on it, add --fail-on status.",
-          "Seed 4 had a majority that did not serve: The other nodes did not serve. To fail on it, declare anyMajorityServes: true.",
+          "Seed 4 had inconsistent terms or leaders (term-regression): n2 restarted in term 1 after leading term 4. To fail on it, add --fail-on status.",
+          "Seed 4 had an outage after the leader was cut off: The other nodes did not serve. To fail on it, declare anyMajorityServes: true.",
         ],
       }
     `);
   });
 
   it.each([
-    [2, 0, ['Complete tours of anyMajorityServes: 2 of 4. Seed 3 abandoned its tour, because a round took too long.']],
-    [4, 0, ['Complete tours of anyMajorityServes: 4 of 4.']],
+    [
+      2,
+      0,
+      [
+        'The check of anyMajorityServes was complete in 2 of 5 seeds. 2 seeds abandoned it, such as seed 3: a round took too long.',
+      ],
+    ],
+    [4, 0, ['The check of anyMajorityServes was complete in 4 of 5 seeds.']],
     [
       1,
       2,
       [
-        'Most tours were abandoned, so anyMajorityServes was hardly checked.',
-        'Complete tours of anyMajorityServes: 1 of 4. Seed 2 abandoned its tour, because a round took too long.',
+        'Most checks of anyMajorityServes were abandoned.',
+        'The check of anyMajorityServes was complete in 1 of 5 seeds. 3 seeds abandoned it, such as seed 2: a round took too long.',
       ],
     ],
   ])('with %d of 4 tours complete, exits with %d', (complete, exitCode, reasons) => {

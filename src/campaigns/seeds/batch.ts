@@ -63,7 +63,7 @@ export function batchReport(totals: SeedTotals, requested: number, nemeses: read
     leaderChanges,
     proven,
     events,
-    outcome: decideOutcome(totals, { requested, proven, conclusiveShare }),
+    outcome: withLimits(decideOutcome(totals, { requested, proven, conclusiveShare }), totals),
     failing: failures[0] ?? null,
   };
 }
@@ -115,7 +115,7 @@ function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
       kind: 'inconclusive',
       exitCode: 2,
       headline: 'The batch was inconclusive.',
-      reasons: [...gaps, ...describeLimits(totals)],
+      reasons: gaps,
     };
   const headline =
     kinds.valid === count
@@ -127,7 +127,7 @@ function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
     kind: 'valid',
     exitCode: 0,
     headline,
-    reasons: [...describeInconclusive(totals), ...describeLimits(totals)],
+    reasons: describeInconclusive(totals),
   };
 }
 
@@ -152,16 +152,21 @@ function describeInconclusive({ doubts }: SeedTotals): readonly string[] {
   ];
 }
 
+const withLimits = (outcome: RunOutcome, totals: SeedTotals): RunOutcome =>
+  outcome.exitCode === 1 ? outcome : { ...outcome, reasons: [...outcome.reasons, ...describeLimits(totals)] };
+
 /** Lists what the seeds have excused, and how many of their tours were complete. */
-function describeLimits({ excuses = [], tours }: SeedTotals): readonly string[] {
+function describeLimits({ count, excuses = [], tours }: SeedTotals): readonly string[] {
   const lines = excuses.map(
     ({ excuse, ...count }) =>
       `${countSeeds(count, `had ${nameExcuse(excuse)}`)}: ${asSentence(excuse.text)} ${adviseOnExcuse(excuse)}`,
   );
   if (tours === undefined) return lines;
   const { started, complete, abandoned } = tours;
-  const why = abandoned === undefined ? '' : ` Seed ${abandoned.seed} abandoned its tour, because ${abandoned.gap}.`;
-  return [...lines, `Complete tours of anyMajorityServes: ${formatCount(complete)} of ${formatCount(started)}.${why}`];
+  const completed = `The check of anyMajorityServes was complete in ${formatCount(complete)} of ${pluralize(count, 'seed')}.`;
+  if (abandoned === undefined) return [...lines, completed];
+  const others = countSeeds({ seeds: started - complete, first: abandoned.seed }, 'abandoned it');
+  return [...lines, `${completed} ${others}: ${abandoned.gap}.`];
 }
 
 const asSentence = (text: string): string => (/[.!?]$/.test(text) ? text : `${text}.`);
@@ -176,8 +181,9 @@ function findCoverageGaps(
     if (faults === 0) gaps.push(`No ${nemesis} fault was confirmed in any seed.`);
   for (const [name, met] of Object.entries(coverage))
     if (!met && !faultGoals.has(name)) gaps.push(`No seed met the coverage goal "${coverageLabel(name)}".`);
-  if (tours !== undefined && 2 * tours.complete < tours.started)
-    gaps.push('Most tours were abandoned, so anyMajorityServes was hardly checked.');
+  // One abandoned tour is no pattern, so it does not make a small batch inconclusive.
+  if (tours !== undefined && tours.started - tours.complete > Math.max(1, tours.complete))
+    gaps.push('Most checks of anyMajorityServes were abandoned.');
   if (conclusiveShare < minConclusiveFraction) {
     gaps.push(
       `Only ${formatPercentFloor(conclusiveShare)} of the seeds were conclusive; the minimum is ${formatPercentFloor(minConclusiveFraction)}.`,

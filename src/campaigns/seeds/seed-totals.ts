@@ -24,7 +24,7 @@ export interface InconclusiveReason {
   readonly first: number;
 }
 
-/** The seeds that had one kind of excuse. `excuse` is that of the seed `first`. */
+/** The seeds that had one kind of excuse. `excuse` comes from the first of them. */
 export interface ExcuseCount {
   readonly excuse: Excuse;
   readonly seeds: number;

@@ -63,7 +63,7 @@ const findingNouns: ReadonlyMap<string, string> = new Map([
   ['client', 'a client failure'],
   ['no-restart', 'a node that does not start again'],
   ['unreadable', 'unreadable data'],
-  ['status', 'a status that breaks a rule'],
+  ['status', 'inconsistent terms or leaders'],
 ]);
 
 const listFailures = ({ models, findings, falseSuspicions }: Verdicts): readonly Failure[] => [

@@ -108,7 +108,7 @@ export class SimulatedFaults implements Faults {
   }
 
   finalObservations(): readonly Observation[] {
-    return this.#messages?.observations ?? [];
+    return [...(this.#messages?.observations ?? []), ...(this.#serverDisks?.crashes.values() ?? [])];
   }
 
   inject(id: FaultId, fault: Fault, done: Done<string>): void {
@@ -132,7 +132,7 @@ export class SimulatedFaults implements Faults {
     this.#calls?.exited(node, text);
     this.#messages?.exited(node, text, isClean);
     if (this.#serverMembers?.mayExit(node) === true) return true;
-    if (this.#serverDisks?.excuseExit(node) === true) return true;
+    if (this.#serverDisks?.excuseExit(node, text) === true) return true;
     const afterStall = this.#parts.servers?.stalls.judgeExit(node, error);
     if (afterStall === 'bug') return false;
     if (afterStall === 'excused') this.#parts.servers?.expectRecovery(node);

@@ -73,7 +73,10 @@ export class Restarts {
    */
   observe(service: string, since: number): readonly Observation[] {
     const exits = this.#exits.filter(({ at }) => at >= since);
-    return exits.slice(0, 1).map(({ text }) => ({ kind: 'policy-restarts', service, count: exits.length, exit: text }));
+    const clean = exits.every(({ isSuccess }) => isSuccess) && { isClean: true as const };
+    return exits
+      .slice(0, 1)
+      .map(({ text }) => ({ kind: 'policy-restarts', service, count: exits.length, exit: text, ...clean }));
   }
 
   get #unexplained(): readonly ServiceExit[] {

@@ -120,7 +120,7 @@ export const availability: Flag<'total' | number> = withReader(
 const failOn = withReader(
   (given, flag) => asNames(given, flag).map((name) => asOneOf('value of --fail-on', failOnChoices)(name, flag)),
   'EVENTS',
-  'also fail if a node crashes after a fault (crash), does not start again (down), or reports a status that breaks a rule (status)',
+  'also fail if a node crashes after a fault (crash), does not start again (down), or reports a second leader in a term, or a lower term (status)',
 );
 export const topology: Flag<string> = withReader(
   asOneOf('topology', topologyNames),

@@ -203,7 +203,7 @@ describe('a run', () => {
     );
     expect(marks.filter(({ mark }) => mark === 'finding')).toEqual([]);
     expect(marks.flatMap((mark) => (mark.mark === 'note' ? [mark.text] : []))).toEqual([
-      'The cluster did not recover in time: no node that reports its status leads term 2. The leader may be n3, which harness does not ask. List every node that can lead in --services, without ":faults".',
+      'The cluster did not recover in time: no node that reports its status leads term 2. The leader may be n3, which gets only faults and is not polled. Give operations to every node that can lead.',
     ]);
   });
 

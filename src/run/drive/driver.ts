@@ -511,7 +511,7 @@ class Driver {
     const { unsettled, possibleLeaders } = state;
     if (possibleLeaders !== undefined) {
       // The store may be healthy, so it is not blamed. After the setup, the operations show whether it serves.
-      const hint = ` The leader may be ${possibleLeaders.join(' or ')}, which harness does not ask. List every node that can lead in --services, without ":faults".`;
+      const hint = ` The leader may be ${possibleLeaders.join(' or ')}, which gets only faults and is not polled. Give operations to every node that can lead.`;
       if (phase === 'quiesce') this.#observe({ kind: 'not-ready', phase, why: state.why, hint });
       return true;
     }

@@ -14,7 +14,7 @@ import type { Fault } from '../../environments/faults.ts';
 import { readAt } from '../../generators/final-reads.ts';
 import type { Call } from '../../protocol/client.ts';
 import { noKey } from '../../core/ids.ts';
-import { exceedsSurvival, whyMayStayDown } from '../judge/refused-starts.ts';
+import { exceedsSurvival, failsOnDown, whyMayStayDown } from '../judge/refused-starts.ts';
 import { findKeptKeys } from '../judge/replicas.ts';
 import type { Test } from '../plan/plan.ts';
 import type { Journal } from '../results/journal.ts';
@@ -157,7 +157,9 @@ export class DurabilityCheck {
   }
 
   #mayStayDown(node: string): boolean {
-    return whyMayStayDown(this.#options.test, this.#faults, node) !== null;
+    const { test } = this.#options;
+    const why = whyMayStayDown(test, this.#faults, node);
+    return why !== null && !failsOnDown(test, why);
   }
 
   #reportStart({ node, exits, state }: ObservationOf<'unstarted'>): string {

@@ -7,11 +7,13 @@ import { type Operation, type Value, effectsOf } from 'knossos-ts';
 import { findFirstIndex } from '../../core/binary-search.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { NodeId } from '../../core/ids.ts';
+import { ofKind } from '../../core/observations.ts';
 import { stoppedNodes } from '../../environments/faults.ts';
 import { largestConnectedGroup } from '../../nemesis/bounds.ts';
 import type { Caveat } from '../../report/caveats.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
+import { observationsIn } from '../results/marks.ts';
 import { type FaultCoverageInput, isUnavailable } from './fault-coverage.ts';
 import { type LoggedFault, withinAnyFault } from './fault-log.ts';
 import { servingNodes } from './recording.ts';
@@ -55,8 +57,10 @@ export function describePass(test: Test, run: Run): Pick<RunReport, 'settings' |
   const crash = run.faults.find(
     ({ begin, effects }) => begin.fault.kind !== 'packets' && effects.some(({ kind }) => kind === 'crashed'),
   );
+  const [observed] = ofKind(observationsIn(run.marks), 'crash-after-disk-error');
+  const evidence = crash?.healed.text ?? (observed && `${observed.node} ${observed.how}`);
   const caveats: readonly Caveat[] =
-    crash === undefined ? coverage : [{ kind: 'crash-after-disk-error', evidence: crash.healed.text }, ...coverage];
+    evidence === undefined ? coverage : [{ kind: 'crash-after-disk-error', evidence }, ...coverage];
   return {
     ...(Object.keys(settings ?? {}).length > 0 && settings && { settings }),
     ...(caveats.length > 0 && { caveats }),

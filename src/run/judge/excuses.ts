@@ -1,13 +1,15 @@
 /** Lists the events that did not count against the system, and turns those that `--fail-on` names into findings. */
+import type { NodeWarning } from '../../core/node-warnings.ts';
 import { describeObservation } from '../../core/observation-text.ts';
 import { ofKind } from '../../core/observations.ts';
 import { formatElapsed } from '../../core/time-format.ts';
 import type { Excuse } from '../../report/excuses.ts';
 import type { FindingReport } from '../../report/run-report.ts';
-import type { RunPlan } from '../plan/plan.ts';
+import type { Test } from '../plan/plan.ts';
 import { type MarkEvent, observationsIn, warningsIn } from '../results/marks.ts';
 import type { LoggedFault } from './fault-log.ts';
 import { firstLine } from './findings.ts';
+import { exceedsSurvival } from './refused-starts.ts';
 
 /** An excuse that `--fail-on` can turn into a finding of the node at the time `at`. */
 type Event = Excuse & Pick<FindingReport, 'node' | 'at'>;
@@ -17,36 +19,39 @@ interface Run {
   readonly faults: readonly LoggedFault[];
 }
 
-/** Returns the crashes that a fault or a restart policy has excused, and the warnings. */
-function listEvents({ marks, faults }: Run): readonly Event[] {
-  const afterFaults = faults.flatMap(({ effects, healed, active }) =>
-    effects.flatMap((effect): readonly Event[] =>
-      effect.kind === 'crashed' ? [{ kind: 'crash', node: effect.node, at: active.to, text: `${healed.text}.` }] : [],
-    ),
+/** Returns the crashes that a fault or a restart policy has excused. An exit with the code 0 is no crash. */
+const listCrashes = (marks: readonly MarkEvent[]): readonly Event[] =>
+  marks.flatMap((mark) =>
+    observationsIn([mark]).flatMap((one): readonly Event[] => {
+      if (one.kind === 'crash-after-disk-error')
+        return [{ kind: 'crash', node: one.node, at: one.at, text: describeObservation(one) }];
+      if ((one.kind !== 'exit-after-message' && one.kind !== 'policy-restarts') || one.isClean === true) return [];
+      return [{ kind: 'crash', node: 'node' in one ? one.node : '', at: mark.at, text: describeObservation(one) }];
+    }),
   );
-  const restarts = marks.flatMap((event) =>
-    ofKind(observationsIn([event]), 'policy-restarts').map((one): Event => ({
-      kind: 'crash',
-      node: '',
-      at: event.at,
-      text: describeObservation(one),
-    })),
-  );
-  const warnings = warningsIn(marks).map(({ kind: rule, isFromStatus, nodes, at, text }): Event => {
-    const event = { node: nodes.at(-1) ?? '', at, text };
-    if (rule === 'exit-after-stall') return { kind: 'crash', ...event };
-    return { kind: isFromStatus === true ? 'status' : 'warning', rule, ...event };
-  });
-  return [...afterFaults, ...warnings, ...restarts];
+
+function toEvent(test: Test, { faults }: Run, { kind: rule, isFromStatus, nodes, at, text }: NodeWarning): Event {
+  const event = { node: nodes.at(-1) ?? '', at, text };
+  if (rule === 'exit-after-stall') return { kind: 'crash', ...event };
+  if (isFromStatus !== true) return { kind: 'warning', rule, ...event };
+  // A store that need not keep its data through a crash need not keep its term either.
+  const earlier = faults.filter(({ begunAt }) => begunAt <= at).map(({ begin }) => begin.fault);
+  return test.system.kind === 'store' && exceedsSurvival(test, earlier)
+    ? { kind: 'untolerated-fault', ...event }
+    : { kind: 'status', rule, ...event };
 }
 
-const isFailedOn = ({ failOn = [] }: Pick<RunPlan, 'failOn'>, { kind }: Excuse): boolean =>
-  failOn.some((one) => one === kind);
+const listEvents = (test: Test, run: Run): readonly Event[] => [
+  ...listCrashes(run.marks),
+  ...warningsIn(run.marks).map((warning) => toEvent(test, run, warning)),
+];
+
+const isFailedOn = ({ plan }: Test, { kind }: Excuse): boolean => plan.failOn?.some((one) => one === kind) === true;
 
 /** Returns the findings that `--fail-on crash` and `--fail-on status` add. refused-starts.ts handles `down`. */
-export const failOnEvents = (plan: Pick<RunPlan, 'failOn'>, run: Run): readonly FindingReport[] =>
-  listEvents(run)
-    .filter((event) => isFailedOn(plan, event))
+export const failOnEvents = (test: Test, run: Run): readonly FindingReport[] =>
+  (test.plan.failOn === undefined ? [] : listEvents(test, run))
+    .filter((event) => isFailedOn(test, event))
     .map(({ kind, node, at, text }) => ({ kind: kind === 'crash' ? 'exit' : kind, node, at, text }));
 
 export interface ExcusedFindings {
@@ -59,7 +64,7 @@ export interface ExcusedFindings {
 }
 
 /** Returns the first excuse of each kind and rule. */
-export function listExcuses(plan: Pick<RunPlan, 'failOn'>, run: Run, excused: ExcusedFindings): readonly Excuse[] {
+export function listExcuses(test: Test, run: Run, excused: ExcusedFindings): readonly Excuse[] {
   const observations = observationsIn(run.marks);
   const all: readonly Excuse[] = [
     ...excused.down.map(({ text }) => ({ kind: 'down', text }) as const),
@@ -67,7 +72,7 @@ export function listExcuses(plan: Pick<RunPlan, 'failOn'>, run: Run, excused: Ex
       kind,
       text: `The other nodes did not serve within ${formatElapsed(waited)} after the leader ${leader} was cut off.`,
     })),
-    ...listEvents(run).filter((event) => !isFailedOn(plan, event)),
+    ...listEvents(test, run).filter((event) => !isFailedOn(test, event)),
     ...(excused.hasUnjudgedDifference ? ofKind(observations, 'differing-replicas') : []).map((one) => ({
       kind: one.kind,
       text: describeObservation(one),

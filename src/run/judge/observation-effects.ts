@@ -67,6 +67,7 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'silent-node': 'evidence',
   'differing-replicas': 'evidence',
   'finished-tour': 'evidence',
+  'crash-after-disk-error': 'evidence',
   'assertion-after-stall': 'evidence',
 };
 

@@ -254,7 +254,7 @@ const findingVerbs: ReadonlyMap<string, string> = new Map([
   ['unreadable', 'left acknowledged data unreadable'],
   ['unsettled', 'did not stabilize'],
   ['availability', 'missed the availability target'],
-  ['status', 'reported a status that breaks a rule of its protocol'],
+  ['status', 'reported inconsistent terms or leaders'],
   ['divergence', 'ended with diverged replicas'],
 ]);
 

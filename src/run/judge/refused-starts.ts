@@ -46,6 +46,10 @@ export function whyMayStayDown(test: Test, faults: readonly Fault[], node: strin
   return exceedsSurvival(test, own) ? `loss-after-${event}` : null;
 }
 
+/** Whether `--fail-on down` overrides the reason. As in a sweep, it leaves out a node that has never started. */
+export const failsOnDown = ({ plan }: Test, why: DownReason): boolean =>
+  plan.failOn?.includes('down') === true && why !== 'first-start';
+
 export function excuseRefusedStarts(
   test: Test,
   { faults, operations }: Pick<FaultCoverageInput, 'faults' | 'operations'>,
@@ -89,9 +93,7 @@ export function excuseRefusedStarts(
     node !== '' && (why !== 'newer-format' || findUpgrade(faults, node) === undefined);
   const excuses = recorded.map((finding) => {
     const why = findExcuse(finding);
-    // As in a sweep, a node that has never started has no data to lose, so --fail-on down leaves it out.
-    const isFailedOn = test.plan.failOn?.includes('down') === true && why !== 'first-start';
-    return why !== null && isFailedOn && staysDown(finding, why) ? null : why;
+    return why !== null && failsOnDown(test, why) && staysDown(finding, why) ? null : why;
   });
   const excused = excuses.flatMap((why, index) => (why === null ? [] : { ...(recorded[index] as FindingReport), why }));
   const notes = excused.map(

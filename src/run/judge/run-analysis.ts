@@ -302,7 +302,7 @@ function reportLimits(
   run: InjectedRun & Pick<Ending, 'finalFrom'>,
   excused: ExcusedFindings,
 ): Pick<RunReport, 'excuses' | 'checks'> {
-  const excuses = listExcuses(test.plan, run, excused);
+  const excuses = listExcuses(test, run, excused);
   const finalReads = { ...run, clients: test.plan, servers: servingNodes(test), corrupted: run.damaged };
   const checks = accountForChecks(finalReads, observationsIn(run.marks));
   return { ...(excuses.length > 0 && { excuses }), ...(checks.length > 0 && { checks }) };
@@ -462,5 +462,5 @@ function extractFindings(
   const functions = test.workload.functions(test.plan.workloadOptions);
   const { findings, excused } = excuseFindings(recorded, claimsOf(test), functions, conditions);
   const starts = excuseRefusedStarts(test, { ...conditions, operations }, findings);
-  return { excused, ...starts, findings: [...starts.findings, ...failOnEvents(test.plan, { ...conditions, marks })] };
+  return { excused, ...starts, findings: [...starts.findings, ...failOnEvents(test, { ...conditions, marks })] };
 }

@@ -8,6 +8,8 @@
  */
 import { formatElapsed } from '../../../core/time-format.ts';
 import type { NodeId } from '../../../core/ids.ts';
+import type { Observation } from '../../../core/observations.ts';
+import { redact } from '../../../core/secrets.ts';
 import { type Cancel, type Duration, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
 import { describePowerLosses, listDataLosses } from './power-loss.ts';
 import { type TimedCall, syncTime } from './server-disk.ts';
@@ -21,6 +23,7 @@ import {
   endedEarly,
   getNode,
 } from '../parts.ts';
+import { classifyReaction } from './server-end.ts';
 
 type DiskFault = Extract<Fault, { kind: 'disk' }>;
 
@@ -29,6 +32,8 @@ const restartDelay = seconds(1);
 const errorNames = { write: 'ENOSPC', sync: 'EIO' } as const;
 
 export class ServerDiskFaults implements FaultHandler<DiskFault> {
+  /** The first crash of each node after a disk error. A deliberate exit is no crash. */
+  readonly crashes: Map<NodeId, Observation> = new Map();
   readonly #parts: SimulatedParts;
   readonly #disks: NodeDisks;
   readonly #nodes: NodeFaults;
@@ -75,9 +80,17 @@ export class ServerDiskFaults implements FaultHandler<DiskFault> {
   }
 
   /** Must be called when a server has exited. If a fault explains the exit, schedules a restart and returns true. */
-  excuseExit(node: NodeId): boolean {
+  excuseExit(node: NodeId, message: string): boolean {
     const id = this.#causes.get(node);
     if (id === undefined || !this.#disks.disk(node).hasFailed) return false;
+    const { kind, text: how } = classifyReaction(message);
+    if (kind === 'crashed' && !this.crashes.has(node))
+      this.crashes.set(node, {
+        kind: 'crash-after-disk-error',
+        node,
+        at: this.#parts.timeline.now(),
+        how: redact(how),
+      });
     this.#nodes.keepDown(id, node);
     this.#parts.timeline.after(restartDelay, () => this.#nodes.release(id, [node], () => {}));
     return true;

@@ -225,8 +225,9 @@ export class StoreClients {
     const { client, attempt } = outcome;
     const entry = this.#receivers.get(client);
     if (entry === undefined) return;
-    // A member id only serves reports. Leave it out, so that adding one to `status` keeps the traces of stored runs.
-    this.#options.timeline.trace(client, outcome.kind, JSON.stringify(outcome).replace(/,"memberId":"[^"]*"/, ''));
+    // Leave out the fields that were added to the status later, so that the traces of stored runs stay the same.
+    const text = JSON.stringify(outcome).replace(/,"memberId":"[^"]*"|,"unasked":true/, '');
+    this.#options.timeline.trace(client, outcome.kind, text);
     if (outcome.kind === 'undeliverable') return entry.receiver.undeliverable(attempt, outcome.when, outcome.why);
     const from = (outcome.body['answered_by'] as string | undefined) ?? entry.node;
     this.#observe(client, from, client, withField(outcome.body, { in_reply_to: attempt }));

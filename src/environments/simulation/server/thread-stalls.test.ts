@@ -273,7 +273,7 @@ describe('the exit of a node', () => {
               "n1",
             ],
             "term": 0,
-            "text": "n1 exited with code 1 after one of its threads had stalled. Check its log: an exit by a watchdog is expected, but any other is a bug.",
+            "text": "n1 exited with code 1 after one of its threads had stalled. Check its log: unless a watchdog caused the exit, it is a bug.",
           },
         ],
       ]
@@ -327,12 +327,12 @@ describe('the exit of a node', () => {
     [
       'Go',
       'panic: tocommit(12) is out of range [lastIndex(9)]\n\ngoroutine 7 [running]:\nmain.commitTo()\n\t/src/log.go:204 +0x1a',
-      'is out of range',
+      'panic: tocommit(12) is out of range [lastIndex(9)]',
     ],
     [
       'Rust',
       "thread 'raft' panicked at src/log.rs:31:9:\nthe log has a hole\nnote: run with `RUST_BACKTRACE=1` environment variable to display a backtrace",
-      "thread 'raft' panicked at",
+      'the log has a hole',
     ],
     [
       'Java',

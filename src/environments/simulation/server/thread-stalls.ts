@@ -175,7 +175,7 @@ export class ThreadStalls {
     }
     if (stall !== undefined) stall.exit ??= text;
     this.#releasedAt.delete(node);
-    const advice = 'Check its log: an exit by a watchdog is expected, but any other is a bug.';
+    const advice = 'Check its log: unless a watchdog caused the exit, it is a bug.';
     const warning = `${node} ${text} after one of its threads had stalled. ${advice}`;
     if (!this.warnings.has(node))
       this.warnings.set(node, { kind: 'exit-after-stall', at, nodes: [node], term: 0, text: warning });
@@ -187,13 +187,18 @@ export class ThreadStalls {
   }
 }
 
-/** Returns the longest part of a line that has no digits, because times and addresses differ between runs. */
-const findStablePart = (line: string): string =>
-  line
-    .split(/\S*\d\S*/)
-    .reduce((longest, part) => (part.length > longest.length ? part : longest))
-    .trim()
-    .slice(0, maxQuotedLength);
+/** A shorter text for `intendedExits` would match unrelated panics too. */
+const minStableLength = 16;
+
+/**
+ * Returns the longest part of a panic's message that has no digits, because times and addresses differ between runs.
+ * Returns the whole line if that part is too short.
+ */
+function findStablePart(line: string): string {
+  const parts = line.replace(/^thread '.*?' panicked at|^panic:/, '').split(/\S*\d\S*/);
+  const longest = parts.reduce((one, other) => (other.length > one.length ? other : one)).trim();
+  return (longest.length < minStableLength ? line : longest).slice(0, maxQuotedLength);
+}
 
 const isAt = ({ nodes, thread }: ThreadStall, node: NodeId, site: string): boolean =>
   nodes.includes(node) && identifyStallSite(thread) === site;

@@ -246,7 +246,7 @@ const findingNames: ReadonlyMap<string, string> = new Map([
   ['divergence', divergedReplicas],
   ['unsettled', 'no stabilization'],
   ['no-restart', 'no restart'],
-  ['status', 'broken rule'],
+  ['status', 'inconsistent status'],
   ['unreadable', 'unreadable data'],
 ]);
 
