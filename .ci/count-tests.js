@@ -8,6 +8,12 @@ const { COUNTS, MAY_LACK, MIN_PASSED = '1' } = process.env;
 const acceptedReasons = new RegExp(['shared/data', MAY_LACK].filter(Boolean).join('|'));
 
 export default class CountTests {
+  /** Vitest prints errors only at its end, so they would be lost if a long run were stopped. */
+  onTestCaseResult(test) {
+    for (const { message, diff = '' } of test.result().errors ?? [])
+      console.log(`${test.fullName}: ${message}\n${diff}`.slice(0, 4000));
+  }
+
   onTestRunEnd(modules, unhandledErrors) {
     let passed = 0;
     const failures = unhandledErrors.map(({ message }) => `unhandled error: ${message}`);

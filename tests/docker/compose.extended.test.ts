@@ -393,9 +393,8 @@ describe('a store with build and no command', () => {
   };
 
   test('keeps its data although each restart needs a new container', async () => {
-    expect(await run("data: ['/var/lib/kv'],", '--nemesis kill:n1 --time-limit 15 --nemesis-interval 2')).toMatchObject(
-      { code: 0 },
-    );
+    const { code, out } = await run("data: ['/var/lib/kv'],", '--nemesis kill:n1 --time-limit 15 --nemesis-interval 2');
+    expect([code, out]).toEqual([0, expect.stringContaining('✓')]);
   });
 
   test('is asked for its data folder instead of losing it', async () => {
