@@ -158,8 +158,8 @@ const withLimits = (outcome: RunOutcome, totals: SeedTotals): RunOutcome =>
 /** Lists what the seeds have excused, and how many of their tours were complete. */
 function describeLimits({ count, excuses = [], tours }: SeedTotals): readonly string[] {
   const lines = excuses.map(
-    ({ excuse, ...count }) =>
-      `${countSeeds(count, `had ${nameExcuse(excuse)}`)}: ${asSentence(excuse.text)} ${adviseOnExcuse(excuse)}`,
+    ({ excuse, ...seeds }) =>
+      `${countSeeds(seeds, `had ${nameExcuse(excuse)}`)}: ${asSentence(excuse.text)} ${adviseOnExcuse(excuse)}`,
   );
   if (tours === undefined) return lines;
   const { started, complete, abandoned } = tours;
