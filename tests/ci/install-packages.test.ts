@@ -1,5 +1,5 @@
 /** Runs .ci/install-packages with an empty /usr/sbin of its own, and with stand-ins for apt-get and dpkg-query. */
-import { lstatSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, lstatSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -25,11 +25,13 @@ async function run(commands: string): Promise<string[]> {
   mkdirSync(join(folder, 'bin'));
   writeFileSync(join(folder, 'bin/apt-get'), aptGet, { mode: 0o755 });
   writeFileSync(join(folder, 'bin/dpkg-query'), dpkgQuery, { mode: 0o755 });
+  // In the new user namespace, root cannot enter another user's private folder, which may hold the checkout.
+  copyFileSync(script, join(folder, 'install-packages'));
   const whole = `exec 2>&1; mount -t tmpfs none /usr/sbin && cd /usr/sbin || exit
     ${commands}
     echo "exit $?"
     for file in $(ls); do echo "$file $(stat -c %A "$file") $(readlink "$file" || cat "$file")"; done`;
-  const env = { PATH: `${folder}/bin:${process.env['PATH']}`, INSTALL: script };
+  const env = { PATH: `${folder}/bin:${process.env['PATH']}`, INSTALL: join(folder, 'install-packages') };
   const { stdout } = await execa('unshare', ['--map-root-user', '--mount', 'sh', '-c', whole], { env });
   return stdout.split('\n').filter((line) => line !== 'Killed');
 }
