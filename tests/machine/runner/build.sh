@@ -63,6 +63,8 @@ for version in 20 22 24 26; do
   [ -e "$root$tools/node/$version" ] ||
     micromamba create --quiet --yes --always-copy --prefix "$root$tools/node/$version" --override-channels --channel conda-forge "nodejs=$version"
 done
+# The official builds of Node lack this program, and conda-forge's works only in the folder in which it was installed.
+rm -f "$root$tools"/node/*/bin/openssl
 inside configure
 # The package sources may have certificates that only the host trusts.
 cp "${NODE_EXTRA_CA_CERTS:-/etc/ssl/certs/ca-certificates.crt}" "$root/etc/ssl/host.crt"
