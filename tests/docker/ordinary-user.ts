@@ -1,10 +1,11 @@
 /** Simulates a Compose project as root and as an ordinary user, so that a test can compare the two runs. */
-import { cpSync, mkdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { cpSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { execa, execaSync } from 'execa';
 import { requireEngine } from '../../src/environments/docker/engine.ts';
 import { findProgram } from '../../src/environments/docker/images/host-programs.ts';
 import { buildSupervisor } from '../../src/environments/supervisor/supervisor-build.ts';
+import { prepareNodeMount } from '../integration/mounted-node.ts';
 import { type StoreRun, replaceText, simulate } from '../integration/simulated-stores.ts';
 import { type CommandResult, TempProject } from '../integration/temp-project.ts';
 import { composeFlags, decidedFields } from './compose-example.ts';
@@ -21,17 +22,14 @@ class OrdinaryProject extends TempProject {
   override async harness(...words: readonly string[]): Promise<CommandResult> {
     const { endpoint } = (await requireEngine()).location;
     // The checkout and the programs may be in root's home folder. They are mounted in a new mount namespace.
-    // Some builds of Node load their libraries from beside their program, so Node's whole installation is mounted.
-    const installation = dirname(dirname(process.execPath));
-    const tools = { harness: checkout, installation, 'docker-compose': await findProgram('docker-compose') };
+    const tools = { harness: checkout, 'docker-compose': await findProgram('docker-compose') };
     const mounts = Object.entries(tools).flatMap(([name, source]) => {
       if (source === null) return [];
-      if (statSync(source).isDirectory()) mkdirSync(this.path('.tools', name), { recursive: true });
+      if (source === checkout) mkdirSync(this.path('.tools', name), { recursive: true });
       else writeFileSync(this.path('.tools', name), '');
       return `mount --bind '${source}' .tools/${name};`;
     });
-    rmSync(this.path('.tools/node'), { force: true });
-    symlinkSync(join('installation', relative(installation, process.execPath)), this.path('.tools/node'));
+    mounts.push(prepareNodeMount(this));
     // A copy of root's supervisor saves compiling it again.
     const supervisor = buildSupervisor();
     cpSync(supervisor, this.path('.tmp', `harness-cache-${uid}`, basename(supervisor)));
