@@ -1,10 +1,11 @@
 /** End-to-end tests of real servers in simulation. Needs etcd, Python, a C compiler and user namespaces. */
 import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeEach, expect, it } from 'vitest';
 import { whyNoServers } from '../../src/environments/supervisor/testing/facilities.ts';
 import { confirmedFaults, doctor, expectRepeats, projectWith, replaceText, simulate } from './simulated-stores.ts';
-import { program } from './temp-project.ts';
+import { TempProject, program } from './temp-project.ts';
 
 beforeEach(({ skip }) => skip(whyNoServers !== null, whyNoServers ?? ''));
 
@@ -76,11 +77,15 @@ it('doctor names the behavior that the simulation does not support', async () =>
 });
 
 it('doctor names the setting if user namespaces are forbidden', async () => {
-  // The limit applies only within the new namespace.
-  const script = 'echo 0 >/proc/sys/user/max_user_namespaces && exec "$@"';
-  const command = [process.execPath, program, 'doctor', '--env', 'sim', '--json'];
-  const { stdout } = await execa('unshare', ['--user', '--map-root-user', 'sh', '-c', script, 'sh', ...command], {
-    env: { HARNESS_CONTROL_CONTAINER: 'never' },
+  using mountPoint = new TempProject();
+  // The limit applies only within the new namespace. There, root cannot enter another user's private folder, which may
+  // hold the checkout, so the checkout is mounted elsewhere.
+  const script = `echo 0 >/proc/sys/user/max_user_namespaces
+    mount --no-canonicalize --rbind . "$0" && cd "$0" && exec "$@"`;
+  const command = [mountPoint.folder, process.execPath, 'bin/harness', 'doctor', '--env', 'sim', '--json'];
+  const { stdout } = await execa('unshare', ['--user', '--map-root-user', '--mount', 'sh', '-ec', script, ...command], {
+    cwd: join(program, '../..'),
+    env: { HARNESS_CONTROL_CONTAINER: 'never', HARNESS_BUILT: `${mountPoint.folder}/` },
   });
   expect(stdout).toMatch(/Stores cannot be simulated .* it needs user namespaces.*sysctl user\.max_user_namespaces/);
 });
