@@ -252,11 +252,11 @@ function* checkFaultRows(facts: Facts): Found {
 /** A fault that hit only some groups is not charged with the lost writes or the new leaders of the others. */
 function* checkFaultGroups(facts: Facts): Found {
   const [{ report }, groups] = [facts, divideByGroup(facts)];
-  for (const { id, nodes, impact } of report.faults) {
-    const hit = nodes.flatMap((node) => groupsOf(facts, node));
-    if (!impact || hit.length === 0 || nodes.some((node) => groupsOf(facts, node).length === 0)) continue;
+  for (const { id, nodes, impact, begunAt } of report.faults) {
+    const hit = nodes.flatMap((node) => groupsOf(facts, node, begunAt));
+    if (!impact || hit.length === 0 || nodes.some((node) => groupsOf(facts, node, begunAt).length === 0)) continue;
     for (const leader of impact.newLeaders ?? [])
-      if (!groupsOf(facts, leader).some((group) => hit.includes(group)))
+      if (!groupsOf(facts, leader, begunAt).some((group) => hit.includes(group)))
         yield `fault ${id} is credited with the leader ${leader} of another group`;
     if (!hit.every((group) => groups.has(group))) continue;
     if (!isDeepStrictEqual(new Set(impact.groups), new Set(hit)))
@@ -320,7 +320,9 @@ function leavesMajority(nodes: readonly string[], faults: Facts['faults']): bool
 
 /** An outage has a majority only if the faults left one, and loses it only to faults that could take it away. */
 function* checkMajority(facts: Facts, name: string, { from, group, majority, majorityLoss: loss }: Outage): Found {
-  const nodes = facts.report.plan.nodes.filter((node) => group === undefined || groupsOf(facts, node).includes(group));
+  const nodes = facts.report.plan.nodes.filter(
+    (node) => group === undefined || groupsOf(facts, node, from).includes(group),
+  );
   const active = listFaultRows(facts.report).filter((row) => (row.endedAt ?? Infinity) > from);
   const certain = facts.faults.filter(
     ({ id, confirmedAt, healingAt }) => confirmedAt <= from && from < healingAt && active.some((row) => row.id === id),

@@ -117,24 +117,21 @@ function listFaults(marks: readonly MarkEvent[]): readonly RecordedFault[] {
   });
 }
 
-/** Returns the groups that a node has ever reported. */
-export const groupsOf = ({ marks }: Facts, node: string | undefined): readonly string[] => [
-  ...new Set(
-    marks.flatMap(({ mark }) =>
-      mark.mark === 'groups' && mark.node === node ? mark.groups.map(({ name }) => name) : [],
-    ),
-  ),
-];
+/** Returns the groups that a node had last named by the time `at`. It may name another for a moment while it restarts. */
+export const groupsOf = ({ marks }: Facts, node: string | undefined, at: number): readonly string[] =>
+  marks
+    .flatMap(({ at: time, mark }) => (mark.mark === 'groups' && mark.node === node && time <= at ? [mark.groups] : []))
+    .findLast(({ length }) => length > 0)
+    ?.map(({ name }) => name) ?? [];
 
 /**
  * Returns the facts of each group, which have only the calls on the keys that its nodes served. The result is empty if a
  * key does not belong to exactly one group, or if only one group served calls.
  */
 export function divideByGroup(facts: Facts): ReadonlyMap<string, Facts> {
-  const groupsByNode = new Map(facts.report.plan.nodes.map((node) => [node, groupsOf(facts, node)]));
   const owners = new Map<string, string>();
-  for (const { key, node = '' } of facts.successes) {
-    const [[group, ...others], id] = [groupsByNode.get(node) ?? [], JSON.stringify(key)];
+  for (const { key, node, to } of facts.successes) {
+    const [[group, ...others], id] = [groupsOf(facts, node, to), JSON.stringify(key)];
     if (group === undefined || others.length > 0 || (owners.get(id) ?? group) !== group) return new Map();
     owners.set(id, group);
   }
