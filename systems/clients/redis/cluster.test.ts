@@ -25,3 +25,8 @@ test("shards are numbered by their slots, and their term is the primary's epoch"
 test('a primary without slots is in no shard', () => {
   expect(parseStatus(viewOf('e'))).toEqual([]);
 });
+
+test('a node names no shard while it knows no owner of lower slots, because it would miscount', () => {
+  expect(parseStatus(viewOf('c').replace(' 0-5460', ''))).toEqual([]);
+  expect(parseStatus(viewOf('c').replace(' 0-5460', ' 0 1-5460 [7->-b]'))).toMatchObject({ group: 'shard3' });
+});
