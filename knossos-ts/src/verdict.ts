@@ -22,8 +22,8 @@ export interface KeyVerdict {
   readonly operations: number;
   readonly verdict: Verdict;
   /**
-   * Set by the check of a file if no operation on the key succeeded. The verdict is then true whatever the store did, so
-   * the summary does not count the key as passed.
+   * Set if no operation on the key succeeded. The verdict is then true whatever the store did, so the summary does not
+   * count the key as passed.
    */
   readonly untested?: true;
   /** The engine that decided the key, or was running when the check gave up. Absent if no engine had started. */

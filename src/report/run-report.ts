@@ -322,7 +322,13 @@ export interface ModelReport {
   readonly valid: true | false | 'unknown';
   /** A short human-readable summary of the verdict. */
   readonly summary: string;
-  readonly keys: { readonly proven: number; readonly violated: number; readonly undecided: number };
+  /** The numbers of keys by result. `untested` counts those on which no operation succeeded, if there are any. */
+  readonly keys: {
+    readonly proven: number;
+    readonly violated: number;
+    readonly undecided: number;
+    readonly untested?: number;
+  };
   /** Why each undecided key is undecided. Missing if there is none, and in older reports. */
   readonly undecidedKeys?: readonly UndecidedKey[];
   /** Up to ten counterexamples, sorted by the time of the violation. */

@@ -68,7 +68,7 @@ export class StreamCheck {
   /** Checks the history after its last event was added. The time budget counts from this call. */
   async judge(options: CheckOptions): Promise<Analysis> {
     const started = this.#finish();
-    return this.#markUntested(await runEngines(this.#router, options, toLimits(options, started), started));
+    return runEngines(this.#router, options, toLimits(options, started), started);
   }
 
   /** Like `judge`, but returns undefined if the verdict needs more than `maxObjects` operation objects. */
@@ -78,22 +78,12 @@ export class StreamCheck {
     if (router.reading.columns.size > maxObjects && router.needsOperations) return undefined;
     const limits = toLimits(options, started);
     const remaining = await runStructuralEngines(router, options, limits, maxObjects);
-    if (remaining.operations <= maxObjects)
-      return this.#markUntested(await runSearch(router, remaining, options, limits, started));
+    if (remaining.operations <= maxObjects) return runSearch(router, remaining, options, limits, started);
     // Skip the search. Still return a violation that was already found, because a second check of the history might run
     // out of time.
     findRemaining(router, 'memory');
     const analysis = analyze(router, limits, started);
-    return analysis.verdict.valid === false ? this.#markUntested(analysis) : undefined;
-  }
-
-  #markUntested(analysis: Analysis): Analysis {
-    const keys = analysis.keys.map((one, number): KeyVerdict => {
-      const history = this.#router.keys[number] as KeyHistory;
-      for (let at = 0; at < history.size; at++) if (history.slice(at, at + 1)[0]?.type === 'ok') return one;
-      return { ...one, untested: true };
-    });
-    return keys.some(({ untested }) => untested) ? buildAnalysis(keys, analysis.tied, analysis.milliseconds) : analysis;
+    return analysis.verdict.valid === false ? analysis : undefined;
   }
 
   #finish(): number {
@@ -275,11 +265,17 @@ function analyze({ keys, decisions, reading, dataType, initial }: Router, limits
     const decided = {
       verdict: why === undefined ? annotate(verdict, { dataType, initial }, history, isLate) : unknown('error', why),
       ...(engine === undefined ? {} : { engine }),
+      ...(verdict.valid === true && !hasSuccess(history) && { untested: true as const }),
     };
     return { key: history.key, operations: history.size, ...decided };
   });
   const keysJudged = reading.columns.hasRealTime ? all : all.map(withoutRealTime);
   return buildAnalysis(keysJudged, reading.columns.tied, clock() - started);
+}
+
+function hasSuccess(history: KeyHistory): boolean {
+  for (let at = 0; at < history.size; at++) if (history.slice(at, at + 1)[0]?.type === 'ok') return true;
+  return false;
 }
 
 /**

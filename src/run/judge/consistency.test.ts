@@ -130,3 +130,16 @@ test('every undecided key comes with its reason', async () => {
     }
   `);
 });
+
+test('a key on which nothing succeeded does not count as linearizable', async () => {
+  const [invoke, ok] = history('0 w 1') as [HistoryEvent, HistoryEvent];
+  const failed = [
+    { ...invoke, index: 2, time: 2, key: 'y' },
+    { ...ok, index: 3, time: 3, key: 'y', type: 'info' as const },
+  ];
+  const results = await checkModels(['linearizable'], workload, [invoke, ok, ...failed], limits);
+  expect(results.get('linearizable')).toMatchObject({
+    summary: '1 of 2 keys is linearizable; nothing succeeded on the other',
+    keys: { proven: 1, untested: 1 },
+  });
+});

@@ -145,7 +145,13 @@ function toLinearizabilityResult({ verdict, keys, summary }: Analysis): ModelRes
   const counterexamples = keys
     .flatMap((key) => (key.verdict.valid === false ? [key.verdict.counterexample] : []))
     .toSorted((one, other) => impossibleAt(one) - impossibleAt(other));
-  const counts = { proven: count(true), violated: count(false), undecided: count('unknown') };
+  const untested = keys.filter((key) => key.untested === true && key.verdict.valid === true).length;
+  const counts = {
+    proven: count(true) - untested,
+    violated: count(false),
+    undecided: count('unknown'),
+    ...(untested > 0 && { untested }),
+  };
   const fallback = verdict.valid === 'unknown' && keys.length === 0 ? `${summary}: ${verdict.detail}` : summary;
   const result = { valid: verdict.valid, summary: describeKeys(counts) ?? fallback, keys: counts, counterexamples };
   const undecidedKeys = keys.flatMap(({ key, verdict: one }): UndecidedKey[] =>
@@ -180,9 +186,11 @@ function explainUndecidedKeys(keys: readonly UndecidedKey[]): string {
  * Summarizes the results per key. Returns null if there is only one key, or if some keys are undecided; the checker's
  * own summary then names those keys.
  */
-function describeKeys({ proven, violated, undecided: open }: ModelReport['keys']): string | null {
-  const total = proven + violated;
+function describeKeys({ proven, violated, undecided: open, untested = 0 }: ModelReport['keys']): string | null {
+  const total = proven + violated + untested;
   if (total < 2 || open > 0) return null;
+  if (violated === 0 && untested > 0)
+    return `${formatCount(proven)} of ${formatCount(total)} keys ${proven === 1 ? 'is' : 'are'} linearizable; nothing succeeded on the ${untested === 1 ? 'other' : 'others'}`;
   if (violated === 0) return `all ${formatCount(total)} keys are linearizable`;
   return `${formatCount(violated)} of ${formatCount(total)} keys ${violated === 1 ? 'is' : 'are'} not linearizable`;
 }
