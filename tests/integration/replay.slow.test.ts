@@ -106,3 +106,19 @@ it('a replay of the latest run is compared with that run, not with itself', asyn
   writeFileSync(results, JSON.stringify({ ...report, trace: { ...report.trace, hash: 'other' } }));
   expect((await project.inProcess('replay')).out).toMatch(/the same number of events \(.+\), but DIFFERENT contents/);
 });
+
+it('a failed seed that now draws another run is inconclusive, also when it is analyzed or replayed again', async () => {
+  using project = new TempProject();
+  await project.inProcess('test', ...`${short} --seed 1`.split(' '));
+  const report = JSON.parse(readFileSync(project.path('store/latest/results.json'), 'utf8')) as RunReport;
+  const replayAs = (exitCode: number, hash: string | undefined) => {
+    const saved = { ...report, outcome: { ...report.outcome, exitCode }, trace: { ...report.trace, hash } };
+    writeFileSync(project.path('store/latest/results.json'), JSON.stringify(saved));
+    return project.inProcess('replay');
+  };
+  expect((await replayAs(0, 'other')).code).toBe(0);
+  // With the same steps, the earlier verdict was wrong.
+  expect((await replayAs(1, report.trace?.hash)).code).toBe(0);
+  expect(await replayAs(1, 'other')).toMatchObject({ code: 2, out: expect.stringContaining('drew another run') });
+  expect([(await project.inProcess('analyze')).code, (await project.inProcess('replay')).code]).toEqual([2, 2]);
+});

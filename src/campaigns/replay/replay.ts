@@ -3,7 +3,7 @@ import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { failoverItem } from '../../run/judge/script-coverage.ts';
-import { type RunPlan, type Test, scriptIn } from '../../run/plan/plan.ts';
+import { type RunPlan, type Test, hasFixedFaults, scriptIn } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';
 import { hasFailedBefore } from '../../run/script/recorded-failure.ts';
@@ -71,10 +71,11 @@ export async function replay(
  * options that the bug had set.
  */
 function planReplay(saved: SavedRun, bug: string | undefined): RunPlan {
-  const { plan } = saved;
-  if (bug === 'none' && plan.bug !== null) return { ...plan, bug: null, shrunk: undefined };
+  const { plan, report } = saved;
+  if (bug === 'none' && plan.bug !== null) return { ...plan, bug: null, shrunk: undefined, failedTrace: undefined };
   if (bug !== undefined && bug !== 'none' && bug !== plan.bug)
     throw new UsageError(`A replay can only turn the planted bug off, with --bug none; got "${bug}".`);
+  if (report?.outcome.exitCode === 1 && !hasFixedFaults(plan)) return { ...plan, failedTrace: report.trace?.hash };
   return plan.shrunk === undefined ? plan : { ...plan, shrunk: { ...plan.shrunk, from: findOriginal(saved) } };
 }
 

@@ -21,7 +21,7 @@ import {
   namedTargets,
   servingNodes,
 } from './recording.ts';
-import { checkFixCoverage, checkScriptCoverage } from './script-coverage.ts';
+import { checkFixCoverage, checkScriptCoverage, checkSeedRepeated } from './script-coverage.ts';
 import { findTiming } from './timing-report.ts';
 
 export function findCoverage(
@@ -43,10 +43,11 @@ export function findCoverage(
   if (endedAtStall(plan, findings)) return [];
   const outOfMemory = findMemoryStop(marks);
   if (outOfMemory !== undefined) return [{ name: memoryItem, met: false, text: outOfMemory }];
+  const hasFailed = findings.length > 0 || models.some(({ judged, valid }) => judged && valid === false);
+  const mayPass = ended && !interrupted && !hasFailed;
   if (plan.pattern.kind === 'script') {
     const { script } = plan.pattern;
-    const hasFailed = findings.length > 0 || models.some(({ judged, valid }) => judged && valid === false);
-    const fix = hasFailed || !ended || interrupted ? [] : checkFixCoverage(script, plan, end.hadFailover);
+    const fix = mayPass ? checkFixCoverage(script, plan, end.hadFailover) : [];
     return [...checkScriptCoverage(script, operations, faults, end, events), ...fix];
   }
   const common = checkCoverage({
@@ -78,5 +79,11 @@ export function findCoverage(
   const recovery = deadlinesOf(findTiming(test, marks)).outage;
   const calls = { events, operations, groups: new GroupHistory(marks).divide(operations) };
   const outages = main === null ? [] : [checkOutages({ ...calls, faults, main, keepsMajority, recovery })];
-  return [...common, ...outages, ...checkByzantineCoverage(byzantineNodes(test), findCounters(marks)?.counters)];
+  const repeated = mayPass ? checkSeedRepeated(plan, end.trace?.hash) : [];
+  return [
+    ...repeated,
+    ...common,
+    ...outages,
+    ...checkByzantineCoverage(byzantineNodes(test), findCounters(marks)?.counters),
+  ];
 }

@@ -73,6 +73,13 @@ export function checkFixCoverage(
   return [{ name: failoverItem, met: false, text }];
 }
 
+/** A seed draws other faults and calls once the code has changed, so its pass says nothing about the saved failure. */
+export function checkSeedRepeated({ failedTrace }: Test['plan'], trace: string | undefined): readonly CoverageItem[] {
+  if (failedTrace === undefined || failedTrace === trace) return [];
+  const text = `The seed drew another run than the one that failed, so this does not show a fix. Replay the script of the shrunk run instead, or search again with harness explore.`;
+  return [{ name: 'fix tested', met: false, text }];
+}
+
 /** Returns a script's missed deadlines as remarks. Unlike in other runs, they do not make the run inconclusive. */
 export function scriptRemarks(test: Test, missedDeadlines: readonly string[]): readonly string[] {
   const recovery = recoveryGuarantee(test);
