@@ -1,5 +1,5 @@
 /** The sentences about the whole run that a summary gives besides its first incident. None is escaped. */
-import { formatCount, joinNames, pluralize } from '../src/core/format.ts';
+import { formatCount, joinNames, pluralize, withPeriod } from '../src/core/format.ts';
 import { formatElapsed } from '../src/core/time-format.ts';
 import type { Incident } from '../src/report/incident.ts';
 import { isSameOutage, lengthOf, nearly, overlap, startOf, weightOf } from '../src/report/outages.ts';
@@ -91,7 +91,7 @@ function describeOutage(outages: Outages, run: RunReport): readonly string[] {
       : []),
     ...(hasEnded || error === undefined
       ? []
-      : [`${pluralize(failed, 'call')} failed, most often with: ${error.replace(/\.?$/, '.')}`]),
+      : [`${pluralize(failed, 'call')} failed, most often with: ${withPeriod(error)}`]),
   ];
 }
 

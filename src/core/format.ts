@@ -3,6 +3,9 @@
 export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 export const uncapitalize = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
 
+/** Ends the text with a period, unless it already ends like a sentence. */
+export const withPeriod = (text: string): string => (/[.!?]$/.test(text) ? text : `${text}.`);
+
 /** Formats an integer with thousands separators: `9,787`. */
 export const formatCount = (count: number): string => String(count).replace(/\B(?=(?:\d{3})+$)/g, ',');
 

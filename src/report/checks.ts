@@ -1,12 +1,29 @@
 /** Says which checks at the end of a run were complete. A pass claims only what the complete ones have shown. */
 
-/** A check that the run has started. Checks that do not apply to the run are omitted. */
+/** `tour` checks a store's declaration `anyMajorityServes`, and `convergence` checks `converges`. */
+export type CheckName = 'final-reads' | 'tour' | 'convergence';
+
+/** How far a run got with one check. A guarantee that the store does not declare has no account. */
 export interface CheckAccount {
-  /** `tour` is the check of `anyMajorityServes`. */
-  readonly name: 'final-reads' | 'tour';
-  /** A clause that says what the check has left out. Absent if the check was complete. */
+  readonly name: CheckName;
+  /** A clause that says what the check has left out. Absent if the check was complete, or was skipped. */
   readonly gap?: string;
+  /** Set if the check did not apply to this run, for example because a disk fault may have had a lasting effect. */
+  readonly isSkipped?: true;
 }
+
+/** The field of a store's definition that each check tests. The final reads need no declaration. */
+export const declarations: { readonly [Name in CheckName]?: string } = {
+  tour: 'anyMajorityServes',
+  convergence: 'converges',
+};
+
+/** Returns the sentences to append to the headline of a pass, one for each declaration whose check has a gap. */
+export const qualifyPass = (checks: readonly CheckAccount[] = []): string =>
+  checks
+    .filter(({ name, gap }) => name in declarations && gap !== undefined)
+    .map(({ name }) => ` The check of ${declarations[name]} was incomplete.`)
+    .join('');
 
 /** Returns a suffix for the line of a model that holds, if the history lacks some final reads. Otherwise it is empty. */
 export function qualifyHolding(checks: readonly CheckAccount[] = []): string {

@@ -45,6 +45,8 @@ export interface RunSummary {
   readonly sentence: string | null;
   /** A sentence that names the faults and disturbances required to reproduce the failure. Set only for a shrunk run. */
   readonly cause?: string | undefined;
+  /** For a batch that passed: its inconclusive seeds, excused events and incomplete checks, with one entry per kind. */
+  readonly notes?: readonly string[];
   /** The number of failures. `sentence` describes the first. */
   readonly failures: number;
   /**

@@ -99,3 +99,19 @@ it('shows the commands of the shrunk run and of the original run', () => {
     '  original: harness test --plan raft × kill --seed 1',
   ]);
 });
+
+it('lists what the passing cells have excused', () => {
+  const noted = fakeRow('etcd × disk', { notes: ['Seed 2 had a node that did not start again.'] });
+  expect(formatMatrix({ rows: [fakeRow('etcd × kill'), noted], skipped: [] }, replay)).toMatchInlineSnapshot(`
+    "
+      cell                                       held                during faults  recovery  operations
+    ✓ etcd × kill                                linearizable                99.1%    1.20 s      42,104
+    ✓ etcd × disk                                linearizable                99.1%    1.20 s      42,104
+
+    Passed with notes
+      etcd × disk:
+        Seed 2 had a node that did not start again.
+
+    2 cells: 2 passed, 0 failed, 0 undecided."
+  `);
+});

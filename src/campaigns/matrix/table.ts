@@ -31,6 +31,7 @@ export function formatMatrix(
     ...(rows.length === 0 ? [] : ['', header, ...rows.flatMap(formatRow)]),
     ...testedLines(rows).flatMap((line) => ['', ...wrapText(line, 0)]),
     ...failures.flatMap((row) => ['', ...formatFailure(row, replayCommand)]),
+    ...formatNotes(rows),
     ...formatReasons('Skipped', skipped),
     ...formatNotRun(left),
     ...listGaps(record).flatMap(({ brief, sentence }) =>
@@ -84,6 +85,13 @@ const formatFailure = (row: RunSummary, replayCommand: ReplayCommand): readonly 
     ? [`  ${printable(row.repeat)}`]
     : [`  shrunk:   ${printable(replayCommand(row.shrunk.folder))}`, `  original: ${printable(row.repeat)}`]),
 ];
+
+function formatNotes(rows: readonly RunSummary[]): readonly string[] {
+  const texts = rows.flatMap(({ title, notes }) =>
+    notes === undefined ? [] : [...wrapText(`${title}:`, 2), ...notes.flatMap((note) => wrapText(note, 4))],
+  );
+  return texts.length === 0 ? [] : ['', 'Passed with notes', ...texts];
+}
 
 /** Groups the cells by reason. */
 function formatReasons(heading: string, all: CommandRecord['skipped']): readonly string[] {

@@ -78,6 +78,19 @@ describe('batchReport', () => {
     expect(batchReport(totals, 5, []).outcome).toMatchObject({ exitCode, reasons });
   });
 
+  it('counts the checks that no seed has completed', () => {
+    const checks = [
+      { name: 'final-reads', gap: 'the final reads did not finish' },
+      { name: 'convergence', isSkipped: true },
+    ] as const;
+    expect(batchReport(addUp(seeds(3, () => ({ checks }))), 3, []).outcome.reasons).toMatchInlineSnapshot(`
+      [
+        "3 seeds had incomplete final reads, such as seed 1: the final reads did not finish.",
+        "The check of converges was complete in 0 of 3 seeds. It did not apply to 3 seeds.",
+      ]
+    `);
+  });
+
   it('names a seed and a reason for each kind of inconclusive run in a pass', () => {
     const unmet = (name: string): Partial<SeedResult> => ({
       kind: 'inconclusive',

@@ -1,10 +1,13 @@
 /**
  * Judges many seeds together. Coverage is required of the whole batch, not of each seed. Each nemesis must have a
  * confirmed fault in some seed, each other coverage goal must be met by some seed, and at least 80% of the seeds must
- * be conclusive. At least half of the tours must be complete. A violation takes precedence over an unknown outcome.
+ * be conclusive. Each check of a store's declaration must be complete in at least half of the seeds that started it.
+ * A violation takes precedence over an unknown outcome.
  */
-import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
+import { formatCount, formatPercentFloor, pluralize, withPeriod } from '../../core/format.ts';
+import { groupBy } from '../../core/group-by.ts';
 import { type Observation, ofKind } from '../../core/observations.ts';
+import { declarations } from '../../report/checks.ts';
 import { adviseOnExcuse, nameExcuse } from '../../report/excuses.ts';
 import { coverageLabel } from '../../report/labels.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
@@ -155,35 +158,49 @@ function describeInconclusive({ doubts }: SeedTotals): readonly string[] {
 const withLimits = (outcome: RunOutcome, totals: SeedTotals): RunOutcome =>
   outcome.exitCode === 1 ? outcome : { ...outcome, reasons: [...outcome.reasons, ...describeLimits(totals)] };
 
-/** Lists what the seeds have excused, and how many of their tours were complete. */
-function describeLimits({ count, excuses = [], tours }: SeedTotals): readonly string[] {
-  const lines = excuses.map(
-    ({ excuse, ...seeds }) =>
-      `${countSeeds(seeds, `had ${nameExcuse(excuse)}`)}: ${asSentence(excuse.text)} ${adviseOnExcuse(excuse)}`,
+/** Returns, for each check, how many seeds completed it, and the seeds that left a gap or skipped it. */
+const tallyChecks = ({ checks = [] }: SeedTotals) =>
+  Array.from(
+    groupBy(checks, ({ account }) => account.name),
+    ([name, own]) => ({
+      declaration: declarations[name],
+      complete: own.find(({ account }) => account.gap === undefined && account.isSkipped !== true)?.seeds ?? 0,
+      incomplete: own.find(({ account }) => account.gap !== undefined),
+      skipped: own.find(({ account }) => account.isSkipped === true),
+    }),
   );
-  if (tours === undefined) return lines;
-  const { started, complete, abandoned } = tours;
-  const completed = `The check of anyMajorityServes was complete in ${formatCount(complete)} of ${pluralize(count, 'seed')}.`;
-  if (abandoned === undefined) return [...lines, completed];
-  const others = countSeeds({ seeds: started - complete, first: abandoned.seed }, 'abandoned it');
-  return [...lines, `${completed} ${others}: ${abandoned.gap}.`];
+
+/** Lists what the seeds have excused, and how many of them completed each check. */
+function describeLimits(totals: SeedTotals): readonly string[] {
+  const excuses = (totals.excuses ?? []).map(
+    ({ excuse, ...seeds }) =>
+      `${countSeeds(seeds, `had ${nameExcuse(excuse)}`)}: ${withPeriod(excuse.text)} ${adviseOnExcuse(excuse)}`,
+  );
+  const checks = tallyChecks(totals).flatMap(({ declaration, complete, incomplete, skipped }) => {
+    const describeGap = (predicate: string): readonly string[] =>
+      incomplete === undefined ? [] : [`${countSeeds(incomplete, predicate)}: ${incomplete.account.gap}.`];
+    if (declaration === undefined) return describeGap('had incomplete final reads');
+    return [
+      `The check of ${declaration} was complete in ${formatCount(complete)} of ${pluralize(totals.count, 'seed')}.`,
+      ...describeGap('abandoned it'),
+      ...(skipped === undefined ? [] : [`It did not apply to ${pluralize(skipped.seeds, 'seed')}.`]),
+    ].join(' ');
+  });
+  return [...excuses, ...checks];
 }
 
-const asSentence = (text: string): string => (/[.!?]$/.test(text) ? text : `${text}.`);
-
-function findCoverageGaps(
-  { count, coverage, doubts, tours }: SeedTotals,
-  { requested: wanted, proven, conclusiveShare }: CoverageGate,
-): string[] {
+function findCoverageGaps(totals: SeedTotals, { requested: wanted, proven, conclusiveShare }: CoverageGate): string[] {
+  const { count, coverage, doubts } = totals;
   const gaps: string[] = [];
   if (count < wanted) gaps.push(`Only ${count} of ${wanted} seeds were run.`);
   for (const [nemesis, faults] of Object.entries(proven))
     if (faults === 0) gaps.push(`No ${nemesis} fault was confirmed in any seed.`);
   for (const [name, met] of Object.entries(coverage))
     if (!met && !faultGoals.has(name)) gaps.push(`No seed met the coverage goal "${coverageLabel(name)}".`);
-  // One abandoned tour is no pattern, so it does not make a small batch inconclusive.
-  if (tours !== undefined && tours.started - tours.complete > Math.max(1, tours.complete))
-    gaps.push('Most checks of anyMajorityServes were abandoned.');
+  // A single abandoned check may be chance, so it does not make a small batch inconclusive.
+  for (const { declaration, complete, incomplete } of tallyChecks(totals))
+    if (declaration !== undefined && (incomplete?.seeds ?? 0) > Math.max(1, complete))
+      gaps.push(`Most checks of ${declaration} were abandoned.`);
   if (conclusiveShare < minConclusiveFraction) {
     gaps.push(
       `Only ${formatPercentFloor(conclusiveShare)} of the seeds were conclusive; the minimum is ${formatPercentFloor(minConclusiveFraction)}.`,

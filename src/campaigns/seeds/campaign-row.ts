@@ -72,6 +72,7 @@ export function campaignRow({
     brief,
     sentence,
     ...(cause === undefined ? {} : { cause }),
+    ...(exitCode === 0 && outcome.reasons.length > 0 && { notes: outcome.reasons }),
     failures: failed > 1 ? failed : (failures ?? failed),
     during,
     repeat: rest?.repeat ?? identity.repeat,

@@ -2,6 +2,7 @@
  * Totals over a range of seeds. They are plain data of bounded size, and the totals of consecutive ranges can be
  * merged, so several machines can share a campaign.
  */
+import type { CheckAccount } from '../../report/checks.ts';
 import type { Excuse } from '../../report/excuses.ts';
 import { combineFigures } from '../../report/figures.ts';
 import type { VerdictReason } from '../../report/reasons.ts';
@@ -31,11 +32,11 @@ export interface ExcuseCount {
   readonly first: number;
 }
 
-/** How many seeds started a tour, and how many completed it. `abandoned` says why the first incomplete one ended. */
-export interface TourCounts {
-  readonly started: number;
-  readonly complete: number;
-  readonly abandoned?: { readonly seed: number; readonly gap: string } | undefined;
+/** The seeds in which one check was complete, had a gap, or was skipped. `account` comes from the first of them. */
+export interface CheckCount {
+  readonly account: CheckAccount;
+  readonly seeds: number;
+  readonly first: number;
 }
 
 /** Numbers of seeds that had a change of leader, a stalled thread, and a successful admin call. */
@@ -71,8 +72,8 @@ export interface SeedTotals {
   readonly doubts: readonly InconclusiveReason[];
   /** The excuses of the seeds that did not fail, in order of first occurrence. The shards of older versions lack them. */
   readonly excuses?: readonly ExcuseCount[] | undefined;
-  /** Absent if no seed has started a tour. */
-  readonly tours?: TourCounts | undefined;
+  /** The checks of the seeds that did not fail. The shards of older versions lack them. */
+  readonly checks?: readonly CheckCount[] | undefined;
   /** The first failures, up to `maxFailures`. */
   readonly failures: readonly SeedResult[];
 }
@@ -109,7 +110,6 @@ export function toTotals(result: SeedResult): SeedTotals {
   const { seed, kind, reasons, trace, coverage, counts, figures, leaderChanges } = result;
   const { nemeses, proven, provenVariants, inputs, undecidable } = result;
   const [reason] = reasons;
-  const tour = result.checks?.find(({ name }) => name === 'tour');
   const conclusive = isConclusive(result);
   return {
     count: 1,
@@ -136,11 +136,7 @@ export function toTotals(result: SeedResult): SeedTotals {
     undecided: kind === 'unknown' ? [{ seed, reason: reason ?? '' }] : [],
     doubts: conclusive || reason === undefined ? [] : [{ reason, cause: result.cause, seeds: 1, first: seed }],
     excuses: isFailing(result) ? [] : result.excuses?.map((excuse) => ({ excuse, seeds: 1, first: seed })),
-    tours: tour && {
-      started: 1,
-      complete: Number(tour.gap === undefined),
-      abandoned: tour.gap === undefined ? undefined : { seed, gap: tour.gap },
-    },
+    checks: isFailing(result) ? [] : result.checks?.map((account) => ({ account, seeds: 1, first: seed })),
     failures: isFailing(result) ? [result] : [],
   };
 }
@@ -172,7 +168,7 @@ export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals 
     undecided: concatUpTo(earlier.undecided, later.undecided, maxUndecided),
     doubts: mergeCounts(earlier.doubts, later.doubts, identifyReason),
     excuses: mergeCounts(earlier.excuses ?? [], later.excuses ?? [], identifyExcuse),
-    tours: mergeTours(earlier.tours, later.tours),
+    checks: mergeCounts(earlier.checks ?? [], later.checks ?? [], identifyCheck),
     failures: concatUpTo(earlier.failures, later.failures, maxFailures),
   };
 }
@@ -209,6 +205,9 @@ function identifyReason({ cause, reason }: InconclusiveReason): string {
   return [cause.kind, cause.name, ...new Set(cause.observations?.map(({ kind }) => kind))].join();
 }
 
+const identifyCheck = ({ account: { name, gap, isSkipped } }: CheckCount): string =>
+  `${name} ${gap === undefined} ${isSkipped}`;
+
 const identifyExcuse = ({ excuse }: ExcuseCount): string => `${excuse.kind} ${excuse.rule}`;
 
 /** Returns the keys by which the totals count a seed's excuses, and its reason for being inconclusive or undecided. */
@@ -233,12 +232,3 @@ function mergeCounts<Entry extends { readonly seeds: number }>(
   }
   return [...all.values()];
 }
-
-const mergeTours = (one: TourCounts | undefined, later: TourCounts | undefined): TourCounts | undefined =>
-  one === undefined || later === undefined
-    ? (one ?? later)
-    : {
-        started: one.started + later.started,
-        complete: one.complete + later.complete,
-        abandoned: one.abandoned ?? later.abandoned,
-      };

@@ -2,16 +2,29 @@ import { expect, it } from 'vitest';
 import { operationsIn } from 'knossos-ts';
 import { nodeNames } from '../../core/ids.ts';
 import type { Observation } from '../../core/observations.ts';
-import { qualifyHolding } from '../../report/checks.ts';
+import { qualifyHolding, qualifyPass } from '../../report/checks.ts';
+import type { Test } from '../plan/plan.ts';
 import { accountForChecks } from './check-accounts.ts';
 
 /** Each outcome is that of the only read of its key. */
-function account(outcomes: readonly ('ok' | 'fail')[], observations: readonly Observation[] = []) {
+function account(
+  outcomes: readonly ('ok' | 'fail')[],
+  observations: readonly Observation[] = [],
+  declared = {},
+  peeked: readonly string[] = [],
+) {
   const events = outcomes
     .flatMap((type, key) => (['invoke', type] as const).map((one) => ({ type: one, key: `k${key}` })))
     .map((event, index) => ({ ...event, index, time: index, process: 0, f: 'read', value: null }));
-  const clients = { nodes: nodeNames(1), concurrency: 1 };
-  return accountForChecks({ operations: operationsIn(events), finalFrom: -1, clients }, observations);
+  const test = {
+    system: { kind: 'store', ...declared },
+    plan: { nodes: nodeNames(2), concurrency: 2, recoveryTime: 1e9 },
+  } as unknown as Test;
+  const marks = [
+    ...observations.map((observation) => ({ mark: 'observation', observation }) as const),
+    ...peeked.map((node) => ({ mark: 'peek', round: 1, node, values: {} }) as const),
+  ].map((mark, index) => ({ mark, index, at: index }));
+  return accountForChecks(test, { operations: operationsIn(events), marks, damaged: [] }, -1);
 }
 
 it('a model that holds says that final reads are missing, and only then', () => {
@@ -21,10 +34,27 @@ it('a model that holds says that final reads are missing, and only then', () => 
   ).toEqual(['', '', ', but 1 of 2 final reads did not succeed', ', but the final reads did not finish']);
 });
 
-it('a tour is complete, abandoned, or has no account', () => {
-  expect(account([])).toEqual([]);
-  expect(account([], [{ kind: 'finished-tour', cuts: 2 }])).toEqual([{ name: 'tour' }]);
-  expect(account([], [{ kind: 'abandoned-tour', because: 'no-leader', cuts: 0 }])).toEqual([
+it('a declared tour is complete, abandoned or skipped, and a pass mentions an abandoned one', () => {
+  const endings: Observation[][] = [
+    [{ kind: 'finished-tour', cuts: 2 }],
+    [{ kind: 'abandoned-tour', because: 'no-leader', cuts: 0 }],
+    [],
+  ];
+  const accounts = endings.map((ending) => account([], ending, { anyMajorityServes: true }));
+  expect(accounts.flat()).toEqual([
+    { name: 'tour' },
     { name: 'tour', gap: 'status showed no single leader' },
+    { name: 'tour', isSkipped: true },
   ]);
+  expect(accounts.map(qualifyPass)).toEqual(['', ' The check of anyMajorityServes was incomplete.', '']);
+  expect(account([])).toEqual([]);
+});
+
+it.each<[string[], Observation[], object]>([
+  [['n1', 'n2'], [], {}],
+  [['n1'], [{ kind: 'uncompared-replicas', nodes: ['n2'] }], { gap: 'peek kept failing on n2' }],
+  [['n1'], [], { isSkipped: true }],
+  [['n1', 'n2'], [{ kind: 'differing-replicas', keys: ['k'], nodes: ['n2'], waited: 1 }], { isSkipped: true }],
+])('convergence is complete only if all replicas were compared and judged: %j, %j', (peeked, observations, rest) => {
+  expect(account([], observations, { converges: true }, peeked)).toEqual([{ name: 'convergence', ...rest }]);
 });

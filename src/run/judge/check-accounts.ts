@@ -2,7 +2,10 @@
 import { formatCount, pluralize } from '../../core/format.ts';
 import { type Observation, ofKind } from '../../core/observations.ts';
 import type { CheckAccount } from '../../report/checks.ts';
+import type { Test } from '../plan/plan.ts';
+import { type MarkEvent, observationsIn } from '../results/marks.ts';
 import { type FinalReadsInput, tallyFinalReads } from './coverage.ts';
+import { type InjectedRun, servingNodes } from './recording.ts';
 
 function accountForFinalReads(input: FinalReadsInput, observations: readonly Observation[]): readonly CheckAccount[] {
   const { planned, ok } = tallyFinalReads(input);
@@ -13,14 +16,44 @@ function accountForFinalReads(input: FinalReadsInput, observations: readonly Obs
   return planned === 0 ? [] : [{ name }];
 }
 
-export const accountForChecks = (
-  finalReads: FinalReadsInput,
+function accountForTour(observations: readonly Observation[]): CheckAccount {
+  const name = 'tour';
+  if (ofKind(observations, 'finished-tour').length > 0) return { name };
+  const [abandoned] = ofKind(observations, 'abandoned-tour');
+  if (abandoned === undefined) return { name, isSkipped: true };
+  return { name, gap: abandoned.because === 'no-leader' ? 'status showed no single leader' : 'a round took too long' };
+}
+
+function accountForConvergence(
+  nodes: readonly string[],
+  marks: readonly MarkEvent[],
   observations: readonly Observation[],
-): readonly CheckAccount[] => [
-  ...accountForFinalReads(finalReads, observations),
-  ...ofKind(observations, 'finished-tour').map(() => ({ name: 'tour' }) as const),
-  ...ofKind(observations, 'abandoned-tour').map(({ because }) => ({
-    name: 'tour' as const,
-    gap: because === 'no-leader' ? 'status showed no single leader' : 'a round took too long',
-  })),
-];
+): CheckAccount {
+  const name = 'convergence';
+  if (marks.some(({ mark }) => mark.mark === 'finding' && mark.kind === 'divergence')) return { name };
+  const [uncompared] = ofKind(observations, 'uncompared-replicas');
+  if (uncompared !== undefined) return { name, gap: `peek kept failing on ${uncompared.nodes.join(', ')}` };
+  const [unowned] = ofKind(observations, 'unowned-keys');
+  if (unowned !== undefined) return { name, gap: `no node answered for ${pluralize(unowned.count, 'key')}` };
+  // If a node is missing or the replicas differ, and neither was reported above, the run's faults have excused it.
+  const compared = new Set(marks.flatMap(({ mark }) => (mark.mark === 'peek' ? mark.node : [])));
+  const hasAgreed =
+    nodes.every((node) => compared.has(node)) && ofKind(observations, 'differing-replicas').length === 0;
+  return hasAgreed ? { name } : { name, isSkipped: true };
+}
+
+export function accountForChecks(
+  test: Test,
+  run: Pick<InjectedRun, 'operations' | 'marks' | 'damaged'>,
+  finalFrom: number,
+): readonly CheckAccount[] {
+  const [{ system, plan }, observations] = [test, observationsIn(run.marks)];
+  const finalReads = { ...run, finalFrom, clients: plan, servers: servingNodes(test), corrupted: run.damaged };
+  // A store's declarations are checked only against a recovery time.
+  const declared = system.kind === 'store' && plan.recoveryTime !== undefined ? system : undefined;
+  return [
+    ...accountForFinalReads(finalReads, observations),
+    ...(declared?.anyMajorityServes === true ? [accountForTour(observations)] : []),
+    ...(declared?.converges === true ? [accountForConvergence(plan.nodes, run.marks, observations)] : []),
+  ];
+}

@@ -3,6 +3,7 @@
  * merged.
  */
 import type { HistoryEvent, Operation } from 'knossos-ts';
+import { withPeriod } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { Advice, CommonError } from '../../report/reasons.ts';
 import type { OperationErrorReport } from '../../report/run-report.ts';
@@ -54,7 +55,7 @@ export function quoteCommonError(calls: readonly Operation[], events: readonly H
   const error = findCommonError(calls, events);
   if (error === null) return [];
   const where = error.nodes.length === 0 ? '' : `, on ${error.nodes.join(', ')}`;
-  return [{ text: `Most frequent error${where}: ${error.text.replace(/\.?$/, '.')}` }];
+  return [{ text: `Most frequent error${where}: ${withPeriod(error.text)}` }];
 }
 
 /** Matches IPv4 addresses, IPv6 addresses, and host names with a port. */

@@ -2,8 +2,9 @@
  * Combines all results of a run into its outcome. The order of precedence is: violated, finding, unknown, inconclusive,
  * valid.
  */
-import { formatCount, pluralize } from '../../core/format.ts';
+import { formatCount, pluralize, withPeriod } from '../../core/format.ts';
 import { formatElapsed } from '../../core/time-format.ts';
+import { type CheckAccount, qualifyPass } from '../../report/checks.ts';
 import {
   type Statement,
   type UnservingNodes,
@@ -53,6 +54,7 @@ export interface OutcomeInput {
   readonly openOutage?: Outage | undefined;
   readonly findings: readonly FindingReport[];
   readonly coverage: readonly Coverage[];
+  readonly checks?: readonly CheckAccount[];
   readonly notes: readonly Note[];
   /** The models that the workload can check. */
   readonly decidable: readonly string[];
@@ -95,7 +97,7 @@ export function judge(input: OutcomeInput): Verdict {
   if (length < minFinalOutage || hasResults === false || findings.some(({ kind }) => kind === 'liveness'))
     return verdict;
   const subject = openOutage?.group === undefined ? 'No operation' : `No operation of ${openOutage.group}`;
-  const headline = `${verdict.headline.replace(/\.?$/, '.')} ${subject} succeeded in the last ${formatElapsed(length)} of the run.`;
+  const headline = `${withPeriod(verdict.headline)} ${subject} succeeded in the last ${formatElapsed(length)} of the run.`;
   return { ...verdict, headline };
 }
 
@@ -210,7 +212,7 @@ function findExcuse(subject: string, coverage: readonly Coverage[]): string | nu
 }
 
 function passedOutcome(
-  { subject, bug = null, isScript = false }: OutcomeInput,
+  { subject, bug = null, isScript = false, checks }: OutcomeInput,
   judged: readonly ModelReport[],
   notes: readonly VerdictReason[],
 ): Verdict {
@@ -218,7 +220,7 @@ function passedOutcome(
     judged.length === 0
       ? `${subject} passed the script without a crash or a stall. Consistency was not checked.`
       : `${subject} passed${isScript ? ' the script' : ''}: the history ${describePass(judged)}.`;
-  if (bug === null) return { kind: 'valid', exitCode: 0, headline: passed, reasons: notes };
+  if (bug === null) return { kind: 'valid', exitCode: 0, headline: passed + qualifyPass(checks), reasons: notes };
   const missed = `The planted bug ${bug} was not found.`;
   const [headline, reason] = isScript ? [passed, missed] : [missed, passed];
   return { kind: 'valid', exitCode: 0, headline, reasons: [toReason(reason), ...notes] };

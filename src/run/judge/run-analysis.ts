@@ -21,7 +21,7 @@ import {
   scriptIn,
   requiredNemesisNames,
 } from '../plan/plan.ts';
-import { type MarkEvent, type MarkOf, marksOf, observationsIn } from '../results/marks.ts';
+import { type MarkEvent, type MarkOf, marksOf } from '../results/marks.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
 import { type RunConditions, excuseFindings } from './assumptions.ts';
 import { checkAvailability, excuseRelayOutages } from './availability-target.ts';
@@ -31,7 +31,7 @@ import { readClocks, withClockOffsets } from './clock-error.ts';
 import { hasTraceableReads, keyType, reportDataType } from './consistency.ts';
 import { judgeCorruption } from './corruption.ts';
 import { type Coverage, toCoverageItem } from './coverage-item.ts';
-import { type ExcusedFindings, failOnEvents, listExcuses } from './excuses.ts';
+import { failOnEvents, listExcuses } from './excuses.ts';
 import { excuseFailedRestarts } from './failed-restarts.ts';
 import { findFalseSuspicions } from './false-suspicions.ts';
 import { type ImpactInput, measureImpacts } from './fault-impact.ts';
@@ -52,7 +52,6 @@ import {
   endedAtStall,
   findMemoryStop,
   missedDeadlines,
-  servingNodes,
   systemTitle,
 } from './recording.ts';
 import { type AfterRefusals, excuseAfterRefusals } from './refusals.ts';
@@ -126,17 +125,20 @@ export async function analyze(
   const unserving = await findUnservingNodes(recording, injected, { coverage, finalFrom }, readLogs);
   const input = { ...excuses, ...facts, unserving, failedRestarts, openOutage: findOpenOutage(outages) };
   const untolerated = [...excuses.excused, ...excuses.stalls];
-  const verdict = reportVerdict(input, recording, injected);
+  const listed = listExcuses(test, injected, {
+    ...excuses,
+    untolerated,
+    hasUnjudgedDifference: differences.length > 0,
+  });
+  const accounts = accountForChecks(test, injected, finalFrom);
+  const verdict = reportVerdict({ ...input, checks: accounts }, recording, injected);
   return {
     schema: 1,
     ...identifyRun(recording),
     ...describeRepeat(recording),
     ...verdict,
-    ...reportLimits(
-      test,
-      { ...injected, finalFrom },
-      { down: excuses.down, untolerated, hasUnjudgedDifference: differences.length > 0 },
-    ),
+    ...(listed.length > 0 && { excuses: listed }),
+    ...(accounts.length > 0 && { checks: accounts }),
     ...reportFields,
     ...describeCluster(test, conditions, marks),
     ...(shrunk === undefined ? {} : { shrunk }),
@@ -294,18 +296,6 @@ function reportVerdict(
     reasonData: verdict.reasons,
     coverage: (hasLostNode ? coverage.map(withoutTimingAdvice) : coverage).map(toCoverageItem),
   };
-}
-
-/** Returns the fields of the report that say what the run has excused, and which of its checks were complete. */
-function reportLimits(
-  test: Test,
-  run: InjectedRun & Pick<Ending, 'finalFrom'>,
-  excused: ExcusedFindings,
-): Pick<RunReport, 'excuses' | 'checks'> {
-  const excuses = listExcuses(test, run, excused);
-  const finalReads = { ...run, clients: test.plan, servers: servingNodes(test), corrupted: run.damaged };
-  const checks = accountForChecks(finalReads, observationsIn(run.marks));
-  return { ...(excuses.length > 0 && { excuses }), ...(checks.length > 0 && { checks }) };
 }
 
 /** Finds the incidents. They mention clocks only if the violated claim can depend on them, or shrinking kept the fault. */

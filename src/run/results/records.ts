@@ -115,6 +115,7 @@ const row = v.object({
   brief: v.string(),
   sentence: orNull,
   cause: v.optional(v.string()),
+  notes: v.optional(v.array(v.string())),
   failures: number,
   during: orNull,
   repeat: v.string(),

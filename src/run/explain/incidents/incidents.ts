@@ -11,6 +11,7 @@ import {
   keyedOperations,
   effectsOf,
 } from 'knossos-ts';
+import { withPeriod } from '../../../core/format.ts';
 import type { NodeWarning } from '../../../core/node-warnings.ts';
 import type { Violation } from '../../../protocol/system.ts';
 import type {
@@ -474,7 +475,7 @@ function describeSymptom(
   const time = symptomTime(symptom);
   if (restart !== undefined) {
     const circumstances = describeRestart(symptom.nodes[0] ?? '', time, restart);
-    return { sentence: `${summary.replace(/\.?$/, '.')} This happened ${circumstances}.`, summary, circumstances };
+    return { sentence: `${withPeriod(summary)} This happened ${circumstances}.`, summary, circumstances };
   }
   const own = faults.filter((fault) => affectsAny(involvedNodes(symptom), fault));
   // Do not describe the failing node as down or paused: either it was running, or another node served the call.
