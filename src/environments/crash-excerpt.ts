@@ -10,6 +10,8 @@ export const maxCrashLength: number = 2 ** 20;
 export interface CrashExcerpt {
   /** One line, such as `panic: boom`. Falls back to the program's last line, or null if it printed nothing. */
   readonly cause: string | null;
+  /** The first line of the crash report, if a later line is its `cause`, as after Java's `Caused by`. */
+  readonly heading?: string;
   /** The innermost frame of user code, such as `raft.go:120`. Absent if the crash has no stack trace. */
   readonly frame?: string;
   /** The start of the crash report, or else the end of the output, without color codes. */
@@ -53,7 +55,14 @@ export function findCrash(output: string, maxLines: number): CrashExcerpt {
   const traceback = fatal === undefined ? findLastTraceback(lines, start ?? 0) : null;
   const cause = fatal === undefined ? (traceback?.at(-1) ?? findLastError(recent)) : readMessage(lines, fatal);
   const frame = findUserFrame(traceback ?? (start === undefined ? [] : lines.slice(start, start + maxTraceLines)));
-  return { cause, ...(frame === null ? {} : { frame }), lines: shown, isEnd };
+  const heading = start === undefined ? null : readMessage(lines, start);
+  return {
+    cause,
+    ...(heading !== null && heading !== cause && { heading }),
+    ...(frame === null ? {} : { frame }),
+    lines: shown,
+    isEnd,
+  };
 }
 
 const maxTraceLines = 100;

@@ -19,11 +19,12 @@ export function explainServerEnd(node: NodeId, end: ProgramEnd, output: string, 
   const failure = toFailure(node, end, output, isInImage);
   if (failure !== null) {
     const isClean = end.kind === 'exit' && end.code === 0;
+    const { cause, heading = '' } = findCrash(output, quotedLogLines);
     return new ProgramError(
       'exit',
       describeProblem(node, failure),
       isClean,
-      findCrash(output, quotedLogLines).cause ?? '',
+      isAssertion(heading) ? heading : (cause ?? ''),
     );
   }
   // Report too much log output as a limitation of the simulation, and not as a protocol violation.

@@ -339,6 +339,16 @@ describe('the exit of a node', () => {
       'Exception in thread "sync" java.lang.AssertionError: the log has a hole\n\tat kv.Log.append(Log.java:40)',
       'Exception in thread "sync" java.lang.AssertionError: the log has a hole',
     ],
+    [
+      'Rust that quotes an error',
+      "thread 'raft' panicked at src/log.rs:31:9:\nunwrap of PoisonError { .. }",
+      'unwrap of PoisonError { .. }',
+    ],
+    [
+      'Java with a cause',
+      'Exception in thread "sync" java.lang.AssertionError: a hole\n\tat A.b(A.java:1)\nCaused by: java.io.IOException: y',
+      'Exception in thread "sync" java.lang.AssertionError: a hole',
+    ],
   ])('is a bug if it is an assertion or a panic of %s, and the definition may declare its line', (_, report, line) => {
     const servers = withStalledThread();
     expect(judgeOutput(servers, `12:00:01 elected\n${report}\n`)).toBe('bug');
