@@ -119,6 +119,8 @@ it('a failed seed that now draws another run is inconclusive, also when it is an
   expect((await replayAs(0, 'other')).code).toBe(0);
   // With the same steps, the earlier verdict was wrong.
   expect((await replayAs(1, report.trace?.hash)).code).toBe(0);
-  expect(await replayAs(1, 'other')).toMatchObject({ code: 2, out: expect.stringContaining('drew another run') });
+  expect(await replayAs(1, 'other')).toMatchObject({ code: 2, out: expect.stringContaining('took other steps') });
+  await project.inProcess('replay', '--record', project.path('never-failed.json'));
+  expect(readdirSync(project.path('.'))).not.toContain('never-failed.json');
   expect([(await project.inProcess('analyze')).code, (await project.inProcess('replay')).code]).toEqual([2, 2]);
 });

@@ -2,7 +2,7 @@
 import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { RunReport } from '../../report/run-report.ts';
-import { failoverItem } from '../../run/judge/script-coverage.ts';
+import { checkSeedRepeated, failoverItem } from '../../run/judge/script-coverage.ts';
 import { type RunPlan, type Test, hasFixedFaults, scriptIn } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';
@@ -72,11 +72,18 @@ export async function replay(
  */
 function planReplay(saved: SavedRun, bug: string | undefined): RunPlan {
   const { plan, report } = saved;
-  if (bug === 'none' && plan.bug !== null) return { ...plan, bug: null, shrunk: undefined, failedTrace: undefined };
+  if (bug === 'none' && plan.bug !== null) return { ...plan, bug: null, shrunk: undefined, expectedTrace: undefined };
   if (bug !== undefined && bug !== 'none' && bug !== plan.bug)
     throw new UsageError(`A replay can only turn the planted bug off, with --bug none; got "${bug}".`);
-  if (report?.outcome.exitCode === 1 && !hasFixedFaults(plan)) return { ...plan, failedTrace: report.trace?.hash };
+  if (report !== null && !hasFixedFaults(plan)) return { ...plan, expectedTrace: findExpectedTrace(plan, report) };
   return plan.shrunk === undefined ? plan : { ...plan, shrunk: { ...plan.shrunk, from: findOriginal(saved) } };
+}
+
+/** Returns the trace that the replay of a seed must repeat in order to pass. A clean pass has nothing to reproduce. */
+function findExpectedTrace(plan: RunPlan, { outcome, excuses, coverage, trace }: RunReport): string | undefined {
+  if (outcome.exitCode === 1) return trace?.hash;
+  const isUndecided = outcome.exitCode === 2 && coverage.some(({ name, met }) => name === 'whole run' && met);
+  return plan.expectedTrace ?? (isUndecided || excuses !== undefined ? trace?.hash : undefined);
 }
 
 interface Simulated {
@@ -120,7 +127,10 @@ async function replaySimulation(
   const isSeededByClock =
     hasChanged && test.system.kind === 'program' && (await dependsOnClockReads(test, exact.finished, signal));
   observer.emit({ type: 'simulated', test, report: finished.report, nearby, shown, isSeededByClock });
-  if (record !== undefined && recorder !== undefined) {
+  const hasMissed = outcome.exitCode !== 1 && checkSeedRepeated(plan, finished.report.trace?.hash).length > 0;
+  if (record !== undefined && hasMissed)
+    note(observer, `${record} was not written, because the saved run did not recur.`);
+  else if (record !== undefined && recorder !== undefined) {
     writeScript(record, plan, recorder, finished.report);
     observer.emit({ type: 'recorded', file: record });
   }

@@ -73,10 +73,10 @@ export function checkFixCoverage(
   return [{ name: failoverItem, met: false, text }];
 }
 
-/** A seed draws other faults and calls once the code has changed, so its pass says nothing about the saved failure. */
-export function checkSeedRepeated({ failedTrace }: Test['plan'], trace: string | undefined): readonly CoverageItem[] {
-  if (failedTrace === undefined || failedTrace === trace) return [];
-  const text = `The seed drew another run than the one that failed, so this does not show a fix. Replay the script of the shrunk run instead, or search again with harness explore.`;
+/** Once the code has changed, a seed may draw other faults and calls, so its pass says nothing about the saved run. */
+export function checkSeedRepeated({ expectedTrace }: Test['plan'], trace: string | undefined): readonly CoverageItem[] {
+  if (expectedTrace === undefined || expectedTrace === trace) return [];
+  const text = `The seed took other steps than in the saved run, so this replay does not show a fix. Search again with harness explore. A script outlasts such changes: to get one, run harness shrink on a build that still fails.`;
   return [{ name: 'fix tested', met: false, text }];
 }
 

@@ -120,8 +120,8 @@ export interface RunPlan {
   readonly availability?: number | undefined;
   /** `--fail-on`: the kinds of excused events that count as failures. */
   readonly failOn?: readonly FailOn[] | undefined;
-  /** Set if this run replays a failed seed: the trace hash of the failure. A pass with other steps is inconclusive. */
-  readonly failedTrace?: string | undefined;
+  /** Set in the replay of a seed that did not pass cleanly: its trace hash. A pass with other steps is inconclusive. */
+  readonly expectedTrace?: string | undefined;
   /** Set if this run is the result of shrinking another run. */
   readonly shrunk?: Shrinkage | undefined;
 }

@@ -208,7 +208,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     promise: v.optional(v.picklist([...anyConsistencyModels, ...workloadProperties])),
     availability: v.optional(fraction),
     failOn: v.optional(v.array(v.picklist(failOnChoices))),
-    failedTrace: v.optional(v.string()),
+    expectedTrace: v.optional(v.string()),
     shrunk: v.optional(shrinkage),
     script: v.optional(v.literal(scriptFile)),
   }),
@@ -234,7 +234,7 @@ export function formatScriptFile(stored: Omit<StoredPlan, 'command'>, script: Sc
     startedAt,
     versions: binaries === undefined ? versions : { ...versions, binaries },
     command: `harness replay ${scriptFile}`,
-    plan: { ...plan, failedTrace: undefined, source: plan.source && toPortableProgram(plan.source) },
+    plan: { ...plan, expectedTrace: undefined, source: plan.source && toPortableProgram(plan.source) },
   };
   const fields = JSON.stringify(toPlanFile(portable, folder, undefined), null, 2);
   return `${fields.slice(0, fields.lastIndexOf('\n'))},\n  "script": ${formatScript(script)}\n}\n`;
