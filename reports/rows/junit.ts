@@ -45,6 +45,7 @@ function rowCase(row: RunSummary, store: string): string {
       {},
       [
         ...(exitCode === 0 && row.sentence !== null ? [formatSentence(row)] : []),
+        ...(row.notes ?? []),
         ...testedLines([row]),
         formatNextStep(row),
       ].join('\n'),

@@ -8,9 +8,16 @@ export interface CheckAccount {
   readonly name: CheckName;
   /** A clause that says what the check has left out. Absent if the check was complete, or was skipped. */
   readonly gap?: string;
-  /** Set if the check did not apply to this run, for example because a disk fault may have had a lasting effect. */
-  readonly isSkipped?: true;
+  /** Why the check did not apply to this run. Absent if it did. */
+  readonly skipped?: keyof typeof skipReasons;
 }
+
+/** Each clause follows "because". */
+export const skipReasons = {
+  options: 'that needs --env sim and --recovery-time',
+  tour: 'that needs partitions, at least three nodes, a single leader, and no fault with a lasting effect',
+  comparison: 'the replicas were not all compared, or a fault may have had a lasting effect',
+} as const;
 
 /** The field of a store's definition that each check tests. The final reads need no declaration. */
 export const declarations: { readonly [Name in CheckName]?: string } = {
@@ -24,6 +31,13 @@ export const qualifyPass = (checks: readonly CheckAccount[] = []): string =>
     .filter(({ name, gap }) => name in declarations && gap !== undefined)
     .map(({ name }) => ` The check of ${declarations[name]} was incomplete.`)
     .join('');
+
+/** Returns the notes of a pass that name the declarations whose checks were skipped. */
+export const describeSkipped = (checks: readonly CheckAccount[] = []): readonly string[] =>
+  Object.entries(skipReasons).flatMap(([reason, clause]) => {
+    const fields = checks.filter(({ skipped }) => skipped === reason).map(({ name }) => declarations[name]);
+    return fields.length === 0 ? [] : `The run did not check ${fields.join(' or ')}, because ${clause}.`;
+  });
 
 /** Returns a suffix for the line of a model that holds, if the history lacks some final reads. Otherwise it is empty. */
 export function qualifyHolding(checks: readonly CheckAccount[] = []): string {

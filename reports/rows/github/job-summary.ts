@@ -34,10 +34,20 @@ export function jobSummary(record: CommandRecord, changes: Changes, options: Sum
     .join('\n');
   const long = problems.map(({ details }) => details);
   const table = record.rows.length > 1 ? formatTable(record) : '';
-  const whole = [head, table, ...changedLines(record.rows, changes), ...long, ...skippedLines(record)].join('\n');
+  const whole = [
+    head,
+    table,
+    ...changedLines(record.rows, changes),
+    ...long,
+    ...noteLines(record),
+    ...skippedLines(record),
+  ].join('\n');
   if (byteLength(whole) <= options.maxBytes) return whole;
   return shortSummary(head, problems, options.maxBytes);
 }
+
+const noteLines = ({ rows }: CommandRecord): readonly string[] =>
+  rows.flatMap(({ title, notes = [] }) => notes.map((note) => `- ${escapeMarkdown(`${title}: ${note}`)}\n`));
 
 /**
  * Lists the skipped runs. The reasons for skipping are already in the log, so they are included only if nothing ran at

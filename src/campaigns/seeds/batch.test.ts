@@ -81,12 +81,12 @@ describe('batchReport', () => {
   it('counts the checks that no seed has completed', () => {
     const checks = [
       { name: 'final-reads', gap: 'the final reads did not finish' },
-      { name: 'convergence', isSkipped: true },
+      { name: 'convergence', skipped: 'options' },
     ] as const;
     expect(batchReport(addUp(seeds(3, () => ({ checks }))), 3, []).outcome.reasons).toMatchInlineSnapshot(`
       [
         "3 seeds had incomplete final reads, such as seed 1: the final reads did not finish.",
-        "The check of converges was complete in 0 of 3 seeds. It did not apply to 3 seeds.",
+        "The check of converges was complete in 0 of 3 seeds. 3 seeds skipped it, such as seed 1, because that needs --env sim and --recovery-time.",
       ]
     `);
   });

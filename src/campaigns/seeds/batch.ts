@@ -7,7 +7,7 @@
 import { formatCount, formatPercentFloor, pluralize, withPeriod } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
 import { type Observation, ofKind } from '../../core/observations.ts';
-import { declarations } from '../../report/checks.ts';
+import { declarations, skipReasons } from '../../report/checks.ts';
 import { adviseOnExcuse, nameExcuse } from '../../report/excuses.ts';
 import { coverageLabel } from '../../report/labels.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
@@ -164,9 +164,9 @@ const tallyChecks = ({ checks = [] }: SeedTotals) =>
     groupBy(checks, ({ account }) => account.name),
     ([name, own]) => ({
       declaration: declarations[name],
-      complete: own.find(({ account }) => account.gap === undefined && account.isSkipped !== true)?.seeds ?? 0,
+      complete: own.find(({ account }) => account.gap === undefined && account.skipped === undefined)?.seeds ?? 0,
       incomplete: own.find(({ account }) => account.gap !== undefined),
-      skipped: own.find(({ account }) => account.isSkipped === true),
+      skipped: own.find(({ account }) => account.skipped !== undefined),
     }),
   );
 
@@ -183,7 +183,9 @@ function describeLimits(totals: SeedTotals): readonly string[] {
     return [
       `The check of ${declaration} was complete in ${formatCount(complete)} of ${pluralize(totals.count, 'seed')}.`,
       ...describeGap('abandoned it'),
-      ...(skipped === undefined ? [] : [`It did not apply to ${pluralize(skipped.seeds, 'seed')}.`]),
+      ...(skipped?.account.skipped === undefined
+        ? []
+        : [`${countSeeds(skipped, 'skipped it')}, because ${skipReasons[skipped.account.skipped]}.`]),
     ].join(' ');
   });
   return [...excuses, ...checks];

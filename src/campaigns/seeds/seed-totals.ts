@@ -205,8 +205,8 @@ function identifyReason({ cause, reason }: InconclusiveReason): string {
   return [cause.kind, cause.name, ...new Set(cause.observations?.map(({ kind }) => kind))].join();
 }
 
-const identifyCheck = ({ account: { name, gap, isSkipped } }: CheckCount): string =>
-  `${name} ${gap === undefined} ${isSkipped}`;
+const identifyCheck = ({ account: { name, gap, skipped } }: CheckCount): string =>
+  `${name} ${gap === undefined} ${skipped}`;
 
 const identifyExcuse = ({ excuse }: ExcuseCount): string => `${excuse.kind} ${excuse.rule}`;
 

@@ -1,4 +1,5 @@
 /** Finds out which of the checks at the end of a run were complete. */
+import { traitsOf } from '../../core/environment-traits.ts';
 import { formatCount, pluralize } from '../../core/format.ts';
 import { type Observation, ofKind } from '../../core/observations.ts';
 import type { CheckAccount } from '../../report/checks.ts';
@@ -20,7 +21,7 @@ function accountForTour(observations: readonly Observation[]): CheckAccount {
   const name = 'tour';
   if (ofKind(observations, 'finished-tour').length > 0) return { name };
   const [abandoned] = ofKind(observations, 'abandoned-tour');
-  if (abandoned === undefined) return { name, isSkipped: true };
+  if (abandoned === undefined) return { name, skipped: 'tour' };
   return { name, gap: abandoned.because === 'no-leader' ? 'status showed no single leader' : 'a round took too long' };
 }
 
@@ -39,7 +40,7 @@ function accountForConvergence(
   const compared = new Set(marks.flatMap(({ mark }) => (mark.mark === 'peek' ? mark.node : [])));
   const hasAgreed =
     nodes.every((node) => compared.has(node)) && ofKind(observations, 'differing-replicas').length === 0;
-  return hasAgreed ? { name } : { name, isSkipped: true };
+  return hasAgreed ? { name } : { name, skipped: 'comparison' };
 }
 
 export function accountForChecks(
@@ -49,11 +50,14 @@ export function accountForChecks(
 ): readonly CheckAccount[] {
   const [{ system, plan }, observations] = [test, observationsIn(run.marks)];
   const finalReads = { ...run, finalFrom, clients: plan, servers: servingNodes(test), corrupted: run.damaged };
-  // A store's declarations are checked only against a recovery time.
-  const declared = system.kind === 'store' && plan.recoveryTime !== undefined ? system : undefined;
+  const store = system.kind === 'store' ? system : undefined;
+  const declared = [
+    ...(store?.anyMajorityServes === true ? [accountForTour(observations)] : []),
+    ...(store?.converges === true ? [accountForConvergence(plan.nodes, run.marks, observations)] : []),
+  ];
+  const areEnforced = plan.recoveryTime !== undefined && traitsOf(plan.environment).hasVirtualTime;
   return [
     ...accountForFinalReads(finalReads, observations),
-    ...(declared?.anyMajorityServes === true ? [accountForTour(observations)] : []),
-    ...(declared?.converges === true ? [accountForConvergence(plan.nodes, run.marks, observations)] : []),
+    ...(areEnforced ? declared : declared.map(({ name }) => ({ name, skipped: 'options' }) as const)),
   ];
 }

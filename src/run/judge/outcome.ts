@@ -4,7 +4,7 @@
  */
 import { formatCount, pluralize, withPeriod } from '../../core/format.ts';
 import { formatElapsed } from '../../core/time-format.ts';
-import { type CheckAccount, qualifyPass } from '../../report/checks.ts';
+import { type CheckAccount, describeSkipped, qualifyPass } from '../../report/checks.ts';
 import {
   type Statement,
   type UnservingNodes,
@@ -220,7 +220,9 @@ function passedOutcome(
     judged.length === 0
       ? `${subject} passed the script without a crash or a stall. Consistency was not checked.`
       : `${subject} passed${isScript ? ' the script' : ''}: the history ${describePass(judged)}.`;
-  if (bug === null) return { kind: 'valid', exitCode: 0, headline: passed + qualifyPass(checks), reasons: notes };
+  const skipped = isScript ? [] : describeSkipped(checks).map(toReason);
+  if (bug === null)
+    return { kind: 'valid', exitCode: 0, headline: passed + qualifyPass(checks), reasons: [...notes, ...skipped] };
   const missed = `The planted bug ${bug} was not found.`;
   const [headline, reason] = isScript ? [passed, missed] : [missed, passed];
   return { kind: 'valid', exitCode: 0, headline, reasons: [toReason(reason), ...notes] };
