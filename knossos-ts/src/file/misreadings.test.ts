@@ -115,6 +115,20 @@ test('a column with both 999 and 1.000 is rejected, and one with fixed decimals 
   );
 });
 
+test.for([
+  ['998,999', '1.001,1.002', 254],
+  ['1,2', '2.125,2.375', 0],
+  ['99.5,99.75', '100,100.125', 0],
+] as const)('a write at %s and its read at %s exit with %i', async ([write, read, code]) => {
+  expect(await codeOf(table('client,op,key,value,start,end', `0,write,x,1,${write}`, `1,read,x,1,${read}`))).toBe(code);
+});
+
+test.for(['latency', 'cost'])('the irrelevant column %s may have both 5 and 1.250', async (column) => {
+  const history = table(`client,op,key,value,start,end,${column}`, '0,write,x,1,1,2,5', '1,read,x,1,3,4,1.250');
+
+  expect(await codeOf(history, '--ignore-fields', 'cost')).toBe(0);
+});
+
 test('the checks with ignored fields share one time limit, after which the violation is unknown', async () => {
   const history = table(
     'client,op,key,value,start,end,table',

@@ -10,6 +10,7 @@ import {
   type ReaderOptions,
   maxValueDepth,
 } from './format.ts';
+import { mayMatter } from './ignored-fields.ts';
 import { isTooDeep, readJson, writeJson } from './json-text.ts';
 import { OperationEvents } from './operation-events.ts';
 import { roleOf } from './operation-fields.ts';
@@ -67,13 +68,12 @@ class CsvReader implements EventReader {
   #table: { readonly names: readonly string[]; readonly rows: CsvRows } | undefined;
   /** The first line of the current row. */
   #rowLine = 0;
-  readonly #keepsAllFields: boolean;
-  /** For each column, its first plain number, and its first number that may have a thousands separator. */
-  readonly #numbers = new Map<string, { plain?: string; grouped?: string }>();
+  readonly #options: ReaderOptions;
+  readonly #numbers = new Map<string, NumberForms>();
   readonly torn = undefined;
 
   constructor(options: ReaderOptions) {
-    this.#keepsAllFields = options.allFields === true;
+    this.#options = options;
     this.#operations = new OperationEvents(options);
   }
 
@@ -91,6 +91,8 @@ class CsvReader implements EventReader {
     if (last !== undefined) this.#read(last, true);
     if (this.#table === undefined && this.#lines.number > 0) throw noHeader();
     if (this.#table?.rows.isInRow === true) throw this.#error('found a quote that is never closed');
+    for (const [column, forms] of this.#numbers)
+      if (forms.plain?.length === 3 && forms.hasDecimals !== true) this.#rejectMixed(column, forms);
     return this.#operations.events();
   }
 
@@ -126,19 +128,32 @@ class CsvReader implements EventReader {
    * Parses a cell. `1.000` is 1 with three decimals, or 1000 with a thousands separator. A program that writes fixed
    * decimals writes them in every cell, so a column that also has a plain `999` is rejected. A caller that interprets the
    * fields itself gets the text, because it may compare the cell with numbers from other columns.
+   *
+   * `1.001` may also be the shortest form of a decimal. `end` rejects it only if its column has a plain number of three
+   * digits, and no evident decimal.
    */
   #readCell(column: string, cell: string): Value | undefined {
-    const form = cell.length > 7 ? undefined : numberForm.exec(cell);
-    if (!form) return parseCell(cell);
-    const isGrouped = form[1] !== undefined;
+    const form = numberForm.exec(cell);
+    if (form === null && !decimalForm.test(cell)) return parseCell(cell);
     const found = this.#numbers.get(column) ?? {};
     this.#numbers.set(column, found);
-    found[isGrouped ? 'grouped' : 'plain'] ??= cell;
-    if (found.plain !== undefined && found.grouped !== undefined)
-      throw this.#error(
-        `the column ${excerpt(column)} has both ${found.plain} and ${found.grouped}, whose point may separate thousands; save the numbers without separators, or all with the same number of decimals`,
-      );
-    return isGrouped && this.#keepsAllFields ? cell : parseCell(cell);
+    const isPadded = form?.[1]?.endsWith('0') === true;
+    if (form === null) found.hasDecimals = true;
+    else if (form[1] !== undefined) {
+      if (isPadded || found.grouped === undefined) found.grouped = { cell, line: this.#rowLine };
+    } else if (cell.length > (found.plain?.length ?? 0)) found.plain = cell;
+    if (found.grouped?.cell.endsWith('0') === true) this.#rejectMixed(column, found);
+    return isPadded && this.#options.allFields === true ? cell : parseCell(cell);
+  }
+
+  #rejectMixed(column: string, { plain, grouped }: NumberForms): void {
+    if (plain === undefined || grouped === undefined) return;
+    const role = roleOf(column);
+    if (role === 'remark' || (role === undefined && !mayMatter(column, this.#options))) return;
+    throw lineError(
+      grouped.line,
+      `the column ${excerpt(column)} has both ${plain} and ${grouped.cell}, whose point may separate thousands; save the numbers without separators, or all with the same number of decimals`,
+    );
   }
 
   #readHeader(text: string): void {
@@ -159,8 +174,19 @@ class CsvReader implements EventReader {
   }
 }
 
-/** Matches a number below 1000, and a point and three digits after it that end in a zero, which no shortest form has. */
-const numberForm = /^[1-9]\d{0,2}(\.\d\d0)?$/;
+/** The ways in which one column writes its numbers. */
+interface NumberForms {
+  /** The longest whole number below 1000. */
+  plain?: string;
+  /** A number whose point may separate thousands. */
+  grouped?: { readonly cell: string; readonly line: number };
+  /** Whether some point cannot separate thousands, as in `0.125` or `1.5`. */
+  hasDecimals?: boolean;
+}
+
+/** Matches a number below 1000, optionally followed by a point and three digits. */
+const numberForm = /^[1-9]\d{0,2}(\.\d{3})?$/;
+const decimalForm = /^\d+\.\d+$/;
 
 const noHeader = (): HistoryError =>
   new HistoryError(
