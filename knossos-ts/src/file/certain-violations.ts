@@ -29,6 +29,8 @@ import {
 
 /** Further checks of the same file. */
 export interface Rechecks {
+  /** Whether the time limit has passed, so that a check may have missed a violation. */
+  readonly isLate: () => boolean;
   /**
    * Rewrites the history, and checks the result against the detected model. Returns undefined if the rewrite changes
    * nothing.
@@ -64,6 +66,7 @@ export async function keepCertainViolations(
   // violated keys.
   const regrouped = violated.some(({ key }) => byKey.has(valueKey(key))) ? undefined : certain[0];
   const owner = regrouped && (violated.find(({ key }) => isRelated(key, regrouped)) ?? violated[0]);
+  const isLate = rechecks.isLate();
   const keys = analysis.keys.map((one): KeyVerdict => {
     if (one.verdict.valid !== false) return one;
     const found = one.verdict.counterexample;
@@ -71,7 +74,8 @@ export async function keepCertainViolations(
     if (why === undefined && certain.length > 0) return one;
     const counterexample = one === owner ? regrouped : byKey.get(valueKey(one.key));
     if (counterexample !== undefined) return { ...one, verdict: { valid: false, counterexample } };
-    const detail = `${found.sentence} ${why ?? `${variantDoubt(model)} ${enforceAdvice(model)}`}`;
+    const late = isLate ? 'The time limit was reached before a recheck could confirm that; raise --time-limit. ' : '';
+    const detail = `${found.sentence} ${late}${why ?? `${variantDoubt(model)} ${enforceAdvice(model)}`}`;
     return { ...one, verdict: { valid: 'unknown', reason: 'error', detail } };
   });
   return { ...analysis, ...buildAnalysis(keys, analysis.tied, analysis.milliseconds) };

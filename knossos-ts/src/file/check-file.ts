@@ -23,7 +23,7 @@ import { undecided } from '../invariants/invariant.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { showValue } from '../history/value.ts';
 import { keepCertainViolations, type Rechecks } from './certain-violations.ts';
-import { checkModelsFile } from './check-models-file.ts';
+import { checkPlainModels } from './check-models-file.ts';
 import { UnwrittenReadFinder } from './unwritten-read.ts';
 import { ChangeFinder, isOfClient, rewriteReading, type ClientEvent } from './variants.ts';
 import { confirmAnalysis, downgradeViolations, unlessUntested } from './downgrade.ts';
@@ -32,6 +32,7 @@ import type { CheckFileOptions, FileAnalysis, FileOptions } from './file-options
 import {
   describeFile,
   readPass,
+  recheckDeadline,
   whyUnread,
   withTimeLeft,
   type FileFacts,
@@ -68,15 +69,18 @@ async function checkPlain(path: string, options: CheckFileOptions, startedAt: nu
   const choice = new ModelChoice(options.model);
   const judged = await checkModel(path, options, choice, startedAt);
   const first = withUncheckedToken(choice.conclude(judged), choice.usages, options);
-  const rechecks = createRechecks(path, options, first, choice.usages);
+  const deadline = recheckDeadline(startedAt, options.budget);
+  const rechecks = createRechecks(path, options, first, choice.usages, deadline);
   const analysis = await keepCertainViolations(first, choice.usages, rechecks);
   const doubt =
     analysis.verdict.valid === false
       ? ((first.model.endsWith('-queue') ? await rechecks.envelope() : undefined) ??
-        (await findDoubt(path, options, { ...analysis, milliseconds: performance.now() - startedAt })))
+        (await findDoubt(path, options, { ...analysis, milliseconds: performance.now() - startedAt }, deadline)))
       : undefined;
   const kept =
-    doubt === undefined ? await withCheckedTokens(path, options, analysis) : downgradeViolations(analysis, doubt);
+    doubt === undefined
+      ? await withCheckedTokens(path, options, analysis, deadline)
+      : downgradeViolations(analysis, doubt);
   return unlessUntested({ ...kept, milliseconds: performance.now() - startedAt });
 }
 
@@ -98,60 +102,81 @@ async function withCheckedTokens(
   path: string,
   options: CheckFileOptions,
   analysis: FileAnalysis,
+  deadline: number,
 ): Promise<FileAnalysis> {
   const { model, verdict, ignoredFields, milliseconds } = analysis;
   const field = ignoredFields?.find(mayBeToken);
   const isLock = model === 'owned-lock' || (model === 'mutex' && options.model === undefined);
   if (field === undefined || !isLock || verdict.valid !== true) return analysis;
-  const [createRewrite, rename] = [await readTokens(path, analysis, field), renamer(vocabularyOf(model))];
+  const detail = `the check stopped before it could test the ignored field ${showValue(field)} as a fencing token; raise --time-limit, or name the field in --ignore-fields`;
+  const unchecked = (reason: Undecided['reason']): FileAnalysis => {
+    const keys = analysis.keys.map((one) => ({ ...one, verdict: { valid: 'unknown', reason, detail } as const }));
+    return { ...analysis, ...buildAnalysis(keys, analysis.tied, milliseconds) };
+  };
+  const [createRewrite, rename] = [readTokens(path, analysis, field, deadline), renamer(vocabularyOf(model))];
+  if (createRewrite === undefined) return unchecked('time');
   const rewrite = (reading: Reading): Reading => rewriteReading(reading, rename, createRewrite());
-  const again = { ...options, model: 'owned-lock', witness: false, rewrite } as const;
+  const again = { ...withTimeLeft(options, { deadline }), model: 'owned-lock', witness: false, rewrite } as const;
   const fenced = await checkModel(path, again, new ModelChoice(again.model), performance.now());
   if (fenced.verdict.valid === true) return analysis;
+  if (fenced.verdict.valid === 'unknown' && fenced.keys.length === 0) return unchecked(fenced.verdict.reason);
   const why = `That follows if the ignored field ${showValue(field)} holds fencing tokens. In that case, record the owner as the argument of an acquire and the token as its result. If the field is irrelevant, name it in --ignore-fields`;
   return { ...analysis, ...buildAnalysis(downgradeViolations(fenced, why).keys, analysis.tied, milliseconds) };
 }
 
 /** Returns why a violation is uncertain, if an ignored field explains it. */
-function findDoubt(path: string, options: CheckFileOptions, analysis: FileAnalysis): Promise<string | undefined> {
+function findDoubt(
+  path: string,
+  options: CheckFileOptions,
+  analysis: FileAnalysis,
+  deadline: number,
+): Promise<string | undefined> {
   const rename = renamer(vocabularyOf(analysis.model));
-  return findFileDoubt(path, analysis, options.budget?.milliseconds, async (createRewrite, milliseconds) => {
+  return findFileDoubt(path, analysis, deadline, async (createRewrite, milliseconds) => {
     const rewrite = (reading: Reading): Reading => rewriteReading(reading, rename, createRewrite());
     const again = { ...options, witness: false, budget: { ...options.budget, milliseconds }, rewrite };
-    const { verdict } = unlessUntested(
-      await checkModel(path, again, new ModelChoice(options.model), performance.now()),
-    );
-    return verdict.valid === true;
+    return unlessUntested(await checkModel(path, again, new ModelChoice(options.model), performance.now())).verdict;
   });
 }
 
-/**
- * Creates the follow-up checks that decide whether a violation is certain. Each gets the full time limit again, because
- * the first check may have used up the time after finding its violation.
- */
+/** Creates the follow-up checks that decide whether a violation is certain. None starts after the deadline. */
 function createRechecks(
   path: string,
   given: CheckFileOptions,
   { model }: FileAnalysis,
   { emptyString }: Usages,
+  deadline: number,
 ): Rechecks {
   // If the empty string stands for a missing key, so does an initial empty string.
   const options = emptyString === 'missing' && given.initial === '' ? { ...given, initial: null } : given;
+  const isLate = (): boolean => performance.now() >= deadline;
+  const limited = (): CheckFileOptions => withTimeLeft(options, { deadline });
   const recheck = async (more: InternalOptions & { readonly model: FileModel }) =>
-    (await checkModel(path, { ...options, witness: false, ...more }, new ModelChoice(more.model), performance.now()))
-      .keys;
+    isLate()
+      ? []
+      : (
+          await checkModel(
+            path,
+            { ...limited(), witness: false, ...more },
+            new ModelChoice(more.model),
+            performance.now(),
+          )
+        ).keys;
   const rename = renamer(vocabularyOf(model));
   /** Creates a consumer, passes it all client events, and returns it. Returns undefined if reading stops early. */
-  const scan = <Consumer extends { add: (event: ClientEvent) => void }>(create: (initial: Value) => Consumer) =>
-    scanInOrder(path, options, async (pass) => {
-      const consumer = create(pass.initial);
-      const keep = (event: HistoryEvent): void => {
-        if (isOfClient(event)) consumer.add(rename(event));
-      };
-      const { stopped } = await readPass(pass, keep, heapLimit() * 0.7);
-      return stopped === undefined ? consumer : undefined;
-    });
+  const scan = async <Consumer extends { add: (event: ClientEvent) => void }>(create: (initial: Value) => Consumer) =>
+    isLate()
+      ? undefined
+      : scanInOrder(path, limited(), async (pass) => {
+          const consumer = create(pass.initial);
+          const keep = (event: HistoryEvent): void => {
+            if (isOfClient(event)) consumer.add(rename(event));
+          };
+          const { stopped } = await readPass(pass, keep, heapLimit() * 0.7);
+          return stopped === undefined ? consumer : undefined;
+        });
   return {
+    isLate,
     async rewritten(createRewrite) {
       const consumer = await scan(() => new ChangeFinder(createRewrite()));
       if (consumer?.hasChanged === false) return undefined;
@@ -159,10 +184,21 @@ function createRechecks(
     },
     totalQueue: () => recheck({ model: 'total-queue', needsPriorEnqueue: true }),
     async readUncommitted() {
-      const { levels } = await checkModelsFile(path, { ...options, models: ['read-uncommitted'] });
+      if (isLate()) return undefined;
+      const { levels } = await checkPlainModels(
+        path,
+        { ...limited(), models: ['read-uncommitted'] },
+        performance.now(),
+        deadline,
+      );
       return levels?.get('read-uncommitted');
     },
-    envelope: async () => (await scan(() => new EnvelopeFinder()))?.doubt,
+    async envelope() {
+      const consumer = await scan(() => new EnvelopeFinder());
+      return consumer === undefined
+        ? 'The check stopped before it could rule out that dequeues return messages in a wrapper. Raise --time-limit'
+        : consumer.doubt;
+    },
     async unwrittenRead() {
       const consumer = await scan((initial) => new UnwrittenReadFinder(initial, model !== 'key-value'));
       return consumer?.verdict() ?? undecided('stopped while reading the file');

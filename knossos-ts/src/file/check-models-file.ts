@@ -24,10 +24,10 @@ import { ObservationTracker, type Observations } from './observations.ts';
 import type { ReadingFacts, FileAnalysis } from './file-options.ts';
 import { InitialReadFinder, type InitialRead } from './initial-read.ts';
 import { judgeInOrder } from './check-in-order.ts';
-import { readPass, withTimeLeft, type Pass, type Undecided } from './file-pass.ts';
+import { readPass, recheckDeadline, withTimeLeft, type Pass, type Undecided } from './file-pass.ts';
 import { heapLimit } from './read-events.ts';
 import { withPlainFile } from './plain-file.ts';
-import { findFileDoubt } from './reread-file.ts';
+import { findFileDoubt, type RecheckVerdict } from './reread-file.ts';
 import { withCopy } from './temporary-file.ts';
 import { type Rewrite, rewriteReading } from './variants.ts';
 
@@ -52,30 +52,39 @@ export interface ModelsFileAnalysis
  */
 export async function checkModelsFile(path: string, options: ModelsFileOptions): Promise<ModelsFileAnalysis> {
   const startedAt = performance.now();
-  return withPlainFile(path, (file) => checkPlain(file, options, startedAt));
+  return withPlainFile(path, (file) =>
+    checkPlainModels(file, options, startedAt, recheckDeadline(startedAt, options.budget)),
+  );
 }
 
-async function checkPlain(path: string, options: ModelsFileOptions, startedAt: number): Promise<ModelsFileAnalysis> {
+/** Checks an uncompressed file. The budget counts from `startedAt`, and the rechecks end at `deadline`. */
+export async function checkPlainModels(
+  path: string,
+  options: ModelsFileOptions,
+  startedAt: number,
+  deadline: number,
+): Promise<ModelsFileAnalysis> {
   const analysis = await checkRewritten(path, options, startedAt);
   if (overallVerdict(analysis) !== false) return analysis;
-  const doubt = await findFileDoubt(
-    path,
-    analysis,
-    options.budget?.milliseconds,
-    async (createRewrite, milliseconds) => {
-      const limited = { ...options, budget: { ...options.budget, milliseconds } };
-      const { verdicts, levels } = await checkRewritten(path, limited, performance.now(), createRewrite);
-      return isCleared(analysis.verdicts, verdicts) && isCleared(analysis.levels, levels);
-    },
-  );
+  const doubt = await findFileDoubt(path, analysis, deadline, async (createRewrite, milliseconds) => {
+    const limited = { ...options, budget: { ...options.budget, milliseconds } };
+    const { verdicts, levels } = await checkRewritten(path, limited, performance.now(), createRewrite);
+    const again = [
+      ...recheckedViolations(analysis.verdicts, verdicts),
+      ...recheckedViolations(analysis.levels, levels),
+    ];
+    return again.find(({ valid }) => valid === false) ?? again.find(({ valid }) => valid !== true) ?? { valid: true };
+  });
   return doubt === undefined ? analysis : downgradeViolatedModels(analysis, doubt);
 }
 
-type Verdicts<Name> = ReadonlyMap<Name, { readonly valid: boolean | 'unknown' }> | undefined;
+type Verdicts<Name> = ReadonlyMap<Name, RecheckVerdict> | undefined;
 
-/** Whether every model or isolation level that is violated in `first` holds in `second`. */
-const isCleared = <Name>(first: Verdicts<Name>, second: Verdicts<Name>): boolean =>
-  [...(first ?? [])].every(([name, { valid }]) => valid !== false || second?.get(name)?.valid === true);
+/** Returns the verdicts in `second` of the models or isolation levels that are violated in `first`. */
+const recheckedViolations = <Name>(first: Verdicts<Name>, second: Verdicts<Name>): readonly RecheckVerdict[] =>
+  [...(first ?? [])].flatMap(([name, { valid }]) =>
+    valid === false ? [second?.get(name) ?? { valid: 'unknown' }] : [],
+  );
 
 async function checkRewritten(
   path: string,

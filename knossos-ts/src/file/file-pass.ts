@@ -70,6 +70,13 @@ export const whyUnread = ({ events }: ReadCounts, reason: UnknownReason): Undeci
   detail: `stopped while reading the file, after ${count(events)} events`,
 });
 
+/**
+ * Returns the deadline that all rechecks of a file share. It includes half of the overrun that a time limit allows,
+ * because one hard key uses up any limit, and the violations on the other keys could then never be confirmed.
+ */
+export const recheckDeadline = (startedAt: number, { milliseconds = Infinity }: Partial<Budget> = {}): number =>
+  startedAt + milliseconds + Math.max(500, milliseconds / 20);
+
 /** Limits the time budget of the options to the time that is left. Without a deadline, the default budget applies. */
 export const withTimeLeft = <Options extends { readonly budget?: Partial<Budget> }>(
   options: Options,

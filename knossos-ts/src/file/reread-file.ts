@@ -1,50 +1,62 @@
 /** Checks a file again under other interpretations of its ignored fields (see `Rereading`). */
+import { mayBeKeyOrOutcome } from '../formats/ignored-fields.ts';
 import { isTransaction } from '../formats/transaction-values.ts';
 import { tokenIn, tookEffect } from '../history/results.ts';
 import { describeFields } from '../text/analysis-text.ts';
 import type { FileAnalysis } from './file-options.ts';
 import { type Rereading, findFieldDoubt, followField } from './rereadings.ts';
 import { type Rewrite, exclusiveHolds, indeterminate } from './variants.ts';
-import { readWrittenFile } from './written-file.ts';
+import { readWrittenUntil } from './written-file.ts';
 
-/** The time limit of each repeated check is this many milliseconds plus twice the duration of the first check. */
+/** Without a deadline, each recheck gets this many milliseconds plus twice the duration of the first check. */
 const minRecheckTime = 10_000;
 
+export interface RecheckVerdict {
+  readonly valid: boolean | 'unknown';
+  readonly reason?: string;
+}
+
 /**
- * Returns why the violation in a file is uncertain, or undefined if no ignored field explains it. `passes` must check
- * the file again with the given rewrite and time limit, and return whether the history is valid. All those checks
- * together may take `timeLimit` milliseconds.
+ * Returns why the violation in a file is uncertain, or undefined if no ignored field explains it. `recheck` must check
+ * the file again with the given rewrite and time limit. A recheck that runs out of time leaves the violation uncertain.
  */
 export async function findFileDoubt(
   path: string,
-  { format, ignoredFields, milliseconds }: Pick<FileAnalysis, 'format' | 'ignoredFields' | 'milliseconds'>,
-  timeLimit: number | undefined,
-  passes: (createRewrite: () => Rewrite, milliseconds: number) => Promise<boolean>,
+  { format, ignoredFields = [], milliseconds }: Pick<FileAnalysis, 'format' | 'ignoredFields' | 'milliseconds'>,
+  deadline: number,
+  recheck: (createRewrite: () => Rewrite, milliseconds: number) => Promise<RecheckVerdict>,
 ): Promise<string | undefined> {
-  if (ignoredFields === undefined) return undefined;
-  const deadline = performance.now() + (timeLimit ?? Infinity);
-  const { events } = await readWrittenFile(path, { format, ignoreFields: ignoredFields });
+  const suspects = ignoredFields.filter(mayBeKeyOrOutcome);
+  if (suspects.length === 0) return undefined;
+  const lateDoubt = `The time limit was reached while checking whether that is explained by ${describeFields(suspects)}. Raise --time-limit, or name irrelevant fields in --ignore-fields`;
+  const file = readWrittenUntil(path, { format, ignoreFields: ignoredFields }, deadline);
+  if (file === undefined) return lateDoubt;
   let isLate = false;
-  const doubt = await findFieldDoubt(events, ignoredFields, async (rereading) => {
-    const limit = Math.min(2 * milliseconds + minRecheckTime, deadline - performance.now());
-    if (limit > 0 && (await passes(() => toRewrite(rereading), limit))) return true;
-    return (isLate = performance.now() >= deadline);
+  const doubt = await findFieldDoubt(file.events, ignoredFields, async (rereading) => {
+    const now = performance.now();
+    const limit = deadline === Infinity ? 2 * milliseconds + minRecheckTime : deadline - now;
+    if (limit <= 0) return (isLate = true);
+    const { valid, reason } = await recheck(() => toRewrite(rereading), limit);
+    isLate = valid === 'unknown' && (reason === 'time' || performance.now() >= now + limit);
+    return valid === true || isLate;
   });
-  return isLate
-    ? `The time limit was reached while checking whether that is explained by ${describeFields(ignoredFields)}. Raise --time-limit, or name irrelevant fields in --ignore-fields`
-    : doubt;
+  return isLate ? lateDoubt : doubt;
 }
 
 /**
  * Returns a function that creates a rewrite of a lock's history. The rewrite makes the integers in `field` the fencing
  * tokens of the granted acquires. It gives all operations one owner, so that only the tokens can cause a new violation.
+ * Returns undefined if the deadline passes first.
  */
-export async function readTokens(
+export function readTokens(
   path: string,
   { format, ignoredFields }: Pick<FileAnalysis, 'format' | 'ignoredFields'>,
   field: string,
-): Promise<() => Rewrite> {
-  const follow = followField((await readWrittenFile(path, { format, ignoreFields: ignoredFields })).events, field);
+  deadline: number,
+): (() => Rewrite) | undefined {
+  const file = readWrittenUntil(path, { format, ignoreFields: ignoredFields }, deadline);
+  if (file === undefined) return undefined;
+  const follow = followField(file.events, field);
   return () => {
     const read = follow();
     return (event) => {

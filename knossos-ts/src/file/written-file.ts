@@ -56,8 +56,18 @@ export const readWrittenFile = (
     ? withPlainFile(source, (path) => readPlainFile(path, options))
     : withCopy(source, (path) => readWrittenFile(path, options));
 
-function readPlainFile(path: string, options: WrittenFileOptions, timeField?: string): WrittenFile {
-  const { format, maxEvents = Infinity, ignoreFields = [] } = options;
+/** Reads an uncompressed file. Returns undefined if the deadline, on the `performance.now` clock, passes first. */
+export function readWrittenUntil(path: string, options: WrittenFileOptions, deadline: number): WrittenFile | undefined {
+  const file = performance.now() < deadline ? readPlainFile(path, { ...options, deadline }) : undefined;
+  return performance.now() < deadline ? file : undefined;
+}
+
+function readPlainFile(
+  path: string,
+  options: WrittenFileOptions & { readonly deadline?: number },
+  timeField?: string,
+): WrittenFile {
+  const { format, deadline = Infinity, maxEvents = Infinity, ignoreFields = [] } = options;
   const common = { independent: false, allFields: true, ignoreFields, ...(timeField !== undefined && { timeField }) };
   const open = (name: FormatName | undefined) =>
     readAsWritten(filePieces(path), { ...(name && { format: name }), ...common });
@@ -84,6 +94,7 @@ function readPlainFile(path: string, options: WrittenFileOptions, timeField?: st
     const position = hasIndex ? index : isNoTime(fields['time']) ? (read.at(-1)?.[0] ?? 0) : time;
     if (process !== 'nemesis') logs.add(process, time);
     if (read.push([position, { line, time, process, type, fields }]) >= maxEvents) break;
+    if (read.length % 1024 === 0 && performance.now() >= deadline) break;
   }
   const { rival, unclear } = reading.clocks;
   if (timeField === undefined && rival !== undefined && isNamedAsTime(rival))
