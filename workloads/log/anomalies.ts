@@ -10,7 +10,14 @@ import { type Json, brief, sameJson } from '../../src/core/json.ts';
 import { type Duration, inSeconds, nanoseconds, seconds } from '../../src/core/time.ts';
 import type { PropertyViolation } from '../../src/generators/workload.ts';
 import { locate } from '../remarks.ts';
-import type { LogHistory, MessageId, SeenMessage, OffsetMessage, Poll } from './logs.ts';
+import {
+  type LogHistory,
+  type MessageId,
+  type SeenMessage,
+  type OffsetMessage,
+  type Poll,
+  unnamedLogs,
+} from './logs.ts';
 
 export interface LogRules {
   /** Whether a message may appear at several offsets. */
@@ -241,6 +248,8 @@ function checkMessage(log: Log, first: SeenMessage, other: Entry | undefined): r
 function explainSpelling({ key, findLookalike }: Log, message: Json): Pick<PropertyViolation, 'hint'> {
   const [sentTo = key, sent = message] = findLookalike(message) ?? [];
   if (sentTo === key && sameJson(sent, message)) return {};
+  if (sentTo !== key && unnamedLogs.includes(sentTo))
+    return { hint: 'A client sent it without a key. Record the key of every send.' };
   const difference =
     sentTo === key
       ? `${brief(sent)}, but ${brief(sent)} and ${brief(message)} are different messages`

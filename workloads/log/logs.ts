@@ -59,7 +59,7 @@ export interface LogHistory {
    * message twice. Programs need not handle them, so later replies are not checked.
    */
   regularUntil: number;
-  /** Finds a send, in any log, whose key and message are spelled almost like this log's key and `message`. */
+  /** Finds a send whose message is spelled almost like `message`, and whose key is missing or almost this log's. */
   readonly findLookalike: (message: Json) => Sent | undefined;
 }
 
@@ -76,7 +76,7 @@ export function splitIntoLogs(operations: readonly Operation[], isRecorded: bool
         Array.from(history.sends.values(), ({ input }) => [spell(own, input as Json), [own, input as Json]] as const),
       ),
     );
-    return sent.get(spell(key, message));
+    return [key, ...unnamedLogs].map((name) => sent?.get(spell(name, message))).find(Boolean);
   };
   const logOf = (key: string): LogBuilder => {
     let log = logs.get(key);
@@ -111,6 +111,9 @@ export function splitIntoLogs(operations: readonly Operation[], isRecorded: bool
   }
   return [...logs.values()].map(({ history }) => history);
 }
+
+/** The logs to which a recorded send belongs if its key is missing or empty. */
+export const unnamedLogs: readonly string[] = ['null', ''];
 
 type Sent = readonly [key: string, message: Json];
 

@@ -448,6 +448,14 @@ test.for([
   expect(incidents?.[0]?.likelyCause).toBe(`${hint} Record both in the same form.`);
 });
 
+test('a send without a key is named as the cause', async () => {
+  const { incidents } = await checkText(
+    csv('op,key,value,result', 'send,orders,a,0', 'send,,b,1', 'poll,orders,0,"[[0,""a""],[1,""b""]]"'),
+  );
+
+  expect(incidents?.[0]?.likelyCause).toBe('A client sent it without a key. Record the key of every send.');
+});
+
 test('1.000 is not read as offset 1', async () => {
   const text = csv('op,key,value,result', 'send,t,a,1.000', 'poll,t,0,"[[1000,""a""]]"');
 
