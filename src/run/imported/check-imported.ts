@@ -1,5 +1,5 @@
 /** Checks a history that another tool recorded, using the same analysis as for the harness's own runs. */
-import { HistoryError, type Rereading, type WrittenFile, findFieldDoubt, mayMatter } from 'knossos-ts';
+import { HistoryError, type WrittenFile, mayMatter } from 'knossos-ts';
 import { capitalize } from '../../core/format.ts';
 import type { ProgramWorkload, Property } from '../../generators/workload.ts';
 import { programSystem } from '../../protocol/maelstrom/program-system.ts';
@@ -10,7 +10,7 @@ import type { Catalogue } from '../plan/catalogue.ts';
 import { expand } from '../plan/expand.ts';
 import type { Test } from '../plan/plan.ts';
 import { type Converted, convertHistory } from './convert-history.ts';
-import { excuseViolation, passesWhenReread, withIgnoredFields } from './ignored-fields.ts';
+import { excuseViolation, findDoubt, withIgnoredFields } from './ignored-fields.ts';
 
 interface ImportedCheck {
   readonly workload: ProgramWorkload;
@@ -20,7 +20,7 @@ interface ImportedCheck {
 }
 
 interface ImportOptions {
-  /** The time limit of each check. */
+  /** The time limit, which the first check shares with those that try a meaning for an ignored field. */
   readonly milliseconds?: number | undefined;
   /** The value of `--ignore-fields`. */
   readonly ignoreFields?: readonly string[] | undefined;
@@ -87,7 +87,7 @@ async function checkInOrder(
   { events: written, torn, unclearFields = [] }: WrittenFile,
   { milliseconds = defaultCheckLimits.milliseconds, ignoreFields = [] }: ImportOptions,
 ): Promise<RunReport> {
-  const recorded = asRecorded(workload);
+  const [recorded, deadline] = [asRecorded(workload), performance.now() + milliseconds];
   const check = ({ events, hasFinalFlags }: Converted): Promise<RunReport> => {
     const property = hasFinalFlags ? undefined : test.workload.property;
     return analyze(
@@ -102,10 +102,9 @@ async function checkInOrder(
         versions: { harness: '', node: '' },
         setup: 0,
       },
-      { ...defaultCheckLimits, milliseconds },
+      { ...defaultCheckLimits, milliseconds: Math.max(1, deadline - performance.now()) },
     );
   };
-  const passes = (rereading: Rereading): Promise<boolean> => passesWhenReread(written, rereading, recorded, check);
   const converted = convertHistory(written, recorded);
   const matters = (name: string): boolean =>
     mayMatter(name, { ignoreFields }, written.find(({ fields }) => name in fields)?.fields[name]);
@@ -113,6 +112,9 @@ async function checkInOrder(
   const found = await check(converted);
   const report = { ...found, outcome: { ...found.outcome, headline: capitalize(found.outcome.headline) } };
   if (ignored.length === 0) return report;
-  const doubt = report.outcome.exitCode === 1 ? await findFieldDoubt(written, ignored, passes) : undefined;
+  const doubt =
+    report.outcome.exitCode === 1
+      ? await findDoubt(written, ignored, { workload: recorded, check, deadline })
+      : undefined;
   return withIgnoredFields(doubt === undefined ? report : excuseViolation(report, doubt), ignored);
 }

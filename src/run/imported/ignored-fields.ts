@@ -3,7 +3,14 @@
  * for example if the field is part of the key. knossos-ts suggests what such a field may mean. This file checks the
  * history again with that meaning, and writes the text of the verdict.
  */
-import { type Rereading, type WrittenEvent, describeFields, ignoredFieldsWarning, valueKey } from 'knossos-ts';
+import {
+  type Rereading,
+  type WrittenEvent,
+  describeFields,
+  findFieldDoubt,
+  ignoredFieldsWarning,
+  valueKey,
+} from 'knossos-ts';
 import type { ProgramWorkload } from '../../generators/workload.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { type Converted, convertHistory } from './convert-history.ts';
@@ -11,16 +18,38 @@ import { type Converted, convertHistory } from './convert-history.ts';
 /** A field with more values than this is not tried as a key, because each value costs a check. */
 const maxKeyValues = 1_000;
 
+interface Recheck {
+  readonly workload: ProgramWorkload;
+  readonly check: (history: Converted) => Promise<RunReport>;
+  /** No check starts after this time of `performance.now`. */
+  readonly deadline: number;
+}
+
+/** Returns why a violation is uncertain: an ignored field explains it, or there was no time to rule that out. */
+export async function findDoubt(
+  written: readonly WrittenEvent[],
+  ignored: readonly string[],
+  recheck: Recheck,
+): Promise<string | undefined> {
+  let lateness: string | undefined;
+  const doubt = await findFieldDoubt(written, ignored, async (rereading) => {
+    const passes = await passesWhenReread(written, rereading, recheck);
+    if (performance.now() >= recheck.deadline)
+      lateness = `The time limit was reached before the check could rule out ${describeFields(ignored)} as the cause. Raise --time-limit, or use --ignore-fields`;
+    return passes;
+  });
+  return doubt ?? lateness;
+}
+
 /**
  * Whether the history passes once the ignored fields are given a meaning: they are either part of the key, or a sign
  * that the outcome is unknown. Most workloads have no keys. To treat the fields as a key, this function therefore
  * splits the history by their value, and checks each part separately.
  */
-export async function passesWhenReread(
+async function passesWhenReread(
   written: readonly WrittenEvent[],
   { role, follow }: Rereading,
-  workload: ProgramWorkload,
-  check: (history: Converted) => Promise<RunReport>,
+  { workload, check, deadline }: Recheck,
 ): Promise<boolean> {
   const [read, indeterminate] = [follow(), new Set<WrittenEvent>()];
   const keys = written.map((event) => {
@@ -34,6 +63,7 @@ export async function passesWhenReread(
   if (distinct.size > maxKeyValues) return false;
   let isTested = false;
   for (const key of distinct) {
+    if (performance.now() >= deadline) return false;
     const own = written.filter((_, index) => (keys[index] ?? key) === key);
     const history = convertHistory(own, workload, indeterminate);
     const { outcome, models, workloadFigures } = await check(history);
