@@ -1,6 +1,7 @@
 /** The public API, for configuration files, test suites, and the plugins of other repositories. */
 
 // Testing your own store.
+export type { Claim } from './protocol/claim.ts';
 export { defineConfig, type Configuration } from './store-api/define-config.ts';
 export { clients } from '../systems/clients/index.ts';
 export { type ServiceDefinition, defineService } from './store-api/define-service.ts';
@@ -67,7 +68,7 @@ export type {
 } from './protocol/protocol.ts';
 export type { Picture, Shape } from './core/picture.ts';
 export type { StateView } from './protocol/state-view.ts';
-export type { Claim, ProtocolSystem, PublicSystem as System, Unsettled } from './protocol/system.ts';
+export type { ProtocolSystem, PublicSystem as System, Unsettled } from './protocol/system.ts';
 export { errorBody } from './protocol/wire.ts';
 
 // Building blocks for a protocol.

@@ -11,7 +11,7 @@ import { finalReads } from '../src/generators/final-reads.ts';
 import { keyName } from '../src/generators/key-rotation.ts';
 import { callsWith, integerInput, noInput } from '../src/generators/inputs.ts';
 import type { OptionValues, Workload } from '../src/generators/workload.ts';
-import type { OptionDefinition } from '../src/protocol/system.ts';
+import type { OptionDefinition } from '../src/protocol/option-definition.ts';
 
 const options: readonly OptionDefinition[] = [
   { name: 'keys', summary: 'Number of keys. All are in use for the whole run.', fallback: 10, range: [1, 200] },

@@ -10,7 +10,7 @@ import { changesAndReads } from '../src/generators/changes-and-reads.ts';
 import { settledReads } from '../src/generators/settled-reads.ts';
 import { callsWith, integerInput, noInput } from '../src/generators/inputs.ts';
 import type { Workload, Settlement } from '../src/generators/workload.ts';
-import type { OptionDefinition } from '../src/protocol/system.ts';
+import type { OptionDefinition } from '../src/protocol/option-definition.ts';
 import { countReaders } from './register.ts';
 import { formatRatio, groupByKey, formatValue } from './remarks.ts';
 import { recentKeys, rotationOptions } from './rotating-keys.ts';

@@ -11,7 +11,7 @@ import { readEverywhere } from '../src/generators/final-reads.ts';
 import type { Generator } from '../src/generators/generator.ts';
 import type { OptionValues, PropertyResult } from '../src/generators/workload.ts';
 import type { Call } from '../src/protocol/client.ts';
-import type { OptionDefinition } from '../src/protocol/system.ts';
+import type { OptionDefinition } from '../src/protocol/option-definition.ts';
 
 export const deadlineOption = (fallback: number, goal: string): OptionDefinition => ({
   name: 'deadline',

@@ -12,7 +12,7 @@ import type { Generator, GeneratorContext, GeneratorEvent, GeneratorStep } from 
 import { KeyRotation } from '../src/generators/key-rotation.ts';
 import { callsWith } from '../src/generators/inputs.ts';
 import type { Workload } from '../src/generators/workload.ts';
-import type { OptionDefinition } from '../src/protocol/system.ts';
+import type { OptionDefinition } from '../src/protocol/option-definition.ts';
 import { formatRatio, groupByKey, formatValue } from './remarks.ts';
 import { recentKeys, rotationOptions } from './rotating-keys.ts';
 

@@ -9,7 +9,7 @@ import { changesAndReads } from '../src/generators/changes-and-reads.ts';
 import { finalReads } from '../src/generators/final-reads.ts';
 import { callsWith, integerInput, noInput } from '../src/generators/inputs.ts';
 import type { Workload } from '../src/generators/workload.ts';
-import type { OptionDefinition } from '../src/protocol/system.ts';
+import type { OptionDefinition } from '../src/protocol/option-definition.ts';
 import { groupByKey, formatValue } from './remarks.ts';
 import { rotationOptions } from './rotating-keys.ts';
 

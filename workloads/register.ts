@@ -13,7 +13,7 @@ import { KeyRotation } from '../src/generators/key-rotation.ts';
 import { callsWith, integerInput, noInput } from '../src/generators/inputs.ts';
 import type { OptionValues, Workload, WorkloadPlan } from '../src/generators/workload.ts';
 import type { Call } from '../src/protocol/client.ts';
-import type { OptionDefinition } from '../src/protocol/system.ts';
+import type { OptionDefinition } from '../src/protocol/option-definition.ts';
 import { recentKeys } from './rotating-keys.ts';
 
 const weightOption = (f: string, fallback: number, more = ''): OptionDefinition => ({

@@ -1,7 +1,7 @@
 /** The options and final reads of the workloads that replace each key after a number of operations. */
 import type { FinalReadsPlan } from '../src/generators/final-reads.ts';
 import type { OptionValues } from '../src/generators/workload.ts';
-import type { OptionDefinition } from '../src/protocol/system.ts';
+import type { OptionDefinition } from '../src/protocol/option-definition.ts';
 
 export const rotationOptions = (noun: string, maxOperations: number = 1000): readonly OptionDefinition[] => [
   { name: 'keys', summary: `Number of ${noun}s in use at a time.`, fallback: 5, range: [1, 1000] },

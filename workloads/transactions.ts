@@ -11,7 +11,7 @@ import type { Generator, GeneratorContext, GeneratorStep } from '../src/generato
 import { KeyRotation } from '../src/generators/key-rotation.ts';
 import { callsWith, integerInput, noInput, partsInput } from '../src/generators/inputs.ts';
 import type { Workload } from '../src/generators/workload.ts';
-import type { OptionDefinition } from '../src/protocol/system.ts';
+import type { OptionDefinition } from '../src/protocol/option-definition.ts';
 import { recentKeys } from './rotating-keys.ts';
 
 /** The properties in which the transactional workloads differ. */

@@ -16,7 +16,7 @@ import type { Generator, GeneratorContext, GeneratorEvent, GeneratorStep } from 
 import { callsWith, integerInput, noInput, partsInput } from '../src/generators/inputs.ts';
 import type { OptionValues, Workload } from '../src/generators/workload.ts';
 import type { Call } from '../src/protocol/client.ts';
-import type { OptionDefinition } from '../src/protocol/system.ts';
+import type { OptionDefinition } from '../src/protocol/option-definition.ts';
 import { countReaders } from './register.ts';
 import { formatRatio } from './remarks.ts';
 

@@ -16,7 +16,7 @@ import { toGoArchitecture } from '../environments/os/architecture.ts';
 import type { SupervisedKind } from '../environments/supervisor/limitations.ts';
 import { engineImages } from '../environments/unpacked-images/export-images.ts';
 import type { ImageDescription } from '../environments/unpacked-images/unpacked-image.ts';
-import { packagesOf, projectOf } from '../protocol/system.ts';
+import { packagesOf, projectOf } from '../protocol/store-accessors.ts';
 import type { ContainerNeeded } from './container-needed.ts';
 import { shareFiles } from './shared-files.ts';
 import { type Terminal, interruptible } from './terminal.ts';

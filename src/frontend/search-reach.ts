@@ -1,7 +1,8 @@
 /** Says what a passing search of a store has reached, and what its definition lacks for the search to reach more. */
 import type { SeedTotals } from '../campaigns/seeds/seed-totals.ts';
 import { formatCount, pluralize } from '../core/format.ts';
-import { type StoreSystem, adminFunctions, isStateless } from '../protocol/system.ts';
+import { adminFunctions, isStateless } from '../protocol/store-accessors.ts';
+import type { StoreSystem } from '../protocol/system.ts';
 import type { Test } from '../run/plan/plan.ts';
 
 /** Returns no line for a protocol or a node program, and for a store that does not replicate its data. */

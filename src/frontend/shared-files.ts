@@ -7,7 +7,7 @@ import { requireFile, requireFolder } from '../campaigns/writable.ts';
 import { ignoreErrors } from '../core/errors.ts';
 import { isGlobalPackage } from '../environments/control/global-packages.ts';
 import type { SharedPaths } from '../environments/control/mounts.ts';
-import { projectOf } from '../protocol/system.ts';
+import { projectOf } from '../protocol/store-accessors.ts';
 import { findOnPath } from '../run/find-on-path.ts';
 import type { Source } from '../run/plan/plan.ts';
 import type { PlacedOptions, Simulation } from './container-needed.ts';

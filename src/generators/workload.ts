@@ -2,7 +2,9 @@
 import type { Operation } from 'knossos-ts';
 import type { Json } from '../core/json.ts';
 import type { Call } from '../protocol/client.ts';
-import type { AnyConsistencyModel, Guarantee, OptionDefinition, ProgramApi, PublicSystem } from '../protocol/system.ts';
+import type { AnyConsistencyModel, Guarantee } from '../protocol/guarantees.ts';
+import type { OptionDefinition } from '../protocol/option-definition.ts';
+import type { ProgramApi, PublicSystem } from '../protocol/system.ts';
 import type { Generator } from './generator.ts';
 import type { Duration } from '../core/time.ts';
 

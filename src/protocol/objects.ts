@@ -5,9 +5,10 @@
 import type { NodeId } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
 import { nanoseconds, type Now } from '../core/time.ts';
+import type { Claim } from './claim.ts';
 import type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } from './client.ts';
 import type { Outcome } from './outcomes.ts';
-import type { Claim, System } from './system.ts';
+import type { System } from './system.ts';
 
 export interface Change {
   /** The value to store. Absent if the function changes nothing in this state. */

@@ -1,15 +1,7 @@
 /** Converts a store from its internal form to the form that the released API and configuration files see. */
+import { launchNode, packagesOf, projectOf } from './store-accessors.ts';
 import type { LaunchContext } from './store-node.ts';
-import {
-  type PublicSystem,
-  type ServiceSystem,
-  type StoreBehavior,
-  type StoreSystem,
-  type System,
-  launchNode,
-  packagesOf,
-  projectOf,
-} from './system.ts';
+import type { PublicSystem, ServiceSystem, StoreBehavior, StoreSystem, System } from './system.ts';
 
 /** Returns the store in the form that users see. */
 export function toServiceSystem(store: StoreSystem): ServiceSystem {

@@ -1,27 +1,16 @@
-/** The interface of a system under test: its state machines, its claims for given options, and its planted bugs. */
-import {
-  type ConsistencyModel,
-  type IsolationLevel,
-  type TransactionModel,
-  consistencyModels,
-  describeUnsupportedModel,
-  isolationLevels,
-  standardModelName,
-  transactionModels,
-} from 'knossos-ts';
-import { UnsupportedError, UsageError, invariant } from '../core/errors.ts';
+/** The interfaces of the three kinds of system under test: protocols, stores and node programs. */
+import { invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection, RingNode, Vocabulary } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
 import type { Picture } from '../core/picture.ts';
-import { jobFunctions } from '../core/service-functions.ts';
-import { unknownName } from '../core/suggest.ts';
-import { type Duration, milliseconds } from '../core/time.ts';
+import type { Duration } from '../core/time.ts';
+import type { Claim, Survival } from './claim.ts';
 import type { Call, ClientContext, ClientMachine } from './client.ts';
 import type { OwnChecks } from './invariants.ts';
 import type { ComposeProject } from './compose-project.ts';
-import type { Member } from './members.ts';
-import { type ResolvedOrigin, listMembers } from './origin.ts';
+import type { OptionDefinition } from './option-definition.ts';
+import type { ResolvedOrigin } from './origin.ts';
 import type { ProtocolTypes, Protocol, SystemOptions } from './protocol.ts';
 import type {
   ConnectionContext,
@@ -34,184 +23,6 @@ import type {
 } from './store-node.ts';
 import type { RequestBody, ResponseBody } from './wire.ts';
 import type { StateView } from './state-view.ts';
-
-/** Whether `level` is an alias. `strong-session-serializable` is listed only as `session-serializable`. */
-const isAlias = (level: IsolationLevel): level is 'strong-session-serializable' =>
-  level === 'strong-session-serializable';
-
-export type AnyTransactionModel =
-  | TransactionModel
-  | Exclude<IsolationLevel, 'strong-session-serializable'>
-  | 'repeatable-read';
-
-/** All transactional models. Each model comes after all models that imply it. */
-export const anyTransactionModels: readonly AnyTransactionModel[] = [
-  ...new Set<AnyTransactionModel>([
-    ...transactionModels,
-    ...isolationLevels.flatMap((level): readonly AnyTransactionModel[] =>
-      isAlias(level) ? [] : level === 'read-committed' ? ['repeatable-read', 'read-atomic', level] : [level],
-    ),
-  ]),
-];
-
-/** `fifo-queue` is a linearizable FIFO queue. `total-queue` is at-least-once delivery in any order. */
-export const queueModels = ['fifo-queue', 'total-queue'] as const;
-
-export type QueueModel = (typeof queueModels)[number];
-
-export const isQueueModel = (model: string | undefined): model is QueueModel =>
-  queueModels.some((one) => one === model);
-
-/**
- * The models of knossos-ts, plus `eventual`: once writes and faults stop, replicas converge to values that were
- * written.
- */
-export type AnyConsistencyModel = ConsistencyModel | AnyTransactionModel | QueueModel | 'eventual';
-
-/** All consistency models, strongest first. */
-export const anyConsistencyModels: readonly AnyConsistencyModel[] = [
-  ...anyTransactionModels,
-  ...consistencyModels,
-  ...queueModels,
-  'eventual',
-];
-
-/** The properties that a log may claim. `at-least-once-log` is `log-integrity`, except that it allows duplicates. */
-export const logModels = ['log-integrity', 'at-least-once-log'] as const;
-
-export type LogModel = (typeof logModels)[number];
-
-export const isLogModel = (model: string): model is LogModel => logModels.some((one) => one === model);
-
-const logFunctions = ['send', 'poll', 'commit_offsets', 'list_committed_offsets'];
-
-/** The properties that a job queue can claim: every accepted job runs exactly once, or at least once. */
-export const jobModels = ['exactly-once-jobs', 'at-least-once-jobs'] as const;
-
-export type JobModel = (typeof jobModels)[number];
-
-export const isJobModel = (model: string): model is JobModel => jobModels.some((one) => one === model);
-
-/** The properties that a single workload defines and checks (`Workload.property`). They are not consistency models. */
-export const workloadProperties = [
-  'echo-integrity',
-  'uniqueness',
-  'log-integrity',
-  'at-least-once-log',
-  'state-machine-safety',
-  'finality',
-  'watch-integrity',
-  'exactly-once-jobs',
-  'at-least-once-jobs',
-  'invariants',
-] as const;
-
-/** A guarantee that a system can claim. */
-export type Guarantee = AnyConsistencyModel | (typeof workloadProperties)[number];
-
-/**
- * Returns the model in `known` that `given` refers to, also by one of Jepsen's or Elle's names.
- * @throws UsageError if there is none. `kind` says what the name should have been.
- */
-export function findGuarantee<Model extends Guarantee>(
-  given: unknown,
-  known: readonly Model[],
-  kind: string = 'consistency model',
-): Model {
-  const name = String(given);
-  const standard = standardModelName(name).replace('strong-session-serializable', 'session-serializable');
-  const model = known.find((one) => one === name) ?? known.find((one) => one === standard);
-  if (model !== undefined) return model;
-  const unsupported = describeUnsupportedModel(name);
-  throw unsupported === undefined ? unknownName(kind, name, known) : new UsageError(unsupported);
-}
-
-export const isAnyTransactionModel = (model: Guarantee): model is AnyTransactionModel =>
-  (anyTransactionModels as readonly Guarantee[]).includes(model);
-
-/**
- * The round-trip time when both the request and the reply have the longest normal delay. A system with shorter timeouts
- * may never make progress, so it must not claim to recover.
- */
-export const slowRoundTrip: Duration = milliseconds(100);
-
-export interface Claim {
-  readonly model: Guarantee;
-  /** The functions that the claim covers. */
-  readonly operations: readonly string[];
-  /** The subset of `operations` that clients build from other functions. Tables of claims omit them. Default: none. */
-  readonly derived?: readonly string[];
-  /**
-   * The faults that the claim tolerates. If a run exceeds these assumptions, the model's result is still reported, but
-   * neither it nor the claim's bounds on progress and agreement affect the verdict. Crashes remain findings. Default:
-   * no assumptions.
-   */
-  readonly assumes: {
-    /** Maximum drift of any node's clock, as a fraction: 0.01 is 1%. */
-    readonly maxDrift?: number;
-    /**
-     * Maximum offset of any node's wall clock from the true time. Simulated clocks start with offsets within this
-     * bound.
-     */
-    readonly maxClockError?: Duration;
-    /** Maximum number of nodes that are down or cut off at the same time. */
-    readonly maxDown?: number;
-    /** Nodes that are never killed, paused or removed, and whose disks never fail. Partitions may still cut them off. */
-    readonly neverDown?: readonly NodeId[];
-    /** No node is killed, and no disk fails. Being cut off or paused is not a crash. */
-    readonly noCrash?: true;
-    /** No node loses unsynced data, by a power loss or a failed sync. */
-    readonly noPowerLoss?: true;
-    /** No faults are injected. */
-    readonly noFaults?: true;
-    /**
-     * No node presumes an incarnation dead before it has ended (`Effects.presumeDead`). With this assumption,
-     * `--nemesis all` omits partitions, pauses, packet faults and slow disks.
-     */
-    readonly noFalseSuspicion?: true;
-  };
-  /**
-   * Maximum time until the cluster serves again after the last fault has healed, under normal network conditions. The
-   * same bound applies while other nodes stay down, if `live` requires progress of the healthy nodes and no fault
-   * disturbs them. Default: no guarantee, so failing to recover is not a finding.
-   */
-  readonly recoversWithin?: Duration;
-  /**
-   * The longest time that one operation may need. If `--operation-timeout` is shorter, `recoversWithin` is not
-   * enforced.
-   */
-  readonly operationTime?: Duration;
-  /**
-   * For `eventual`: the maximum time, after the last fault has healed, until `keys` keys have the same value on all
-   * nodes. Default: as long as the harness waits for convergence.
-   */
-  convergesWithin?(keys: number): Duration;
-  /**
-   * Maximum time, after the last fault has healed, until all nodes hold the same value for each of `keys` keys. Later
-   * disagreement is a finding. Default: no guarantee, because most models do not require equal replicas.
-   */
-  agreesWithin?(keys: number): Duration;
-  /** For `eventual`: a key with an acknowledged write still exists at the end. Default: replicas only have to agree. */
-  readonly keepsKeys?: true;
-  /**
-   * Maximum time, after the last fault has healed, until `System.atRest` holds. Taking longer is a finding, even under
-   * `--claim eventual`. Default: no guarantee.
-   */
-  readonly settlesWithin?: Duration;
-  /** The functions that must succeed while exactly these nodes are healthy and connected. */
-  live(healthy: readonly NodeId[], nodes: readonly NodeId[]): readonly string[];
-}
-
-/** The worst crash after which acknowledged data must still exist. */
-export const survivals = ['nothing', 'kill', 'power'] as const;
-
-export type Survival = (typeof survivals)[number];
-
-export const survivalAssumptions: { readonly [survival in Survival]: Claim['assumes'] } = {
-  nothing: { noCrash: true },
-  kill: { noPowerLoss: true },
-  power: {},
-};
 
 /** A planted bug: a mistake seen in real implementations, reproduced as a one-line change that is enabled by name. */
 export interface Bug<NemesisName extends string = string> {
@@ -235,43 +46,6 @@ export interface Bug<NemesisName extends string = string> {
    * rule 2 in host.ts.
    */
   readonly sync?: 'every-second';
-}
-
-export interface OptionDefinition {
-  readonly name: string;
-  readonly summary: string;
-  readonly fallback: string | number | boolean;
-  /** The allowed values of a text option. */
-  readonly choices?: readonly string[];
-  /** The allowed range of a number. */
-  readonly range?: readonly [min: number, max: number];
-  /**
-   * Values that `explore` chooses from if the user has not set the option. They should reach code that the default
-   * rarely reaches, for example a snapshot every few entries. They may change what a claim assumes, but not which model
-   * is claimed.
-   */
-  readonly explored?: readonly (string | number | boolean)[];
-  /**
-   * Values that select another correct design, which may tolerate other faults. `explore` runs some seeds as if the user
-   * had set one of them.
-   */
-  readonly alternatives?: readonly string[];
-  /**
-   * For workload options: the name of a function. The option sets the fraction of calls that use this function. A value
-   * of 0 disables the function, and is the default for systems that do not support it.
-   */
-  readonly shareOf?: string;
-  /** Whether non-integer values are allowed. Default: only if `fallback` is not an integer. */
-  readonly fractions?: boolean;
-  /** `ms` marks a protocol time in milliseconds. `explore` scales all such options down together. */
-  readonly unit?: 'ms';
-  /** Whether the value is a credential, which is never written or printed. */
-  readonly secret?: boolean;
-  /**
-   * Whether the value is the path of a file. If the user passes the contents of a PEM file instead of its path, the
-   * value is rejected, so that a private key is never saved or printed.
-   */
-  readonly file?: boolean;
 }
 
 /** The reason why a cluster has not reached its stable state (`System.atRest`). */
@@ -548,8 +322,6 @@ export interface ServiceSystem extends StoreBehavior {
   readonly project?: ComposeProject | undefined;
 }
 
-export const portsOf = (system: StoreSystem, node: NodeId): NodePorts => system.portsOf?.(node) ?? system.ports;
-
 /**
  * The client API of a node program in one workload: the requests that it receives and the replies that it must send
  * (Maelstrom's doc/workloads.md).
@@ -629,56 +401,3 @@ export interface Violation {
   /** The most frequent error messages of the whole run. They may show that a setting is already on. */
   readonly errors?: readonly string[];
 }
-
-/**
- * Returns a claim that `model` holds under any faults, with no liveness guarantee. The claim covers the `operations`
- * that fit the model:
- * - A log model covers the log operations, and a job model covers the job operations. No other model covers either.
- * - A queue model covers the queue operations.
- * - A transactional model covers all operations on data other than logs and jobs.
- * - Any other model covers the same operations as a transactional model, except `txn`.
- */
-export const plainClaim = (model: Guarantee, operations: readonly string[]): Claim => ({
-  model,
-  operations: operations.filter((f) => {
-    if (logFunctions.includes(f) !== isLogModel(model) || jobFunctions.includes(f) !== isJobModel(model)) return false;
-    return isQueueModel(model)
-      ? ['enqueue', 'dequeue', 'drain'].includes(f)
-      : isAnyTransactionModel(model) || f !== 'txn';
-  }),
-  assumes: {},
-  live: () => [],
-});
-
-export const isStateless = (system: System): boolean => system.kind === 'store' && system.isStateless === true;
-
-/** Returns the Compose project of a store, if one describes its nodes. */
-export const projectOf = (system: System): ComposeProject | undefined =>
-  system.kind === 'store' && system.origin.kind === 'compose' ? system.origin.project : undefined;
-
-/** Returns the containers of a store's Compose project, or its pods. Any other system has no members. */
-export const membersOf = (system: System): readonly Member[] =>
-  system.kind === 'store' ? listMembers(system.origin) : [];
-
-/** Returns the name of the container or pod that is this node, if the system has members. */
-export const memberNameOf = (system: System, node: string): string | undefined =>
-  membersOf(system).find((member) => member.node === node)?.name;
-
-/** Returns the Debian packages from which harness can launch the nodes of a store. */
-export const packagesOf = ({ origin }: StoreSystem): readonly string[] | undefined =>
-  origin.kind === 'launched' ? origin.packages : undefined;
-
-export const composeNeedsDocker = (store: string): UsageError =>
-  new UnsupportedError(`The store ${store} is a Compose project, which needs Docker. Use --env docker or --env sim.`);
-
-/** Returns how to start a node. @throws UsageError if the store has neither a command nor an image. */
-export function launchNode({ name, origin }: StoreSystem, context: LaunchContext): NodeLaunch {
-  if (origin.kind === 'launched') return origin.launch(context);
-  if (origin.kind === 'compose') throw composeNeedsDocker(name);
-  throw new UsageError(
-    `The store ${name} has no command, so harness cannot start it. Add command, image, build or compose, or pass the addresses of a running cluster with --nodes.`,
-  );
-}
-
-export const adminFunctions = (system: System): readonly string[] =>
-  system.kind === 'store' ? [...(system.admin?.keys() ?? [])] : [];

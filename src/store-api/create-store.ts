@@ -4,19 +4,12 @@ import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
 import { addSecrets, redact } from '../core/secrets.ts';
 import { seconds } from '../core/time.ts';
+import { type Claim, plainClaim, survivalAssumptions } from '../protocol/claim.ts';
+import { isJobModel, isLogModel, isQueueModel } from '../protocol/guarantees.ts';
 import { type Member, type MemberNode, listSecrets, noPort } from '../protocol/members.ts';
 import { type ResolvedOrigin, hasMembers, listMembers } from '../protocol/origin.ts';
 import type { ConnectionContext, Endpoint } from '../protocol/store-node.ts';
-import {
-  type Claim,
-  type StoreSystem,
-  type Violation,
-  isJobModel,
-  isLogModel,
-  isQueueModel,
-  plainClaim,
-  survivalAssumptions,
-} from '../protocol/system.ts';
+import type { StoreSystem, Violation } from '../protocol/system.ts';
 import { clientScope } from './address-translation.ts';
 import { AuxiliaryNodes } from './auxiliary-nodes.ts';
 import type { NodeSettings, StoreAddress, StoreClient, StoreDefinition, StoreNode, Options } from './definition.ts';

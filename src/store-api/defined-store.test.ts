@@ -1,8 +1,9 @@
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { nodeId } from '../core/ids.ts';
+import { launchNode } from '../protocol/store-accessors.ts';
 import type { LaunchContext } from '../protocol/store-node.ts';
-import { type ServiceSystem, launchNode } from '../protocol/system.ts';
+import type { ServiceSystem } from '../protocol/system.ts';
 import { defineStore } from './define-store.ts';
 import { enterStore } from './defined-store.ts';
 import type { StoreDefinition } from './definition.ts';

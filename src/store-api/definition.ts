@@ -1,18 +1,13 @@
 /** The types with which users describe their own store. `defineStore` turns a definition into a system. */
 import type { Vocabulary } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
+import type { Survival } from '../protocol/claim.ts';
+import type { AnyConsistencyModel, AnyTransactionModel, JobModel, LogModel } from '../protocol/guarantees.ts';
 import type { AddressMap, PodCredentials } from '../protocol/store-node.ts';
 import type { ModelAlias } from 'knossos-ts';
 import type { Random } from '../core/random.ts';
 import type { PastOperations } from '../protocol/invariants.ts';
-import type {
-  AnyConsistencyModel,
-  AnyTransactionModel,
-  JobModel,
-  LogModel,
-  Survival,
-  Violation,
-} from '../protocol/system.ts';
+import type { Violation } from '../protocol/system.ts';
 import type { TransactionPart } from '../protocol/transactions.ts';
 import type { KeyDeletion, KeysPut, WatchRequest, WatchResponse } from '../protocol/watches.ts';
 

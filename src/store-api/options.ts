@@ -1,18 +1,17 @@
 /** The options of a store definition, and the fields that depend on them. */
 import { isSecretName } from '../core/secrets.ts';
 import { unknownName } from '../core/suggest.ts';
+import { type Survival, survivals } from '../protocol/claim.ts';
 import {
-  type Guarantee,
   type AnyTransactionModel,
-  type OptionDefinition,
-  type Survival,
+  type Guarantee,
   anyConsistencyModels,
   anyTransactionModels,
   findGuarantee,
   jobModels,
   logModels,
-  survivals,
-} from '../protocol/system.ts';
+} from '../protocol/guarantees.ts';
+import type { OptionDefinition } from '../protocol/option-definition.ts';
 import type { ClaimedModels, DescribedOption, Options, StoreDefinition } from './definition.ts';
 
 /** Resolves a field that may be a function of the options. */

@@ -1,6 +1,6 @@
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { type Duration, nanoseconds } from '../../src/core/time.ts';
-import { type Claim, slowRoundTrip } from '../../src/protocol/system.ts';
+import { type Claim, slowRoundTrip } from '../../src/protocol/claim.ts';
 import { type DeclaredSystem, listBugs, listOptions } from '../shared/declarations.ts';
 import { causalClient } from './client.ts';
 import type { CausalTypes } from './messages.ts';

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../src/core/ids.ts';
 import { type Duration, nanoseconds } from '../../src/core/time.ts';
-import { slowRoundTrip, type Claim } from '../../src/protocol/system.ts';
+import { type Claim, slowRoundTrip } from '../../src/protocol/claim.ts';
 import { type DeclaredSystem, listBugs, listOptions } from '../shared/declarations.ts';
 import { sessionClient, withRetryOption } from '../shared/session-client.ts';
 import { minSessions } from '../shared/sessions.ts';

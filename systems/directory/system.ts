@@ -1,9 +1,10 @@
 import { pluralize } from '../../src/core/format.ts';
 import type { NodeId } from '../../src/core/ids.ts';
 import { nanoseconds } from '../../src/core/time.ts';
+import { type Claim, slowRoundTrip } from '../../src/protocol/claim.ts';
 import type { ClientContext, ClientMachine } from '../../src/protocol/client.ts';
 import type { SystemOptions } from '../../src/protocol/protocol.ts';
-import { type Claim, type Violation, slowRoundTrip } from '../../src/protocol/system.ts';
+import type { Violation } from '../../src/protocol/system.ts';
 import { type DeclaredSystem, listBugs, listOptions } from '../shared/declarations.ts';
 import { RetryingClient } from '../shared/retrying-client.ts';
 import { IterativeClient } from './iterative-client.ts';

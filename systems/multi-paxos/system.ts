@@ -1,6 +1,7 @@
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { type Duration, milliseconds, nanoseconds } from '../../src/core/time.ts';
-import { type AnyConsistencyModel, type Claim, slowRoundTrip } from '../../src/protocol/system.ts';
+import { type Claim, slowRoundTrip } from '../../src/protocol/claim.ts';
+import type { AnyConsistencyModel } from '../../src/protocol/guarantees.ts';
 import { type DeclaredSystem, listBugs, listOptions } from '../shared/declarations.ts';
 import { sessionClient, withRetryOption } from '../shared/session-client.ts';
 import { minSessions } from '../shared/sessions.ts';

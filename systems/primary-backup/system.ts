@@ -1,5 +1,5 @@
 import type { Duration } from '../../src/core/time.ts';
-import type { Claim } from '../../src/protocol/system.ts';
+import type { Claim } from '../../src/protocol/claim.ts';
 import { type DeclaredSystem, listBugs, listOptions } from '../shared/declarations.ts';
 import { failoverBounds } from '../shared/failover-bounds.ts';
 import { sessionClient, withRetryOption } from '../shared/session-client.ts';

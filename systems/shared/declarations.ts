@@ -5,8 +5,9 @@
 import { invariant } from '../../src/core/errors.ts';
 import { merge } from '../../src/core/merge.ts';
 import { type Duration, milliseconds } from '../../src/core/time.ts';
+import type { OptionDefinition } from '../../src/protocol/option-definition.ts';
 import type { ProtocolTypes, SystemOptions } from '../../src/protocol/protocol.ts';
-import type { Bug, OptionDefinition, ProtocolSystem } from '../../src/protocol/system.ts';
+import type { Bug, ProtocolSystem } from '../../src/protocol/system.ts';
 
 /** The nemeses that can reveal a planted bug. The catalog checks that they exist. */
 type NemesisName = 'clock' | 'disk' | 'kill' | 'membership' | 'packets' | 'partition' | 'pause';

@@ -1,6 +1,6 @@
 /** The recovery bounds of a system that fails over through an embedded Raft, and then transfers state in chunks. */
 import { type Duration, milliseconds, nanoseconds } from '../../src/core/time.ts';
-import { type Claim, slowRoundTrip } from '../../src/protocol/system.ts';
+import { type Claim, slowRoundTrip } from '../../src/protocol/claim.ts';
 
 interface FailoverSettings {
   readonly heartbeat: Duration;

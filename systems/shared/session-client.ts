@@ -11,8 +11,9 @@
 import { merge } from '../../src/core/merge.ts';
 import type { ClientContext, ClientMachine } from '../../src/protocol/client.ts';
 import { requestOf } from '../../src/protocol/key-value.ts';
+import type { OptionDefinition } from '../../src/protocol/option-definition.ts';
 import { codes } from '../../src/protocol/outcomes.ts';
-import type { OptionDefinition, System } from '../../src/protocol/system.ts';
+import type { System } from '../../src/protocol/system.ts';
 import { RetryingClient } from './retrying-client.ts';
 
 /** Selects the RPC semantics: exactly once, at most once or at least once. */

@@ -7,8 +7,9 @@ import { messageOf } from '../../src/core/errors.ts';
 import { noKey } from '../../src/core/ids.ts';
 import { type Random, seeded } from '../../src/core/random.ts';
 import type { Call } from '../../src/protocol/client.ts';
+import { type Guarantee, isAnyTransactionModel } from '../../src/protocol/guarantees.ts';
 import type { ProtocolTypes } from '../../src/protocol/protocol.ts';
-import { type Guarantee, type ProtocolSystem, isAnyTransactionModel } from '../../src/protocol/system.ts';
+import type { ProtocolSystem } from '../../src/protocol/system.ts';
 import { type ClusterOptions, TestCluster } from './cluster.ts';
 import { RandomSchedule } from './random-schedule.ts';
 

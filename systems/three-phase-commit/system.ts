@@ -1,8 +1,10 @@
 import { UsageError } from '../../src/core/errors.ts';
 import type { NodeId } from '../../src/core/ids.ts';
 import { type Duration, inMilliseconds, nanoseconds } from '../../src/core/time.ts';
+import { type Claim, slowRoundTrip } from '../../src/protocol/claim.ts';
+import type { AnyConsistencyModel } from '../../src/protocol/guarantees.ts';
 import type { SystemOptions } from '../../src/protocol/protocol.ts';
-import { type AnyConsistencyModel, type Claim, type Violation, slowRoundTrip } from '../../src/protocol/system.ts';
+import type { Violation } from '../../src/protocol/system.ts';
 import { type DeclaredSystem, listBugs, listOptions } from '../shared/declarations.ts';
 import { RetryingClient, exponentialBackoff } from '../shared/retrying-client.ts';
 import { describeLockTimes } from './lock-times.ts';

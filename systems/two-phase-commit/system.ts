@@ -1,6 +1,7 @@
 import type { NodeId } from '../../src/core/ids.ts';
 import { type Duration, nanoseconds } from '../../src/core/time.ts';
-import { slowRoundTrip, type Claim, type AnyConsistencyModel } from '../../src/protocol/system.ts';
+import { type Claim, slowRoundTrip } from '../../src/protocol/claim.ts';
+import type { AnyConsistencyModel } from '../../src/protocol/guarantees.ts';
 import { type DeclaredSystem, listBugs, listOptions } from '../shared/declarations.ts';
 import { RetryingClient, exponentialBackoff } from '../shared/retrying-client.ts';
 import type { TwoPhaseTypes } from './messages.ts';

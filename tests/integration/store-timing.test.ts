@@ -5,6 +5,7 @@
 import { type Operation, operationsIn } from 'knossos-ts';
 import { expect, it } from 'vitest';
 import { unsavedRun } from '../../src/campaigns/explore/calibration.ts';
+import { plainClaim } from '../../src/protocol/claim.ts';
 import { stores as systems } from '../../systems/stores/index.ts';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { seconds } from '../../src/core/time.ts';
@@ -12,7 +13,6 @@ import type { Environment } from '../../src/environments/environment.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { keepsMajorities } from '../../src/nemesis/bounds.ts';
 import { StoreTiming } from '../../src/protocol/store-timing.ts';
-import { plainClaim } from '../../src/protocol/system.ts';
 import { faultLog } from '../../src/run/judge/fault-log.ts';
 import { adviseMoreTime, asMeasured } from '../../src/run/judge/timing-report.ts';
 import { repeatCommand } from '../../src/run/plan/command.ts';

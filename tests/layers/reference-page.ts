@@ -1,4 +1,5 @@
 /** Generates docs/generated/reference.md, and the tables in the READMEs, from the commands and registries. */
+import type { OptionDefinition } from '../../src/protocol/option-definition.ts';
 import { stores } from '../../systems/stores/index.ts';
 import { catalogue, programCatalogue } from '../../src/catalogue/built-in.ts';
 import { commands } from '../../src/cli/commands.ts';
@@ -12,7 +13,7 @@ import { listProperties } from '../../src/generators/workload.ts';
 import { markdownTable } from '../../src/campaigns/measure/markdown-table.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import { defaultNodeCount } from '../../src/run/plan/plan.ts';
-import type { Bug, OptionDefinition, System } from '../../src/protocol/system.ts';
+import type { Bug, System } from '../../src/protocol/system.ts';
 
 /** The command that regenerates the pages. */
 export const regenerateCommand = 'npm run reference';

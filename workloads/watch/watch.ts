@@ -10,7 +10,7 @@ import { callsWith, integerInput, noInput } from '../../src/generators/inputs.ts
 import { keyName } from '../../src/generators/key-rotation.ts';
 import type { OptionValues, Workload } from '../../src/generators/workload.ts';
 import type { Call } from '../../src/protocol/client.ts';
-import type { OptionDefinition } from '../../src/protocol/system.ts';
+import type { OptionDefinition } from '../../src/protocol/option-definition.ts';
 import type { KeyDeletion, WatchRequest, WatchResponse } from '../../src/protocol/watches.ts';
 import { checkWatches, staleProgressRemarks } from './check.ts';
 import { eventsIn } from './revisions.ts';

@@ -4,7 +4,7 @@
  */
 import { type NemesisList, includesAll, namesVariant } from '../../core/nemesis-list.ts';
 import type { Random } from '../../core/random.ts';
-import { adminFunctions, isStateless } from '../../protocol/system.ts';
+import { adminFunctions, isStateless } from '../../protocol/store-accessors.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { failoverRoundPaces } from '../../run/schedule/failover-scheduler.ts';

@@ -7,7 +7,7 @@
  * - A virtual second costs far more CPU time, so runs have few nodes, few faults and few operations.
  */
 import { type Random, seeded } from '../../core/random.ts';
-import { isStateless } from '../../protocol/system.ts';
+import { isStateless } from '../../protocol/store-accessors.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { maxDelay } from '../../run/plan/network.ts';
 import { longestTimeout } from '../../run/plan/options.ts';

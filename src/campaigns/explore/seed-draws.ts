@@ -1,8 +1,8 @@
 /** Draws the request of each seed of a search. */
 import { UsageError } from '../../core/errors.ts';
 import { seeded } from '../../core/random.ts';
+import { membersOf } from '../../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import { membersOf } from '../../protocol/system.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../../run/plan/expand.ts';
 import { claimsOf } from '../../run/plan/plan.ts';

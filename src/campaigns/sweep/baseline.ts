@@ -6,7 +6,7 @@ import { effectsOf, pairOperations } from 'knossos-ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Duration, inSeconds, instant, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
 import type { Fault } from '../../environments/faults.ts';
-import { adminFunctions } from '../../protocol/system.ts';
+import { adminFunctions } from '../../protocol/store-accessors.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { type Test, supportsLargeValues } from '../../run/plan/plan.ts';
 import { mainPhaseStart, marksOf } from '../../run/results/marks.ts';

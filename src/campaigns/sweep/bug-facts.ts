@@ -10,7 +10,7 @@ import { findCrash } from '../../environments/crash-excerpt.ts';
 import { imageFolder } from '../../environments/simulation/server/container/store-images.ts';
 import { describeServer } from '../../environments/simulation/server/server-addresses.ts';
 import { hasRelativePath, scriptName } from '../../environments/simulation/server/server-command.ts';
-import { launchNode, membersOf, projectOf } from '../../protocol/system.ts';
+import { launchNode, membersOf, projectOf } from '../../protocol/store-accessors.ts';
 import type {
   CaseFacts,
   DiskBugFacts,

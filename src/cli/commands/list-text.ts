@@ -3,7 +3,8 @@ import { catalogue } from '../../catalogue/built-in.ts';
 import { wrap } from '../../core/format.ts';
 import type { Workload } from '../../generators/workload.ts';
 import type { Nemesis, NemesisVariant } from '../../nemesis/nemesis.ts';
-import type { Bug, OptionDefinition, PublicSystem } from '../../protocol/system.ts';
+import type { OptionDefinition } from '../../protocol/option-definition.ts';
+import type { Bug, PublicSystem } from '../../protocol/system.ts';
 import type { Reporter } from '../../report/reporter.ts';
 import { type Section, formatSections } from '../columns.ts';
 

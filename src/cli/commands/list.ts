@@ -3,6 +3,7 @@
  */
 import { catalogue as own, maelstromWorkloads } from '../../catalogue/built-in.ts';
 import { type Definitions, loadDefinitions, withResolved } from '../../catalogue/configuration.ts';
+import type { OptionDefinition } from '../../protocol/option-definition.ts';
 import { defaultMask } from '../../run/plan/secret-options.ts';
 import { UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
@@ -12,7 +13,6 @@ import { reporters } from '../../frontend/run-reports.ts';
 import type { Terminal } from '../../frontend/terminal.ts';
 import type { Workload } from '../../generators/workload.ts';
 import { toPublicSystem } from '../../protocol/public-system.ts';
-import type { OptionDefinition } from '../../protocol/system.ts';
 import { defaultNodeCount } from '../../run/plan/plan.ts';
 import { terminalWidth } from '../columns.ts';
 import { readString } from '../flag-values.ts';

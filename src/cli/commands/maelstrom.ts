@@ -5,7 +5,7 @@ import { unknownName } from '../../core/suggest.ts';
 import { type FlagValues, noChoices, readOptions } from '../../frontend/options/flag.ts';
 import { testFlags } from '../../frontend/options/run-flags.ts';
 import type { Terminal } from '../../frontend/terminal.ts';
-import { anyTransactionModels, findGuarantee } from '../../protocol/system.ts';
+import { anyTransactionModels, findGuarantee } from '../../protocol/guarantees.ts';
 import type { Reporter } from '../../report/reporter.ts';
 import { impliesTransactionModel } from '../../run/judge/transactions.ts';
 import { durationLimits, rateLimits } from '../../run/plan/plan.ts';

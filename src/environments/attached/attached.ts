@@ -1,7 +1,8 @@
 /** The environment for clusters that are already running (see docs/running-clusters.md). */
 import { HarnessError, invariant } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { type StoreSystem, portsOf } from '../../protocol/system.ts';
+import { portsOf } from '../../protocol/store-accessors.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import type { Environment } from '../environment.ts';
 import { type Attachment, attach } from '../running/running-cluster.ts';
 import { AttachedFaults } from './attached-faults.ts';

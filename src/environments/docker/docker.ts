@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { posix, relative, sep } from 'node:path';
 import { UnsupportedError, UsageError, clauseOf } from '../../core/errors.ts';
 import { MachineError } from '../../core/machine-error.ts';
-import { projectOf } from '../../protocol/system.ts';
+import { projectOf } from '../../protocol/store-accessors.ts';
 import type { Environment, Limitations } from '../environment.ts';
 import type { FaultKind } from '../faults.ts';
 import { compiledPath } from '../os/compiled-path.ts';

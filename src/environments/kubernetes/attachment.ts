@@ -5,8 +5,9 @@ import { UnsupportedError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Observation, environmentError } from '../../core/observations.ts';
 
+import { memberNameOf, portsOf } from '../../protocol/store-accessors.ts';
 import type { Endpoint } from '../../protocol/store-node.ts';
-import { type StoreSystem, memberNameOf, portsOf } from '../../protocol/system.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import type { Deployment } from '../environment.ts';
 import { logEvents } from '../real/node-log.ts';
 import type { Attachment } from '../running/running-cluster.ts';

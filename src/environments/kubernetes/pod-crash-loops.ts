@@ -1,6 +1,7 @@
 /** Reports the exits of the pods' containers to `CrashLoops`. */
 import { type Duration, milliseconds } from '../../core/time.ts';
-import { type StoreSystem, membersOf } from '../../protocol/system.ts';
+import { membersOf } from '../../protocol/store-accessors.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import { parseSockets } from '../discovery/sockets.ts';
 import { type Activity, CrashLoops } from '../stores/crash-loops.ts';
 import type { Kubectl } from './kubectl.ts';

@@ -10,8 +10,9 @@ import { basename, dirname, join, normalize, relative, resolve } from 'node:path
 import { HarnessError, UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Observation, environmentError } from '../../core/observations.ts';
+import { launchNode, portsOf } from '../../protocol/store-accessors.ts';
 import { peerPort } from '../../protocol/store-node.ts';
-import { type StoreSystem, launchNode, portsOf } from '../../protocol/system.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
 import { corruptFolder } from '../corruption.ts';
 import type { Deployment } from '../environment.ts';

@@ -1,12 +1,13 @@
 /** A cluster of real nodes. Disposing of it releases everything it acquired, even after a partial start. */
 import { join } from 'node:path';
+import { portsOf } from '../../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { HarnessError, UsageError, messageOf, clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds, inSeconds } from '../../core/time.ts';
 import { type Observation, environmentError, ofKind } from '../../core/observations.ts';
 import type { AddressMap } from '../../protocol/store-node.ts';
-import { type StoreSystem, type System, portsOf } from '../../protocol/system.ts';
+import type { StoreSystem, System } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
 import { realClock } from '../os/clock.ts';
 import { exitCodes } from './node/exit-codes.ts';

@@ -11,13 +11,14 @@ import { type Duration, inMilliseconds, inSeconds, milliseconds, seconds } from 
 import { type WaitStatus, waitingFor } from '../../core/waits.ts';
 import { isJob } from '../../protocol/members.ts';
 import { hasMembers } from '../../protocol/origin.ts';
+import { memberNameOf, packagesOf, projectOf } from '../../protocol/store-accessors.ts';
 import {
   type AddressMap,
   type ConnectionContext,
   type NodeAddresses,
   unknownVersion,
 } from '../../protocol/store-node.ts';
-import { type StoreSystem, memberNameOf, packagesOf, projectOf } from '../../protocol/system.ts';
+import type { StoreSystem } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
 import type { StoreFacts, World } from '../environment.ts';
 import type { Control } from './control.ts';

@@ -1,5 +1,6 @@
 /** Describes a solution of the 6.5840 labs, which `src/catalogue/lab/` has built as a node program. */
-import type { OptionDefinition, ProgramApi, ProgramSystem } from '../system.ts';
+import type { OptionDefinition } from '../option-definition.ts';
+import type { ProgramApi, ProgramSystem } from '../system.ts';
 import { programSystem } from './program-system.ts';
 
 export const labName = '6.5840';

@@ -1,8 +1,9 @@
 /** Describes a node program as a system, with the claim and the client of one workload. */
 import type { Now } from '../../core/time.ts';
 import type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } from '../client.ts';
+import type { OptionDefinition } from '../option-definition.ts';
 import { type Outcome, classifyCode } from '../outcomes.ts';
-import type { OptionDefinition, ProgramSystem, ProgramApi } from '../system.ts';
+import type { ProgramSystem, ProgramApi } from '../system.ts';
 import type { ResponseBody } from '../wire.ts';
 import { topologyNames } from './topologies.ts';
 

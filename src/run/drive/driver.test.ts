@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from 'knossos-ts';
 import { instant, seconds } from '../../core/time.ts';
-import type { Claim } from '../../protocol/system.ts';
+import type { Claim } from '../../protocol/claim.ts';
 import { drive } from './driver.ts';
 import { guard } from './guard.ts';
 import { Journal } from '../results/journal.ts';

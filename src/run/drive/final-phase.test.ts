@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { instant, seconds } from '../../core/time.ts';
 import { readAt } from '../../generators/final-reads.ts';
-import type { Claim } from '../../protocol/system.ts';
+import type { Claim } from '../../protocol/claim.ts';
 import type { Test } from '../plan/plan.ts';
 import { Journal } from '../results/journal.ts';
 import { marksOf } from '../results/marks.ts';

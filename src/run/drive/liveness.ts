@@ -31,9 +31,9 @@ import {
 import type { Cluster, World } from '../../environments/environment.ts';
 import type { Faults, Fault, FaultKind, Link } from '../../environments/faults.ts';
 import { between, others } from '../../nemesis/grudge.ts';
+import type { Claim } from '../../protocol/claim.ts';
 import type { Call } from '../../protocol/client.ts';
 import type { Outcome } from '../../protocol/outcomes.ts';
-import type { Claim } from '../../protocol/system.ts';
 import { byzantineNodes } from '../plan/byzantine.ts';
 import { type RunPlan, type Test, claimsOf, paceIn, scriptIn } from '../plan/plan.ts';
 import { type Mark, type MarkOf, marksOf, tourVariant } from '../results/marks.ts';

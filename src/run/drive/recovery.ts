@@ -5,7 +5,7 @@
 import { traitsOf } from '../../core/environment-traits.ts';
 import { type Duration, seconds } from '../../core/time.ts';
 import type { Cluster } from '../../environments/environment.ts';
-import type { Claim } from '../../protocol/system.ts';
+import type { Claim } from '../../protocol/claim.ts';
 import { allowsProgress } from '../plan/network.ts';
 import { timeoutScale } from '../plan/options.ts';
 import { type Test, claimsOf, scriptIn } from '../plan/plan.ts';

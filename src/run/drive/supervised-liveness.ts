@@ -7,7 +7,7 @@ import { type Operation, effectsOf } from 'knossos-ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Fault } from '../../environments/faults.ts';
-import type { Claim } from '../../protocol/system.ts';
+import type { Claim } from '../../protocol/claim.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
 import { isPlainRead } from '../judge/coverage.ts';

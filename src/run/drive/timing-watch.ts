@@ -14,6 +14,7 @@ import { quantile } from '../../core/quantile.ts';
 import { type Duration, type Instant, instant, nanoseconds, seconds } from '../../core/time.ts';
 import { type FaultId, type FaultKind, isThreadStall } from '../../environments/faults.ts';
 import { keepsMajorities, largestConnectedGroup } from '../../nemesis/bounds.ts';
+import { isStateless } from '../../protocol/store-accessors.ts';
 import {
   type StoreTiming,
   deadlinesOf,
@@ -22,7 +23,6 @@ import {
   roundTime,
 } from '../../protocol/store-timing.ts';
 import type { Call } from '../../protocol/client.ts';
-import { isStateless } from '../../protocol/system.ts';
 import { type RunPlan, type Test, faultNemesisNames, nodesByRole } from '../plan/plan.ts';
 import { openTimes, withTiming } from '../plan/timing.ts';
 import type { Mark } from '../results/marks.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Fault, Link } from '../../environments/faults.ts';
 import { instant } from '../../core/time.ts';
 import type { NodeId } from '../../core/ids.ts';
-import type { Claim } from '../../protocol/system.ts';
+import type { Claim } from '../../protocol/claim.ts';
 import { strictestAssumptions, findExceededAssumption } from './assumptions.ts';
 import { faultLog } from './fault-log.ts';
 import { type Mark, markEvent, marksOf } from '../results/marks.ts';

@@ -8,7 +8,7 @@ import { nanoseconds } from '../../core/time.ts';
 import { isThreadStall } from '../../environments/faults.ts';
 import { explainExcess } from '../../nemesis/bounds.ts';
 import type { Assumptions } from '../../nemesis/nemesis.ts';
-import type { Claim } from '../../protocol/system.ts';
+import type { Claim } from '../../protocol/claim.ts';
 import type { FalseSuspicion } from '../../report/incident.ts';
 import type { ClockErrorReport, FindingReport } from '../../report/run-report.ts';
 import { describeOffset } from './clock-error.ts';

@@ -2,7 +2,7 @@ import type { HistoryEvent } from 'knossos-ts';
 import { consistencyModels } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import type { Workload } from '../../generators/workload.ts';
-import type { AnyConsistencyModel } from '../../protocol/system.ts';
+import type { AnyConsistencyModel } from '../../protocol/guarantees.ts';
 import { checkModels, findBoundaryModels } from './consistency.ts';
 import { scribble } from '../testing/fake-test.ts';
 

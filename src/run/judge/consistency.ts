@@ -25,7 +25,7 @@ import {
   anyTransactionModels,
   isAnyTransactionModel,
   isQueueModel,
-} from '../../protocol/system.ts';
+} from '../../protocol/guarantees.ts';
 import { modelNoun } from '../../report/labels.ts';
 import type { ModelReport, UndecidedKey } from '../../report/run-report.ts';
 import { type ModelResult, checkMemory, crashed, held, noKeys, refuted, undecided } from './model-result.ts';

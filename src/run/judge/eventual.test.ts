@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import type { Json } from '../../core/json.ts';
 import { instant, seconds } from '../../core/time.ts';
-import type { Claim } from '../../protocol/system.ts';
+import type { Claim } from '../../protocol/claim.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Test } from '../plan/plan.ts';
 import { run } from '../run.ts';

@@ -1,7 +1,8 @@
 import { type HistoryEvent, consistencyModels } from 'knossos-ts';
 import { expect, test } from 'vitest';
+import type { Claim } from '../../protocol/claim.ts';
+import type { AnyConsistencyModel } from '../../protocol/guarantees.ts';
 import { modelReports, defaultCheckLimits } from './model-reports.ts';
-import type { Claim, AnyConsistencyModel } from '../../protocol/system.ts';
 import type { Test } from '../plan/plan.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 

@@ -5,7 +5,8 @@
 import type { HistoryEvent, Value } from 'knossos-ts';
 import { inSeconds } from '../../core/time.ts';
 import { type Property, listProperties } from '../../generators/workload.ts';
-import { type Claim, type Guarantee, anyConsistencyModels, isQueueModel } from '../../protocol/system.ts';
+import type { Claim } from '../../protocol/claim.ts';
+import { type Guarantee, anyConsistencyModels, isQueueModel } from '../../protocol/guarantees.ts';
 import type { FalseSuspicion } from '../../report/incident.ts';
 import type { ModelReport } from '../../report/run-report.ts';
 import { type RunConditions, findExceededAssumption } from './assumptions.ts';

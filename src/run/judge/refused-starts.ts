@@ -8,7 +8,7 @@
  */
 import { type Fault, affectedNodes, crashOf, failsDiskCalls, isGraceful } from '../../environments/faults.ts';
 import { explainExcess } from '../../nemesis/bounds.ts';
-import { survivalAssumptions } from '../../protocol/system.ts';
+import { survivalAssumptions } from '../../protocol/claim.ts';
 import type { VerdictReason } from '../../report/reasons.ts';
 import type { FindingReport } from '../../report/run-report.ts';
 import { type Test, survivalOf } from '../plan/plan.ts';

@@ -1,8 +1,9 @@
 /** Analyzes the plan and history of a run and builds its report. Used by the `test` and `analyze` commands. */
 import { type Operation, operationsIn } from 'knossos-ts';
 import type { NodeId } from '../../core/ids.ts';
+import { anyConsistencyModels } from '../../protocol/guarantees.ts';
+import { membersOf } from '../../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import { anyConsistencyModels, membersOf } from '../../protocol/system.ts';
 import type { Incident } from '../../report/incident.ts';
 import type { FaultImpact, RunReport } from '../../report/run-report.ts';
 import { type Failures, findIncidents } from '../explain/incidents/incidents.ts';

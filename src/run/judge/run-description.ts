@@ -2,7 +2,7 @@
 import type { Operation } from 'knossos-ts';
 import { storedOptions } from '../../core/aliases.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
-import { membersOf } from '../../protocol/system.ts';
+import { membersOf } from '../../protocol/store-accessors.ts';
 import type { Counts, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
 import { byzantineNodes } from '../plan/byzantine.ts';
 import { bugDefaults, identifyPlan, repeatCommand, replayCommand } from '../plan/command.ts';

@@ -1,7 +1,7 @@
 import { type HistoryEvent, HistoryError, type Value, transactionModels } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import type { Workload } from '../../generators/workload.ts';
-import type { AnyConsistencyModel } from '../../protocol/system.ts';
+import type { AnyConsistencyModel } from '../../protocol/guarantees.ts';
 import { checkModels, findBoundaryModels } from './consistency.ts';
 import { scribble } from '../testing/fake-test.ts';
 

@@ -15,10 +15,10 @@ import { pluralize } from '../../core/format.ts';
 import type { Workload } from '../../generators/workload.ts';
 import {
   type AnyConsistencyModel,
+  type AnyTransactionModel,
   type Guarantee,
   isAnyTransactionModel,
-  type AnyTransactionModel,
-} from '../../protocol/system.ts';
+} from '../../protocol/guarantees.ts';
 import { checkMemory, crashed, held, type ModelResult, refuted, undecided } from './model-result.ts';
 
 /** The data types whose transactions can be checked against every isolation level. */

@@ -6,7 +6,7 @@ import { isErrorLine, logMessage } from '../../core/log-message.ts';
 import { ofKind } from '../../core/observations.ts';
 import { homeOf } from '../../generators/interpreter.ts';
 import { codes } from '../../protocol/outcomes.ts';
-import { memberNameOf } from '../../protocol/system.ts';
+import { memberNameOf } from '../../protocol/store-accessors.ts';
 import type { UnservingNodes } from '../../report/reasons.ts';
 import { templateOf } from '../explain/incidents/line-topics.ts';
 import { withoutTeardown } from '../explain/incidents/teardown.ts';

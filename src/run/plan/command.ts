@@ -6,8 +6,8 @@
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { KubernetesTarget } from '../../protocol/origin.ts';
+import { projectOf } from '../../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import { projectOf } from '../../protocol/system.ts';
 import { inSeconds } from '../../core/time.ts';
 import type { OptionValues } from '../../generators/workload.ts';
 import { currentFlagName, formatFaultPattern } from '../../core/aliases.ts';

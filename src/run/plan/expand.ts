@@ -6,20 +6,14 @@ import type { Settings } from '../../core/settings.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { seconds } from '../../core/time.ts';
 import { listProperties } from '../../generators/workload.ts';
+import type { Claim } from '../../protocol/claim.ts';
+import { type Guarantee, anyConsistencyModels, findGuarantee, isQueueModel } from '../../protocol/guarantees.ts';
+import { adminFunctions } from '../../protocol/store-accessors.ts';
 import { churnPresets } from '../schedule/churn/profile.ts';
 import { patternNames } from '../schedule/real/pattern.ts';
 import { forStore, listNemeses, parseSelection, readSelection, withRoles } from '../schedule/selection.ts';
 import { toPublicSystem } from '../../protocol/public-system.ts';
-import {
-  type Bug,
-  type Claim,
-  type Guarantee,
-  type System,
-  adminFunctions,
-  anyConsistencyModels,
-  findGuarantee,
-  isQueueModel,
-} from '../../protocol/system.ts';
+import type { Bug, System } from '../../protocol/system.ts';
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { currentOptionName, renameKeys } from '../../core/aliases.ts';
 import { type Catalogue, find, findSystem, systemFor } from './catalogue.ts';

@@ -2,12 +2,12 @@
 import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import { type Duration, milliseconds, nanoseconds, seconds } from '../../core/time.ts';
+import { isStateless, membersOf } from '../../protocol/store-accessors.ts';
 import type { ChurnPreset } from '../schedule/churn/profile.ts';
 import { type FaultPattern, type PatternName, canChurn, hasRealShortFaults } from '../schedule/real/pattern.ts';
 import { longestTimeout } from './options.ts';
 import { type PlannedPattern, type Test, isFaulty } from './plan.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import { isStateless, membersOf } from '../../protocol/system.ts';
 import { givenTiming } from './timing.ts';
 
 /** Whether the test runs on real nodes that support rounds of short faults. */

@@ -2,8 +2,9 @@
 import { type EnvironmentName, traitsOf } from '../../core/environment-traits.ts';
 import type { Environment } from '../../environments/environment.ts';
 import type { FaultKind, FaultVariant } from '../../environments/faults.ts';
+import { adminFunctions } from '../../protocol/store-accessors.ts';
 import { type ByKind, capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import { type StoreSystem, type System, adminFunctions } from '../../protocol/system.ts';
+import type { StoreSystem, System } from '../../protocol/system.ts';
 import type { NemesisContext } from '../schedule/selection.ts';
 
 export type EnvironmentFaults = Omit<Environment, 'deploy'>;

@@ -2,7 +2,8 @@ import { expect, it, test } from 'vitest';
 import { UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import { splitSettings } from '../../core/settings.ts';
-import type { Claim, System } from '../../protocol/system.ts';
+import type { Claim } from '../../protocol/claim.ts';
+import type { System } from '../../protocol/system.ts';
 import { parseSettings, systemOptionSets } from './options.ts';
 
 const parsed = (fallback: number, setting: string) =>

@@ -5,6 +5,8 @@
 import type { FailOn } from '../../core/fail-on.ts';
 import { type EnvironmentName, traitsOf } from '../../core/environment-traits.ts';
 import { groupBy } from '../../core/group-by.ts';
+import { type Claim, type Survival, plainClaim } from '../../protocol/claim.ts';
+import type { Guarantee } from '../../protocol/guarantees.ts';
 import type { KubernetesTarget } from '../../protocol/origin.ts';
 import type { UpgradeSource } from '../../protocol/store-node.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -15,7 +17,7 @@ import type { FaultPattern } from '../schedule/real/pattern.ts';
 import type { ScriptedFault } from '../schedule/scripted-scheduler.ts';
 import { type NemesisSelection } from '../schedule/selection.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
-import { plainClaim, type Guarantee, type Bug, type Claim, type Survival, type System } from '../../protocol/system.ts';
+import type { Bug, System } from '../../protocol/system.ts';
 import type { Shrinkage } from '../../report/shrinkage.ts';
 import type { Script } from '../script/script.ts';
 import { type PlannedNetwork, maxRoundTrip } from './network.ts';

@@ -1,7 +1,7 @@
 /** Resolves the plan of a script file, which may have been edited or may be older than the system. */
 import { UsageError } from '../../core/errors.ts';
 import type { OptionValues } from '../../generators/workload.ts';
-import { adminFunctions } from '../../protocol/system.ts';
+import { adminFunctions } from '../../protocol/store-accessors.ts';
 import type { Script } from '../script/script.ts';
 import type { Catalogue } from './catalogue.ts';
 import { resolve } from './expand.ts';

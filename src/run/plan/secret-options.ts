@@ -4,7 +4,8 @@ import { addSecrets, secretReference, secretVariable } from '../../core/secrets.
 import { separateSettings } from '../../core/settings.ts';
 import type { OptionValues } from '../../generators/workload.ts';
 import { listSecrets } from '../../protocol/members.ts';
-import { type System, membersOf } from '../../protocol/system.ts';
+import { membersOf } from '../../protocol/store-accessors.ts';
+import type { System } from '../../protocol/system.ts';
 import type { Catalogue } from './catalogue.ts';
 import type { RunPlan } from './plan.ts';
 

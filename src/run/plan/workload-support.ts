@@ -2,8 +2,9 @@
 import { standardModelName } from 'knossos-ts';
 import { UsageError } from '../../core/errors.ts';
 import { type OptionValues, type Workload, listProperties } from '../../generators/workload.ts';
+import { anyTransactionModels } from '../../protocol/guarantees.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
-import { type Bug, type System, anyTransactionModels } from '../../protocol/system.ts';
+import type { Bug, System } from '../../protocol/system.ts';
 import type { Catalogue } from './catalogue.ts';
 import { workloadFallbacks } from './options.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nodeId, nodeNames } from '../../core/ids.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
 import type { Fault } from '../../environments/faults.ts';
-import type { Claim } from '../../protocol/system.ts';
+import type { Claim } from '../../protocol/claim.ts';
 import { kill, partition, scriptOf } from '../testing/scripts.ts';
 import type { ScriptedDisturbance } from './script.ts';
 import { isLivenessClaimed, scriptAllowsProgress } from './script-progress.ts';

@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Fault } from '../../environments/faults.ts';
-import type { Claim } from '../../protocol/system.ts';
+import type { Claim } from '../../protocol/claim.ts';
 import { progressLimits } from '../plan/network.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { type LivenessPlan, type Script, byThread, routeName } from './script.ts';

@@ -3,7 +3,7 @@ import type { HistoryEvent } from 'knossos-ts';
 import { invariant } from '../../../src/core/errors.ts';
 import type { NodeId } from '../../../src/core/ids.ts';
 import type { Random } from '../../../src/core/random.ts';
-import type { Guarantee } from '../../../src/protocol/system.ts';
+import type { Guarantee } from '../../../src/protocol/guarantees.ts';
 import { ChaosTest } from '../../testing/chaos.ts';
 import type { Entry, RaftDialect } from '../messages.ts';
 import type { RaftNode } from '../node.ts';

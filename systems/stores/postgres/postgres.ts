@@ -1,5 +1,6 @@
 /** PostgreSQL with synchronous replication: the primary waits until one standby has each commit. */
-import type { AnyTransactionModel, ServiceSystem } from '../../../src/protocol/system.ts';
+import type { AnyTransactionModel } from '../../../src/protocol/guarantees.ts';
+import type { ServiceSystem } from '../../../src/protocol/system.ts';
 import { defineStore } from '../../../src/store-api/define-store.ts';
 import { isStaleRead, isWriteSkew, lacksSnapshot } from '../../clients/evidence.ts';
 import { execute } from '../../clients/postgres/connection.ts';

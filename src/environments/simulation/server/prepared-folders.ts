@@ -8,7 +8,7 @@ import { Interruption, StartupError, UnsupportedError, messageOf } from '../../.
 import type { NodeId } from '../../../core/ids.ts';
 import { MachineError } from '../../../core/machine-error.ts';
 import type { Instant } from '../../../core/time.ts';
-import { projectOf } from '../../../protocol/system.ts';
+import { projectOf } from '../../../protocol/store-accessors.ts';
 import type { Deployment } from '../../environment.ts';
 import type { FolderSnapshot } from './folder-snapshot.ts';
 import type { SavedDisk } from './server-disk.ts';

@@ -1,8 +1,9 @@
 /** The IPv4 addresses of a simulated store's servers and clients. */
 import type { NodeId } from '../../../core/ids.ts';
 import type { ComposeProject } from '../../../protocol/compose-project.ts';
+import { portsOf } from '../../../protocol/store-accessors.ts';
 import type { NodeAddresses } from '../../../protocol/store-node.ts';
-import { type StoreSystem, portsOf } from '../../../protocol/system.ts';
+import type { StoreSystem } from '../../../protocol/system.ts';
 
 export interface ServerAddresses {
   /** The addresses of the nodes, followed by those of a project's other services. */
