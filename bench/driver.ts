@@ -8,7 +8,7 @@ import type { Cluster } from '../src/environments/environment.ts';
 import { drive } from '../src/run/drive/driver.ts';
 import { expand } from '../src/run/plan/expand.ts';
 import type { Test } from '../src/run/plan/plan.ts';
-import { Journal, fileSink } from '../src/run/results/journal.ts';
+import { Journal, fileSink } from '../src/run/history/journal.ts';
 import type { System } from '../src/protocol/system.ts';
 import { workloads } from '../workloads/index.ts';
 import { type Figure, measure } from './figure.ts';

@@ -6,7 +6,7 @@ import { type HistoryEvent, type Value, formatJsonLine } from 'knossos-ts';
 import { nodeNames } from '../src/core/ids.ts';
 import { type Random, seeded } from '../src/core/random.ts';
 import { instant } from '../src/core/time.ts';
-import { type Mark, markEvent } from '../src/run/results/marks.ts';
+import { type Mark, markEvent } from '../src/run/history/marks.ts';
 
 type Entry = Omit<HistoryEvent, 'index'>;
 

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
 import { simulation } from '../src/environments/simulation/simulation.ts';
-import { defaultCheckLimits } from '../src/run/judge/model-reports.ts';
+import { defaultCheckLimits } from '../src/run/judge/models/model-reports.ts';
 import { expand } from '../src/run/plan/expand.ts';
 import type { FinishedRun } from '../src/run/finish.ts';
 import { run } from '../src/run/run.ts';

@@ -4,7 +4,7 @@
  */
 import { simulation } from '../src/environments/simulation/simulation.ts';
 import { expand } from '../src/run/plan/expand.ts';
-import { defaultCheckLimits } from '../src/run/judge/model-reports.ts';
+import { defaultCheckLimits } from '../src/run/judge/models/model-reports.ts';
 import { run } from '../src/run/run.ts';
 import { nemeses } from '../nemeses/index.ts';
 import { systems } from '../systems/index.ts';

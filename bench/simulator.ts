@@ -2,7 +2,7 @@
 import { simulation } from '../src/environments/simulation/simulation.ts';
 import { drive } from '../src/run/drive/driver.ts';
 import { expand } from '../src/run/plan/expand.ts';
-import { Journal } from '../src/run/results/journal.ts';
+import { Journal } from '../src/run/history/journal.ts';
 import { systemOptionsOf } from '../src/run/plan/plan.ts';
 import { nemeses } from '../nemeses/index.ts';
 import { systems } from '../systems/index.ts';

@@ -1,7 +1,7 @@
 /** The two halves of a shrinking measurement: shrinking a failure, and replaying the result on the correct system. */
 import type { Environment } from '../../src/environments/environment.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../src/run/judge/models/model-reports.ts';
 import { resolve } from '../../src/run/plan/expand.ts';
 import type { RunPlan, Test } from '../../src/run/plan/plan.ts';
 import { run } from '../../src/run/run.ts';

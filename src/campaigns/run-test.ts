@@ -5,7 +5,7 @@ import { inSeconds } from '../core/time.ts';
 import type { Environment } from '../environments/environment.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import type { Progress } from '../run/drive/progress.ts';
-import { defaultCheckLimits } from '../run/judge/model-reports.ts';
+import { defaultCheckLimits } from '../run/judge/models/model-reports.ts';
 import type { Catalogue } from '../run/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../run/plan/expand.ts';
 import type { Test } from '../run/plan/plan.ts';

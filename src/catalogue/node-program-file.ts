@@ -3,7 +3,7 @@ import { accessSync, closeSync, constants, existsSync, openSync, readSync, statS
 import { resolve } from 'node:path';
 import { UsageError } from '../core/errors.ts';
 import { withContainerHints } from '../environments/control-handover.ts';
-import { findOnPath } from '../run/find-on-path.ts';
+import { findOnPath } from '../run/results/find-on-path.ts';
 import { quote } from '../run/plan/command.ts';
 import type { ProgramSystem } from '../protocol/system.ts';
 import { explainForeignBinary } from './foreign-binary.ts';

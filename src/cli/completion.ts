@@ -94,7 +94,7 @@ const valueCompleters: { readonly [flag: string]: (context: CompletionContext) =
       : patternNames;
   },
   claim: async () => {
-    const { anyConsistencyModels, jobModels, logModels } = await import('../protocol/system.ts');
+    const { anyConsistencyModels, jobModels, logModels } = await import('../protocol/guarantees.ts');
     return [...anyConsistencyModels, ...logModels, ...jobModels];
   },
   pull: async () => (await import('../environments/docker/images/pull-policy.ts')).pullPolicies,

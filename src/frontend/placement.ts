@@ -15,7 +15,7 @@ import type { Engine } from '../environments/docker/engine.ts';
 import { type SupervisedKind, findLimitation } from '../environments/supervisor/limitations.ts';
 import type { Limitation } from '../environments/supervisor/supervisor-build.ts';
 import { labName } from '../protocol/maelstrom/lab-system.ts';
-import { findOnPath } from '../run/find-on-path.ts';
+import { findOnPath } from '../run/results/find-on-path.ts';
 import { quote, systemArgs } from '../run/plan/command.ts';
 import { type Source, isProgramSource } from '../run/plan/plan.ts';
 import { ContainerNeeded, type PlacedOptions, type Simulation } from './container-needed.ts';

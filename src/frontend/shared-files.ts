@@ -8,7 +8,7 @@ import { ignoreErrors } from '../core/errors.ts';
 import { isGlobalPackage } from '../environments/control/global-packages.ts';
 import type { SharedPaths } from '../environments/control/mounts.ts';
 import { projectOf } from '../protocol/store-accessors.ts';
-import { findOnPath } from '../run/find-on-path.ts';
+import { findOnPath } from '../run/results/find-on-path.ts';
 import type { Source } from '../run/plan/plan.ts';
 import type { PlacedOptions, Simulation } from './container-needed.ts';
 import { homeFolder } from '../environments/os/home-folder.ts';

@@ -11,7 +11,7 @@ import { between } from '../nemesis/grudge.ts';
 import type { PlanRequest } from './plan/expand.ts';
 import type { PlannedSchedule } from './plan/plan.ts';
 import { run } from './run.ts';
-import { marksOf } from './results/marks.ts';
+import { marksOf } from './history/marks.ts';
 import { type FakeBehaviour, fakeEnvironment } from './testing/fake-cluster.ts';
 import { fakeTest } from './testing/fake-test.ts';
 

@@ -21,12 +21,12 @@ import {
   readMessages,
 } from './explain/trace/message-trace.ts';
 import { collectGarbage } from './gc.ts';
-import type { CheckLimits } from './judge/model-reports.ts';
+import type { CheckLimits } from './judge/models/model-reports.ts';
 import { listWarnings } from './judge/observation-effects.ts';
-import type { Recording } from './judge/recording.ts';
-import { analyze } from './judge/run-analysis.ts';
-import { marksOf } from './results/marks.ts';
-import { createLogReader, listLogFiles } from './results/node-logs.ts';
+import type { Recording } from './facts/recording.ts';
+import { analyze } from './analysis/analyze.ts';
+import { marksOf } from './history/marks.ts';
+import { createLogReader, listLogFiles } from './history/node-logs.ts';
 import type { RunFolder } from './results/run-folders.ts';
 import { formatSchedule } from './results/schedule-file.ts';
 import { scriptFile } from './results/stored-plan.ts';

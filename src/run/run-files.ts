@@ -4,7 +4,7 @@ import { traitsOf } from '../core/environment-traits.ts';
 import { Interruption, messageOf } from '../core/errors.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import type { RunReport } from '../report/run-report.ts';
-import type { Recording } from './judge/recording.ts';
+import type { Recording } from './facts/recording.ts';
 import { repeatCommand } from './plan/command.ts';
 import { type Test, runName } from './plan/plan.ts';
 import { deleteNodeData } from './results/node-data.ts';

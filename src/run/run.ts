@@ -15,7 +15,7 @@ import { describeUnrepeatable, realTimeCommand } from './plan/command.ts';
 import { listFaults } from './plan/scheduled-faults.ts';
 import { requireSecrets } from './plan/secret-options.ts';
 import { record } from './record.ts';
-import { listLogFiles } from './results/node-logs.ts';
+import { listLogFiles } from './history/node-logs.ts';
 import type { RunFolder } from './results/run-folders.ts';
 import { RunFiles, commandOf } from './run-files.ts';
 import type { RunSettings } from './settings.ts';

@@ -2,7 +2,7 @@
 import type { Deployment, Environment } from '../environments/environment.ts';
 import type { Director } from './drive/director.ts';
 import type { Progress } from './drive/progress.ts';
-import type { CheckLimits } from './judge/model-reports.ts';
+import type { CheckLimits } from './judge/models/model-reports.ts';
 import type { Test } from './plan/plan.ts';
 import type { KeepData } from './results/node-data.ts';
 import type { RunFolder } from './results/run-folders.ts';

@@ -18,7 +18,7 @@ import { catalogue } from '../../src/catalogue/built-in.ts';
 import { type Workload, listProperties } from '../../src/generators/workload.ts';
 import type { PastOperations } from '../../src/protocol/invariants.ts';
 import { checkImported, importedTest } from '../../src/run/imported/check-imported.ts';
-import { checkModels } from '../../src/run/judge/consistency.ts';
+import { checkModels } from '../../src/run/judge/models/consistency.ts';
 import { labWorkloads, programWorkloads, recordedWorkloads, workloads } from '../../workloads/index.ts';
 
 export interface Verdict {

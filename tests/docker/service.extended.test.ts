@@ -14,7 +14,7 @@ import type { Cluster, Environment } from '../../src/environments/environment.ts
 import type { Link } from '../../src/environments/faults.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
 import { expand } from '../../src/run/plan/expand.ts';
-import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../src/run/judge/models/model-reports.ts';
 import { run } from '../../src/run/run.ts';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { redisIn } from '../fixtures/redis.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { whyNoSupervisor } from '../../src/environments/supervisor/testing/facilities.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
-import { findOnPath } from '../../src/run/find-on-path.ts';
+import { findOnPath } from '../../src/run/results/find-on-path.ts';
 import { LabProject } from './lab-project.ts';
 import { type CommandResult, TempProject } from './temp-project.ts';
 

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../src/run/judge/models/model-reports.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import { run } from '../../src/run/run.ts';
 import { splitSettings } from '../../src/core/settings.ts';

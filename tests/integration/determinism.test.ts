@@ -5,7 +5,7 @@ import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { type Step, type SeedThread, runTwice } from '../../src/campaigns/explore/determinism.ts';
 import { type SeedResult, seedResult } from '../../src/campaigns/seeds/seed-result.ts';
 import { expand } from '../../src/run/plan/expand.ts';
-import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../src/run/judge/models/model-reports.ts';
 import { run } from '../../src/run/run.ts';
 import type { ClientContext, ClientMachine } from '../../src/protocol/client.ts';
 import type { ProtocolTypes, Protocol } from '../../src/protocol/protocol.ts';

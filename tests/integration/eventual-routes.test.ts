@@ -8,7 +8,7 @@ import { catalogue } from '../../src/catalogue/built-in.ts';
 import type { ProgramWorkload, Workload } from '../../src/generators/workload.ts';
 import { checkImported, importedTest } from '../../src/run/imported/check-imported.ts';
 import { convertHistory } from '../../src/run/imported/convert-history.ts';
-import { marksOf } from '../../src/run/results/marks.ts';
+import { marksOf } from '../../src/run/history/marks.ts';
 import { counter } from '../../workloads/counter.ts';
 import { gCounter, pnCounter } from '../../workloads/maelstrom/counters.ts';
 import { gSet } from '../../workloads/maelstrom/sets.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { violated } from '../../reports/testing/runs.ts';
 import type { FindingReport } from '../../src/report/run-report.ts';
-import type { MarkEvent } from '../../src/run/results/marks.ts';
-import { excuseAfterRefusals } from '../../src/run/judge/refusals.ts';
+import type { MarkEvent } from '../../src/run/history/marks.ts';
+import { excuseAfterRefusals } from '../../src/run/judge/excuses/refusals.ts';
 
 const refusalAt = (at: number): readonly MarkEvent[] => [
   { index: 0, at, mark: { mark: 'refusal', node: 'n2', call: 'a UDP send', at } },

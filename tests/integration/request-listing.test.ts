@@ -17,7 +17,7 @@ import {
   readSentMessages,
   sentMessagesFile,
 } from '../../src/run/explain/request/sent-messages.ts';
-import { type Mark, markEvent } from '../../src/run/results/marks.ts';
+import { type Mark, markEvent } from '../../src/run/history/marks.ts';
 
 const ms = 1e6;
 const replySite = (request: string, role: MessageRole): SeenSite => ({

@@ -6,7 +6,7 @@ import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { whyNoSupervisor } from '../../src/environments/supervisor/testing/facilities.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
 import { expand } from '../../src/run/plan/expand.ts';
-import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../src/run/judge/models/model-reports.ts';
 import { run } from '../../src/run/run.ts';
 import { TempProject } from './temp-project.ts';
 

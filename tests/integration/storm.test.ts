@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { expand } from '../../src/run/plan/expand.ts';
-import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../src/run/judge/models/model-reports.ts';
 import { run } from '../../src/run/run.ts';
 
 test("a message storm is a finding, and the run's operations are still reported", async () => {

@@ -6,7 +6,7 @@ import { nodeNames } from '../../src/core/ids.ts';
 import type { Fault } from '../../src/environments/faults.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { explainExcess } from '../../src/nemesis/bounds.ts';
-import { strictestAssumptions } from '../../src/run/judge/assumptions.ts';
+import { strictestAssumptions } from '../../src/run/plan/assumptions.ts';
 import { expand } from '../../src/run/plan/expand.ts';
 import { claimsOf, survivalOf } from '../../src/run/plan/plan.ts';
 import { toDefinedStore } from '../../src/store-api/defined-store.ts';

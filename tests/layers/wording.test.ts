@@ -7,7 +7,7 @@ const exceptions: { readonly [path: string]: string } = {
   'reports/rows/older-identity.ts': 'reads the repeat commands of stored runs',
   'src/cli/commands/list-claims.ts': 'recognizes the pages that earlier versions have generated',
   'src/core/aliases.ts': 'upgrades the commands and the titles of stored runs',
-  'src/run/results/old-wording.ts': 'derives facts from the wording of stored runs',
+  'src/run/history/old-wording.ts': 'derives facts from the wording of stored runs',
 };
 
 /** The files that may apply a pattern to a field such as `title`, but may not match a phrase, each with its reason. */

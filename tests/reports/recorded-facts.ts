@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import type { HistoryEvent } from 'knossos-ts';
 import type { LogLine } from '../../src/core/log-lines.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { type MarkEvent, type MarkOf, marksOf } from '../../src/run/results/marks.ts';
-import { createLogReader } from '../../src/run/results/node-logs.ts';
+import { type MarkEvent, type MarkOf, marksOf } from '../../src/run/history/marks.ts';
+import { createLogReader } from '../../src/run/history/node-logs.ts';
 
 /** Logs round their times to microseconds. */
 export const logPrecision = 1000;

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { nodeNames } from '../../src/core/ids.ts';
 import { instant, milliseconds, seconds } from '../../src/core/time.ts';
 import type { PlanRequest } from '../../src/run/plan/expand.ts';
-import { type Script, type ScriptedDisturbance, callsIn } from '../../src/run/script/script.ts';
+import { type Script, type ScriptedDisturbance, callsIn } from '../../src/run/plan/script.ts';
 import { call, inject, kill, scriptOf } from '../../src/run/testing/scripts.ts';
 import { type ObservedRun, observeRun, planTest, scriptedTest } from './runs.ts';
 

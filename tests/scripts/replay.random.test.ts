@@ -9,7 +9,7 @@ import { instant, seconds } from '../../src/core/time.ts';
 import { workloadFallbacks } from '../../src/run/plan/options.ts';
 import type { Test } from '../../src/run/plan/plan.ts';
 import { unsupported } from '../../src/run/plan/workload-support.ts';
-import { type Script, callsIn, faultsIn } from '../../src/run/script/script.ts';
+import { type Script, callsIn, faultsIn } from '../../src/run/plan/script.ts';
 import { findScriptProblem } from '../../src/run/script/script-problems.ts';
 import { inject, kill, partition } from '../../src/run/testing/scripts.ts';
 import { removeCalls, removeFaults } from '../../src/campaigns/shrink/edits.ts';

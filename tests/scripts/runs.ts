@@ -1,12 +1,12 @@
 /** Runs simulations in memory, and records them as scripts. */
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { defaultCheckLimits } from '../../src/run/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../src/run/judge/models/model-reports.ts';
 import { type PlanRequest, expand, resolve } from '../../src/run/plan/expand.ts';
 import { type RunPlan, type Test, paceIn } from '../../src/run/plan/plan.ts';
 import { run } from '../../src/run/run.ts';
 import { ScriptRecorder } from '../../src/run/script/recorder.ts';
-import type { Script } from '../../src/run/script/script.ts';
+import type { Script } from '../../src/run/plan/script.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { scriptedPlan } from '../../src/campaigns/shrink/search.ts';
 

@@ -4,7 +4,7 @@ import { sampleSize } from '../../knossos-ts/src/testing/sample-size.ts';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulated } from '../../src/campaigns/environments.ts';
 import { createSwarm } from '../../src/campaigns/explore/seed-draws.ts';
-import { recoveryGuarantee } from '../../src/run/drive/recovery.ts';
+import { recoveryGuarantee } from '../../src/run/plan/recovery.ts';
 import { claimsOf } from '../../src/run/plan/plan.ts';
 import { TempProject } from '../integration/temp-project.ts';
 import { planTest } from '../scripts/runs.ts';

@@ -15,8 +15,8 @@ import { type Duration, inMilliseconds, milliseconds, seconds } from '../../core
 import type { Cluster, Environment, ObservedMessage } from '../../environments/environment.ts';
 import { roundTime } from '../../protocol/store-timing.ts';
 import { type Failover, FailoverWatch } from '../../run/drive/failover-watch.ts';
-import { measureBestLatency } from '../../run/judge/latency.ts';
-import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
+import { measureBestLatency } from '../../run/facts/latency.ts';
+import { defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';

@@ -11,7 +11,7 @@ import { nodeNames } from '../../core/ids.ts';
 import { includesAll } from '../../core/nemesis-list.ts';
 import { type Random, seeded } from '../../core/random.ts';
 import { inSeconds } from '../../core/time.ts';
-import { recoveryGuarantee } from '../../run/drive/recovery.ts';
+import { recoveryGuarantee } from '../../run/plan/recovery.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { maxDelay, parseNetwork } from '../../run/plan/network.ts';
 import { type Test, claimsOf } from '../../run/plan/plan.ts';

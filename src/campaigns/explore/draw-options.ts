@@ -2,9 +2,9 @@
 import { UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
-import { strictestAssumptions } from '../../run/judge/assumptions.ts';
-import { areClaimsDecidable } from '../../run/judge/model-reports.ts';
 import { originalOptionName } from '../../core/aliases.ts';
+import { strictestAssumptions } from '../../run/plan/assumptions.ts';
+import { areClaimsDecidable } from '../../run/plan/checkable-claims.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { parseSettings, durationOptions } from '../../run/plan/options.ts';
 import { type Test, claimsOf, defaultNodeCount, systemOptionsOf } from '../../run/plan/plan.ts';

@@ -8,7 +8,7 @@ import { upgradeFlags, upgradeSweepFlags } from '../../core/aliases.ts';
 import { seedRange } from '../../run/plan/shard.ts';
 import { type SeedTotals, mergeTotals, emptyTotals } from '../seeds/seed-totals.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
-import { readSeedFinding, readSeedReason } from '../../run/results/old-wording.ts';
+import { readSeedFinding, readSeedReason } from '../../run/history/old-wording.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
 import type { SweepResults } from '../sweep/results.ts';

@@ -8,7 +8,7 @@
  */
 import { UsageError } from '../../core/errors.ts';
 import { type Random, seeded } from '../../core/random.ts';
-import { isEnforceable } from '../../run/judge/model-reports.ts';
+import { isEnforceable } from '../../run/plan/checkable-claims.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { longestTimeout } from '../../run/plan/options.ts';
 import { type Test, canFollowBroadcasts, claimsOf } from '../../run/plan/plan.ts';

@@ -1,5 +1,5 @@
 /** Finds out whether a node program works at all, before a search spends seeds on it. */
-import { toOutcome } from '../../run/judge/outcome.ts';
+import { toOutcome } from '../../run/judge/verdict/outcome.ts';
 import { printable } from 'knossos-ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { FinishedRun } from '../../run/finish.ts';

@@ -3,7 +3,7 @@ import { UnsupportedError } from '../../core/errors.ts';
 import { includesAll } from '../../core/nemesis-list.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
 import type { ObservedMessage } from '../../environments/environment.ts';
-import { measureBestLatency } from '../../run/judge/latency.ts';
+import { measureBestLatency } from '../../run/facts/latency.ts';
 import { realTimeCommand } from '../../run/plan/command.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { longestTimeout } from '../../run/plan/options.ts';

@@ -1,8 +1,8 @@
 /** Generates docs/cap.md. Every statement about a system is derived from its measurements. */
 import { formatCount, formatPercentFloor } from '../../core/format.ts';
 import { inMilliseconds } from '../../core/time.ts';
-import type { ServedCounts } from '../../run/judge/availability.ts';
-import type { Latency } from '../../run/judge/latency.ts';
+import type { ServedCounts } from '../../run/facts/availability.ts';
+import type { Latency } from '../../run/facts/latency.ts';
 import { type CapMeasurement, capConditions } from './cap.ts';
 import { formatAssumptions } from './claims-table.ts';
 import { markdownTable } from './markdown-table.ts';

@@ -3,9 +3,9 @@
  * under one partition, and latency and messages without faults. The results depend only on the code and the seed.
  */
 import { seconds } from '../../core/time.ts';
-import { type ServedCounts, measureAvailability } from '../../run/judge/availability.ts';
-import { type Latency, measureLatency } from '../../run/judge/latency.ts';
-import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
+import { type ServedCounts, measureAvailability } from '../../run/facts/availability.ts';
+import { type Latency, measureLatency } from '../../run/facts/latency.ts';
+import { defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
 import { type PlanRequest, expand } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { primaryCutOff, withConfinedClients } from '../../run/plan/situations.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { seconds } from '../../core/time.ts';
-import type { ServedCounts } from '../../run/judge/availability.ts';
+import type { ServedCounts } from '../../run/facts/availability.ts';
 import { formatCapSection, formatRecovery, formatAvailability } from './consistency-page.ts';
 import type { Measurement } from './measure.ts';
 

@@ -1,7 +1,7 @@
 /** Generates docs/generated/consistency.md, which compares the claims of each option set with measurements. */
 import { formatPercentFloor } from '../../core/format.ts';
 import { inSeconds } from '../../core/time.ts';
-import type { Availability, ServedCounts } from '../../run/judge/availability.ts';
+import type { Availability, ServedCounts } from '../../run/facts/availability.ts';
 import { claimsTable } from './claims-table.ts';
 import { markdownTable } from './markdown-table.ts';
 import { type Measurement, conditions } from './measure.ts';

@@ -10,9 +10,9 @@ import {
   type ServedCount,
   type ServedCounts,
   measureAvailability,
-} from '../../run/judge/availability.ts';
-import { findBoundaryModels } from '../../run/judge/consistency.ts';
-import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
+} from '../../run/facts/availability.ts';
+import { findBoundaryModels } from '../../run/judge/models/consistency.ts';
+import { defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../../run/plan/expand.ts';
 import { type OptionSet, systemOptionSets, withFallbacks, workloadFallbacks } from '../../run/plan/options.ts';

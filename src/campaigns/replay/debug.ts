@@ -18,7 +18,7 @@ import { readSolution } from '../../catalogue/lab/solution.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import type { StorySentence } from '../../report/message-trace.ts';
 import type { RunReport } from '../../report/run-report.ts';
-import { findOnPath } from '../../run/find-on-path.ts';
+import { findOnPath } from '../../run/results/find-on-path.ts';
 import { quote } from '../../run/plan/command.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';

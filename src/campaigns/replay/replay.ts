@@ -2,7 +2,7 @@
 import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { RunReport } from '../../report/run-report.ts';
-import { checkSeedRepeated, failoverItem } from '../../run/judge/script-coverage.ts';
+import { checkSeedRepeated, failoverItem } from '../../run/judge/coverage/script-coverage.ts';
 import { type RunPlan, type Test, hasFixedFaults, scriptIn } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';

@@ -15,7 +15,7 @@ import type { Step } from '../explore/determinism.ts';
 import { type SeedResult, seedResult } from './seed-result.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../../run/plan/expand.ts';
-import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
 import { type Test, requiredNemesisNames } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
 import { type TrialRequest, type TrialResult, runTrial } from '../shrink/trial.ts';

@@ -4,10 +4,10 @@ import { computeFigures } from '../../report/figures.ts';
 import type { VerdictReason } from '../../report/reasons.ts';
 import type { RunOutcome, RunReport } from '../../report/run-report.ts';
 import type { Figures } from '../../report/run-summary.ts';
-import { memoryItem } from '../../run/judge/outcome.ts';
-import { mainPhaseStart, marksOf } from '../../run/results/marks.ts';
+import { mainPhaseStart, marksOf } from '../../run/history/marks.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import type { FaultEffect } from '../../core/fault-effects.ts';
+import { memoryItem } from '../../run/judge/coverage/coverage-item.ts';
 
 export interface SeedResult {
   readonly seed: number;

@@ -8,7 +8,7 @@ import { combineFigures } from '../../report/figures.ts';
 import type { VerdictReason } from '../../report/reasons.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { Figures } from '../../report/run-summary.ts';
-import { identifyOldReason } from '../../run/results/old-wording.ts';
+import { identifyOldReason } from '../../run/history/old-wording.ts';
 import { type SeedResult, isConclusive, isFailing } from './seed-result.ts';
 
 export interface Counts {

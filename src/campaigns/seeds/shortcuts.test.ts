@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Environment } from '../../environments/environment.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
-import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
 import { type PlanRequest, expand } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';

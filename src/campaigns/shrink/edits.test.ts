@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nodeId, nodeNames } from '../../core/ids.ts';
 import { type Random, seeded } from '../../core/random.ts';
 import { instant } from '../../core/time.ts';
-import { type Action, type Script, callsIn, faultsIn } from '../../run/script/script.ts';
+import { type Action, type Script, callsIn, faultsIn } from '../../run/plan/script.ts';
 import { findScriptProblem } from '../../run/script/script-problems.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, heal, inject, kill, partition, scriptOf } from '../../run/testing/scripts.ts';

@@ -4,7 +4,7 @@ import { type Json, sameJson } from '../../core/json.ts';
 import { type Instant, instant } from '../../core/time.ts';
 import { renameFault } from '../../environments/faults.ts';
 import type { RunPlan } from '../../run/plan/plan.ts';
-import type { Action, CallAction, InjectAction, Script, ScriptedDisturbance } from '../../run/script/script.ts';
+import type { Action, CallAction, InjectAction, Script, ScriptedDisturbance } from '../../run/plan/script.ts';
 
 /** The parts of a plan that shrinking changes. */
 export interface Candidate extends Pick<RunPlan, 'nodes' | 'concurrency'> {

@@ -9,7 +9,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { type Cancel, type Instant, instant } from '../../core/time.ts';
 import type { Sequencer } from '../../environments/environment.ts';
 import type { RunPlan } from '../../run/plan/plan.ts';
-import type { Action, Ending, Position, Script, ScriptAdapter } from '../../run/script/script.ts';
+import type { Action, Ending, Position, Script, ScriptAdapter } from '../../run/plan/script.ts';
 import { ScriptedChoices } from '../../run/script/scripted-choices.ts';
 import { type Election, type Renaming, renameEnding, renameInjection } from './edits.ts';
 

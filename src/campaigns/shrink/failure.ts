@@ -3,7 +3,7 @@
  * and times are ignored, because they change when a run is repeated or made smaller.
  */
 import { UsageError } from '../../core/errors.ts';
-import { type CrashIdentity, identifyCrash, isSameCrash } from '../../run/judge/findings.ts';
+import { type CrashIdentity, identifyCrash, isSameCrash } from '../../run/facts/findings.ts';
 import type { RunPlan } from '../../run/plan/plan.ts';
 import { modelNoun } from '../../report/labels.ts';
 import type { FindingReport, ModelReport, RunReport } from '../../report/run-report.ts';

@@ -12,7 +12,7 @@ import { type RunPlan, type Test, durationLimits } from '../../run/plan/plan.ts'
 import { run } from '../../run/run.ts';
 import { listTiming } from '../../run/script/recorded-failure.ts';
 import { findScriptProblem } from '../../run/script/script-problems.ts';
-import type { Script } from '../../run/script/script.ts';
+import type { Script } from '../../run/plan/script.ts';
 import { type Candidate, moveTimes, permuteNodes } from './edits.ts';
 import { scriptedPlan } from './search.ts';
 import { trialLimits } from './trial.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { nodeId } from '../../core/ids.ts';
 import { instant } from '../../core/time.ts';
-import type { Script } from '../../run/script/script.ts';
+import type { Script } from '../../run/plan/script.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, heal, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
 import { trimStart } from './passes.ts';

@@ -6,7 +6,7 @@ import { noKey } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import { instant, milliseconds } from '../../core/time.ts';
 import { keysOfCall } from '../../generators/final-reads.ts';
-import { type Action, type CallAction, type InjectAction, callsIn, faultsIn } from '../../run/script/script.ts';
+import { type Action, type CallAction, type InjectAction, callsIn, faultsIn } from '../../run/plan/script.ts';
 import {
   type Candidate,
   compactClients,

@@ -3,7 +3,7 @@
  * trying everything.
  */
 import { minTries } from '../../run/drive/liveness.ts';
-import { type Action, callsIn } from '../../run/script/script.ts';
+import { type Action, callsIn } from '../../run/plan/script.ts';
 import { type Candidate, removeDisturbances, withScript } from './edits.ts';
 import {
   type Parts,

@@ -4,7 +4,7 @@
  */
 import type { HistoryEvent } from 'knossos-ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
-import { mainPhaseStart, marksOf } from '../../run/results/marks.ts';
+import { mainPhaseStart, marksOf } from '../../run/history/marks.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize } from '../../report/shrinkage.ts';
 import { type Failure, showsFailure } from './failure.ts';

@@ -6,7 +6,7 @@ import { pluralize } from '../../core/format.ts';
 import { formatDuration } from '../../core/time-format.ts';
 import { inSeconds, seconds } from '../../core/time.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
-import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
 import { repeatCommand } from '../../run/plan/command.ts';
 import { readRecording } from '../../run/results/read-run.ts';
 import { createRunFolder } from '../../run/results/run-folders.ts';

@@ -9,7 +9,7 @@ import type { Fault } from '../../environments/faults.ts';
 import { adminFunctions } from '../../protocol/store-accessors.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { type Test, supportsLargeValues } from '../../run/plan/plan.ts';
-import { mainPhaseStart, marksOf } from '../../run/results/marks.ts';
+import { mainPhaseStart, marksOf } from '../../run/history/marks.ts';
 import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
 import { note } from '../events.ts';
 import { userSettings } from '../explore/draw-options.ts';

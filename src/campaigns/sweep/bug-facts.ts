@@ -22,8 +22,8 @@ import type {
 import type { RunReport } from '../../report/run-report.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { type Test, survivalOf, systemOptionsOf } from '../../run/plan/plan.ts';
-import { marksOf } from '../../run/results/marks.ts';
-import { createLogReader } from '../../run/results/node-logs.ts';
+import { marksOf } from '../../run/history/marks.ts';
+import { createLogReader } from '../../run/history/node-logs.ts';
 
 const maxCrashLines = 16;
 

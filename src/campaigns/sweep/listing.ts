@@ -7,7 +7,7 @@ import type { TimedCall } from '../../report/bug-facts.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
-import { mainPhaseStart, marksOf } from '../../run/results/marks.ts';
+import { mainPhaseStart, marksOf } from '../../run/history/marks.ts';
 import { run } from '../../run/run.ts';
 import type { RunSettings } from '../../run/settings.ts';
 import { note } from '../events.ts';

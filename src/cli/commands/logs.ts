@@ -10,7 +10,7 @@ import type { FlagValues } from '../../frontend/options/flag.ts';
 import type { Terminal } from '../../frontend/terminal.ts';
 import type { LogLine } from '../../report/incident.ts';
 import type { RunReport } from '../../report/run-report.ts';
-import { createLogReader } from '../../run/results/node-logs.ts';
+import { createLogReader } from '../../run/history/node-logs.ts';
 import { readCount, readString } from '../flag-values.ts';
 
 export async function logsCommand(flags: FlagValues, { print, note }: Terminal): Promise<number> {

@@ -7,7 +7,7 @@ import { testFlags } from '../../frontend/options/run-flags.ts';
 import type { Terminal } from '../../frontend/terminal.ts';
 import { anyTransactionModels, findGuarantee } from '../../protocol/guarantees.ts';
 import type { Reporter } from '../../report/reporter.ts';
-import { impliesTransactionModel } from '../../run/judge/transactions.ts';
+import { impliesTransactionModel } from '../../run/judge/models/transactions.ts';
 import { durationLimits, rateLimits } from '../../run/plan/plan.ts';
 import { readCount, readNumber, readSeconds, readString } from '../flag-values.ts';
 

@@ -487,6 +487,12 @@ describe('an ignored field', () => {
       polled(0, [[0, 'b']], { key: 'a', [field]: 2 }),
     );
 
+  test('leaves a violation unknown if there is no time to try it as part of the key', async () => {
+    const { outcome } = await checkText(inTwoPlaces('tenant'), { timeLimit: 1e-9 });
+
+    expect([outcome.kind, outcome.reasons[0]]).toEqual(['unknown', expect.stringContaining('Raise --time-limit')]);
+  });
+
   test('that explains a violation as part of the key makes it unknown', async () => {
     const { outcome, ignoredFields, incidents } = await checkText(inTwoPlaces('tenant'));
 

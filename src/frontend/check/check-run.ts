@@ -11,7 +11,7 @@ import { loadSavedDefinitions } from '../../catalogue/configuration.ts';
 import { resolveToCheck } from '../../catalogue/resolve-store.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { RunReport } from '../../report/run-report.ts';
-import { defaultCheckLimits } from '../../run/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
 import { toUsageError } from '../../run/results/history-errors.ts';
 import { readRecording } from '../../run/results/read-run.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';

@@ -23,10 +23,10 @@ import type { Faults } from '../../environments/faults.ts';
 import { formatElapsed } from '../../core/time-format.ts';
 import { joinNames, pluralize } from '../../core/format.ts';
 import { others } from '../../nemesis/grudge.ts';
-import { dissentingNodes } from '../judge/replicas.ts';
+import { dissentingNodes } from '../judge/models/replicas.ts';
 import type { Test } from '../plan/plan.ts';
-import type { Mark, MarkOf } from '../results/marks.ts';
-import { agreesWithin, maxWait } from './recovery.ts';
+import type { Mark, MarkOf } from '../history/marks.ts';
+import { agreesWithin, maxWait } from '../plan/recovery.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 
 export interface ConvergenceCheckOptions extends Pick<PollOptions, 'kept'> {

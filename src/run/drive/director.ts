@@ -5,7 +5,7 @@
 import type { World } from '../../environments/environment.ts';
 import type { Generator } from '../../generators/generator.ts';
 import type { Test } from '../plan/plan.ts';
-import type { Journal } from '../results/journal.ts';
+import type { Journal } from '../history/journal.ts';
 import type { FaultInjector } from './fault-injector.ts';
 
 /** The director is also the generator of the main phase: the clients ask it for their calls. */

@@ -14,14 +14,14 @@ import type { Fault } from '../../environments/faults.ts';
 import { readAt } from '../../generators/final-reads.ts';
 import type { Call } from '../../protocol/client.ts';
 import { noKey } from '../../core/ids.ts';
-import { exceedsSurvival, failsOnDown, whyMayStayDown } from '../judge/refused-starts.ts';
-import { findKeptKeys } from '../judge/replicas.ts';
+import { exceedsSurvival, failsOnDown, whyMayStayDown } from '../judge/excuses/refused-starts.ts';
+import { findKeptKeys } from '../judge/models/replicas.ts';
 import type { Test } from '../plan/plan.ts';
-import type { Journal } from '../results/journal.ts';
+import type { Journal } from '../history/journal.ts';
 import type { FaultInjector } from './fault-injector.ts';
 import { type LivenessOptions, pastFaults } from './liveness.ts';
 import type { Operations } from './operations.ts';
-import { isUnobstructed } from './recovery.ts';
+import { isUnobstructed } from '../plan/recovery.ts';
 import { hasLastingEffect } from './supervised-liveness.ts';
 
 export interface DurabilityOptions {

@@ -4,7 +4,7 @@ import { describeObservation } from '../../core/observation-text.ts';
 import type { Observation } from '../../core/observations.ts';
 import type { Cluster } from '../../environments/environment.ts';
 import { effectOf, withEffect } from '../judge/observation-effects.ts';
-import type { Mark, MarkOf } from '../results/marks.ts';
+import type { Mark, MarkOf } from '../history/marks.ts';
 
 /**
  * The maximum number of false suspicions to record. The first one decides the verdict, and the others only help to

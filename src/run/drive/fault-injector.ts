@@ -6,6 +6,7 @@ import { effectsOf } from 'knossos-ts';
 import { traitsOf } from '../../core/environment-traits.ts';
 import { maxPodRestart } from '../../protocol/store-timing.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import { strictestAssumptions } from '../plan/assumptions.ts';
 import { judgesLastMajority } from './supervised-liveness.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
@@ -26,7 +27,6 @@ import {
 import type { CompletedOperation, FaultOrder } from '../schedule/scheduler.ts';
 import { shortFaultStyles } from '../schedule/short-fault-style.ts';
 import { isReadOnly } from '../../protocol/key-value.ts';
-import { strictestAssumptions } from '../judge/assumptions.ts';
 import { boundedClocks } from '../plan/clocks.ts';
 import { estimatePace } from '../plan/fault-pattern.ts';
 import {
@@ -41,7 +41,7 @@ import {
   scheduleIn,
 } from '../plan/plan.ts';
 import { injectedFaults } from '../plan/scheduled-faults.ts';
-import type { Mark, MarkOf } from '../results/marks.ts';
+import type { Mark, MarkOf } from '../history/marks.ts';
 import type { EndedOperation, Operations } from './operations.ts';
 import type { Pacing } from '../schedule/scheduler-context.ts';
 

@@ -11,11 +11,11 @@ import { type Cancel, type Duration, inSeconds, milliseconds, seconds } from '..
 import type { Cluster, World } from '../../environments/environment.ts';
 import { readAt } from '../../generators/final-reads.ts';
 import type { Call } from '../../protocol/client.ts';
-import { finalReadId } from '../judge/coverage.ts';
+import { finalReadId } from '../judge/coverage/coverage.ts';
 import type { Test } from '../plan/plan.ts';
 import type { EndedOperation, Operations } from './operations.ts';
 import { finalLimit } from './phases.ts';
-import { type ServingRequirement, recoversWithin } from './recovery.ts';
+import { type ServingRequirement, recoversWithin } from '../plan/recovery.ts';
 
 export interface FinalPhaseOptions {
   readonly test: Test;

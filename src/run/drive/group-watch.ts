@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeId } from '../../core/ids.ts';
 import { type Inspection, isLeading, splitByGroup } from '../../core/inspection.ts';
-import type { Mark } from '../results/marks.ts';
+import type { Mark } from '../history/marks.ts';
 
 export class GroupWatch {
   readonly #mark: (mark: Mark) => void;

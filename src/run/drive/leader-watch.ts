@@ -12,7 +12,7 @@ import type { FaultRecord } from '../schedule/fault-record.ts';
 import type { Unsettled } from '../../protocol/system.ts';
 import { optionsWithByzantine } from '../plan/byzantine.ts';
 import type { Test } from '../plan/plan.ts';
-import type { Mark } from '../results/marks.ts';
+import type { Mark } from '../history/marks.ts';
 import type { GroupWatch } from './group-watch.ts';
 
 export interface Leader {

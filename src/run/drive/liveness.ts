@@ -36,14 +36,14 @@ import type { Call } from '../../protocol/client.ts';
 import type { Outcome } from '../../protocol/outcomes.ts';
 import { byzantineNodes } from '../plan/byzantine.ts';
 import { type RunPlan, type Test, claimsOf, paceIn, scriptIn } from '../plan/plan.ts';
-import { type Mark, type MarkOf, marksOf, tourVariant } from '../results/marks.ts';
-import type { Ending, LivenessPlan } from '../script/script.ts';
-import { isLivenessClaimed } from '../script/script-progress.ts';
+import { type Mark, type MarkOf, marksOf, tourVariant } from '../history/marks.ts';
+import type { Ending, LivenessPlan } from '../plan/script.ts';
+import { isLivenessClaimed } from '../plan/script-progress.ts';
 import { toMark } from './event-recorder.ts';
 import type { FaultInjector } from './fault-injector.ts';
 import type { EndedOperation, Operations } from './operations.ts';
 import type { LivenessProgress } from './step-budget.ts';
-import { type Recovery, recoveryGuarantee } from './recovery.ts';
+import { type Recovery, recoveryGuarantee } from '../plan/recovery.ts';
 import {
   hasLastingEffect,
   isUpdate,

@@ -6,10 +6,10 @@
 import { type HistoryEvent, operationsIn } from 'knossos-ts';
 import { traitsOf } from '../../core/environment-traits.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import { checkOperationCoverage, wroteDuringChurn } from '../judge/coverage.ts';
-import { faultLog } from '../judge/fault-log.ts';
+import { checkOperationCoverage, wroteDuringChurn } from '../judge/coverage/coverage.ts';
+import { faultLog } from '../facts/fault-log.ts';
 import { type Test, isFaulty, paceIn } from '../plan/plan.ts';
-import { marksOf } from '../results/marks.ts';
+import { marksOf } from '../history/marks.ts';
 import type { FaultInjector } from './fault-injector.ts';
 import type { Instant } from '../../core/time.ts';
 import { openTimes } from '../plan/timing.ts';

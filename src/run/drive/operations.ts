@@ -21,7 +21,7 @@ import type { Outcome } from '../../protocol/outcomes.ts';
 import { splitCall, splitOutcome } from '../../protocol/scans.ts';
 import { clientId } from '../../protocol/wire.ts';
 import { type Test, simulationSeed, systemOptionsOf, workloadPlanOf } from '../plan/plan.ts';
-import type { JournalEntry } from '../results/journal.ts';
+import type { JournalEntry } from '../history/journal.ts';
 import { Repeats } from './repeats.ts';
 
 export interface OperationsOptions {

@@ -1,10 +1,6 @@
 /** The phases of a run, and their time limits. */
 import { type Duration, milliseconds, seconds } from '../../core/time.ts';
-
-/** The phases in their order. A run may skip some. */
-export const phases = ['setup', 'main', 'liveness', 'heal', 'quiesce', 'final', 'converge', 'end'] as const;
-
-export type Phase = (typeof phases)[number];
+import type { Phase } from '../history/phase.ts';
 
 export const tick: Duration = milliseconds(100);
 /** The tick interval during setup. It is shorter than in other phases, because the user is waiting. */
@@ -18,6 +14,4 @@ export const shouldInspect = (phase: Phase, count: number): boolean => phase ===
 /** How long a protocol or a node program may take to become ready, after its start and after healing. */
 export const readyLimit: Duration = seconds(15);
 export const healLimit: Duration = seconds(60);
-/** The minimum recovery deadline. Polling cannot reliably detect a faster recovery. */
-export const minRecoveryLimit: Duration = milliseconds(500);
 export const finalLimit: Duration = seconds(30);

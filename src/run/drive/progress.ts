@@ -1,5 +1,5 @@
 /** The progress of a running test. */
-import type { Phase } from './phases.ts';
+import type { Phase } from '../history/phase.ts';
 
 /** A snapshot of a running test, for the console and the log. */
 export interface Progress {

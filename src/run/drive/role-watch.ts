@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import { type Inspection, isLeading } from '../../core/inspection.ts';
-import type { Mark } from '../results/marks.ts';
+import type { Mark } from '../history/marks.ts';
 
 /** Returns a function to call after every inspection, with null if the node did not respond. */
 export function watchRoles(record: (mark: Mark) => void): (node: NodeId, inspection: Inspection | null) => void {

@@ -5,7 +5,7 @@ import type { Sequencer } from '../../environments/environment.ts';
 import type { Generator, GeneratorContext, GeneratorStep } from '../../generators/generator.ts';
 import type { FaultOrder } from '../schedule/scheduler.ts';
 import { openEnd } from '../schedule/scripted-scheduler.ts';
-import type { Action, CallAction, Position, Script, ScriptAdapter } from '../script/script.ts';
+import type { Action, CallAction, Position, Script, ScriptAdapter } from '../plan/script.ts';
 
 export interface PlayerTargets {
   /** Asks the generator for calls. */

@@ -2,8 +2,8 @@
 import type { Observation } from '../../core/observations.ts';
 import type { Duration } from '../../core/time.ts';
 import type { Cluster } from '../../environments/environment.ts';
+import type { Phase } from '../history/phase.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import type { Phase } from './phases.ts';
 import type { Progress } from './progress.ts';
 
 /**

@@ -10,7 +10,7 @@ import type { Fault } from '../../environments/faults.ts';
 import type { Claim } from '../../protocol/claim.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
-import { isPlainRead } from '../judge/coverage.ts';
+import { isPlainRead } from '../judge/coverage/coverage.ts';
 
 /**
  * Faults after which even a correct system may stay unavailable. A server may refuse writes after a disk error until an

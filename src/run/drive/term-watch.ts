@@ -14,7 +14,7 @@ import { type Inspection, isLeading } from '../../core/inspection.ts';
 import { type Instant, seconds } from '../../core/time.ts';
 import type { Fault } from '../../environments/faults.ts';
 import type { System } from '../../protocol/system.ts';
-import type { Mark } from '../results/marks.ts';
+import type { Mark } from '../history/marks.ts';
 
 const minFollowerTime = seconds(2);
 

@@ -25,7 +25,7 @@ import {
 import type { Call } from '../../protocol/client.ts';
 import { type RunPlan, type Test, faultNemesisNames, nodesByRole } from '../plan/plan.ts';
 import { openTimes, withTiming } from '../plan/timing.ts';
-import type { Mark } from '../results/marks.ts';
+import type { Mark } from '../history/marks.ts';
 import type { Pacing } from '../schedule/scheduler-context.ts';
 import { type Failover, FailoverWatch } from './failover-watch.ts';
 import type { CallTimeouts, EndedOperation } from './operations.ts';

@@ -7,7 +7,7 @@ import type { World } from '../../environments/environment.ts';
 import { codes } from '../../protocol/outcomes.ts';
 import type { System } from '../../protocol/system.ts';
 import { type RequestBody, type ResponseBody, errorBody } from '../../protocol/wire.ts';
-import type { Mark } from '../results/marks.ts';
+import type { Mark } from '../history/marks.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
 import { WriterWatch } from './writer-watch.ts';
 

@@ -15,7 +15,7 @@ import { maxCallTimeout } from '../../protocol/store-timing.ts';
 import type { System } from '../../protocol/system.ts';
 import type { KeyDeletion } from '../../protocol/watches.ts';
 import type { ClientId, ResponseBody } from '../../protocol/wire.ts';
-import type { Mark } from '../results/marks.ts';
+import type { Mark } from '../history/marks.ts';
 
 /**
  * How long the same nodes must all claim to lead before they are probed. Even in a store with a single leader, the

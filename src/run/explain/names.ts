@@ -3,9 +3,9 @@ import type { Vocabulary } from '../../core/inspection.ts';
 import { renamePrimary } from '../../nemesis/target-label.ts';
 import type { RoleChange } from '../../report/incident.ts';
 import type { FaultReport } from '../../report/run-report.ts';
-import type { LoggedFault } from '../judge/fault-log.ts';
-import type { MarkEvent } from '../results/marks.ts';
-import type { ReadLogs } from '../results/node-logs.ts';
+import type { LoggedFault } from '../facts/fault-log.ts';
+import type { MarkEvent } from '../history/marks.ts';
+import type { ReadLogs } from '../history/node-logs.ts';
 
 export const nameRoles = (roles: readonly RoleChange[], words: Vocabulary = {}): readonly RoleChange[] =>
   roles.map((change) => {

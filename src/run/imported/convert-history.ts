@@ -10,7 +10,7 @@ import { instant } from '../../core/time.ts';
 import type { ProgramWorkload, RecordedConverter, RecordedEvent } from '../../generators/workload.ts';
 import type { Call } from '../../protocol/client.ts';
 import { type OperationError, type Outcome, classifyCode, codes } from '../../protocol/outcomes.ts';
-import { type Mark, markEvent } from '../results/marks.ts';
+import { type Mark, markEvent } from '../history/marks.ts';
 import { nemesisMarks } from './nemesis-marks.ts';
 
 /** An event whose values have been converted to JSON. */

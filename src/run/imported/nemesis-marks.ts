@@ -5,7 +5,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import type { Fault, Link } from '../../environments/faults.ts';
-import type { Mark, MarkOf } from '../results/marks.ts';
+import type { Mark, MarkOf } from '../history/marks.ts';
 
 type Kind = 'partition' | 'kill' | 'pause';
 

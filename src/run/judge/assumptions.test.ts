@@ -3,9 +3,10 @@ import type { Fault, Link } from '../../environments/faults.ts';
 import { instant } from '../../core/time.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Claim } from '../../protocol/claim.ts';
-import { strictestAssumptions, findExceededAssumption } from './assumptions.ts';
-import { faultLog } from './fault-log.ts';
-import { type Mark, markEvent, marksOf } from '../results/marks.ts';
+import { strictestAssumptions } from '../plan/assumptions.ts';
+import { findExceededAssumption } from './assumptions.ts';
+import { faultLog } from '../facts/fault-log.ts';
+import { type Mark, markEvent, marksOf } from '../history/marks.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'] as NodeId[];
 const begin = (id: number, fault: Fault): Mark => ({

@@ -4,46 +4,15 @@
  */
 import { formatElapsed } from '../../core/time-format.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { nanoseconds } from '../../core/time.ts';
 import { isThreadStall } from '../../environments/faults.ts';
 import { explainExcess } from '../../nemesis/bounds.ts';
-import type { Assumptions } from '../../nemesis/nemesis.ts';
 import type { Claim } from '../../protocol/claim.ts';
-import type { FalseSuspicion } from '../../report/incident.ts';
-import type { ClockErrorReport, FindingReport } from '../../report/run-report.ts';
-import { describeOffset } from './clock-error.ts';
-import { describeSuspicion } from './false-suspicions.ts';
-import type { LoggedFault } from './fault-log.ts';
-
-/** The facts about a run that are compared with a claim's assumptions. */
-export interface RunConditions {
-  readonly nodes: readonly NodeId[];
-  readonly faults: readonly LoggedFault[];
-  readonly falseSuspicions: readonly FalseSuspicion[];
-  readonly clockError?: ClockErrorReport | undefined;
-}
-
-/**
- * Returns the strictest fault limits among the claims. A schedule within these limits keeps every claim enforceable.
- */
-export function strictestAssumptions(claims: readonly Pick<Claim, 'assumes'>[]): Assumptions {
-  const minimum = (bound: 'maxDrift' | 'maxDown' | 'maxClockError'): number | null => {
-    const bounds = claims.flatMap(({ assumes }) => assumes[bound] ?? []);
-    return bounds.length === 0 ? null : Math.min(...bounds);
-  };
-  const flags = (['noCrash', 'noPowerLoss', 'noFaults', 'noFalseSuspicion'] as const).filter((flag) =>
-    claims.some(({ assumes }) => assumes[flag] === true),
-  );
-  const neverDown = [...new Set(claims.flatMap(({ assumes }) => assumes.neverDown ?? []))];
-  const maxClockError = minimum('maxClockError');
-  return {
-    maxDrift: minimum('maxDrift'),
-    maxDown: minimum('maxDown'),
-    ...Object.fromEntries(flags.map((flag) => [flag, true])),
-    ...(neverDown.length === 0 ? {} : { neverDown }),
-    ...(maxClockError === null ? {} : { maxClockError: nanoseconds(maxClockError) }),
-  };
-}
+import type { FindingReport } from '../../report/run-report.ts';
+import { describeOffset } from '../facts/clock-error.ts';
+import { describeSuspicion } from '../facts/false-suspicions.ts';
+import type { LoggedFault } from '../facts/fault-log.ts';
+import type { RunConditions } from '../facts/run-facts.ts';
+import { strictestAssumptions } from '../plan/assumptions.ts';
 
 /** Returns the history index from which a fault may have an effect. A stall has none while it waits for its site. */
 const startOf = (fault: LoggedFault): number => (isThreadStall(fault.begin.fault) ? fault.confirmed : fault.requested);

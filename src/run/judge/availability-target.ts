@@ -7,8 +7,8 @@ import { formatTime } from '../../core/time-format.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { FindingReport } from '../../report/run-report.ts';
-import type { MarkEvent } from '../results/marks.ts';
-import { type Coverage, unmet } from './coverage-item.ts';
+import type { MarkEvent } from '../history/marks.ts';
+import { type Coverage, unmet } from './coverage/coverage-item.ts';
 
 const maxNamedCalls = 3;
 

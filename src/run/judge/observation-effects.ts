@@ -3,7 +3,7 @@ import { describeObservation } from '../../core/observation-text.ts';
 import type { Observation } from '../../core/observations.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import { type MarkEvent, observationsIn } from '../results/marks.ts';
+import { type MarkEvent, observationsIn } from '../history/marks.ts';
 
 /**
  * None of these counts against the system.

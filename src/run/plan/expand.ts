@@ -14,8 +14,8 @@ import { patternNames } from '../schedule/real/pattern.ts';
 import { forStore, listNemeses, parseSelection, readSelection, withRoles } from '../schedule/selection.ts';
 import { toPublicSystem } from '../../protocol/public-system.ts';
 import type { Bug, System } from '../../protocol/system.ts';
-import { strictestAssumptions } from '../judge/assumptions.ts';
 import { currentOptionName, renameKeys } from '../../core/aliases.ts';
+import { strictestAssumptions } from './assumptions.ts';
 import { type Catalogue, find, findSystem, systemFor } from './catalogue.ts';
 import { type PatternRequest, choosePattern } from './fault-pattern.ts';
 import { readUpgrade } from './upgrade.ts';
@@ -49,7 +49,7 @@ import { readSecrets } from './secret-options.ts';
 import { validate, validateSchedule } from './validate.ts';
 import { restrictTo, defaultWorkload, usualWorkload } from './workload-support.ts';
 import { defaultsForSystem } from './timing.ts';
-import type { Script } from '../script/script.ts';
+import type { Script } from './script.ts';
 import type { Timing } from '../../protocol/store-timing.ts';
 
 /** The command-line options of a run. Undefined fields get their defaults. */

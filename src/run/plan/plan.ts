@@ -19,7 +19,7 @@ import { type NemesisSelection } from '../schedule/selection.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
 import type { Bug, System } from '../../protocol/system.ts';
 import type { Shrinkage } from '../../report/shrinkage.ts';
-import type { Script } from '../script/script.ts';
+import type { Script } from './script.ts';
 import { type PlannedNetwork, maxRoundTrip } from './network.ts';
 import { type NemesisList, namesNemesis } from '../../core/nemesis-list.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';

@@ -3,7 +3,7 @@ import { type Duration, type Instant, inSeconds, instant, nanoseconds } from '..
 import { type ScriptedFault, openEnd } from '../schedule/scripted-scheduler.ts';
 import { type PlannedSchedule, type RunPlan, scheduleIn } from './plan.ts';
 import type { Fault } from '../../environments/faults.ts';
-import { faultsIn } from '../script/script.ts';
+import { faultsIn } from './script.ts';
 
 type Timed = Pick<RunPlan, 'pattern' | 'timeLimit'>;
 

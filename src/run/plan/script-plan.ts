@@ -2,7 +2,7 @@
 import { UsageError } from '../../core/errors.ts';
 import type { OptionValues } from '../../generators/workload.ts';
 import { adminFunctions } from '../../protocol/store-accessors.ts';
-import type { Script } from '../script/script.ts';
+import type { Script } from './script.ts';
 import type { Catalogue } from './catalogue.ts';
 import { resolve } from './expand.ts';
 import { type OptionOwner, parseSettings, withFallbacks, workloadFallbacks } from './options.ts';

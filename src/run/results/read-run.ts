@@ -5,7 +5,7 @@ import { HistoryError, type RecordedFile, readRecordedFile } from 'knossos-ts';
 import * as v from 'valibot';
 import { upgradeCommand } from '../../core/aliases.ts';
 import { ignoreErrors, UsageError, messageOf } from '../../core/errors.ts';
-import type { Recording } from '../judge/recording.ts';
+import type { Recording } from '../facts/recording.ts';
 import type { Catalogue } from '../plan/catalogue.ts';
 import { resolve } from '../plan/expand.ts';
 import type { Source, Test } from '../plan/plan.ts';

@@ -9,9 +9,9 @@ import type { NodeId } from '../../core/ids.ts';
 import { type Instant, milliseconds } from '../../core/time.ts';
 import { affectedNodes } from '../../environments/faults.ts';
 import { type ScriptedFault, openEnd } from '../schedule/scripted-scheduler.ts';
-import { faultLog } from '../judge/fault-log.ts';
+import { faultLog } from '../facts/fault-log.ts';
 import type { PlannedSchedule } from '../plan/plan.ts';
-import { type MarkEvent, fault, mainPhaseStart } from './marks.ts';
+import { type MarkEvent, fault, mainPhaseStart } from '../history/marks.ts';
 
 const instant = v.custom<Instant>((value) => Number.isFinite(value) && Number(value) >= 0, 'expected nanoseconds');
 const node = v.custom<NodeId>((value) => typeof value === 'string', 'expected a node name');

@@ -16,7 +16,7 @@ import { type PatternName, patternNames } from '../schedule/real/pattern.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
 import { storedOptions } from '../../core/aliases.ts';
-import { findOnPath } from '../find-on-path.ts';
+import { findOnPath } from './find-on-path.ts';
 import type { PlannedNetwork } from '../plan/network.ts';
 import {
   type PlannedPattern,
@@ -26,11 +26,11 @@ import {
   derivableTimes,
   scriptIn,
 } from '../plan/plan.ts';
-import type { Script } from '../script/script.ts';
+import type { Script } from '../plan/script.ts';
 import { disturbanceSchema, formatScript, scriptSchema } from '../script/script-format.ts';
 import { findScriptProblem } from '../script/script-problems.ts';
 import { decode, plannedSchedule } from './schedule-file.ts';
-import { duration, timingFields } from './marks.ts';
+import { duration, timingFields } from '../history/marks.ts';
 
 export interface StoredPlan {
   readonly schema: 1;

@@ -4,7 +4,7 @@
  */
 import type { RoleChange } from '../../core/inspection.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import { type InjectAction, type Script, faultsIn } from './script.ts';
+import { type InjectAction, type Script, faultsIn } from '../plan/script.ts';
 
 type Timing = Pick<RunPlan, 'systemOptions' | 'attemptTimeout' | 'operationTimeout'>;
 

@@ -6,9 +6,9 @@ import type { RoleChange } from '../../core/inspection.ts';
 import { type Instant, instant } from '../../core/time.ts';
 import type { Call } from '../../protocol/client.ts';
 import type { SentMessage } from '../../report/shrinkage.ts';
-import type { Phase } from '../drive/phases.ts';
+import type { Phase } from '../history/phase.ts';
 import { type RunPlan, hasShortFaults, simulationSeed, scriptIn } from '../plan/plan.ts';
-import type { Mark, MarkOf } from '../results/marks.ts';
+import type { Mark, MarkOf } from '../history/marks.ts';
 import {
   type Action,
   type Ending,
@@ -20,7 +20,7 @@ import {
   type ScriptedDisturbance,
   byThread,
   routeName,
-} from './script.ts';
+} from '../plan/script.ts';
 import { ScriptedChoices } from './scripted-choices.ts';
 
 interface RecordedStream {

@@ -9,7 +9,7 @@ import { resolveScript } from '../plan/script-plan.ts';
 import { formatScriptFile, readScriptFile } from '../results/stored-plan.ts';
 import { fakeCatalogue, fakeTest } from '../testing/fake-test.ts';
 import { call, heal, inject, kill, partition, scriptOf } from '../testing/scripts.ts';
-import type { Script } from './script.ts';
+import type { Script } from '../plan/script.ts';
 import { scriptIn } from '../plan/plan.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'harness-script-'));

@@ -4,8 +4,8 @@ import { plannedRepeats } from '../../protocol/client.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Instant } from '../../core/time.ts';
 import type { Fault } from '../../environments/faults.ts';
-import { fault as anyFault, json } from '../results/marks.ts';
-import { type Script, type ScriptedDisturbance, maxTime } from './script.ts';
+import { fault as anyFault, json } from '../history/marks.ts';
+import { type Script, type ScriptedDisturbance, maxTime } from '../plan/script.ts';
 
 /** Limits the nesting of values, because validation takes one stack frame per level. */
 const maxDepth = 32;

@@ -8,7 +8,7 @@ import { milliseconds, seconds } from '../../core/time.ts';
 import { type Fault, affectedNodes } from '../../environments/faults.ts';
 import { keyNumber } from '../../generators/key-rotation.ts';
 import { type RunPlan, durationLimits } from '../plan/plan.ts';
-import { type CallAction, type Script, type ScriptedDisturbance, maxTime } from './script.ts';
+import { type CallAction, type Script, type ScriptedDisturbance, maxTime } from '../plan/script.ts';
 
 type Plan = Pick<RunPlan, 'nodes' | 'concurrency' | 'attemptTimeout' | 'operationTimeout'>;
 

@@ -3,7 +3,7 @@ import { type Route, type Transmission, chosenStream } from '../../core/choices.
 import { seeded } from '../../core/random.ts';
 import { instant, nanoseconds } from '../../core/time.ts';
 import { scriptOf } from '../testing/scripts.ts';
-import type { Script } from './script.ts';
+import type { Script } from '../plan/script.ts';
 import { ScriptedChoices } from './scripted-choices.ts';
 
 const vote: Route = { from: 'n1', to: 'n2', type: 'vote' };

@@ -6,7 +6,7 @@
 import type { Choices, Replay, Route, Transmission } from '../../core/choices.ts';
 import { type Instant, instant, seconds } from '../../core/time.ts';
 import { type RunPlan, paceIn } from '../plan/plan.ts';
-import { type Script, type ScriptedDisturbance, byThread, routeName } from './script.ts';
+import { type Script, type ScriptedDisturbance, byThread, routeName } from '../plan/script.ts';
 
 type MessageDisturbance = Extract<ScriptedDisturbance, { kind: 'lost' | 'delayed' | 'duplicated' }>;
 

@@ -3,7 +3,7 @@ import { nodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import { instant } from '../../core/time.ts';
 import { type Fault, affectedNodes } from '../../environments/faults.ts';
-import type { CallAction, HealAction, InjectAction, Script } from '../script/script.ts';
+import type { CallAction, HealAction, InjectAction, Script } from '../plan/script.ts';
 
 export const scriptOf = (fields: Partial<Script> = {}): Script => ({
   seed: 1,

@@ -2,8 +2,8 @@
 import { type HistoryEvent, type Operation, type Value, operationsIn } from 'knossos-ts';
 import { instant } from '../../core/time.ts';
 import type { Fault } from '../../environments/faults.ts';
-import { type LoggedFault, faultLog } from '../judge/fault-log.ts';
-import { type Mark, type MarkEvent, markEvent, marksOf } from '../results/marks.ts';
+import { type LoggedFault, faultLog } from '../facts/fault-log.ts';
+import { type Mark, type MarkEvent, markEvent, marksOf } from '../history/marks.ts';
 
 export type TimedEvent = Omit<HistoryEvent, 'index'>;
 

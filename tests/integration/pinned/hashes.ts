@@ -9,7 +9,7 @@ import type { Search } from '../../../src/campaigns/explore/searches.ts';
 import { catalogue, programCatalogue } from '../../../src/catalogue/built-in.ts';
 import { createSwarm } from '../../../src/campaigns/explore/seed-draws.ts';
 import { simulation } from '../../../src/environments/simulation/simulation.ts';
-import { defaultCheckLimits } from '../../../src/run/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../../src/run/judge/models/model-reports.ts';
 import type { Catalogue } from '../../../src/run/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../../../src/run/plan/expand.ts';
 import type { Test } from '../../../src/run/plan/plan.ts';

@@ -8,7 +8,7 @@ import { testClients } from '../../../core/messages.ts';
 import { type Duration, milliseconds, nanoseconds, seconds } from '../../../core/time.ts';
 import type { SentMessage } from '../../../environments/environment.ts';
 import type { RunControls } from '../../../run/drive/director.ts';
-import { claimedProperty } from '../../../run/judge/model-reports.ts';
+import { claimedProperty } from '../../../run/judge/models/model-reports.ts';
 import { pause } from '../baseline.ts';
 import { CaseFaults } from './case-faults.ts';
 import type { Moment, PackedCase, Occurrence } from './cases.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { seconds } from '../../../core/time.ts';
-import { mainPhaseStart, marksOf } from '../../../run/results/marks.ts';
+import { mainPhaseStart, marksOf } from '../../../run/history/marks.ts';
 import {
   type ServiceOptions,
   caseAt,

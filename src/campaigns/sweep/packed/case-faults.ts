@@ -4,7 +4,7 @@ import { type Instant, instant } from '../../../core/time.ts';
 import type { SentMessage } from '../../../environments/environment.ts';
 import type { Link } from '../../../environments/faults.ts';
 import type { RunControls } from '../../../run/drive/director.ts';
-import type { Action, Script } from '../../../run/script/script.ts';
+import type { Action, Script } from '../../../run/plan/script.ts';
 import { lead, toMessageFault } from '../message-fault.ts';
 import { type PackedCase, hasNodeAsReceiver } from './cases.ts';
 

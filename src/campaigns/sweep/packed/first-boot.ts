@@ -3,7 +3,7 @@ import { operationsIn } from 'knossos-ts';
 import { UsageError } from '../../../core/errors.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { seconds } from '../../../core/time.ts';
-import { keyType } from '../../../run/judge/consistency.ts';
+import { keyType } from '../../../run/plan/checkable-claims.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
 import { note } from '../../events.ts';
 import type { NetworkSweepOptions } from '../../options.ts';

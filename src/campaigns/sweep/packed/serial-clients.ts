@@ -8,7 +8,7 @@ import type { Call, PlannedRepeat } from '../../../protocol/client.ts';
 import type { Outcome } from '../../../protocol/outcomes.ts';
 import { splitCall } from '../../../protocol/scans.ts';
 import type { RunControls } from '../../../run/drive/director.ts';
-import { servingNodes } from '../../../run/judge/recording.ts';
+import { servingNodes } from '../../../run/facts/recording.ts';
 import { workloadPlanOf } from '../../../run/plan/plan.ts';
 import { openEnd } from '../../../run/schedule/scripted-scheduler.ts';
 

@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { nodeNames } from '../../../core/ids.ts';
 import { between, majoritiesRing, oneWay } from '../../../nemesis/grudge.ts';
 import type { Fault } from '../../../environments/faults.ts';
-import type { LoggedFault } from '../../judge/fault-log.ts';
-import { describeFault, withCircumstances, withLateReturn } from './circumstances.ts';
+import { describeFault } from '../../facts/fault-clauses.ts';
+import type { LoggedFault } from '../../facts/fault-log.ts';
+import { withCircumstances, withLateReturn } from './circumstances.ts';
 
 const all = nodeNames(5);
 

@@ -1,6 +1,6 @@
 import type { Operation } from 'knossos-ts';
 import { expect, test } from 'vitest';
-import type { LoggedFault } from '../../judge/fault-log.ts';
+import type { LoggedFault } from '../../facts/fault-log.ts';
 import { findNearbyFaults, findDeposed, hasTakeover } from './context.ts';
 
 const second = 1e9;

@@ -6,7 +6,8 @@ import type { Operation } from 'knossos-ts';
 import { type NodeWarning, warningKinds } from '../../../core/node-warnings.ts';
 import { affectedNodes } from '../../../environments/faults.ts';
 import type { Interval, Deposed, RoleChange } from '../../../report/incident.ts';
-import type { LoggedFault } from '../../judge/fault-log.ts';
+import { type LoggedFault, isActiveIn } from '../../facts/fault-log.ts';
+import { unknownRoles } from '../../facts/timeline.ts';
 
 /**
  * How far to look back for a fault that has already ended, in nanoseconds. The distances are tried in this order. A
@@ -14,11 +15,6 @@ import type { LoggedFault } from '../../judge/fault-log.ts';
  * only seconds later.
  */
 const lookbacks = [0, 2e9, 10e9];
-
-const overlap = (one: Interval, other: Interval): boolean => one.from <= other.to && other.from <= one.to;
-const faultInterval = ({ begunAt, endedAt }: LoggedFault): Interval => ({ from: begunAt, to: endedAt ?? Infinity });
-
-export const isActiveIn = (fault: LoggedFault, window: Interval): boolean => overlap(faultInterval(fault), window);
 
 /** Extends a window back to the start of every fault that is active when the window starts. */
 export function withActiveFaults(window: Interval, faults: readonly LoggedFault[]): Interval {
@@ -46,12 +42,6 @@ export function findNearbyFaults(
 /** Whether the fault affects any of the nodes. */
 export const affectsAny = (nodes: readonly string[], { begin }: LoggedFault): boolean =>
   affectedNodes(begin.fault).some((node) => nodes.includes(node));
-
-/**
- * The placeholder roles that are recorded when the real role of a store's node is unknown. Such a node may still be the
- * leader.
- */
-export const unknownRoles: ReadonlySet<string> = new Set(['', 'up']);
 
 /**
  * Finds a node that served one of the operations as leader, although another node had taken over before the operation

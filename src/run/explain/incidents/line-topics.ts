@@ -1,5 +1,6 @@
 /** Determines which log lines concern the keys of an incident, without knowing the system that wrote them. */
 import { type Operation, type Value, effectsOf } from 'knossos-ts';
+import { wordsOf } from '../../facts/log-words.ts';
 
 /** `related` lines name a key of the incident, `unrelated` lines name only other keys, and `general` lines name none. */
 export type Topic = 'related' | 'general' | 'unrelated';
@@ -11,15 +12,6 @@ const identifier = /\b[a-z]+\d+(?:\.\d+)+\b/gi;
 
 /** The number of identifiers that a classifier remembers. */
 const maxIdentifiers = 100_000;
-
-export const wordsOf = (text: string): readonly string[] => text.split(/[^\w-]+/);
-
-/** Returns the text without its numbers and values, so that lines about the same kind of event are equal. */
-export const templateOf = (text: string): string =>
-  text
-    .replaceAll(/\([^)]*\)|\[[^\]]*[,\d]\]/g, '')
-    .replaceAll(/[\w.-]*\d[\w.-]*/g, '#')
-    .replaceAll(/#(?: #)+/g, '#');
 
 /**
  * Returns a function that creates a line classifier for the given keys. If a line names an identifier together with a

@@ -2,7 +2,7 @@
 import type { Operation } from 'knossos-ts';
 import type { LostWrites } from '../../../report/incident.ts';
 import type { Losses } from '../../../report/run-report.ts';
-import type { GroupHistory } from '../../judge/group-history.ts';
+import type { GroupHistory } from '../../facts/group-history.ts';
 import type { Aftermath } from './extent.ts';
 import type { Symptom } from './symptoms.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Disturbance } from '../../../report/shrinkage.ts';
-import type { LoggedFault } from '../../judge/fault-log.ts';
+import type { LoggedFault } from '../../facts/fault-log.ts';
 import { describeCause } from './needed-faults.ts';
 
 /** Describes a shrunk run that needs all of `faults` and `disturbances`, and has `untested` ones besides. */

@@ -13,8 +13,8 @@ import {
 } from '../../../environments/faults.ts';
 import { nameActor } from '../../../report/message-trace.ts';
 import type { Disturbance, Shrinkage } from '../../../report/shrinkage.ts';
-import type { LoggedFault } from '../../judge/fault-log.ts';
-import { tourVariant } from '../../results/marks.ts';
+import type { LoggedFault } from '../../facts/fault-log.ts';
+import { tourVariant } from '../../history/marks.ts';
 import { describeStallSite } from '../../../core/thread-stalls.ts';
 import { describeCallProblem } from '../../../core/disk-calls.ts';
 

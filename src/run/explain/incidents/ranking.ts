@@ -1,7 +1,7 @@
 /** Orders the failures of a run by their harm, so that every report starts with the worst. */
-import { changesData, lostWrite } from './anomalies.ts';
+import { changesData, lostWrite } from '../../facts/anomalies.ts';
 import type { Aftermaths } from './extent.ts';
-import { isSevere } from './losses.ts';
+import { isSevere } from '../../facts/losses.ts';
 import { type Symptom, symptomTime } from './symptoms.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** Tells the reader of an incident that calls were repeated, because the history shows each of them only once. */
 import { pluralize } from '../../../core/format.ts';
 import { describeObservation } from '../../../core/observation-text.ts';
-import type { MarkEvent } from '../../results/marks.ts';
+import type { MarkEvent } from '../../history/marks.ts';
 import type { Symptom } from './symptoms.ts';
 
 const maxNamed = 3;

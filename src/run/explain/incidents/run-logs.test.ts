@@ -2,7 +2,7 @@ import type { Operation } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import { nodeId } from '../../../core/ids.ts';
 import { instant } from '../../../core/time.ts';
-import type { ReadLogs } from '../../results/node-logs.ts';
+import type { ReadLogs } from '../../history/node-logs.ts';
 import { lineClassifier } from './line-topics.ts';
 import { readExcerpts } from './run-logs.ts';
 

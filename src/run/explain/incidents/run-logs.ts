@@ -1,7 +1,8 @@
 /** Reads an excerpt for each incident from the node logs. */
 import type { LogLine, Interval } from '../../../report/incident.ts';
-import type { ReadLogs } from '../../results/node-logs.ts';
-import { type Classify, type Topic, templateOf } from './line-topics.ts';
+import { templateOf } from '../../facts/log-words.ts';
+import type { ReadLogs } from '../../history/node-logs.ts';
+import type { Classify, Topic } from './line-topics.ts';
 
 /** The maximum number of log lines per incident. */
 const defaultMaxLines = 200;

@@ -1,10 +1,10 @@
 import { type HistoryEvent, operationsIn } from 'knossos-ts';
 import { expect, it } from 'vitest';
 import type { RoleChange } from '../../../report/incident.ts';
-import type { LoggedFault } from '../../judge/fault-log.ts';
-import { GroupHistory } from '../../judge/group-history.ts';
+import type { LoggedFault } from '../../facts/fault-log.ts';
+import { GroupHistory } from '../../facts/group-history.ts';
 import { Aftermaths } from './extent.ts';
-import { findMissedWrites } from './missed-writes.ts';
+import { findMissedWrites } from '../../facts/missed-writes.ts';
 import { findSplitBrain } from './split-brain.ts';
 
 /** Each step is a node, a function and a value, as in `n1 write 1`, and may end with a key. The steps are a second apart. */

@@ -9,10 +9,11 @@
 import type { Operation } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { type Interval, type RoleChange, type SplitBrain, rolesByGroup } from '../../../report/incident.ts';
-import { hasWritten } from '../../judge/fault-reports.ts';
-import { valueId } from '../../judge/value-id.ts';
-import { detectionDelay, unknownRoles } from './context.ts';
-import { type MissedWrite, valueWritten, valuesRead } from './stale-reads.ts';
+import { hasWritten } from '../../facts/fault-reports.ts';
+import { unknownRoles } from '../../facts/timeline.ts';
+import { valueId } from '../../facts/value-id.ts';
+import { detectionDelay } from './context.ts';
+import { type MissedWrite, valueWritten, valuesRead } from '../../facts/stale-reads.ts';
 
 export interface SplitBrainInput {
   readonly operations: readonly Operation[];

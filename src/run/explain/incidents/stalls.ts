@@ -2,8 +2,8 @@
 import type { Operation } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { Interval } from '../../../report/incident.ts';
-import { listGaps } from '../../judge/outages.ts';
-import { valueId } from '../../judge/value-id.ts';
+import { listGaps } from '../../facts/outages.ts';
+import { valueId } from '../../facts/value-id.ts';
 
 export interface Stall {
   /** Names the stalled operations: `write`, or `read on key k1`. */

@@ -2,7 +2,7 @@
 import { type Counterexample, type Operation, effectsOf, phrase } from 'knossos-ts';
 import type { Evidence } from '../../../report/incident.ts';
 import type { Refutation } from '../../../report/run-report.ts';
-import { valueId } from '../../judge/value-id.ts';
+import { valueId } from '../../facts/value-id.ts';
 
 export const nameOperation = (operation: Operation): string =>
   `process ${operation.process}'s ${effectsOf(operation).target === 'transaction' ? `transaction #${operation.id}` : phrase(operation, 'noun')}`;

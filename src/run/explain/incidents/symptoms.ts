@@ -7,7 +7,7 @@ import { formatTime } from '../../../core/time-format.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { type Incident, keyEvidence } from '../../../report/incident.ts';
 import type { ModelReport, Refutation, FindingReport } from '../../../report/run-report.ts';
-import { type MarkEvent, tourVariant } from '../../results/marks.ts';
+import { type MarkEvent, tourVariant } from '../../history/marks.ts';
 import {
   type Repeats,
   failedNodes,
@@ -15,14 +15,14 @@ import {
   firstLine,
   groupFindings,
   isDurabilityKind,
-} from '../../judge/findings.ts';
-import { dissentingNodes } from '../../judge/replicas.ts';
-import { valueId } from '../../judge/value-id.ts';
-import { type KeyHistory, nameKeyAnomaly, nameTransactionAnomaly } from './anomalies.ts';
+} from '../../facts/findings.ts';
+import { dissentingNodes } from '../../judge/models/replicas.ts';
+import { valueId } from '../../facts/value-id.ts';
+import { type KeyHistory, nameKeyAnomaly, nameTransactionAnomaly } from '../../facts/anomalies.ts';
 import { explainCycle } from './cycle-reasons.ts';
 import { findStall } from './stalls.ts';
 import { summarize } from './summary.ts';
-import { readStalledNodes } from '../../results/old-wording.ts';
+import { readStalledNodes } from '../../history/old-wording.ts';
 
 export interface Symptom extends Pick<
   Incident,
@@ -340,3 +340,12 @@ function phaseStartBefore(marks: readonly MarkEvent[], time: number): number {
     mark.mark === 'phase' || (mark.mark === 'begun' && rounds.includes(mark.id));
   return marks.findLast((one) => one.at < time && isStart(one))?.at ?? 0;
 }
+
+/**
+ * Returns the nodes involved in a symptom. The incident's sentence omits faults on other nodes, since they may be
+ * unrelated.
+ */
+export const involvedNodes = ({ nodes, evidence }: Symptom): readonly string[] => [
+  ...nodes,
+  ...('operations' in evidence ? evidence.operations.flatMap(({ node }) => node ?? []) : []),
+];

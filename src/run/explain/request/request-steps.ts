@@ -4,8 +4,8 @@ import { type MessageProblem, type MessageSite, allConnections, isSite, testClie
 import { isMessageFault } from '../../../environments/faults.ts';
 import type { Interval } from '../../../report/incident.ts';
 import type { CallStep, MessageStep, RequestStep } from '../../../report/request-trace.ts';
-import { faultLog } from '../../judge/fault-log.ts';
-import { marksOf } from '../../results/marks.ts';
+import { faultLog } from '../../facts/fault-log.ts';
+import { marksOf } from '../../history/marks.ts';
 import type { RecordedMessage } from './sent-messages.ts';
 
 /** An operation with its attempts. The interval ends with the last attempt, which may follow the acknowledgment. */

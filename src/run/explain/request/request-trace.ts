@@ -6,7 +6,7 @@ import { readInvariant } from '../../../core/service-functions.ts';
 import { seconds } from '../../../core/time.ts';
 import type { Incident, Interval, OperationEvidence } from '../../../report/incident.ts';
 import type { MessageStep, RequestStep, RequestTrace } from '../../../report/request-trace.ts';
-import { marksOf } from '../../results/marks.ts';
+import { marksOf } from '../../history/marks.ts';
 import {
   type TracedCall,
   type TracedFault,

@@ -6,10 +6,9 @@ import { ignoreErrors, messageOf } from '../../../core/errors.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { Cluster } from '../../../environments/environment.ts';
 import type { RunReport } from '../../../report/run-report.ts';
-import { isDurabilityKind } from '../../judge/findings.ts';
-import { type Mark, marksOf } from '../../results/marks.ts';
-import { type ReadLogs, logPath, stacksPath } from '../../results/node-logs.ts';
-import type { RunFolder } from '../../results/run-folders.ts';
+import { isDurabilityKind } from '../../facts/findings.ts';
+import { type Mark, marksOf } from '../../history/marks.ts';
+import { type ReadLogs, logPath, stacksPath } from '../../history/node-logs.ts';
 import { summarizeStacks } from './summarize-stacks.ts';
 
 /** How many unsuccessful calls in a row are a stall. One function needs more, because a `cas` often fails. */
@@ -36,7 +35,7 @@ function hasStalled(events: readonly HistoryEvent[]): boolean {
 export async function saveStacks(
   cluster: Cluster,
   events: readonly HistoryEvent[],
-  folder: RunFolder,
+  folder: { write(path: string, text: string): void },
 ): Promise<readonly string[]> {
   if (cluster.diagnostics === undefined || !hasStalled(events)) return [];
   const save = async (node: Cluster['nodes'][number]): Promise<void> => {

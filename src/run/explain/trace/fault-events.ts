@@ -15,7 +15,7 @@ import {
 import { type FalseSuspicion, describePresumption, nameRole } from '../../../report/incident.ts';
 import type { MessageTrace } from '../../../report/message-trace.ts';
 import { releaseTimes } from '../../../report/timeline.ts';
-import { type LoggedFault, affectsCall } from '../../judge/fault-log.ts';
+import { type LoggedFault, affectsCall } from '../../facts/fault-log.ts';
 import { findOffending } from '../incidents/summary.ts';
 import { findDataLoss, hasOneCause, isRestartInBetween, listHarmedNodes, listLosses } from './focus.ts';
 import {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Incident } from '../../../report/incident.ts';
-import type { LoggedFault } from '../../judge/fault-log.ts';
+import type { LoggedFault } from '../../facts/fault-log.ts';
 import { findFocus, fitFocus } from './focus.ts';
 import { crashFocus } from './testing/focus.ts';
 

@@ -5,7 +5,7 @@ import type { Incident, Interval, RoleChange } from '../../../report/incident.ts
 import type { TracedMessage } from '../../../report/message-trace.ts';
 import type { RunReport } from '../../../report/run-report.ts';
 import type { Disturbance } from '../../../report/shrinkage.ts';
-import type { LoggedFault } from '../../judge/fault-log.ts';
+import type { LoggedFault } from '../../facts/fault-log.ts';
 import { findMissed } from '../incidents/summary.ts';
 import type { System } from '../../../protocol/system.ts';
 import type { DataLoss } from '../../../core/fault-effects.ts';

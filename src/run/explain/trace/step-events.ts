@@ -12,7 +12,7 @@ import { clientId } from '../../../protocol/wire.ts';
 import { type LogLine, type RoleChange, describeRole, nameRole } from '../../../report/incident.ts';
 import type { TracedMessage } from '../../../report/message-trace.ts';
 import { joinNames } from '../../../core/format.ts';
-import { templateOf, wordsOf } from '../incidents/line-topics.ts';
+import { templateOf, wordsOf } from '../../facts/log-words.ts';
 import { findMissed, findOffending } from '../incidents/summary.ts';
 import { type Focus, hasOneCause } from './focus.ts';
 import {

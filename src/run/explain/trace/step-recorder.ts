@@ -9,7 +9,7 @@ import type { Now } from '../../../core/time.ts';
 import type { Effects, Machine, Protocol, ProtocolTypes } from '../../../protocol/protocol.ts';
 import type { Interval } from '../../../report/incident.ts';
 import type { TracedMessage, ValueChange } from '../../../report/message-trace.ts';
-import { valueId } from '../../judge/value-id.ts';
+import { valueId } from '../../facts/value-id.ts';
 import { shorten } from './story-event.ts';
 
 export interface RecordedState {

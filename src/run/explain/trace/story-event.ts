@@ -3,7 +3,7 @@ import type { Operation } from 'knossos-ts';
 import type { LogLine, RoleChange } from '../../../report/incident.ts';
 import type { StorySentence, TracedMessage, ValueChange } from '../../../report/message-trace.ts';
 import type { Disruption } from '../../../report/timeline.ts';
-import type { LoggedFault } from '../../judge/fault-log.ts';
+import type { LoggedFault } from '../../facts/fault-log.ts';
 import type { Classify } from '../incidents/line-topics.ts';
 import type { Focus } from './focus.ts';
 

@@ -4,7 +4,7 @@ import { nodeId } from '../../../core/ids.ts';
 import type { Fault } from '../../../environments/faults.ts';
 import type { LogLine } from '../../../report/incident.ts';
 import type { StorySentence, TracedMessage } from '../../../report/message-trace.ts';
-import type { LoggedFault } from '../../judge/fault-log.ts';
+import type { LoggedFault } from '../../facts/fault-log.ts';
 import { nameRoles } from '../names.ts';
 import { type Focus, findFocus } from './focus.ts';
 import type { StorySources } from './story-event.ts';

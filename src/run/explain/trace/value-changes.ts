@@ -2,7 +2,7 @@
 import { effectsOf } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { ValueChange } from '../../../report/message-trace.ts';
-import { valueId } from '../../judge/value-id.ts';
+import { valueId } from '../../facts/value-id.ts';
 import { findMissed, findOffending } from '../incidents/summary.ts';
 import type { StorySources } from './story-event.ts';
 

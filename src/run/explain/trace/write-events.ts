@@ -8,7 +8,7 @@ import { groupBy } from '../../../core/group-by.ts';
 import { clientId } from '../../../protocol/wire.ts';
 import { type RoleChange, describeRole } from '../../../report/incident.ts';
 import type { TracedMessage } from '../../../report/message-trace.ts';
-import { valueId } from '../../judge/value-id.ts';
+import { valueId } from '../../facts/value-id.ts';
 import { joinNames } from '../../../core/format.ts';
 import { findMissed, findOffending, nameOperation } from '../incidents/summary.ts';
 import { findResponse, followForwarding } from './forwarding.ts';

@@ -1,0 +1,180 @@
+/** Builds the report of a recorded run: it establishes the facts, judges them, and then explains the failures. */
+import type { NodeId } from '../../core/ids.ts';
+import type { FaultImpact, RunReport } from '../../report/run-report.ts';
+import { assumptionNotes } from '../explain/assumption-notes.ts';
+import { describeWorst, explainRun } from '../explain/explain-run.ts';
+import { reportTiming } from '../facts/measured-timing.ts';
+import { findFailedRestarts } from '../facts/restarts.ts';
+import { labelFaults, nameRoles } from '../explain/names.ts';
+import { type RunFacts, establishFacts } from '../facts/run-facts.ts';
+import type { InjectedRun } from '../judge/coverage/fault-coverage.ts';
+import { type Judgment, judgeRun } from '../judge/judge-run.ts';
+import type { Test } from '../plan/plan.ts';
+import type { ReadLogs } from '../history/node-logs.ts';
+import { describePass } from '../judge/coverage/caveats.ts';
+import { reportDataType } from '../judge/models/consistency.ts';
+import { toCoverageItem } from '../judge/coverage/coverage-item.ts';
+import { listExcuses } from '../judge/excuses/excuses.ts';
+import { type ImpactInput, measureImpacts } from '../facts/fault-impact.ts';
+import { faultReports } from '../facts/fault-reports.ts';
+import { GroupHistory } from '../facts/group-history.ts';
+import { withMajority } from '../facts/majority.ts';
+import type { CheckLimits } from '../judge/models/model-reports.ts';
+import { findOpenOutage, measureServices, reportOutages } from '../facts/outages.ts';
+import { type Highlights, judge, toOutcome } from '../judge/verdict/outcome.ts';
+import { type Recording, countLeaderChanges, endedAtStall } from '../facts/recording.ts';
+import { reportDifference } from '../judge/models/replicas.ts';
+import {
+  countOperations,
+  describeCluster,
+  describeRepeat,
+  identifyRun,
+  measureConsistency,
+  measureDurations,
+  readCounters,
+} from './run-description.ts';
+import { collectNotes } from '../judge/verdict/run-remarks.ts';
+import { withReleases } from '../facts/timeline.ts';
+import { adviseMoreTime, withLostNode, withoutTimingAdvice } from '../judge/verdict/timing-advice.ts';
+import { reportVersions } from '../judge/coverage/upgrades.ts';
+
+/** The minimum checking time per operation, in milliseconds. This raises the time limit for long runs. */
+const timePerOperation = 0.02;
+
+/** The maximum number of counterexamples stored per model. Further ones usually show the same problem on other keys. */
+const maxCounterexamples = 10;
+
+/** The kinds of finding that mean that a node's process ended by itself, or did not start again. */
+const deathKinds: ReadonlySet<string> = new Set(['exit', 'crash', 'no-restart']);
+
+/**
+ * Checks a recorded run and returns its report.
+ *
+ * @throws HistoryError if the history is malformed.
+ */
+export async function analyze(
+  recording: Recording,
+  given: CheckLimits,
+  readLogs: ReadLogs = async () => {},
+): Promise<RunReport> {
+  const [{ test }, checkStart] = [recording, performance.now()];
+  const facts = await establishFacts(recording, readLogs);
+  const { operations, marks, faults, timeline } = facts;
+  const limits = { ...given, milliseconds: Math.max(given.milliseconds, operations.length * timePerOperation) };
+  const judgment = await judgeRun(recording, facts, limits, readLogs);
+  const { findings, errors, shrunk, missed, ...explained } = await explainRun(
+    recording,
+    facts,
+    judgment,
+    limits,
+    readLogs,
+  );
+
+  const { injected, models, replicas, setAside, checks } = judgment;
+  const { outages, failedRestarts, ...impact } = measureImpact(recording, facts, findings, limits);
+  const { notes: differences, ...differing } = reportDifference(test, marks, judgment);
+  const notes = [
+    ...judgment.notes,
+    ...assumptionNotes(test, facts, explained.incidents, setAside.excused),
+    ...differences,
+    ...(endedAtStall(test.plan, findings) ? [] : collectNotes(recording, injected, judgment.ending)),
+  ];
+  const highlights = { ...describeWorst(explained.incidents), failedRestarts, openOutage: findOpenOutage(outages) };
+  const verdict = reportVerdict({ ...judgment, findings, notes }, highlights, recording);
+  const excuses = listExcuses(test, injected, {
+    down: setAside.down,
+    untolerated: [...setAside.excused, ...setAside.stalls],
+    hasUnjudgedDifference: differences.length > 0,
+  });
+  return {
+    schema: 1,
+    ...identifyRun(recording),
+    ...describeRepeat(recording),
+    ...verdict,
+    ...(excuses.length > 0 && { excuses }),
+    ...(checks.length > 0 && { checks }),
+    ...explained,
+    roles: nameRoles(timeline.roles, test.system.vocabulary),
+    disruptions: timeline.disruptions,
+    ...(outages && { outages }),
+    operationErrors: errors,
+    ...describeCluster(test, facts, marks),
+    ...(shrunk === undefined ? {} : { shrunk }),
+    models: models.map((model) => ({ ...model, counterexamples: model.counterexamples.slice(0, maxCounterexamples) })),
+    ...reportDataType(test.workload),
+    ...(limits.onlyClaims === true ? {} : measureConsistency(recording, models, operations, limits)),
+    ...(limits.onlyClaims !== true && verdict.outcome.exitCode === 0 && describePass(test, injected)),
+    ...(replicas === null ? {} : { convergence: replicas.report }),
+    ...differing,
+    ...readCounters(recording, marks, operations),
+    ...reportTiming(test, marks),
+    ...judgment.figures,
+    ...countOperations(operations, faults),
+    faults: reportFaults(test, faults, { ...impact, operations, marks, missed }, limits),
+    findings,
+    ...(setAside.refusedToStart.length > 0 && { refusedToStart: setAside.refusedToStart }),
+    ...reportVersions({ marks, faults }, recording.versions),
+    durations: measureDurations(recording, checkStart),
+    leaderChanges: countLeaderChanges(marks),
+    trace: facts.end?.trace ?? null,
+    files: [],
+  };
+}
+
+/** Measures the outages, and finds the nodes that failed to restart. Each returned fault lasts until its nodes are back. */
+function measureImpact(
+  { test: { system }, events }: Recording,
+  facts: RunFacts,
+  findings: RunReport['findings'],
+  { onlyClaims }: CheckLimits,
+) {
+  const { nodes, operations, marks, timeline } = facts;
+  const faults = withReleases(facts.faults, timeline);
+  const [shards, end] = [new GroupHistory(marks), events.at(-1)?.time ?? 0];
+  const services = onlyClaims === true ? [] : measureServices(operations, shards.divide(operations), marks, end);
+  const roleOf = (node: NodeId): string | undefined => system.roleOf?.(node);
+  const cluster = { ...timeline, nodes, operations, marks, faults, shards, roleOf };
+  const outages =
+    services.length === 0
+      ? undefined
+      : reportOutages(services, events, (one, until) => withMajority(one, until, cluster));
+  const failedRestarts = system.kind === 'store' ? findFailedRestarts(findings, cluster) : [];
+  return { faults, services, outages, failedRestarts };
+}
+
+function reportFaults(
+  { plan, system }: Test,
+  faults: InjectedRun['faults'],
+  run: ImpactInput,
+  { onlyClaims }: CheckLimits,
+): RunReport['faults'] {
+  const reports = labelFaults(faultReports(faults, run.operations, plan.nodes), system.vocabulary);
+  if (onlyClaims === true || reports.length === 0) return reports;
+  const impacts = measureImpacts(run);
+  return reports.map((report, index) => ({ ...report, impact: impacts[index] as FaultImpact }));
+}
+
+/** Returns the fields of the report that state the verdict and the coverage, with their reasons turned into text. */
+function reportVerdict(
+  judgment: Judgment,
+  highlights: Highlights,
+  recording: Recording,
+): Pick<RunReport, 'outcome' | 'reasonData' | 'coverage'> {
+  const { coverage, findings, refusedToStart = [], unserving = null } = judgment;
+  const { operations, marks } = judgment.injected;
+  const hasDeadNode = refusedToStart.length > 0 || findings.some(({ kind }) => deathKinds.has(kind));
+  const advised = adviseMoreTime(judge(judgment, highlights), {
+    ...recording,
+    coverage,
+    operations,
+    marks,
+    hasDeadNode,
+  });
+  const hasLostNode = recording.test.system.kind === 'store' && (hasDeadNode || unserving !== null);
+  const verdict = hasLostNode ? withLostNode(advised) : advised;
+  return {
+    outcome: toOutcome(verdict),
+    reasonData: verdict.reasons,
+    coverage: (hasLostNode ? coverage.map(withoutTimingAdvice) : coverage).map(toCoverageItem),
+  };
+}

@@ -1,0 +1,114 @@
+/** Reconstructs the faults of a run from its history: when each was requested, confirmed and healed. */
+import type { Operation } from 'knossos-ts';
+import type { Interval } from '../../report/incident.ts';
+import type { MarkEvent, MarkOf } from '../history/marks.ts';
+import { Spans } from './spans.ts';
+import { ofKind } from '../../core/observations.ts';
+import type { FaultEffect } from '../../core/fault-effects.ts';
+
+export interface LoggedFault {
+  readonly begin: MarkOf<'begin'>;
+  /**
+   * History indexes at which the fault was requested and confirmed, and at which its healing was requested and
+   * confirmed. Infinity if the step never happened.
+   */
+  readonly requested: number;
+  readonly confirmed: number;
+  readonly healRequested: number;
+  readonly healConfirmed: number;
+  /** When the fault was requested and when its healing was confirmed, in nanoseconds. */
+  readonly begunAt: number;
+  readonly endedAt: number | null;
+  /**
+   * The period from the confirmation of the fault to the request to heal it, in nanoseconds. A bound is Infinity if
+   * that step never happened.
+   */
+  readonly active: { readonly from: number; readonly to: number };
+  readonly proof: { readonly held: boolean; readonly text: string };
+  readonly healed: { readonly held: boolean; readonly text: string };
+  /** The fault's effects on the nodes, such as a crash or lost data. `proof` and `healed` describe them as text. */
+  readonly effects: readonly FaultEffect[];
+}
+
+const missing = (text: string): { readonly held: boolean; readonly text: string } => ({ held: false, text });
+
+export function faultLog(marks: readonly MarkEvent[]): readonly LoggedFault[] {
+  const faults = new Map<number, LoggedFault>();
+  for (const { index, at, mark } of marks) {
+    if (mark.mark === 'begin') {
+      faults.set(mark.id, {
+        begin: mark,
+        requested: index,
+        confirmed: Infinity,
+        healRequested: Infinity,
+        healConfirmed: Infinity,
+        begunAt: at,
+        endedAt: null,
+        active: { from: Infinity, to: Infinity },
+        proof: missing('The run ended before the fault was confirmed.'),
+        healed: missing('The run ended before the fault was healed.'),
+        effects: [],
+      });
+      continue;
+    }
+    for (const { fault: id, node, exit, isClean } of mark.mark === 'remark'
+      ? ofKind(mark.observations ?? [], 'exit-after-message')
+      : []) {
+      const fault = faults.get(id);
+      if (fault === undefined) continue;
+      const healed = { ...fault.healed, text: exit.split('\n', 3).join(' ') };
+      faults.set(id, { ...fault, healed, effects: [...fault.effects, { kind: isClean ? 'exited' : 'crashed', node }] });
+    }
+    if (mark.mark !== 'begun' && mark.mark !== 'end' && mark.mark !== 'ended') continue;
+    const fault = faults.get(mark.id);
+    if (fault !== undefined) faults.set(mark.id, { ...fault, ...applyMark(fault, mark, index, at) });
+  }
+  return [...faults.values()];
+}
+
+function applyMark(
+  { active, effects: earlier }: LoggedFault,
+  mark: MarkOf<'begun' | 'end' | 'ended'>,
+  index: number,
+  at: number,
+): Partial<LoggedFault> {
+  if (mark.mark === 'end') return { healRequested: index, active: { ...active, to: at } };
+  const answer = { held: mark.held, text: mark.text };
+  const effects = [...earlier, ...(mark.effects ?? [])];
+  return mark.mark === 'begun'
+    ? { confirmed: index, proof: answer, effects, active: { ...active, from: at } }
+    : { healConfirmed: index, endedAt: at, healed: answer, effects };
+}
+
+/** Whether the operation ran entirely between the confirmation of the fault and the request to heal it. */
+export const isWithin = (fault: LoggedFault, { called, returned }: Operation): boolean =>
+  fault.proof.held && called > fault.confirmed && returned < fault.healRequested;
+
+/** Returns a predicate that tests `isWithin` against all faults in logarithmic time. */
+export function withinAnyFault(faults: readonly LoggedFault[]): (operation: Operation) => boolean {
+  const injected = faults.filter(({ proof }) => proof.held);
+  const spans = new Spans(injected.map((fault) => ({ from: fault.confirmed, to: fault.healRequested })));
+  return ({ called, returned }) => spans.has(called, returned);
+}
+
+/**
+ * Returns a predicate that tests in logarithmic time whether an operation overlaps any fault. Here a fault lasts from
+ * the request to inject it until its healing is confirmed.
+ */
+export function overlapsAnyFault(faults: readonly LoggedFault[]): (operation: Operation) => boolean {
+  const spans = new Spans(faults.map((fault) => ({ from: fault.requested, to: fault.healConfirmed })));
+  return ({ called, returned }) => spans.has(returned, called);
+}
+
+/** Returns the nodes whose data these faults have corrupted. */
+export const corruptedIn = (faults: readonly LoggedFault[]): readonly string[] => [
+  ...new Set(faults.flatMap(({ begin: { fault } }) => (fault.kind === 'corrupt' ? fault.nodes : []))),
+];
+
+/** Whether the fault hit a single disk call or message. If so, the text of `proof` names that call or message. */
+export const affectsCall = ({ effects }: LoggedFault): boolean => effects.some(({ kind }) => kind === 'affected-call');
+
+const overlap = (one: Interval, other: Interval): boolean => one.from <= other.to && other.from <= one.to;
+const faultInterval = ({ begunAt, endedAt }: LoggedFault): Interval => ({ from: begunAt, to: endedAt ?? Infinity });
+
+export const isActiveIn = (fault: LoggedFault, window: Interval): boolean => overlap(faultInterval(fault), window);

@@ -1,0 +1,186 @@
+/**
+ * Finds the periods in which clients made calls, and none succeeded. The report's outages, the table of faults, the
+ * coverage check and the onset of a stall all take these periods from `listGaps`. They differ only in the calls that
+ * they select, and in the lengths that matter to them.
+ */
+import type { HistoryEvent, Operation } from 'knossos-ts';
+import { findFirstIndex } from '../../core/binary-search.ts';
+import type { Interval } from '../../report/incident.ts';
+import { isSameOutage, lengthOf, weightOf } from '../../report/outages.ts';
+import type { LongestOutages, Outage, RunOutages } from '../../report/run-report.ts';
+import type { MarkEvent } from '../history/marks.ts';
+import { isUpdate } from './fault-reports.ts';
+import { findCommonError } from './operation-errors.ts';
+
+/**
+ * The time between two consecutive successes, in nanoseconds. `from` and `to` leave out the time at either end in which
+ * the clients were idle, so the interval is empty if they made no call.
+ */
+export interface Gap extends Interval {
+  /** When the previous success completed, or -Infinity. */
+  readonly since: number;
+  /** When the next success completed, or Infinity. */
+  readonly until: number;
+  /** The latest invocation among the calls that had succeeded by `since`, or -Infinity. */
+  readonly lastInvoked: number;
+}
+
+export interface GapOptions {
+  /** The start of the final reads. No gap starts after it. */
+  readonly finalAt?: number;
+  /** The end of the history. */
+  readonly end?: number;
+  /** Whether the calls are those of one replication group. */
+  readonly isGroup?: boolean;
+}
+
+/**
+ * If a gap has fewer than `minCalls` calls, it starts after the clients' last pause of more than `maxIdle` nanoseconds.
+ */
+const [minCalls, maxIdle] = [3, 5e8];
+
+/** A store counts as failing once no call has succeeded for this many nanoseconds. */
+const minFailing = 1e9;
+
+/**
+ * A group gets no calls while the workload uses only keys of other groups, and may have recovered in that time. Its gap
+ * is therefore split at a pause that is longer than `min` nanoseconds, and than `intervals` average times between calls.
+ */
+const groupPause = { min: 2e9, intervals: 10 };
+
+/** Yields the gaps in order. `operations` must be sorted by invocation. */
+export function* listGaps(operations: readonly Operation[], options: GapOptions = {}): Generator<Gap> {
+  const { finalAt = Infinity, end = Infinity, isGroup = false } = options;
+  const successes = operations
+    .filter(({ type }) => type === 'ok')
+    .toSorted((one, other) => one.completedAt - other.completedAt);
+  const interval = ((operations.at(-1)?.invokedAt ?? 0) - (operations[0]?.invokedAt ?? 0)) / operations.length;
+  const maxPause = isGroup ? Math.max(groupPause.min, groupPause.intervals * interval) : Infinity;
+  // With the first `started` operations, the clients were busy from `busySince` to `busyUntil`. `mainUntil` is the latest
+  // completion before the final reads.
+  let [since, lastInvoked, started, busySince, busyUntil, mainUntil] = [
+    -Infinity,
+    -Infinity,
+    0,
+    0,
+    -Infinity,
+    -Infinity,
+  ];
+  for (let index = 0; ; index++) {
+    const until = successes[index]?.completedAt ?? Infinity;
+    let [first, start] = [started, busyUntil > since ? since : (operations[started]?.invokedAt ?? end)];
+    for (; started < operations.length && (operations[started] as Operation).invokedAt <= until; started++) {
+      const { invokedAt, completedAt } = operations[started] as Operation;
+      if (invokedAt - busyUntil > maxPause && invokedAt < finalAt && until < Infinity) {
+        if (busyUntil > start) yield { from: start, to: busyUntil, since, until, lastInvoked };
+        [first, start] = [started, invokedAt];
+      }
+      if (invokedAt - busyUntil > maxIdle) busySince = invokedAt;
+      busyUntil = Math.max(busyUntil, completedAt);
+      if (invokedAt < finalAt) mainUntil = Math.max(mainUntil, completedAt);
+    }
+    const from = started - first < minCalls ? Math.max(start, busySince) : start;
+    // The clients are idle before the final reads. That time counts only if the store failed both before and after it.
+    const spansIdleTime = until === Infinity || Math.min(mainUntil - from, until - finalAt) > minFailing;
+    yield { from, to: Math.min(until, spansIdleTime ? busyUntil : mainUntil, end), since, until, lastInvoked };
+    // The final reads are retried only where they failed, so a gap between them says nothing about the other nodes.
+    if (until >= finalAt) return;
+    [since, lastInvoked] = [until, Math.max(lastInvoked, (successes[index] as Operation).invokedAt)];
+  }
+}
+
+/** Returns the calls that were invoked in an interval. `operations` must be sorted by invocation. */
+export function callsIn(operations: readonly Operation[], { from, to }: Interval): readonly Operation[] {
+  const indexAt = (time: number): number =>
+    findFirstIndex(operations.length, (index) => (operations[index] as Operation).invokedAt >= time);
+  return operations.slice(indexAt(from), indexAt(to));
+}
+
+/**
+ * A few calls in a row can fail by chance, for example if they all reach followers. A gap shows an outage only if it has
+ * `minFailures` failures, or `minHanging` calls that each took at least `minLatency` nanoseconds. Clients that hang make
+ * too few calls to reach `minFailures`.
+ */
+export const evidence = { minFailures: 20, minHanging: 3, minLatency: 1e9 } as const;
+
+export const haveHung = (calls: readonly Operation[]): boolean =>
+  calls.filter(({ invokedAt, completedAt }) => completedAt - invokedAt >= evidence.minLatency).length >=
+  evidence.minHanging;
+
+/** The calls of the whole cluster or of one replication group, and the gaps between their successes. */
+export interface Service {
+  readonly group: string | undefined;
+  readonly onlyWrites: boolean;
+  readonly operations: readonly Operation[];
+  /** The gaps that are not empty, in order. */
+  readonly gaps: readonly Gap[];
+}
+
+/** Measures all calls and the writes alone, for the whole cluster and for each of `groups`. */
+export function measureServices(
+  operations: readonly Operation[],
+  groups: ReadonlyMap<string, readonly Operation[]>,
+  marks: readonly MarkEvent[],
+  end: number,
+): readonly Service[] {
+  const finalAt = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.at ?? Infinity;
+  return [[undefined, operations] as const, ...groups].flatMap(([group, own]) =>
+    [own, own.filter(isUpdate)].map((some) => ({
+      group,
+      onlyWrites: some !== own,
+      operations: some,
+      gaps: [...listGaps(some, { finalAt, end, isGroup: group !== undefined })].filter(({ from, to }) => to > from),
+    })),
+  );
+}
+
+const maxListed = 30;
+
+/** Returns the outages for the report. `assess` gets an outage and its `Gap.until`, and adds the state of the majority. */
+export function reportOutages(
+  services: readonly Service[],
+  events: readonly HistoryEvent[],
+  assess: (outage: Outage, until: number) => Outage,
+): RunOutages {
+  const describe = ({ operations, group, onlyWrites }: Service, { from, to, until }: Gap): Outage => {
+    const failed = callsIn(operations, { from, to }).filter(({ type }) => type !== 'ok');
+    const error = findCommonError(failed, events)?.text;
+    const scope = { ...(group !== undefined && { group }), ...(onlyWrites && { onlyWrites }) };
+    return { from, to, hasEnded: until < Infinity, failed: failed.length, ...(error && { error }), ...scope };
+  };
+  const pick = (group: string | undefined, choose: (gaps: readonly Gap[]) => Gap | undefined): LongestOutages =>
+    Object.fromEntries(
+      services.flatMap((service) => {
+        const gap = service.group === group ? choose(service.gaps) : undefined;
+        return gap ? [[service.onlyWrites ? 'writes' : 'all', assess(describe(service, gap), gap.until)]] : [];
+      }),
+    );
+  const summarize = (group: string | undefined): LongestOutages => {
+    const open = pick(group, (gaps) => gaps.findLast(({ until }) => until === Infinity));
+    return { ...pick(group, findLongest), ...((open.all ?? open.writes) && { open }) };
+  };
+  const evident = services.flatMap((service) =>
+    service.gaps
+      .filter((gap) => lengthOf(gap) >= minFailing)
+      .map((gap) => ({ outage: describe(service, gap), until: gap.until }))
+      .filter(({ outage }) => outage.failed >= evidence.minFailures || haveHung(callsIn(service.operations, outage))),
+  );
+  const list: Outage[] = [];
+  for (const { outage, until } of evident.toSorted((one, other) => weightOf(other.outage) - weightOf(one.outage)))
+    if (list.length < maxListed && !list.some((one) => isSameOutage(one, outage))) list.push(assess(outage, until));
+  const byGroup = [...new Set(services.flatMap(({ group }) => group ?? []))].map((group) => ({
+    group,
+    ...summarize(group),
+  }));
+  return { ...summarize(undefined), ...(byGroup.length > 0 && { byGroup }), ...(list.length > 0 && { list }) };
+}
+
+/** Returns the period at the end of the run in which no operation succeeded, in the cluster or in one group. */
+export const findOpenOutage = (outages: RunOutages = {}): Outage | undefined =>
+  [outages, ...(outages.byGroup ?? [])]
+    .flatMap(({ open }) => open?.all ?? [])
+    .toSorted((one, other) => weightOf(other) - weightOf(one))[0];
+
+/** Returns the first of the longest intervals. */
+export const findLongest = <One extends Interval>(intervals: readonly One[]): One | undefined =>
+  intervals.reduce<One | undefined>((best, one) => (best && lengthOf(best) >= lengthOf(one) ? best : one), undefined);

@@ -1,0 +1,72 @@
+/**
+ * Checks the coverage of admin calls. Unlike other faults, a single call may fail: its node may have lost the quorum, or
+ * a kill may have been aimed at it.
+ */
+import { pluralize } from '../../../core/format.ts';
+import { groupBy } from '../../../core/group-by.ts';
+import { type Statement, runLonger } from '../../../report/reasons.ts';
+import type { CoverageItem } from '../../../report/run-report.ts';
+import type { LoggedFault } from '../../facts/fault-log.ts';
+
+export const isAdminCall = ({ begin }: LoggedFault): boolean => begin.fault.kind === 'admin';
+
+/** Whether a kill, a power loss or a fault at a call site hit the call before it had returned. */
+export const wasInterrupted = (call: LoggedFault, faults: readonly LoggedFault[]): boolean =>
+  wasHitAtSite(call, faults) ||
+  faults.some(
+    ({ begin, requested }) =>
+      begin.fault.kind === 'kill' &&
+      requested > call.requested &&
+      requested < call.confirmed &&
+      begin.nodes.some((node) => call.begin.nodes.includes(node)),
+  );
+
+/** Whether a fault at a given call site took effect during the admin call, which it was meant to disturb. */
+export const wasHitAtSite = (call: LoggedFault, faults: readonly LoggedFault[]): boolean =>
+  faults.some(
+    ({ begin: { fault }, proof, requested, confirmed }) =>
+      fault.kind === 'disk' &&
+      fault.trouble.type === 'call' &&
+      fault.trouble.site !== undefined &&
+      proof.held &&
+      requested < call.confirmed &&
+      confirmed > call.requested,
+  );
+
+/** Requires a successful call, and one of each function in `named`, a list of variants such as `admin:snapshot`. */
+export function checkAdminCoverage(faults: readonly LoggedFault[], named: readonly string[]): readonly CoverageItem[] {
+  const name = 'admin calls succeeded';
+  const calls = faults.filter(isAdminCall);
+  if (calls.length === 0) return [];
+  const succeeded = calls.filter(({ proof }) => proof.held).length;
+  const required = calls.filter(({ begin }) => succeeded === 0 || named.includes(`${begin.nemesis}:${begin.variant}`));
+  const failures = describeFailingFunctions(required.filter((call) => !wasHitAtSite(call, faults)));
+  if (failures.length > 0) return [{ name, met: false, text: failures.join(' ') }];
+  const interrupted = calls.filter((call) => wasInterrupted(call, faults)).length;
+  const text = `${succeeded} of ${pluralize(calls.length, 'admin call')} succeeded. Kills and power losses hit ${pluralize(interrupted, 'call')} in progress.`;
+  return [{ name, met: true, text }];
+}
+
+/** Returns remarks on those of the selected `functions` that went untested, unless the coverage check names them. */
+export function adminRemarks(
+  faults: readonly LoggedFault[],
+  functions: readonly string[],
+  named: readonly string[],
+): readonly Statement[] {
+  if (checkAdminCoverage(faults, named)[0]?.met !== true) return [];
+  const calls = faults.filter(isAdminCall);
+  const uncalled = functions.filter((name) => calls.every(({ begin }) => begin.variant !== name));
+  return [
+    ...describeFailingFunctions(calls).map((text) => ({ text })),
+    ...(uncalled.length === 0
+      ? []
+      : [{ text: `No ${uncalled.join(' or ')} call was made.`, advice: [runLonger('lower --nemesis-interval')] }]),
+  ];
+}
+
+const describeFailingFunctions = (calls: readonly LoggedFault[]): readonly string[] =>
+  [...groupBy(calls, ({ begin }) => begin.variant)].flatMap(([name, own]) =>
+    own.some(({ proof }) => proof.held)
+      ? []
+      : `The admin function ${name} never succeeded in ${pluralize(own.length, 'call')}, so it was not tested: ${own[0]?.proof.text}.`,
+  );

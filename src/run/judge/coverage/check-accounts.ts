@@ -1,0 +1,64 @@
+/** Finds out which of the checks at the end of a run were complete. */
+import { traitsOf } from '../../../core/environment-traits.ts';
+import { formatCount, pluralize } from '../../../core/format.ts';
+import { type Observation, ofKind } from '../../../core/observations.ts';
+import type { CheckAccount } from '../../../report/checks.ts';
+import type { Test } from '../../plan/plan.ts';
+import { type MarkEvent, observationsIn } from '../../history/marks.ts';
+import { type FinalReadsInput, tallyFinalReads } from './coverage.ts';
+import { servingNodes } from '../../facts/recording.ts';
+import type { InjectedRun } from './fault-coverage.ts';
+
+function accountForFinalReads(input: FinalReadsInput, observations: readonly Observation[]): readonly CheckAccount[] {
+  const { planned, ok } = tallyFinalReads(input);
+  const name = 'final-reads';
+  if (ok < planned)
+    return [{ name, gap: `${formatCount(planned - ok)} of ${pluralize(planned, 'final read')} did not succeed` }];
+  if (ofKind(observations, 'late-final-reads').length > 0) return [{ name, gap: 'the final reads did not finish' }];
+  return planned === 0 ? [] : [{ name }];
+}
+
+function accountForTour(observations: readonly Observation[]): CheckAccount {
+  const name = 'tour';
+  if (ofKind(observations, 'finished-tour').length > 0) return { name };
+  const [abandoned] = ofKind(observations, 'abandoned-tour');
+  if (abandoned === undefined) return { name, skipped: 'tour' };
+  return { name, gap: abandoned.because === 'no-leader' ? 'status showed no single leader' : 'a round took too long' };
+}
+
+function accountForConvergence(
+  nodes: readonly string[],
+  marks: readonly MarkEvent[],
+  observations: readonly Observation[],
+): CheckAccount {
+  const name = 'convergence';
+  if (marks.some(({ mark }) => mark.mark === 'finding' && mark.kind === 'divergence')) return { name };
+  const [uncompared] = ofKind(observations, 'uncompared-replicas');
+  if (uncompared !== undefined) return { name, gap: `peek kept failing on ${uncompared.nodes.join(', ')}` };
+  const [unowned] = ofKind(observations, 'unowned-keys');
+  if (unowned !== undefined) return { name, gap: `no node answered for ${pluralize(unowned.count, 'key')}` };
+  // If a node is missing or the replicas differ, and neither was reported above, the run's faults have excused it.
+  const compared = new Set(marks.flatMap(({ mark }) => (mark.mark === 'peek' ? mark.node : [])));
+  const hasAgreed =
+    nodes.every((node) => compared.has(node)) && ofKind(observations, 'differing-replicas').length === 0;
+  return hasAgreed ? { name } : { name, skipped: 'comparison' };
+}
+
+export function accountForChecks(
+  test: Test,
+  run: Pick<InjectedRun, 'operations' | 'marks' | 'damaged'>,
+  finalFrom: number,
+): readonly CheckAccount[] {
+  const [{ system, plan }, observations] = [test, observationsIn(run.marks)];
+  const finalReads = { ...run, finalFrom, clients: plan, servers: servingNodes(test), corrupted: run.damaged };
+  const store = system.kind === 'store' ? system : undefined;
+  const declared = [
+    ...(store?.anyMajorityServes === true ? [accountForTour(observations)] : []),
+    ...(store?.converges === true ? [accountForConvergence(plan.nodes, run.marks, observations)] : []),
+  ];
+  const areEnforced = plan.recoveryTime !== undefined && traitsOf(plan.environment).hasVirtualTime;
+  return [
+    ...accountForFinalReads(finalReads, observations),
+    ...(areEnforced ? declared : declared.map(({ name }) => ({ name, skipped: 'options' }) as const)),
+  ];
+}

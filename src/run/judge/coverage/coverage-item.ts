@@ -1,0 +1,25 @@
+/** The result of a coverage check, with its advice still as data. `toCoverageItem` turns it into text. */
+import type { Observation } from '../../../core/observations.ts';
+import { type Advice, type Statement, describeStatement } from '../../../report/reasons.ts';
+import type { CoverageItem } from '../../../report/run-report.ts';
+
+export interface Coverage extends Statement, Pick<CoverageItem, 'name' | 'met'> {
+  /** The observations that caused the item to be unmet. */
+  readonly observations?: readonly Observation[];
+}
+
+export const unmet = (name: string, text: string, ...advice: readonly Advice[]): Coverage => ({
+  name,
+  met: false,
+  text,
+  advice,
+});
+
+export const toCoverageItem = (item: Coverage): CoverageItem => ({
+  name: item.name,
+  met: item.met,
+  text: describeStatement(item),
+});
+
+/** The name of the coverage item that is unmet if the run was stopped for lack of memory. */
+export const memoryItem = 'enough memory';

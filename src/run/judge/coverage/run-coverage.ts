@@ -1,0 +1,88 @@
+/** Chooses the coverage checks that apply to a run. */
+import { deadlinesOf } from '../../../protocol/store-timing.ts';
+import { capabilitiesOf } from '../../../protocol/system-capabilities.ts';
+import type { RunReport } from '../../../report/run-report.ts';
+import { findTiming } from '../../facts/measured-timing.ts';
+import { byzantineNodes } from '../../plan/byzantine.ts';
+import { primaryTargets } from '../../plan/plan.ts';
+import type { MarkOf } from '../../history/marks.ts';
+import { type Coverage, memoryItem } from './coverage-item.ts';
+import { checkByzantineCoverage, checkCoverage } from './coverage.ts';
+import { GroupHistory } from '../../facts/group-history.ts';
+import type { InjectedRun } from './fault-coverage.ts';
+import { checkOutages } from './outage-coverage.ts';
+import {
+  type Recording,
+  endedAtStall,
+  findCounters,
+  findMemoryStop,
+  mainPhase,
+  missedDeadlines,
+  namedTargets,
+  servingNodes,
+} from '../../facts/recording.ts';
+import { checkFixCoverage, checkScriptCoverage, checkSeedRepeated } from './script-coverage.ts';
+
+export function findCoverage(
+  { test, imported, events }: Recording,
+  injected: InjectedRun,
+  end: MarkOf<'phase'> | undefined,
+  finalFrom: number,
+  { models, findings }: Pick<RunReport, 'models' | 'findings'>,
+): readonly Coverage[] {
+  const { plan, system, workload } = test;
+  const { operations, faults, marks, damaged } = injected;
+  const ended = end !== undefined;
+  const interrupted = end?.interrupted === true;
+  // Skip the coverage checks if a finding ended the run early, because the finding explains the missing coverage. A
+  // node program's run ends at its first finding, and any run ends at an endless loop.
+  if (capabilitiesOf(system).endsAtFinding && marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== ''))
+    return [];
+  if (marks.some(({ mark }) => mark.mark === 'finding' && mark.kind === 'runaway')) return [];
+  if (endedAtStall(plan, findings)) return [];
+  const outOfMemory = findMemoryStop(marks);
+  if (outOfMemory !== undefined) return [{ name: memoryItem, met: false, text: outOfMemory }];
+  const hasFailed = findings.length > 0 || models.some(({ judged, valid }) => judged && valid === false);
+  const mayPass = ended && !interrupted && !hasFailed;
+  if (plan.pattern.kind === 'script') {
+    const { script } = plan.pattern;
+    const fix = mayPass ? checkFixCoverage(script, plan, end.hadFailover) : [];
+    return [...checkScriptCoverage(script, operations, faults, end, events), ...fix];
+  }
+  const common = checkCoverage({
+    ...injected,
+    primaryTargets: system.kind === 'store' && system.leadership === undefined ? primaryTargets(test) : [],
+    namedTargets: namedTargets(test),
+    events,
+    clients: plan,
+    corrupted: damaged,
+    servers: servingNodes(test),
+    mayFailOften: workload.mayFailOften === true,
+    imported,
+    functions: workload.functions(plan.workloadOptions),
+    hasProperty: workload.property !== undefined,
+    ended,
+    interrupted,
+    missedDeadlines: missedDeadlines(marks),
+    finalFrom,
+    recoveryFrom:
+      plan.recoveryTime === undefined
+        ? undefined
+        : marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'liveness')?.index,
+    churnEnd: plan.pattern.kind !== 'churn' ? undefined : (mainPhase(marks)?.to ?? Infinity),
+  });
+  const main = imported === undefined ? mainPhase(marks) : null;
+  // Quorum churn always leaves a working majority, so its faults do not excuse an outage. This rule does not apply to
+  // protocol systems: they may need all their nodes, and the liveness phase checks their claimed availability.
+  const keepsMajority = plan.pattern.kind === 'churn' && !capabilitiesOf(system).claimsLiveness && damaged.length === 0;
+  const recovery = deadlinesOf(findTiming(test, marks)).outage;
+  const calls = { events, operations, groups: new GroupHistory(marks).divide(operations) };
+  const outages = main === null ? [] : [checkOutages({ ...calls, faults, main, keepsMajority, recovery })];
+  const repeated = mayPass ? checkSeedRepeated(plan, end.trace?.hash) : [];
+  return [
+    ...repeated,
+    ...common,
+    ...outages,
+    ...checkByzantineCoverage(byzantineNodes(test), findCounters(marks)?.counters),
+  ];
+}

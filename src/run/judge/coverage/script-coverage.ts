@@ -1,0 +1,88 @@
+/**
+ * The coverage check of a script. A script is small on purpose, so the usual requirements do not apply. Its actions
+ * only have to be performed, under the same conditions as in the recorded failure.
+ */
+import type { HistoryEvent, Operation } from 'knossos-ts';
+import { pluralize } from '../../../core/format.ts';
+import type { CoverageItem } from '../../../report/run-report.ts';
+import { recoveryGuarantee } from '../../plan/recovery.ts';
+import type { Test } from '../../plan/plan.ts';
+import type { MarkOf } from '../../history/marks.ts';
+import { findTimingChanges, hasFailedBefore, neededFailovers } from '../../script/recorded-failure.ts';
+import { type Script, callsIn, faultsIn } from '../../plan/script.ts';
+import { isAdminCall, wasInterrupted } from './admin-coverage.ts';
+import type { Coverage } from './coverage-item.ts';
+import type { LoggedFault } from '../../facts/fault-log.ts';
+import { quoteCommonError } from '../../facts/operation-errors.ts';
+
+/** The name of the coverage item that is unmet if the recorded run had a failover and the replay does not. */
+export const failoverItem = 'failover repeated';
+
+export function checkScriptCoverage(
+  script: Script,
+  operations: readonly Operation[],
+  faults: readonly LoggedFault[],
+  end: Pick<MarkOf<'phase'>, 'interrupted'> | undefined,
+  events: readonly HistoryEvent[],
+): readonly Coverage[] {
+  const name = 'script performed';
+  const unmet = (text: string): readonly CoverageItem[] => [{ name, met: false, text }];
+  if (end === undefined || end.interrupted === true) return unmet('The run ended before the script did. Run it again.');
+  // Count only the calls of the main phase. A liveness phase ends at the first success, so its later calls may never be
+  // made.
+  const calls = callsIn(script).filter(({ at }) => at <= script.end.at).length;
+  if (operations.length < calls)
+    return unmet(`Only ${operations.length} of the script's ${pluralize(calls, 'call')} could be made.`);
+  if (script.needsSuccess === true && !operations.some(({ type }) => type === 'ok'))
+    return [
+      {
+        name,
+        met: false,
+        text: 'No call of the script succeeded, so consistency was not tested.',
+        advice: quoteCommonError(operations, events),
+      },
+    ];
+  const hasTestedAdmin = faults.some((one) => isAdminCall(one) && (one.proof.held || wasInterrupted(one, faults)));
+  const failed = faults.find((one) => !one.proof.held && !(isAdminCall(one) && hasTestedAdmin));
+  if (failed !== undefined) {
+    const { fault, targets } = failed.begin;
+    return unmet(`The script's ${fault.kind} fault (${targets}) did not take effect: ${failed.proof.text}`);
+  }
+  const performed = `${pluralize(faultsIn(script).length, 'fault')} and ${pluralize(calls, 'call')}`;
+  return [{ name, met: true, text: `The script was performed: ${performed}.` }];
+}
+
+/** For a script that no longer fails, explains why the run does not prove that the bug was fixed. */
+export function checkFixCoverage(
+  script: Script,
+  plan: Test['plan'],
+  hadFailover: boolean | undefined,
+): readonly CoverageItem[] {
+  const name = 'fix tested';
+  if (plan.bug !== null && hasFailedBefore(plan)) {
+    const text = `The script no longer fails although the planted bug ${plan.bug} is still on, so the run did not reach the recorded failure. Find it again with harness explore, or test without the bug: --bug none.`;
+    return [{ name, met: false, text }];
+  }
+  const changes = findTimingChanges(script, plan);
+  if (changes.length > 0) {
+    const text = `The script failed with other options, so a pass does not show a fix: ${changes.join(', ')}. Restore them, or test the new ones with harness explore.`;
+    return [{ name, met: false, text }];
+  }
+  if (hadFailover !== false) return [];
+  const text = `The recorded failure followed a failover, but the ${neededFailovers(script).join(' or the ')} did not change in this run, so it does not show a fix. If the system's timing has changed, find the failure again with harness explore.`;
+  return [{ name: failoverItem, met: false, text }];
+}
+
+/** Once the code has changed, a seed may draw other faults and calls, so its pass says nothing about the saved run. */
+export function checkSeedRepeated({ expectedTrace }: Test['plan'], trace: string | undefined): readonly CoverageItem[] {
+  if (expectedTrace === undefined || expectedTrace === trace) return [];
+  const text = `The seed took other steps than in the saved run, so this replay does not show a fix. Search again with harness explore. A script outlasts such changes: to get one, run harness shrink on a build that still fails.`;
+  return [{ name: 'fix tested', met: false, text }];
+}
+
+/** Returns a script's missed deadlines as remarks. Unlike in other runs, they do not make the run inconclusive. */
+export function scriptRemarks(test: Test, missedDeadlines: readonly string[]): readonly string[] {
+  const recovery = recoveryGuarantee(test);
+  if (missedDeadlines.length === 0 || recovery.kind === 'guaranteed') return missedDeadlines;
+  return [...missedDeadlines, `A lack of progress is no finding in this run, because ${recovery.why}.`];
+}

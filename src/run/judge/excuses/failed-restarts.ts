@@ -1,0 +1,40 @@
+/**
+ * Excuses the violations that follow a restart whose `afterRestart` function never succeeded, because the node then ran
+ * without a step that the store requires. Crashes still count: they may be the reason why the function failed.
+ */
+import type { Operation } from 'knossos-ts';
+import { describeObservation } from '../../../core/observation-text.ts';
+import { modelNoun } from '../../../report/labels.ts';
+import type { RunReport } from '../../../report/run-report.ts';
+import type { MarkEvent } from '../../history/marks.ts';
+import { violatedSince } from './refusals.ts';
+
+/** The name of the coverage item that is unmet if `afterRestart` kept failing. */
+export const restartItem = 'restarts completed';
+
+export function excuseFailedRestarts(
+  { marks, operations }: { readonly marks: readonly MarkEvent[]; readonly operations: readonly Operation[] },
+  corrupted: readonly string[],
+  { models, findings }: Pick<RunReport, 'models' | 'findings'>,
+): Pick<RunReport, 'models' | 'findings' | 'coverage'> {
+  const [first] = marks
+    .flatMap(({ mark }) => (mark.mark === 'failed-restart' ? [mark] : []))
+    // A corrupted node may hang, which makes the function fail. That matters only if the node serves clients.
+    .filter(
+      ({ node, since }) =>
+        !corrupted.includes(node) ||
+        operations.some((one) => one.type === 'ok' && one.node === node && one.completedAt >= since),
+    )
+    .toSorted((one, other) => one.since - other.since);
+  if (first === undefined) return { models, findings, coverage: [] };
+  const violated = violatedSince(models, first.since);
+  const text = [
+    describeObservation({ ...first, kind: 'pending-restart' }),
+    ...violated.map(({ model }) => `Not counted: the history violates ${modelNoun(model)}.`),
+  ].join(' ');
+  return {
+    models: models.map((one) => (violated.includes(one) ? { ...one, judged: false } : one)),
+    findings: findings.filter(({ kind }) => kind !== 'availability'),
+    coverage: [{ name: restartItem, met: false, text }],
+  };
+}

@@ -1,0 +1,111 @@
+/**
+ * Decides when a node's failure to restart does not count against the store. The node is excused in these cases:
+ *
+ * - It had a disk error.
+ * - It was killed during its first start.
+ * - The store may need a manual repair after a crash.
+ * - The store does not guarantee that its data survives this kind of crash.
+ */
+import { type Fault, affectedNodes, crashOf, failsDiskCalls, isGraceful } from '../../../environments/faults.ts';
+import { explainExcess } from '../../../nemesis/bounds.ts';
+import { survivalAssumptions } from '../../../protocol/claim.ts';
+import type { VerdictReason } from '../../../report/reasons.ts';
+import type { FindingReport } from '../../../report/run-report.ts';
+import { strictestAssumptions } from '../../plan/assumptions.ts';
+import { type Test, survivalOf } from '../../plan/plan.ts';
+import { isStartFault, listStartFaults } from '../../plan/scheduled-faults.ts';
+import type { FaultCoverageInput } from '../coverage/fault-coverage.ts';
+import { firstLine } from '../../facts/findings.ts';
+import { findUpgrade, refusesNewerFormat } from '../coverage/upgrades.ts';
+
+export const exceedsSurvival = (test: Test, faults: readonly Fault[]): boolean =>
+  explainExcess(strictestAssumptions([{ assumes: survivalAssumptions[survivalOf(test)] }]), faults, []) !== null;
+
+const excuseTexts = {
+  'first-start': 'a fault interrupted the first start, before anything was acknowledged',
+  'disk-error': 'a store may refuse to start after a disk error',
+  'repair-after-crash': 'the store may need a manual repair after a crash',
+  'repair-after-stop': 'the store may need a manual repair after a stop',
+  'loss-after-crash': 'the data need not survive such a crash',
+  'loss-after-stop': 'the data need not survive such a stop',
+  'newer-format': 'an old version may refuse a newer format',
+} as const;
+
+type DownReason = keyof typeof excuseTexts;
+
+/** Returns the reason why the node need not start again after these faults, or null if it must. */
+export function whyMayStayDown(test: Test, faults: readonly Fault[], node: string): DownReason | null {
+  const own = faults.filter((fault) => affectedNodes(fault).some((one) => one === node));
+  if (test.system.kind !== 'protocol' && own.some(failsDiskCalls)) return 'disk-error';
+  const crashes = own.filter((fault) => crashOf(fault) !== null);
+  if (crashes.length === 0) return null;
+  if (crashes.every(isStartFault)) return 'first-start';
+  if (test.system.kind !== 'store') return null;
+  const event = crashes.every(isGraceful) ? 'stop' : 'crash';
+  if (test.system.mayNeedRepair === true) return `repair-after-${event}`;
+  return exceedsSurvival(test, own) ? `loss-after-${event}` : null;
+}
+
+/** Whether `--fail-on down` overrides the reason. As in a sweep, it leaves out a node that has never started. */
+export const failsOnDown = ({ plan }: Test, why: DownReason): boolean =>
+  plan.failOn?.includes('down') === true && why !== 'first-start';
+
+export function excuseRefusedStarts(
+  test: Test,
+  { faults, operations }: Pick<FaultCoverageInput, 'faults' | 'operations'>,
+  recorded: readonly FindingReport[],
+): {
+  readonly refusedToStart: readonly string[];
+  readonly notes: readonly VerdictReason[];
+  readonly findings: readonly FindingReport[];
+  readonly hasFailedFirstStart: boolean;
+  /** The excused findings of the nodes that stayed down. */
+  readonly down: readonly FindingReport[];
+  /** The excused stalls of the cluster. */
+  readonly stalls: readonly FindingReport[];
+} {
+  const startFaults = listStartFaults(test.plan);
+  const findExcuse = ({ kind, node, at, text }: FindingReport): DownReason | null => {
+    if ((kind === 'exit' || kind === 'no-restart') && refusesNewerFormat(faults, { node, at, text }))
+      return 'newer-format';
+    const healed = faults.filter(({ active }) => active.to <= at);
+    const why = (one: string, early = startFaults, later = healed): DownReason | null =>
+      whyMayStayDown(test, [...early, ...later.map(({ begin }) => begin.fault)], one);
+    // A fault during a node's first start excuses a stall only if that node also has a finding, such as an exit. A node
+    // without a finding has recovered from the fault.
+    const explainsStall = (one: string): boolean =>
+      why(one) !== 'first-start' || recorded.some((it) => it.node === one);
+    if (kind === 'liveness') return test.plan.nodes.filter(explainsStall).flatMap((one) => why(one) ?? [])[0] ?? null;
+    if (kind !== 'exit' && kind !== 'no-restart') return null;
+    const served = operations.filter((one) => one.type === 'ok' && one.completedAt <= at);
+    // Before any call has succeeded, a fault during the first start of one node also excuses the other nodes, which may
+    // fail because their peer has not finished starting.
+    const hasOnlyStartFaults = startFaults.length > 0 && healed.every(({ begin }) => isStartFault(begin.fault));
+    if (served.length === 0 && hasOnlyStartFaults) return why(node) ?? 'first-start';
+    // An exit is a refusal to start only if the node has served no call since the fault.
+    const last = served.findLast((one) => one.node === node);
+    if (kind === 'no-restart' || last === undefined) return why(node);
+    const since = healed.filter(({ active }) => active.to >= last.invokedAt);
+    return why(node, [], since);
+  };
+  // A node that refused a newer format must work again after its own upgrade.
+  const staysDown = ({ node }: FindingReport, why: DownReason): boolean =>
+    node !== '' && (why !== 'newer-format' || findUpgrade(faults, node) === undefined);
+  const excuses = recorded.map((finding) => {
+    const why = findExcuse(finding);
+    return why !== null && failsOnDown(test, why) && staysDown(finding, why) ? null : why;
+  });
+  const excused = excuses.flatMap((why, index) => (why === null ? [] : { ...(recorded[index] as FindingReport), why }));
+  const notes = excused.map(
+    ({ why, text }) => ({ kind: 'excused-finding', why: excuseTexts[why], error: firstLine(text) }) as const,
+  );
+  const down = excused.filter((finding) => staysDown(finding, finding.why));
+  return {
+    down: down.filter(({ why }) => why !== 'first-start'),
+    stalls: excused.filter(({ kind }) => kind === 'liveness'),
+    findings: recorded.filter((_, index) => excuses[index] === null),
+    hasFailedFirstStart: excuses.includes('first-start'),
+    refusedToStart: test.plan.nodes.filter((node) => down.some((one) => one.node === node)),
+    notes: [...new Map(notes.map((note) => [note.why + note.error, note])).values()],
+  };
+}

@@ -1,0 +1,210 @@
+/** Checks the models and the coverage of a run, and sets aside the failures that do not count against the system. */
+import type { Operation } from 'knossos-ts';
+import { anyConsistencyModels } from '../../protocol/guarantees.ts';
+import { membersOf } from '../../protocol/store-accessors.ts';
+import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+import type { CheckAccount } from '../../report/checks.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import { corruptedIn, faultLog } from '../facts/fault-log.ts';
+import { type Ending, type Recording, missedDeadlines, systemTitle } from '../facts/recording.ts';
+import type { RunFacts } from '../facts/run-facts.ts';
+import type { MarkEvent } from '../history/marks.ts';
+import type { ReadLogs } from '../history/node-logs.ts';
+import { honestNodes } from '../plan/byzantine.ts';
+import { findDecider, hasTraceableReads, keyType, unclaimedFunctions } from '../plan/checkable-claims.ts';
+import {
+  type Test,
+  claimsNothing,
+  claimsOf,
+  faultNemesisNames,
+  keepsKeys,
+  requiredNemesisNames,
+  scheduleIn,
+  scriptIn,
+} from '../plan/plan.ts';
+import { excuseFindings } from './assumptions.ts';
+import { checkAvailability, excuseRelayOutages } from './availability-target.ts';
+import { accountForChecks } from './coverage/check-accounts.ts';
+import type { Coverage } from './coverage/coverage-item.ts';
+import type { InjectedRun } from './coverage/fault-coverage.ts';
+import { findCoverage } from './coverage/run-coverage.ts';
+import { describeRefusal, listLeftBehind } from './coverage/upgrades.ts';
+import { judgeCorruption } from './excuses/corruption.ts';
+import { failOnEvents } from './excuses/excuses.ts';
+import { excuseFailedRestarts } from './excuses/failed-restarts.ts';
+import { type AfterRefusals, excuseAfterRefusals } from './excuses/refusals.ts';
+import { excuseRefusedStarts } from './excuses/refused-starts.ts';
+import { type CheckLimits, claimedProperty, modelReports } from './models/model-reports.ts';
+import { checkProperty, checkSettlement } from './models/property.ts';
+import { checkConvergence, checkReplicaCoverage, excuseShortWait } from './models/replicas.ts';
+import type { OutcomeInput } from './verdict/outcome.ts';
+import { findUnservingNodes } from './verdict/unserving-nodes.ts';
+
+/** Everything that decides the verdict. `verdict/outcome.ts` turns it into an outcome. */
+export interface Judgment extends OutcomeInput {
+  readonly injected: InjectedRun;
+  readonly ending: Ending;
+  readonly replicas: ReturnType<typeof checkConvergence>;
+  readonly figures: Omit<ReturnType<typeof checkProperty>, 'property'>;
+  /** The findings that do not count, by the reason for that. */
+  readonly setAside: Omit<ReturnType<typeof extractFindings>, 'findings'>;
+  readonly checks: readonly CheckAccount[];
+}
+
+export async function judgeRun(
+  recording: Recording,
+  facts: RunFacts,
+  limits: CheckLimits,
+  readLogs: ReadLogs,
+): Promise<Judgment> {
+  const [{ test, events }, { plan }] = [recording, recording.test];
+  const { operations, marks, faults, end, isComplete, finalFrom } = facts;
+  const { findings: recorded, ...setAside } = extractFindings(test, facts);
+  const damaged = [...corruptedIn(faults), ...setAside.refusedToStart];
+  const ending = { isComplete, finalFrom, refusal: await describeRefusal(faults, readLogs) };
+
+  const { replicas, ...eventual } = checkEventual(test, operations, marks, damaged, ending);
+  const judgedFrom = isComplete && finalFrom < Infinity ? finalFrom : null;
+  const claimed = { property: claimedProperty(test) };
+  const { property, ...figures } = checkProperty(claimed, operations, judgedFrom, end?.fellBehind === true);
+  // Drop the convergence result if the script stops after its last call, because the replicas had no time to converge.
+  const checked = (await modelReports({ test, events, ...facts, limits, property, ...eventual })).filter(
+    ({ model }) => model !== 'eventual' || scriptIn(plan)?.ending.kind !== 'stop',
+  );
+
+  const nemeses = requiredNemesisNames(test);
+  const mayFailAdminCalls = faultNemesisNames(test).includes('admin') && !nemeses.includes('admin');
+  const requested = { nemeses, mayFailAdminCalls, schedule: scheduleIn(plan) };
+  const injected = { ...requested, operations, faults, marks, damaged, advice: capabilitiesOf(test.system).advice };
+  const counted = countFailures(test, injected, { models: checked, findings: recorded }, isComplete);
+  const { models, findings, refusedCalls } = counted;
+
+  const compared = checkReplicaCoverage(replicas, models, plan.nodes.length);
+  const coverage = [...counted.coverage, ...findCoverage(recording, injected, end, finalFrom, counted), ...compared];
+  return {
+    ...describeTest(test, operations, replicas !== null, isComplete || findings.length > 0),
+    models,
+    findings,
+    coverage,
+    checks: accountForChecks(test, injected, finalFrom),
+    notes: [...new Set(models.flatMap(({ note }) => note ?? [])), ...counted.notes, ...setAside.notes],
+    refusedCalls,
+    refusedToStart: setAside.refusedToStart,
+    hasFailedFirstStart: setAside.hasFailedFirstStart,
+    unserving: await findUnservingNodes(recording, injected, { coverage, finalFrom }, readLogs),
+    injected,
+    ending,
+    replicas,
+    figures,
+    setAside,
+  };
+}
+
+/** Keeps the failures that count against the system, and explains the others. */
+function countFailures(
+  test: Test,
+  run: InjectedRun,
+  { models, findings }: Pick<RunReport, 'models' | 'findings'>,
+  isComplete: boolean,
+): AfterRefusals & { readonly coverage: readonly Coverage[] } {
+  // Check availability only if there is no other finding. A finding may end the run early and abort the calls in
+  // progress. Corrupted nodes need not be available.
+  const corruption = judgeCorruption(test, run, { models, findings });
+  const { damaged } = run;
+  const operations =
+    damaged.length === 0 ? run.operations : run.operations.filter(({ node = '' }) => !damaged.includes(node));
+  const isChecked = isComplete && corruption.findings.length === 0;
+  const target = excuseRelayOutages(isChecked ? checkAvailability(operations, test.plan.availability) : [], run.marks);
+  const refusals = excuseAfterRefusals(run.marks, corruption.models, [...corruption.findings, ...target.findings]);
+  const restarts = excuseFailedRestarts(run, damaged, refusals);
+  return {
+    ...refusals,
+    ...restarts,
+    coverage: [...restarts.coverage, ...corruption.coverage, ...target.coverage],
+    notes: [...refusals.notes, ...corruption.notes],
+  };
+}
+
+/** Checks convergence from the nodes' final values if they were read, and otherwise from the final reads. */
+function checkEventual(
+  test: Test,
+  operations: readonly Operation[],
+  marks: readonly MarkEvent[],
+  damaged: readonly string[],
+  { isComplete, finalFrom, refusal }: Ending,
+): { readonly replicas: ReturnType<typeof checkConvergence> } & ReturnType<typeof checkSettlement> {
+  const { workload, plan } = test;
+  const isHalfUpgraded = listLeftBehind(faultLog(marks), plan.nodes).length > 0;
+  const onlyCompare = !hasTraceableReads(keyType(workload) ?? '');
+  // Do not enforce `keepsKeys` if the cluster missed a deadline without violating a claim. A missing key may then still
+  // be in transit.
+  const options = { isComplete, onlyCompare, keepsKeys: keepsKeys(test) && missedDeadlines(marks).length === 0 };
+  const intact = honestNodes(test).filter((node) => !damaged.includes(node));
+  const excuse = isHalfUpgraded
+    ? `the run ended with two versions, and ${refusal ?? 'their replicas differ'}`
+    : excuseShortWait(test, marks);
+  const replicas = checkConvergence(operations, marks, intact, { ...options, excuse });
+  // Agreement proves nothing if no node held a value, for example because all nodes abstained.
+  const isVacuous =
+    onlyCompare &&
+    (replicas?.found.valid === true || (capabilitiesOf(test.system).mayHideShards && replicas?.report.keys === 0)) &&
+    marks.every(({ mark }) => mark.mark !== 'peek' || Object.values(mark.values).every((value) => value === null));
+  if (replicas !== null && !isVacuous) return { replicas, eventual: replicas.found };
+  return { replicas: null, ...checkSettlement(workload, operations, isComplete && !isHalfUpgraded, finalFrom) };
+}
+
+/**
+ * Returns the facts about the test that are needed to decide the outcome. `hasReplicas` means that the nodes' final
+ * values were read.
+ */
+function describeTest(
+  test: Test,
+  operations: readonly Operation[],
+  hasReplicas: boolean,
+  isOver: boolean,
+): Pick<
+  OutcomeInput,
+  | 'subject'
+  | 'bug'
+  | 'decidable'
+  | 'unclaimed'
+  | 'claimsNothing'
+  | 'isScript'
+  | 'hasResults'
+  | 'unserved'
+  | 'needsDocker'
+> {
+  const { bug } = test.plan;
+  const script = scriptIn(test.plan);
+  const title = systemTitle(test.system);
+  const hasResults = operations.some(({ type }) => type === 'ok');
+  const neverWorked = test.system.kind === 'program' && script === undefined && isOver && !hasResults;
+  return {
+    subject: bug === null ? title : `${title} with the bug ${bug}`,
+    needsDocker: membersOf(test.system).length > 0,
+    bug,
+    decidable: anyConsistencyModels.filter(
+      (model) => findDecider(test.workload, model) !== undefined || (model === 'eventual' && hasReplicas),
+    ),
+    unclaimed: unclaimedFunctions(test),
+    claimsNothing: claimsNothing(test),
+    isScript: script !== undefined,
+    hasResults,
+    unserved: neverWorked ? operations.length : undefined,
+  };
+}
+
+function extractFindings(
+  test: Test,
+  facts: RunFacts,
+): ReturnType<typeof excuseFindings> & ReturnType<typeof excuseRefusedStarts> {
+  const recorded = facts.marks.flatMap(({ mark }) => {
+    if (mark.mark !== 'finding' || mark.kind === 'memory') return [];
+    const { mark: _, ...finding } = mark;
+    return [finding];
+  });
+  const functions = test.workload.functions(test.plan.workloadOptions);
+  const { findings, excused } = excuseFindings(recorded, claimsOf(test), functions, facts);
+  const starts = excuseRefusedStarts(test, facts, findings);
+  return { excused, ...starts, findings: [...starts.findings, ...failOnEvents(test, facts)] };
+}

@@ -1,0 +1,49 @@
+/** Checks the guarantees that a workload judges itself: its own property, and convergence of its final reads. */
+import type { Operation } from 'knossos-ts';
+import { type Property, type PropertyResult, type Workload, excuseOverdue } from '../../../generators/workload.ts';
+import type { RunReport } from '../../../report/run-report.ts';
+import { type ModelResult, noKeys, undecided } from './model-result.ts';
+
+/**
+ * `finalFrom` is the history index at which the final reads started, or null if they did not start or finish.
+ * `fellBehind` means that the machine was too slow for the run, so a late update is not the system's fault.
+ */
+export function checkProperty(
+  { property }: { readonly property?: Property | undefined },
+  operations: readonly Operation[],
+  finalFrom: number | null,
+  fellBehind: boolean,
+): { readonly property?: ModelResult } & Pick<RunReport, 'workloadFigures'> {
+  if (property === undefined) return {};
+  const checked = property.check(operations, finalFrom);
+  const isExcused = fellBehind && checked.valid === false && checked.violation.isOverdue === true;
+  const result = isExcused ? excuseOverdue(checked, 'the run fell far behind the real clock') : checked;
+  const { figures } = result;
+  return { property: toModelResult(result), ...(figures === undefined ? {} : { workloadFigures: figures }) };
+}
+
+function toModelResult(result: PropertyResult): ModelResult {
+  const verdict = { valid: result.valid, summary: result.summary, keys: noKeys, counterexamples: [] };
+  if (result.valid !== false) return verdict;
+  const { offending, others, isOverdue: _, ...description } = result.violation;
+  const operations = [...new Set([offending, ...others])].toSorted((one, other) => one.called - other.called);
+  return {
+    ...verdict,
+    refutation: { ...description, operations, impossible: offending.id, cycle: [], verified: false },
+  };
+}
+
+/** Checks convergence from the final reads, for workloads that do not read the nodes' values directly. */
+export function checkSettlement(
+  workload: Workload,
+  operations: readonly Operation[],
+  isComplete: boolean,
+  finalFrom: number,
+): { readonly eventual?: ModelResult } {
+  if (workload.settlement === undefined) return {};
+  if (!isComplete) return { eventual: undecided('the run ended before the final reads finished') };
+  const { valid, summary } = workload.settlement(operations, finalFrom);
+  if (valid !== false) return { eventual: { valid, summary, keys: noKeys, counterexamples: [] } };
+  const refutation = { sentence: `${summary}.`, operations: [], cycle: [], verified: false };
+  return { eventual: { valid, summary, keys: noKeys, counterexamples: [], refutation } };
+}

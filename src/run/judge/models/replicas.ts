@@ -1,0 +1,269 @@
+/**
+ * Checks whether the replicas converged, and measures how stale the reads were. This file selects the input; knossos-ts
+ * does the checking.
+ */
+import {
+  type ConvergenceVerdict,
+  type Operation,
+  type Peek,
+  type Value,
+  deltaAtomicity,
+  judgeConvergence,
+  linearizability,
+  stalenessOf,
+  effectsOf,
+} from 'knossos-ts';
+import { formatCount, pluralize } from '../../../core/format.ts';
+import { groupBy } from '../../../core/group-by.ts';
+import { describeObservation } from '../../../core/observation-text.ts';
+import { ofKind } from '../../../core/observations.ts';
+import { inMilliseconds, nanoseconds } from '../../../core/time.ts';
+import { formatElapsed } from '../../../core/time-format.ts';
+import { isRealStore, realStoreWait } from '../../plan/recovery.ts';
+import type { Test } from '../../plan/plan.ts';
+import type {
+  ConvergenceReport,
+  CoverageItem,
+  DeltaReport,
+  ModelReport,
+  RunReport,
+  StalenessReport,
+} from '../../../report/run-report.ts';
+import { type ModelResult, undecided } from './model-result.ts';
+import { type MarkEvent, type MarkOf, observationsIn } from '../../history/marks.ts';
+import { GroupHistory } from '../../facts/group-history.ts';
+import { valueId } from '../../facts/value-id.ts';
+
+type PeekMark = { readonly at: number; readonly mark: MarkOf<'peek'> };
+
+interface Replicas {
+  readonly report: ConvergenceReport;
+  readonly found: ModelResult;
+  /** The writes that `report.lost` counts. */
+  readonly lost: readonly Operation[];
+  /** The last value that each node reported for the divergent key. Empty if the replicas agree. */
+  readonly divergent: readonly Peek[];
+  /**
+   * Set if the replicas agree: the number of keys that more than one node holds, or null if every node holds every key.
+   */
+  readonly comparedKeys?: number | null;
+}
+
+/**
+ * Checks whether the replicas converged. Returns null if their final values were never read. Nodes that did not respond
+ * in the last round are left out.
+ *
+ * `isComplete` means that the run was not cut short, so the replicas had time to converge. `onlyCompare` means that the
+ * nodes do not store the written values as they are, so they can only be compared with each other.
+ * `keepsKeys` is that of the claim. `excuse` is the reason why the replicas may differ.
+ */
+export function checkConvergence(
+  operations: readonly Operation[],
+  marks: readonly MarkEvent[],
+  nodes: readonly string[],
+  {
+    isComplete,
+    onlyCompare,
+    keepsKeys = false,
+    excuse = isComplete ? undefined : 'the run ended before the replicas had time to converge',
+  }: Readonly<{ isComplete: boolean; onlyCompare: boolean; keepsKeys?: boolean; excuse?: string | undefined }>,
+): Replicas | null {
+  const all = marks.flatMap(({ at, mark }): PeekMark[] => (mark.mark === 'peek' ? [{ at, mark }] : []));
+  const last = Math.max(0, ...all.map(({ mark }) => mark.round));
+  const present = new Map<string, MarkOf<'peek'>['values']>();
+  for (const { mark } of all) if (mark.round === last) present.set(mark.node, mark.values);
+  const abstains = (node: string, key: Value): boolean => {
+    const values = present.get(node);
+    return values !== undefined && !Object.hasOwn(values, key as string);
+  };
+  const peeks = all
+    .filter(({ mark }) => present.has(mark.node))
+    .flatMap(({ at, mark }) =>
+      Object.entries(mark.values).map(([key, value]): Peek => ({ replica: mark.node, key, value, time: at })),
+    );
+  const healed = marks.findLast(({ mark }) => mark.mark === 'phase' && mark.phase === 'quiesce');
+  if (all.length === 0 || healed === undefined) return null;
+  const judged = judgeConvergence(operations, peeks, {
+    since: healed.at,
+    replicas: nodes,
+    abstains,
+    ...(onlyCompare ? { onlyCompare } : {}),
+  });
+  const { agreed, timeToConverge, lost } = judged;
+  const isAbsent = (key: string): boolean => [...present.values()].every((values) => (values[key] ?? null) === null);
+  const absent =
+    keepsKeys && isComplete && judged.verdict.valid === true ? findKeptKeys(operations).filter(isAbsent) : [];
+  const verdict = refuteAbsence(absent, peeks) ?? excuseDivergence(judged.verdict, excuse);
+  const lostByGroup = new GroupHistory(marks).countByGroup(lost);
+  const report: ConvergenceReport = {
+    valid: verdict.valid,
+    keys: new Set(peeks.map(({ key }) => key)).size,
+    nodes: nodes.length,
+    agreed: agreed.size,
+    after: timeToConverge ?? null,
+    lost: lost.length,
+    ...(lostByGroup.length === 0 ? {} : { lostByGroup }),
+  };
+  if (verdict.valid === 'unknown') return { report, lost, found: undecided(verdict.detail), divergent: [] };
+  const empty = { keys: { proven: 0, violated: 0, undecided: 0 }, counterexamples: [] };
+  if (!verdict.valid) {
+    const refutation = { sentence: verdict.sentence, operations: [], cycle: [], verified: false };
+    const summary =
+      absent.length > 0
+        ? `${pluralize(absent.length, 'key')} with acknowledged writes ended absent`
+        : `the ${report.nodes} nodes agree on ${formatCount(report.agreed)} of ${pluralize(report.keys, 'key')}`;
+    return {
+      report,
+      lost,
+      found: { valid: false, summary, ...empty, refutation },
+      divergent: lastPeeks(peeks, verdict.peeks).filter(({ replica, key }) => !abstains(replica, key)),
+    };
+  }
+  const compared = countCompared([...present.values()], report.keys);
+  const copies = compared === null ? '' : `; ${pluralize(compared, 'key')} had more than one copy to compare`;
+  const found = { valid: true, summary: describeConvergence(report) + copies, ...empty };
+  return { report, lost, found, divergent: [], comparedKeys: nodes.length === 1 ? 0 : compared };
+}
+
+/**
+ * Explains why the replicas of a real store may still differ, if the run compared them for less than half of the usual
+ * time. Older versions waited only a second, and a replica that copies a snapshot shows no progress in that time.
+ */
+export function excuseShortWait(test: Test, marks: readonly MarkEvent[]): string | undefined {
+  const [from, to] = (['converge', 'end'] as const).map(
+    (phase) => marks.findLast(({ mark }) => mark.mark === 'phase' && mark.phase === phase)?.at,
+  );
+  if (!isRealStore(test) || from === undefined || to === undefined || 2 * (to - from) >= realStoreWait)
+    return undefined;
+  return `the replicas were compared for only ${formatElapsed(to - from)}, so a node may still have been catching up`;
+}
+
+/**
+ * Requires that replicas were compared, if the cluster has several nodes and the verdict depends on their convergence.
+ */
+export function checkReplicaCoverage(
+  replicas: Replicas | null,
+  models: readonly ModelReport[],
+  nodeCount: number,
+): readonly CoverageItem[] {
+  const isRequired = nodeCount > 1 && models.some(({ model, judged }) => model === 'eventual' && judged);
+  const keys = replicas?.comparedKeys ?? null;
+  if (!isRequired || keys === null) return [];
+  const text =
+    keys === 0
+      ? 'No key ended with more than one copy to compare, so convergence was not tested.'
+      : `${pluralize(keys, 'key')} ended with more than one copy to compare.`;
+  return [{ name: 'replicas compared', met: keys > 0, text }];
+}
+
+/** Returns the keys that must exist at the end: a write was acknowledged, and no operation may have written null. */
+export function findKeptKeys(operations: readonly Operation[], onlyRegisters = true): readonly string[] {
+  const [written, cleared] = [new Set<Value>(), new Set<Value>()];
+  for (const operation of operations) {
+    const effects = effectsOf(operation);
+    if (onlyRegisters && effects.target !== 'register') continue;
+    for (const { key, value } of effects.writes)
+      if (value === null) cleared.add(key);
+      else if (operation.type === 'ok') written.add(key);
+  }
+  return [...written].filter((key): key is string => typeof key === 'string' && !cleared.has(key));
+}
+
+function refuteAbsence([key]: readonly string[], peeks: readonly Peek[]): ConvergenceVerdict | null {
+  if (key === undefined) return null;
+  const sentence = `A write to key ${key} was acknowledged, but the key ended absent from all its replicas.`;
+  return { valid: false, sentence, peeks: peeks.filter((peek) => peek.key === key) };
+}
+
+/** Returns the nodes that disagree with the most common value, or all nodes if there is a tie. */
+export function dissentingNodes(peeks: readonly Pick<Peek, 'replica' | 'value'>[]): readonly string[] {
+  const groups = new Map<string, string[]>();
+  for (const { replica, value } of peeks) {
+    const group = groups.get(valueId(value));
+    if (group === undefined) groups.set(valueId(value), [replica]);
+    else group.push(replica);
+  }
+  const [largest = [], second = []] = [...groups.values()].toSorted((one, other) => other.length - one.length);
+  const few = peeks.map(({ replica }) => replica).filter((node) => !largest.includes(node));
+  return largest.length === second.length ? peeks.map(({ replica }) => replica) : few;
+}
+
+/** Returns each node's last value for one key. The first entry of `about` determines the key. */
+const lastPeeks = (peeks: readonly Peek[], about: readonly Peek[]): readonly Peek[] => [
+  ...new Map(peeks.filter(({ key }) => key === about[0]?.key).map((peek) => [peek.replica, peek])).values(),
+];
+
+/** Downgrades divergence to unknown if `detail` excuses it. A value that was never written remains a violation. */
+const excuseDivergence = (verdict: ConvergenceVerdict, detail: string | undefined): ConvergenceVerdict =>
+  detail !== undefined && verdict.valid === false && verdict.peeks.length > 1 ? { valid: 'unknown', detail } : verdict;
+
+function describeConvergence({ keys, nodes, after, lost }: ConvergenceReport): string {
+  const time = `${formatCount(Math.ceil(inMilliseconds(nanoseconds(after ?? 0))))} ms`;
+  const losses = lost === 0 ? '' : `; at least ${pluralize(lost, 'acknowledged write')} lost`;
+  return `${pluralize(nodes, 'node')} converged on ${pluralize(keys, 'key')} within ${time} in the final phase${losses}`;
+}
+
+/** Counts the keys that more than one node holds. Returns null if every node holds every key. */
+function countCompared(finals: readonly MarkOf<'peek'>['values'][], keys: number): number | null {
+  const held = finals.flatMap((values) => Object.keys(values));
+  if (held.length === finals.length * keys) return null;
+  return [...groupBy(held, (key) => key).values()].filter(({ length }) => length > 1).length;
+}
+
+/** The budget for computing Delta-atomicity, which runs many linearizability checks. */
+export interface DeltaLimits {
+  /** Whether the run is already known to be linearizable, in which case no check is needed. */
+  readonly isLinearizable: boolean;
+  readonly milliseconds: number;
+  readonly bytes: number;
+}
+
+/** Measures the staleness of reads. Returns undefined if no read can be traced to the write it observed. */
+export function stalenessReport(operations: readonly Operation[], limits: DeltaLimits): StalenessReport | undefined {
+  const { reads, undecided: unclear } = stalenessOf(operations);
+  if (reads.count === 0) return undefined;
+  const { k, t } = reads;
+  return {
+    reads: reads.count,
+    stale: reads.stale,
+    undecided: unclear,
+    writes: k,
+    age: t,
+    delta: deltaReport(operations, limits),
+  };
+}
+
+function deltaReport(
+  operations: readonly Operation[],
+  { isLinearizable, milliseconds, bytes }: DeltaLimits,
+): DeltaReport {
+  if (isLinearizable) return { kind: 'delta', nanoseconds: 0 };
+  const end = performance.now() + milliseconds;
+  const found = deltaAtomicity(operations, (moved, initial) => {
+    const left = end - performance.now();
+    return left <= 0 ? undefined : linearizability({ milliseconds: left, bytes })(moved, initial);
+  });
+  if (found.kind === 'unknown') return { kind: 'unknown', seconds: milliseconds / 1_000 };
+  return found.kind === 'none' ? found : { kind: 'delta', nanoseconds: found.delta };
+}
+
+/** Reports replicas that differed at the end of the run. Adds a note unless the difference fails the run. */
+export function reportDifference(
+  { system }: Test,
+  marks: readonly MarkEvent[],
+  { models, findings }: Pick<RunReport, 'models' | 'findings'>,
+): Pick<RunReport, 'differingReplicas'> & { readonly notes: readonly string[] } {
+  const [difference] = ofKind(observationsIn(marks), 'differing-replicas');
+  if (difference === undefined) return { notes: [] };
+  const isJudged =
+    findings.some(({ kind }) => kind === 'divergence') ||
+    models.some(({ model, judged }) => model === 'eventual' && judged);
+  const advice =
+    system.kind === 'store' && system.converges === true
+      ? 'That is not a finding, because a correct store need not have converged in this run.'
+      : 'If the replicas must converge, declare converges: true.';
+  return {
+    differingReplicas: { keys: difference.keys, nodes: difference.nodes },
+    notes: isJudged ? [] : [`${describeObservation(difference)} ${advice}`],
+  };
+}

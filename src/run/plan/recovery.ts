@@ -1,0 +1,166 @@
+/**
+ * The deadlines that follow from a system's claims: how soon it must serve again after all faults have healed, and how
+ * soon its replicas must agree.
+ */
+import { traitsOf } from '../../core/environment-traits.ts';
+import { type Duration, milliseconds, seconds } from '../../core/time.ts';
+import type { Cluster } from '../../environments/environment.ts';
+import type { Claim } from '../../protocol/claim.ts';
+import { allowsProgress } from './network.ts';
+import { timeoutScale } from './options.ts';
+import { type Test, claimsOf, scriptIn } from './plan.ts';
+import { scriptAllowsProgress } from './script-progress.ts';
+
+/** The guaranteed recovery time, or the reason why none applies to this run. */
+export type Recovery =
+  | { readonly kind: 'guaranteed'; readonly within: Duration }
+  | { readonly kind: 'none'; readonly why: string };
+
+/**
+ * The longest tolerated client delay, as a fraction of the attempt timeout. It leaves an attempt most of its timeout.
+ */
+const maxClientDelayFraction = 0.025;
+
+/** Explains how the network prevents progress by dropping or delaying too many messages, or returns null. */
+function explainObstruction(test: Test): string | null {
+  const { plan } = test;
+  const pace = Math.min(1, timeoutScale(test));
+  if (!allowsProgress(plan.network, pace))
+    return 'recovery is not guaranteed on such an unreliable network (--network)';
+  if ((plan.network.clientDelay ?? 0) > maxClientDelayFraction * plan.attemptTimeout)
+    return 'the timeouts of the clients are too short for their delay (--network client)';
+  if (plan.pattern.kind === 'script' && !scriptAllowsProgress(plan.pattern.script, plan, pace))
+    return 'the script loses or delays too many messages after its main phase';
+  return null;
+}
+
+/** Whether the network lets a correct system recover after the faults have healed. */
+export const isUnobstructed = (test: Test): boolean =>
+  test.plan.recoveryTime === undefined
+    ? explainObstruction(test) === null
+    : recoveryGuarantee(test).kind === 'guaranteed';
+
+export function recoveryGuarantee(test: Test): Recovery {
+  const { recoveryTime, nodes } = test.plan;
+  const script = scriptIn(test.plan);
+  if (recoveryTime !== undefined) {
+    // The liveness phase stabilizes the network, so only an edited script can obstruct it.
+    const isObstructed = script?.disturbances.some(
+      (one) =>
+        (one.kind === 'lost' || one.kind === 'delayed') &&
+        one.at > script.end.at &&
+        nodes.some((node) => node === one.from),
+    );
+    return isObstructed === true
+      ? { kind: 'none', why: 'the script loses or delays messages after its main phase' }
+      : { kind: 'guaranteed', within: recoveryTime };
+  }
+  const why = explainObstruction(test);
+  if (why !== null) return { kind: 'none', why };
+  const claims = claimsOf(test);
+  if (claims.some(({ operationTime = 0 }) => operationTime > test.plan.operationTimeout))
+    return { kind: 'none', why: 'an operation may take longer than the clients wait (--operation-timeout)' };
+  const claimed = claims.flatMap((claim) => claim.recoversWithin ?? []);
+  if (claimed.length > 0) return { kind: 'guaranteed', within: Math.max(...claimed) as Duration };
+  return { kind: 'none', why: `${test.plan.system} claims no recovery time with these options` };
+}
+
+/**
+ * The time within which the cluster must recover after all faults have healed. Taking longer is a finding. Null if no
+ * time is guaranteed. Also null outside the simulation, because a real machine may simply be slow, and under
+ * `--recovery-time`, which only the liveness phase enforces.
+ */
+export function recoversWithin(test: Test, cluster: Pick<Cluster, 'virtualTime'>): Duration | null {
+  const recovery = recoveryGuarantee(test);
+  if (cluster.virtualTime === undefined || recovery.kind === 'none' || test.plan.recoveryTime !== undefined)
+    return null;
+  return Math.max(recovery.within, minRecoveryLimit) as Duration;
+}
+
+/**
+ * The time within which `System.atRest` must hold after all faults have healed. Null in the same cases as
+ * `recoversWithin`.
+ */
+export function settlesWithin(test: Test, cluster: Pick<Cluster, 'virtualTime'>): Duration | null {
+  const claimed = claimsOf(test).flatMap((claim) => claim.settlesWithin ?? []);
+  if (claimed.length === 0 || cluster.virtualTime === undefined || explainObstruction(test) !== null) return null;
+  return Math.max(minRecoveryLimit, ...claimed) as Duration;
+}
+
+/**
+ * Why the system must serve every key at the end of the run.
+ *
+ * - `healed`: all faults have healed.
+ * - `members`: all faults have healed except membership changes, which only the system itself can undo.
+ * - null: it is not required to.
+ */
+export type ServingRequirement = 'healed' | 'members' | null;
+
+/**
+ * While a membership fault is unhealed, a claimed recovery time is enforced only if it is at most this long. This is
+ * half of the time for which the harness retries a request to add a node back.
+ */
+const maxMembershipRecovery = seconds(10);
+
+export function servingRequirement(
+  test: Test,
+  cluster: Pick<Cluster, 'virtualTime'>,
+  faults: { readonly isHealed: boolean; readonly isHealedExceptMembership: boolean },
+): ServingRequirement {
+  const within = recoversWithin(test, cluster);
+  if (within === null) return null;
+  if (faults.isHealed) return 'healed';
+  return faults.isHealedExceptMembership && within <= maxMembershipRecovery ? 'members' : null;
+}
+
+/** The minimum wait for convergence, also used if the claims state no time. */
+const minWait = seconds(30);
+/** The minimum wait for agreement. It allows for several rounds of polling. */
+const minAgreementWait = seconds(2);
+/**
+ * The maximum wait for convergence. Eventual consistency sets no bound, but a run must end. A slow system can claim a
+ * convergence time. If that time exceeds this limit, remaining divergence is not a violation.
+ */
+export const maxWait: Duration = seconds(300);
+
+/** The time within which replicas with this many keys must converge, according to the claims. */
+export const convergesWithin = (claims: readonly Pick<Claim, 'convergesWithin'>[], keys: number): Duration =>
+  Math.max(minWait, ...claims.map((claim) => claim.convergesWithin?.(keys) ?? 0)) as Duration;
+
+/** How long to wait for replicas to agree if no claim guarantees it. The result is then only a statistic. */
+const unclaimedWait = seconds(1);
+/**
+ * How long to wait for a real store's replicas to agree if no claim guarantees it. A replica may first have to
+ * reconnect and copy a snapshot.
+ */
+export const realStoreWait: Duration = seconds(15);
+
+export const isRealStore = ({ system, plan }: Test): boolean =>
+  system.kind === 'store' && !traitsOf(plan.environment).hasVirtualTime;
+
+/**
+ * The time within which all nodes must hold the same values. Null if no claim guarantees that, or if no recovery time
+ * applies to this run.
+ */
+export function agreesWithin(test: Test, keys: number): Duration | null {
+  const claimed = claimsOf(test).flatMap((claim) => claim.agreesWithin?.(keys) ?? []);
+  if (claimed.length === 0 || recoveryGuarantee(test).kind !== 'guaranteed') return null;
+  return Math.max(minAgreementWait, ...claimed) as Duration;
+}
+
+/** How long the harness waits for the replicas to agree after the last write. */
+export function agreementLimit(test: Test, keys: number): Duration {
+  if (test.workload.peeks === true) return capWait(convergesWithin(claimsOf(test), keys));
+  const eventual = claimsOf(test).some(({ model }) => model === 'eventual');
+  return eventual
+    ? capWait(convergesWithin(claimsOf(test), keys))
+    : (agreesWithin(test, keys) ?? (isRealStore(test) ? realStoreWait : unclaimedWait));
+}
+
+const capWait = (within: Duration): Duration => Math.min(within, maxWait) as Duration;
+
+/** Whether the harness waits for the full convergence time, so that any remaining divergence violates the claim. */
+export const mustAgreeWithin = (within: Duration): boolean => within <= maxWait;
+
+/** The minimum recovery deadline. Polling cannot reliably detect a faster recovery. */
+export const minRecoveryLimit: Duration = milliseconds(500);
