@@ -5,12 +5,12 @@
  */
 import { readFileSync } from 'node:fs';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import type { Search } from '../../src/campaigns/explore/searches.ts';
+import type { Search } from '../../src/campaigns/searches.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import { type RunPlan, faultNemesisNames } from '../../src/run/plan/plan.ts';
-import { isFailing, seedResult } from '../../src/campaigns/seeds/seed-result.ts';
+import { isFailing, seedResult } from '../../src/campaigns/seed-result.ts';
 import { catalogue } from '../../src/catalogue/built-in.ts';
-import { seedEnvironment, tuneCompiler } from '../../src/campaigns/seeds/shortcuts.ts';
+import { seedEnvironment, tuneCompiler } from '../../src/campaigns/shortcuts.ts';
 import { createSwarm } from '../../src/campaigns/explore/seed-draws.ts';
 import { type ShrunkCase, replayExitCode, shrinkCase, simulate, startCpuClock } from './shrink-case.ts';
 

@@ -15,7 +15,7 @@ import type { CampaignPlan } from './campaign.ts';
 import { type Mutant, type Programs, listMutants, measureAll, mutatedSystems } from './programs.ts';
 import { type Measured, formatSummary } from './summary.ts';
 import { asOneOf } from '../../src/frontend/options/values.ts';
-import { type Search, defaultSearch, searches } from '../../src/campaigns/explore/searches.ts';
+import { type Search, defaultSearch, searches } from '../../src/campaigns/searches.ts';
 
 const { values: flags } = parseArgs({
   options: {

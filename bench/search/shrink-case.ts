@@ -7,9 +7,9 @@ import type { RunPlan, Test } from '../../src/run/plan/plan.ts';
 import { run } from '../../src/run/run.ts';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { findFailure } from '../../src/campaigns/shrink/failure.ts';
+import { findFailure } from '../../src/campaigns/trials/failure.ts';
 import { shrinkSimulation } from '../../src/campaigns/shrink/shrink-simulation.ts';
-import { type RunTrial, runTrial } from '../../src/campaigns/shrink/trial.ts';
+import { type RunTrial, runTrial } from '../../src/campaigns/trials/trial.ts';
 
 export interface ShrunkCase {
   /** The kind of failure (see `Failure.kind`). */

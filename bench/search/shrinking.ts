@@ -7,7 +7,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { plantedBugs } from '../../src/cli/commands/planted-bugs.ts';
-import { defaultSearch } from '../../src/campaigns/explore/searches.ts';
+import { defaultSearch } from '../../src/campaigns/searches.ts';
 import { recordPage, shrinkingSection } from '../../src/campaigns/measure/track-record.ts';
 import type { PlanRequest } from '../../src/run/plan/expand.ts';
 import { type Mutant, type Programs, listMutants, measureAll, mutatedSystems, readResults, root } from './programs.ts';

@@ -13,7 +13,7 @@ import type { FileOptions, Selection, StoreSelection } from '../catalogue/select
 import type { Json } from '../core/json.ts';
 import type { Optional } from '../core/option-values.ts';
 import type { Settings } from '../core/settings.ts';
-import type { HistoryOptions } from '../frontend/check/check-options.ts';
+import type { HistoryOptions } from '../frontend/options/check-options.ts';
 import type { FormerSweepOptions } from '../frontend/options/former-flags.ts';
 import type { OutputOptions } from '../frontend/options/output-options.ts';
 import type { PublicSystem } from '../protocol/system.ts';

@@ -5,7 +5,7 @@ import type { RunSize } from '../report/shrinkage.ts';
 import type { Progress } from '../run/drive/progress.ts';
 import type { Test } from '../run/plan/plan.ts';
 import type { FinishedRun } from '../run/finish.ts';
-import type { SeedResult } from './seeds/seed-result.ts';
+import type { SeedResult } from './seed-result.ts';
 
 export interface ShrinkProgress {
   /** The smallest failing run so far. Null until the failure has been repeated. */

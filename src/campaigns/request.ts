@@ -5,7 +5,8 @@ import type { Definitions, LoadedDefinitions } from '../catalogue/configuration.
 import { UsageError } from '../core/errors.ts';
 import { namesNemesis } from '../core/nemesis-list.ts';
 import type { PlanRequest } from '../run/plan/expand.ts';
-import { type Source, isProgramSource } from '../run/plan/plan.ts';
+import { parseSettings } from '../run/plan/options.ts';
+import { type Source, type Test, isProgramSource } from '../run/plan/plan.ts';
 import type { TestOptions } from './options.ts';
 
 /** `suggested` are the systems to list if none was selected. */
@@ -101,3 +102,10 @@ export function requireSafeSeeds(first: number, count: number): void {
   if (first > Number.MAX_SAFE_INTEGER - count + 1)
     throw new UsageError(`--seed ${first} is too large for ${count} seeds. Use a smaller one.`);
 }
+
+/** Returns the options that the user set, grouped by owner (system or workload). */
+export const userSettings = ({ set = {} }: PlanRequest, { system, workload }: Test): ReturnType<typeof parseSettings> =>
+  parseSettings(set, [
+    { owner: 'system', name: system.name, definitions: system.options },
+    { owner: 'workload', name: workload.name, definitions: workload.options },
+  ]);

@@ -18,7 +18,7 @@ import { type Observer, noteLogs } from './events.ts';
 import { programName, harnessVersion } from './installation.ts';
 import { defaultResultsFolder } from './options.ts';
 import { StatusFile } from './running-tests.ts';
-import { tuneCompiler } from './seeds/shortcuts.ts';
+import { tuneCompiler } from './shortcuts.ts';
 
 /** Everything that is needed to run the seeds of one plan. */
 export interface Setup extends Pick<RunSettings, 'onProgramLine' | 'keepData' | 'folder'> {
@@ -97,3 +97,10 @@ export const savingSettings = ({
   customResultsFolder: customResultsFolder({ store }),
   limits: defaultCheckLimits,
 });
+
+export const unsavedRun: Pick<RunSettings, 'resultsFolder' | 'version' | 'program' | 'limits'> = {
+  resultsFolder: null,
+  version: '',
+  program: '',
+  limits: { ...defaultCheckLimits, workers: 0, onlyClaims: true },
+};

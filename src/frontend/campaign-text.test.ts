@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { judgeExploration } from '../campaigns/explore/exploration.ts';
 import { batchReport } from '../campaigns/seeds/batch.ts';
-import type { SeedResult } from '../campaigns/seeds/seed-result.ts';
+import type { SeedResult } from '../campaigns/seed-result.ts';
 import { addUp } from '../campaigns/testing/add-up.ts';
 import { fakeSeedResult } from '../campaigns/testing/seed-results.ts';
 import { shrunkOf } from '../report/testing/rows.ts';

@@ -6,7 +6,7 @@ import type { Exploration } from '../campaigns/explore/exploration.ts';
 import type { BatchReport } from '../campaigns/seeds/batch.ts';
 import type { SavedRun } from '../campaigns/seeds/campaign.ts';
 import { findMainWarning, groupFailures } from '../campaigns/seeds/failure-groups.ts';
-import { type SeedResult, isRepeatedBy, isFailing } from '../campaigns/seeds/seed-result.ts';
+import { type SeedResult, isRepeatedBy, isFailing } from '../campaigns/seed-result.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../core/format.ts';
 import { formatDuration } from '../core/time-format.ts';
 import type { RunReport } from '../report/run-report.ts';

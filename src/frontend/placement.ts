@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isWindows, programName } from '../campaigns/installation.ts';
 import { defaultResultsFolder } from '../campaigns/options.ts';
-import { type SavedRun, locateRun, openSavedRun, readPlan } from '../campaigns/replay/saved-run.ts';
+import { type SavedRun, locateRun, openSavedRun, readPlan } from '../campaigns/saved-runs/saved-run.ts';
 import type { Definitions } from '../catalogue/configuration.ts';
 import type { FileOptions, Selection } from '../catalogue/selection.ts';
 import { UnsupportedError, UsageError } from '../core/errors.ts';

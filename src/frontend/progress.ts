@@ -4,7 +4,7 @@
 import { formatRunSize } from '../../reports/index.ts';
 import type { ShrinkProgress } from '../campaigns/events.ts';
 import { phaseText } from '../campaigns/running-tests.ts';
-import { type SeedResult, isFailing } from '../campaigns/seeds/seed-result.ts';
+import { type SeedResult, isFailing } from '../campaigns/seed-result.ts';
 import { pluralize } from '../core/format.ts';
 import type { Progress } from '../run/drive/progress.ts';
 import { formatSeedRate } from './campaign-text.ts';

@@ -1,7 +1,7 @@
 /** Prints the events that all campaigns have. */
 import { describeBugDefaults } from '../../reports/index.ts';
 import type { CampaignEvent } from '../campaigns/events.ts';
-import type { SeedResult } from '../campaigns/seeds/seed-result.ts';
+import type { SeedResult } from '../campaigns/seed-result.ts';
 import { formatLogLine } from '../core/log-lines.ts';
 import { describeReason } from '../report/reasons.ts';
 import { bugDefaults } from '../run/plan/command.ts';

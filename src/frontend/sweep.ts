@@ -10,9 +10,9 @@ import {
   summarizeRun,
 } from '../../reports/index.ts';
 import type { Observer } from '../campaigns/events.ts';
-import { writeShardResult } from '../campaigns/explore/shard-result.ts';
+import { writeShardResult } from '../campaigns/merge/shard-result.ts';
 import { formatRunCommand } from '../campaigns/run-test.ts';
-import { seedResult } from '../campaigns/seeds/seed-result.ts';
+import { seedResult } from '../campaigns/seed-result.ts';
 import { emptyTotals } from '../campaigns/seeds/seed-totals.ts';
 import {
   type CaseResult,

@@ -8,7 +8,7 @@ import { formatRepeat, formatRunCommand, identifyTest, planTest } from '../campa
 import { representativeSeed } from '../campaigns/seeds/batch.ts';
 import { campaignRow, savedRunRow } from '../campaigns/seeds/campaign-row.ts';
 import { requireClaim } from '../campaigns/request.ts';
-import { type TestEvent, type TestResult, test } from '../campaigns/test.ts';
+import { type TestEvent, type TestResult, test } from '../campaigns/test/test.ts';
 import { catalogue as builtIn } from '../catalogue/built-in.ts';
 import { describeMembers } from '../catalogue/resolve-store.ts';
 import { type Definitions, loadDefinitions } from '../catalogue/configuration.ts';

@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { milliseconds } from '../../src/core/time.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { type Step, type SeedThread, runTwice } from '../../src/campaigns/explore/determinism.ts';
-import { type SeedResult, seedResult } from '../../src/campaigns/seeds/seed-result.ts';
+import { type Step, type SeedThread, runTwice } from '../../src/campaigns/seeds/determinism.ts';
+import { type SeedResult, seedResult } from '../../src/campaigns/seed-result.ts';
 import { expand } from '../../src/run/plan/expand.ts';
 import { defaultCheckLimits } from '../../src/run/judge/models/model-reports.ts';
 import { run } from '../../src/run/run.ts';

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { createSwarm } from '../../src/campaigns/explore/seed-draws.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import type { Search } from '../../src/campaigns/explore/searches.ts';
+import type { Search } from '../../src/campaigns/searches.ts';
 import { drawSwarm, expandWidest } from '../../src/campaigns/explore/swarm.ts';
 import { repeatCommand } from '../../src/run/plan/command.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';

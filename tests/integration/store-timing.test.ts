@@ -4,7 +4,7 @@
  */
 import { type Operation, operationsIn } from 'knossos-ts';
 import { expect, it } from 'vitest';
-import { unsavedRun } from '../../src/campaigns/explore/calibration.ts';
+import { unsavedRun } from '../../src/campaigns/run-test.ts';
 import { plainClaim } from '../../src/protocol/claim.ts';
 import { asMeasured } from '../../src/run/facts/measured-timing.ts';
 import { stores as systems } from '../../systems/stores/index.ts';

@@ -16,7 +16,7 @@ import type { Test } from '../../src/run/plan/plan.ts';
 import type { Machine, NodeContext, Protocol, ProtocolTypes } from '../../src/protocol/protocol.ts';
 import type { AnyProtocolSystem } from '../../src/protocol/system.ts';
 import { errorBody } from '../../src/protocol/wire.ts';
-import { findFailure, showsFailure } from '../../src/campaigns/shrink/failure.ts';
+import { findFailure, showsFailure } from '../../src/campaigns/trials/failure.ts';
 import { FailureDetector, type Heartbeat } from '../../systems/shared/failure-detector.ts';
 import { readResponse } from '../../systems/shared/register.ts';
 import { sessionClient } from '../../systems/shared/session-client.ts';

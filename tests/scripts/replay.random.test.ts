@@ -12,7 +12,7 @@ import { unsupported } from '../../src/run/plan/workload-support.ts';
 import { type Script, callsIn, faultsIn } from '../../src/run/plan/script.ts';
 import { findScriptProblem } from '../../src/run/script/script-problems.ts';
 import { inject, kill, partition } from '../../src/run/testing/scripts.ts';
-import { removeCalls, removeFaults } from '../../src/campaigns/shrink/edits.ts';
+import { removeCalls, removeFaults } from '../../src/campaigns/trials/edits.ts';
 import { type ObservedRun, observeRun, planTest, scriptedTest } from './runs.ts';
 
 /** Draws a test as `explore` does, with any workload, and shortens it. */

@@ -1,4 +1,5 @@
 /** Runs simulations in memory, and records them as scripts. */
+import { scriptedPlan } from '../../src/campaigns/trials/edits.ts';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { defaultCheckLimits } from '../../src/run/judge/models/model-reports.ts';
@@ -8,7 +9,6 @@ import { run } from '../../src/run/run.ts';
 import { ScriptRecorder } from '../../src/run/script/recorder.ts';
 import type { Script } from '../../src/run/plan/script.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { scriptedPlan } from '../../src/campaigns/shrink/search.ts';
 
 export interface ObservedRun {
   readonly report: RunReport;

@@ -5,9 +5,9 @@ import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { type PlanRequest, resolve } from '../../src/run/plan/expand.ts';
 import { type RunPlan, type Test, scriptIn } from '../../src/run/plan/plan.ts';
 import { findScriptProblem } from '../../src/run/script/script-problems.ts';
-import { type Failure, findFailure, showsFailure } from '../../src/campaigns/shrink/failure.ts';
+import { type Failure, findFailure, showsFailure } from '../../src/campaigns/trials/failure.ts';
 import { shrinkSimulation } from '../../src/campaigns/shrink/shrink-simulation.ts';
-import { type RunTrial, runTrial } from '../../src/campaigns/shrink/trial.ts';
+import { type RunTrial, runTrial } from '../../src/campaigns/trials/trial.ts';
 import { observeRun, planTest, withScript } from './runs.ts';
 
 const short = { nodeCount: 3, concurrency: '1n', rate: 15, timeLimit: 5, nemesisInterval: 1 };

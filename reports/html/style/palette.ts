@@ -1,6 +1,6 @@
 /** The light and dark colors of the page. tests/browser checks their contrast. */
 import { colors } from '../../colors.ts';
-import { mono, sans } from './fonts.ts';
+import { mono, sans } from '../fonts.ts';
 
 const css = String.raw;
 

@@ -1,7 +1,7 @@
 /** Finds the file that has the definition that was passed to an API call. */
 import { relative, resolve } from 'node:path';
 import { type StoreOption, defaultResultsFolder } from '../../campaigns/options.ts';
-import { locateRun, readPlan } from '../../campaigns/replay/saved-run.ts';
+import { locateRun, readPlan } from '../../campaigns/saved-runs/saved-run.ts';
 import { loadDefaultExport, replaceFile } from '../../catalogue/configuration.ts';
 import type { Selection } from '../../catalogue/selection.ts';
 import { UsageError } from '../../core/errors.ts';

@@ -8,17 +8,7 @@ import { adminFunctions, isStateless } from '../../protocol/store-accessors.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { failoverRoundPaces } from '../../run/schedule/failover-scheduler.ts';
-import { rounded } from './draw-options.ts';
-
-/** What the calibration run has shown about the failovers of a system. */
-export interface FailoverFacts {
-  /** The estimated longest timeout, in milliseconds. */
-  readonly timeout: number;
-  /** Whether the nodes form one replication group, which replaced an isolated leader within 10 s. */
-  readonly replacesLeader: boolean;
-  /** Whether that happened more than once. The calibration tries a second time only if the leaders report terms. */
-  readonly failsOver: boolean;
-}
+import { type FailoverFacts, rounded } from '../calibration/calibration.ts';
 
 interface FailoverTurn {
   /** The nemeses to add to `partition`. The turn is skipped unless the search may use them all. */

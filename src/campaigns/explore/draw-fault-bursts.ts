@@ -10,6 +10,8 @@ import { longestTimeout } from '../../run/plan/options.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { type Test, canFollowBroadcasts } from '../../run/plan/plan.ts';
 import { maxDelay } from '../../run/plan/network.ts';
+import { rounded } from '../calibration/calibration.ts';
+import { userSettings } from '../request.ts';
 import {
   logUniform,
   drawSystem,
@@ -17,8 +19,6 @@ import {
   drawWorkload,
   needsAccurateTimeouts,
   nodeCountsFor,
-  rounded,
-  userSettings,
 } from './draw-options.ts';
 import { type Settings, ownedBy } from '../../core/settings.ts';
 

@@ -15,7 +15,9 @@ import { recoveryGuarantee } from '../../run/plan/recovery.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { maxDelay, parseNetwork } from '../../run/plan/network.ts';
 import { type Test, claimsOf } from '../../run/plan/plan.ts';
-import { drawSystem, logUniform, needsAccurateTimeouts, nodeCountsFor, rounded, userSettings } from './draw-options.ts';
+import { rounded } from '../calibration/calibration.ts';
+import { userSettings } from '../request.ts';
+import { drawSystem, logUniform, needsAccurateTimeouts, nodeCountsFor } from './draw-options.ts';
 import {
   type ChurnTuning,
   drawQuorumChurn,

@@ -6,9 +6,11 @@ import { originalOptionName } from '../../core/aliases.ts';
 import { strictestAssumptions } from '../../run/plan/assumptions.ts';
 import { areClaimsDecidable } from '../../run/plan/checkable-claims.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
-import { parseSettings, durationOptions } from '../../run/plan/options.ts';
+import { durationOptions } from '../../run/plan/options.ts';
 import { type Test, claimsOf, defaultNodeCount, systemOptionsOf } from '../../run/plan/plan.ts';
-import { listDrawnOptions } from './searches.ts';
+import { rounded } from '../calibration/calibration.ts';
+import { userSettings } from '../request.ts';
+import { listDrawnOptions } from '../searches.ts';
 import { type Settings, ownedBy } from '../../core/settings.ts';
 
 /**
@@ -58,13 +60,6 @@ export function countSpared(test: Test, nodeCount: number = test.plan.nodes.leng
  */
 export const needsAccurateTimeouts = (test: Test): boolean =>
   claimsOf(test).some(({ assumes }) => assumes.noFalseSuspicion === true);
-
-/** Returns the options that the user set, grouped by owner (system or workload). */
-export const userSettings = ({ set = {} }: PlanRequest, { system, workload }: Test): ReturnType<typeof parseSettings> =>
-  parseSettings(set, [
-    { owner: 'system', name: system.name, definitions: system.options },
-    { owner: 'workload', name: workload.name, definitions: workload.options },
-  ]);
 
 /** Whether a system option must keep its value, because the user set it or a planted bug needs it. */
 export const isPinned = (set: Test['plan']['systemOptions'], { bug }: Pick<Test, 'bug'>, name: string): boolean =>
@@ -165,6 +160,3 @@ export function drawKnobs(set: Test['plan']['workloadOptions'], { system, worklo
 
 /** Draws from a log-uniform distribution: every order of magnitude is equally likely. */
 export const logUniform = (min: number, max: number, random: Random): number => min * (max / min) ** random.unit();
-
-/** Rounds to two significant digits, so that commands stay readable. */
-export const rounded = (number: number): number => Number(number.toPrecision(2));

@@ -13,12 +13,14 @@ import { maxDelay } from '../../run/plan/network.ts';
 import { longestTimeout } from '../../run/plan/options.ts';
 import { type Test, claimsOf, survivalOf } from '../../run/plan/plan.ts';
 import { groupSelections } from '../../run/plan/selection-groups.ts';
+import { type FailoverFacts, defaultTimeout, rounded } from '../calibration/calibration.ts';
+import { userSettings } from '../request.ts';
 import { type DeepTurn, programTurn, storeTurn } from './deep-turns.ts';
 import { drawBurstNemeses } from './draw-fault-bursts.ts';
-import { type FailoverFacts, drawFailovers } from './draw-failovers.ts';
-import { drawWorkload, logUniform, rounded, userSettings } from './draw-options.ts';
+import { drawFailovers } from './draw-failovers.ts';
+import { drawWorkload, logUniform } from './draw-options.ts';
 import { drawChurnKeys, drawChurnNemeses } from './draw-quorum-churn.ts';
-import { type Search, type SearchPolicy, searches } from './searches.ts';
+import { type Search, type SearchPolicy, searches } from '../searches.ts';
 import { drawLongFaultNemeses } from './swarm.ts';
 import type { Settings } from '../../core/settings.ts';
 import { type NemesisList, namesVariant, withoutVariant } from '../../core/nemesis-list.ts';
@@ -85,9 +87,6 @@ const maxWait = 35;
 
 /** The guarantees that a node can keep without waiting for other nodes. */
 const quorumlessGuarantees: ReadonlySet<string> = new Set(['eventual', 'uniqueness', 'echo-integrity']);
-
-/** The timeout that is assumed if the system's is unknown, in milliseconds. */
-export const defaultTimeout = 1000;
 
 /** The lower limit of the pace (the system's longest timeout), in seconds. */
 const minPace = 0.05;

@@ -7,16 +7,9 @@ import { namesNemesis } from '../../core/nemesis-list.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { longestTimeout, durationOptions } from '../../run/plan/options.ts';
 import { type Test, claimsOf } from '../../run/plan/plan.ts';
-import {
-  type Scaling,
-  logUniform,
-  drawSystem,
-  drawTimes,
-  drawWorkload,
-  nodeCountsFor,
-  rounded,
-  userSettings,
-} from './draw-options.ts';
+import { rounded } from '../calibration/calibration.ts';
+import { userSettings } from '../request.ts';
+import { type Scaling, logUniform, drawSystem, drawTimes, drawWorkload, nodeCountsFor } from './draw-options.ts';
 import { type Settings, ownedBy } from '../../core/settings.ts';
 
 /** The probability that a run uses each nemesis. */

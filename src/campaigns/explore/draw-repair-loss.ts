@@ -5,8 +5,10 @@
 import { seeded } from '../../core/random.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
+import { rounded } from '../calibration/calibration.ts';
+import { userSettings } from '../request.ts';
 import { drawFocusedChurn } from './draw-focused.ts';
-import { isPinned, rounded, userSettings } from './draw-options.ts';
+import { isPinned } from './draw-options.ts';
 import type { Turn } from './focused-turns.ts';
 import { ownedBy } from '../../core/settings.ts';
 

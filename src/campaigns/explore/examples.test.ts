@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { combineFigures } from '../../report/figures.ts';
-import type { SeedResult } from '../seeds/seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 import { Examples } from './examples.ts';
 
 const down = { kind: 'down', text: 'n1 exited.' } as const;

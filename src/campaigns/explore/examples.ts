@@ -1,5 +1,5 @@
 /** Selects the example seeds to save when a search finds no failure. */
-import type { SeedResult } from '../seeds/seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 import { listKinds } from '../seeds/seed-totals.ts';
 
 /** Saving a seed runs it again, so a search saves at most this many. */

@@ -1,6 +1,6 @@
 /** Combines the results of an exploration: the verdict, the failures and the coverage. */
 import { type BatchReport, batchReport } from '../seeds/batch.ts';
-import type { SeedResult } from '../seeds/seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 import type { Counts, InconclusiveReason, SeedTotals } from '../seeds/seed-totals.ts';
 import { withoutDrawnAdvice } from './drawn-advice.ts';
 
@@ -60,4 +60,20 @@ function findUnseenPairs(pairs: readonly string[]): readonly string[] {
   return [...inputs]
     .toSorted()
     .flatMap((input) => roles.map((role) => input + arrow + role).filter((pair) => !met.has(pair)));
+}
+
+/** The size of each machine's seed range if `--seeds` is not given. Running that many seeds would take months. */
+export const seedsPerMachine = 1e9;
+
+/**
+ * Judges the seeds that were run. If part of the time budget was not used, `gap` explains why, and the search cannot
+ * pass.
+ */
+export function judgeWithinBudget(totals: SeedTotals, gap: string | null): Exploration {
+  const exploration = judgeExploration(totals, totals.count);
+  const { outcome } = exploration;
+  if (gap === null || outcome.exitCode === 1) return exploration;
+  const headline = outcome.exitCode === 0 ? 'The search was inconclusive.' : outcome.headline;
+  const kind = outcome.kind === 'valid' ? 'inconclusive' : outcome.kind;
+  return { ...exploration, outcome: { kind, exitCode: 2, headline, reasons: [gap, ...outcome.reasons] } };
 }

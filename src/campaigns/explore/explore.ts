@@ -21,19 +21,19 @@ import { type CampaignResult, type Campaign, runCampaign } from '../seeds/campai
 import { selectExamples } from '../seeds/failure-groups.ts';
 import { type Seeds, isFutile, isOnlyExit, pastExits } from '../seeds/run-seeds.ts';
 import { SeedPool } from '../seeds/seed-pool.ts';
-import { type SeedResult, isFailing, isStopped } from '../seeds/seed-result.ts';
+import { type SeedResult, isFailing, isStopped } from '../seed-result.ts';
 import type { SeedTotals } from '../seeds/seed-totals.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { requireFolder } from '../writable.ts';
-import type { DeterminismCheck } from './determinism.ts';
+import type { DeterminismCheck } from '../seeds/determinism.ts';
 import { listAddedNemeses } from './draw-failovers.ts';
 import { Examples } from './examples.ts';
-import { type Exploration, judgeExploration } from './exploration.ts';
+import { type Exploration, judgeExploration, judgeWithinBudget, seedsPerMachine } from './exploration.ts';
 import { FollowUps } from './follow-ups.ts';
 import { describeOmittedFaults } from './omitted-faults.ts';
-import { defaultSearch, searches } from './searches.ts';
+import { defaultSearch, searches } from '../searches.ts';
 import { createSwarm } from './seed-draws.ts';
-import { judgeWithinBudget, seedsPerMachine, startClock } from './time-budget.ts';
+import { startClock } from '../time-budget.ts';
 
 /** The seeds that this machine runs. */
 export interface SeedRange {

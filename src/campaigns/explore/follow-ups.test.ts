@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { PlanRequest } from '../../run/plan/expand.ts';
-import type { SeedResult } from '../seeds/seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
 import { FollowUps } from './follow-ups.ts';
 

@@ -8,7 +8,7 @@
  *   second run has a tour (see tour.ts), which reads the differing keys from each leader in turn.
  */
 import type { PlanRequest } from '../../run/plan/expand.ts';
-import { type SeedResult, isFailing } from '../seeds/seed-result.ts';
+import { type SeedResult, isFailing } from '../seed-result.ts';
 
 export class FollowUps {
   readonly #draw: (seed: number) => PlanRequest;

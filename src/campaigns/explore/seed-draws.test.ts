@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Measurements } from './calibration.ts';
-import type { Search } from './searches.ts';
+import type { Measurements } from '../calibration/calibration.ts';
+import type { Search } from '../searches.ts';
 import { stores } from '../../../systems/stores/index.ts';
 import { catalogue as own, programCatalogue } from '../../catalogue/built-in.ts';
 import { simulated } from '../environments.ts';

@@ -7,11 +7,11 @@ import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../../run/plan/expand.ts';
 import { claimsOf } from '../../run/plan/plan.ts';
 import type { ChosenEnvironment } from '../environments.ts';
-import type { Measurements } from './calibration.ts';
-import { drawLiveness } from './draw-liveness.ts';
+import type { Measurements } from '../calibration/calibration.ts';
+import { drawLiveness } from '../calibration/recovery-time.ts';
 import { listAlternatives } from './draw-options.ts';
 import { drawProgramRun } from './draw-program.ts';
-import { type Search, defaultSearch, searches } from './searches.ts';
+import { type Search, defaultSearch, searches } from '../searches.ts';
 import { drawSwarm, expandWidest } from './swarm.ts';
 
 /** The probability that a seed sets an option to one of its `alternatives`. */

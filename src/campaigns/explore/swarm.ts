@@ -12,20 +12,14 @@ import { isEnforceable } from '../../run/plan/checkable-claims.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { longestTimeout } from '../../run/plan/options.ts';
 import { type Test, canFollowBroadcasts, claimsOf } from '../../run/plan/plan.ts';
-import {
-  countSpared,
-  drawKnobs,
-  drawSystem,
-  needsAccurateTimeouts,
-  nodeCountsFor,
-  rounded,
-  userSettings,
-} from './draw-options.ts';
+import { rounded } from '../calibration/calibration.ts';
+import { userSettings } from '../request.ts';
+import { countSpared, drawKnobs, drawSystem, needsAccurateTimeouts, nodeCountsFor } from './draw-options.ts';
 import { drawFocusedChurn } from './draw-focused.ts';
 import { drawQuorumChurn } from './draw-quorum-churn.ts';
 import { drawRepairLoss } from './draw-repair-loss.ts';
 import { drawFaultBursts } from './draw-fault-bursts.ts';
-import { type Search, type SearchPolicy, defaultSearch, searches } from './searches.ts';
+import { type Search, type SearchPolicy, defaultSearch, searches } from '../searches.ts';
 import type { Settings } from '../../core/settings.ts';
 import { type NemesisList, namesVariant } from '../../core/nemesis-list.ts';
 

@@ -3,8 +3,8 @@ import type { Duration } from '../../core/time.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { RunPlan, Test } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import type { Calibration, Remark } from '../explore/calibration.ts';
-import type { SearchPolicy } from '../explore/searches.ts';
+import type { Calibration, Remark } from '../calibration/calibration.ts';
+import type { SearchPolicy } from '../searches.ts';
 import type { Setup } from '../run-test.ts';
 
 export interface Kind {

@@ -4,10 +4,9 @@ import { printable } from 'knossos-ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';
-import { unsavedRun } from '../explore/calibration.ts';
-import { drawLiveness } from '../explore/draw-liveness.ts';
-import type { SearchPolicy } from '../explore/searches.ts';
-import { type Setup, planTest, runTest } from '../run-test.ts';
+import { drawLiveness } from '../calibration/recovery-time.ts';
+import type { SearchPolicy } from '../searches.ts';
+import { type Setup, planTest, runTest, unsavedRun } from '../run-test.ts';
 import type { Preparation } from './kind.ts';
 
 /** Returns a request without faults that gives a slow program time to start and to reply. */

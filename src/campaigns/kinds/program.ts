@@ -11,6 +11,7 @@ import { type Test, faultNemesisNames } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
 import {
   type Calibration,
+  defaultTimeout,
   describeTimeout,
   estimate,
   findFirstTimeout,
@@ -19,15 +20,13 @@ import {
   observeElections,
   planCalibration,
   timeoutLimits,
-  unsavedRun,
-} from '../explore/calibration.ts';
-import { describeRecoveryTime } from '../explore/draw-liveness.ts';
-import { userSettings } from '../explore/draw-options.ts';
-import { defaultTimeout } from '../explore/draw-program.ts';
-import type { SearchPolicy } from '../explore/searches.ts';
+} from '../calibration/calibration.ts';
+import { describeRecoveryTime } from '../calibration/recovery-time.ts';
+import { userSettings } from '../request.ts';
+import type { SearchPolicy } from '../searches.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { programName } from '../installation.ts';
-import { type Setup, planTest } from '../run-test.ts';
+import { type Setup, planTest, unsavedRun } from '../run-test.ts';
 import type { Kind, Preparation } from './kind.ts';
 import { checkNeverWorked } from './never-worked.ts';
 

@@ -8,9 +8,9 @@ import {
   estimate,
   observeElections,
   planCalibration,
-} from '../explore/calibration.ts';
-import { describeRecoveryTime } from '../explore/draw-liveness.ts';
-import type { SearchPolicy } from '../explore/searches.ts';
+} from '../calibration/calibration.ts';
+import { describeRecoveryTime } from '../calibration/recovery-time.ts';
+import type { SearchPolicy } from '../searches.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { type Setup, savingSettings } from '../run-test.ts';
 import { withStartLogs } from '../start-logs.ts';

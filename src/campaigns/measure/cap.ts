@@ -11,7 +11,7 @@ import type { Test } from '../../run/plan/plan.ts';
 import { primaryCutOff, withConfinedClients } from '../../run/plan/situations.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';
-import { isFailing } from '../seeds/seed-result.ts';
+import { isFailing } from '../seed-result.ts';
 import {
   type MeasurePlan,
   type Measurement,

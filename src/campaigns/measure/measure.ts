@@ -21,7 +21,7 @@ import { restrictTo, unsupported } from '../../run/plan/workload-support.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';
 import type { RunSettings } from '../../run/settings.ts';
-import { isFailing } from '../seeds/seed-result.ts';
+import { isFailing } from '../seed-result.ts';
 import { ownedBy } from '../../core/settings.ts';
 
 /** The settings shared by all runs. The generated page lists them. */

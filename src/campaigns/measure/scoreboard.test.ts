@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RunSeed } from '../seeds/run-seeds.ts';
-import type { SeedResult } from '../seeds/seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 import { type BugTarget, type Entry, type ScoreboardPlan, runScoreboard } from './scoreboard.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
 

@@ -7,7 +7,7 @@
  */
 import { pluralize } from '../../core/format.ts';
 import { type RunSeed, runSeeds } from '../seeds/run-seeds.ts';
-import type { SeedResult } from '../seeds/seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 import { judgeExploration } from '../explore/exploration.ts';
 
 /** A planted bug and the functions that run seeds for it. */

@@ -25,7 +25,7 @@ import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';
 import type { DebugOptions } from '../options.ts';
 import { savingSettings } from '../run-test.ts';
-import { type SavedRun, resolveSimulated } from './saved-run.ts';
+import { type SavedRun, resolveSimulated } from '../saved-runs/saved-run.ts';
 
 export interface SavedCore extends Pick<StoppedNode, 'node' | 'at' | 'line' | 'process'> {
   readonly step: { readonly number: number; readonly text: string } | undefined;

@@ -10,7 +10,7 @@ import { writeAtomically } from '../../run/results/atomic-write.ts';
 import { formatScriptFile } from '../../run/results/stored-plan.ts';
 import { markFailed } from '../../run/script/recorded-failure.ts';
 import { ScriptRecorder } from '../../run/script/recorder.ts';
-import { scriptedPlan } from '../shrink/search.ts';
+import { scriptedPlan } from '../trials/edits.ts';
 
 /**
  * Writes the script to `file`. An existing file with the same script is left unchanged. Throws a UsageError if the file

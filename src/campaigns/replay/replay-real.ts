@@ -5,10 +5,10 @@ import type { FinishedRun } from '../../run/finish.ts';
 import { unlessAborted } from '../environments.ts';
 import { type Observer, note } from '../events.ts';
 import type { ReplayOptions } from '../options.ts';
-import { type Failure, findFailure, showsFailure } from '../shrink/failure.ts';
-import { type FaultSchedule, withSchedule } from '../shrink/fault-schedule.ts';
-import { readFaultSchedule, rerun, scheduleFile, reopenEnvironment } from './real-runs.ts';
-import type { SavedRun } from './saved-run.ts';
+import { type Failure, findFailure, showsFailure } from '../trials/failure.ts';
+import { type FaultSchedule, withSchedule } from '../saved-runs/fault-schedule.ts';
+import { readFaultSchedule, rerun, scheduleFile, reopenEnvironment } from '../saved-runs/real-runs.ts';
+import type { SavedRun } from '../saved-runs/saved-run.ts';
 
 export interface ReplayedRun {
   /** Null if the run could not be saved. */

@@ -12,13 +12,13 @@ import { type Observer, note } from '../events.ts';
 import { GracePeriod } from '../grace-period.ts';
 import type { ReplayOptions } from '../options.ts';
 import { savingSettings } from '../run-test.ts';
-import { type NearbyResult, type NearbySchedule, searchNearby } from '../shrink/nearby-schedules.ts';
+import { type NearbyResult, type NearbySchedule, searchNearby } from './nearby-schedules.ts';
 import { requireFile } from '../writable.ts';
 import { dependsOnClockReads } from './clock-seed.ts';
 import type { SavedCore } from './debug.ts';
 import { writeScript } from './record-script.ts';
 import type { RealReplay, RealReplayEvent } from './replay-real.ts';
-import { type SavedRun, findOriginal, resolveSimulated } from './saved-run.ts';
+import { type SavedRun, findOriginal, resolveSimulated } from '../saved-runs/saved-run.ts';
 
 export type ReplayEvent =
   | RealReplayEvent

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../core/observations.ts';
-import type { SeedResult } from './seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 import { batchReport, checkRerun } from './batch.ts';
 import { addUp } from '../testing/add-up.ts';
 

@@ -11,7 +11,7 @@ import { declarations, skipReasons } from '../../report/checks.ts';
 import { adviseOnExcuse, nameExcuse } from '../../report/excuses.ts';
 import { coverageLabel } from '../../report/labels.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
-import { type SeedResult, areRunaways, isFailing } from './seed-result.ts';
+import { type SeedResult, areRunaways, isFailing } from '../seed-result.ts';
 import type { InconclusiveReason, SeedTotals } from './seed-totals.ts';
 
 export interface BatchReport {

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { catalogue } from '../../catalogue/built-in.ts';
 import { simulated } from '../environments.ts';
-import { startClock } from '../explore/time-budget.ts';
+import { startClock } from '../time-budget.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
 import { batchReport } from './batch.ts';
 import { requireSameFailure, runCampaign, saveRuns } from './campaign.ts';

@@ -12,14 +12,14 @@ import { discardRun } from '../../run/results/old-runs.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { note } from '../events.ts';
-import type { DeterminismCheck } from '../explore/determinism.ts';
+import type { DeterminismCheck } from './determinism.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { type Setup, runTest, planTest } from '../run-test.ts';
 import type { BatchReport } from './batch.ts';
 import { FoundFailures } from './found-failures.ts';
 import { type Seeds, runSeeds } from './run-seeds.ts';
 import type { RunnerOptions, SeedPool } from './seed-pool.ts';
-import { type SeedResult, isFailing, isRunaway, seedResult } from './seed-result.ts';
+import { type SeedResult, isFailing, isRunaway, seedResult } from '../seed-result.ts';
 import type { SeedTotals } from './seed-totals.ts';
 
 export interface Campaign<Report extends BatchReport> extends Pick<RunnerOptions, 'runSeed'> {

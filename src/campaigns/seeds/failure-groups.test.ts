@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { NodeWarning } from '../../core/node-warnings.ts';
 import { groupFailures, selectExamples } from './failure-groups.ts';
-import type { SeedResult } from './seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
 
 const group = (...failures: readonly Partial<SeedResult>[]) =>

@@ -1,7 +1,7 @@
 /** Groups failing seeds by symptom, so that a frequent bug does not hide a rare one. */
 import { groupBy } from '../../core/group-by.ts';
 import { type NodeWarning, warningKinds } from '../../core/node-warnings.ts';
-import type { SeedResult } from './seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 
 export type FailureGroup = readonly [first: SeedResult, ...similar: SeedResult[]];
 

@@ -10,7 +10,7 @@ import { savePlan } from '../../run/run-files.ts';
 import { type Setup, savingSettings } from '../run-test.ts';
 import { identifySymptom } from './failure-groups.ts';
 import { isOnlyExit } from './run-seeds.ts';
-import type { SeedResult } from './seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 
 const maxEmitted = 20;
 /** The number of plans that are saved before the campaign ends. `keep` then selects the final ones. */

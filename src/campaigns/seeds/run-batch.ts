@@ -8,7 +8,7 @@ import { type BatchReport, batchReport, checkRerun } from './batch.ts';
 import type { RemainingSeeds } from './campaign-row.ts';
 import { type Campaign, type CampaignResult, runCampaign } from './campaign.ts';
 import type { SeedPool } from './seed-pool.ts';
-import { seedResult } from './seed-result.ts';
+import { seedResult } from '../seed-result.ts';
 import type { SeedTotals } from './seed-totals.ts';
 
 export interface BatchResult extends Omit<CampaignResult<BatchReport>, 'saved'> {

@@ -1,5 +1,5 @@
 /** Executes numbered runs in parallel, and reports their results in order. */
-import { type SeedResult, isFailing } from './seed-result.ts';
+import { type SeedResult, isFailing } from '../seed-result.ts';
 
 export interface OrderedRuns {
   readonly first: number;

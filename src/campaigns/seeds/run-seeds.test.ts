@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { runSeeds } from './run-seeds.ts';
-import type { SeedResult } from './seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
 
 const never = new AbortController().signal;

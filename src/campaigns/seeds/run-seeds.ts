@@ -1,6 +1,6 @@
 /** Runs many seeds in parallel and sums their results. */
 import { runInOrder } from './run-in-order.ts';
-import { type SeedResult, ignoreUnusedNemeses, isFailing } from './seed-result.ts';
+import { type SeedResult, ignoreUnusedNemeses, isFailing } from '../seed-result.ts';
 import { type SeedTotals, mergeTotals, emptyTotals, toTotals } from './seed-totals.ts';
 
 export type RunSeed = (seed: number) => Promise<SeedResult>;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { fakeSeedResult } from '../testing/seed-results.ts';
 import { type RunSeed, runSeeds } from './run-seeds.ts';
-import type { SeedResult } from './seed-result.ts';
-import type { TrialRequest } from '../shrink/trial.ts';
+import type { SeedResult } from '../seed-result.ts';
+import type { TrialRequest } from '../trials/trial.ts';
 import { SeedPool, type SeedRunner } from './seed-pool.ts';
 
 /** Fake workers whose traces all differ, so a determinism check fails whenever it uses two of them. */

@@ -6,11 +6,11 @@ import { HarnessError, Interruption, UsageError } from '../../core/errors.ts';
 import { serveImages } from '../../environments/unpacked-images/image-provider.ts';
 import { ownCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
 import { MachineError } from '../../core/machine-error.ts';
-import { type DeterminismCheck, type SeedThread, runTwice, type Step } from '../explore/determinism.ts';
+import { type DeterminismCheck, type SeedThread, runTwice, type Step } from './determinism.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { RunSeed } from './run-seeds.ts';
-import { type SeedResult, isFailing } from './seed-result.ts';
-import type { RunTrial, TrialRequest, TrialResult } from '../shrink/trial.ts';
+import { type SeedResult, isFailing } from '../seed-result.ts';
+import type { RunTrial, TrialRequest, TrialResult } from '../trials/trial.ts';
 import type { SeedJob, SeedRun, TrialJob, WorkerReply, WorkerTask } from './seed-program.ts';
 
 export type SeedRunner = Pick<SeedWorker, 'run' | 'record' | 'trial' | 'close'> & {

@@ -11,17 +11,17 @@ import { MachineError, inTemporary, isExhausted, machineError } from '../../core
 import { simulation } from '../../environments/simulation/simulation.ts';
 import { supervisedCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
 import { requestImagesFrom } from '../../environments/unpacked-images/image-provider.ts';
-import type { Step } from '../explore/determinism.ts';
-import { type SeedResult, seedResult } from './seed-result.ts';
+import type { Step } from './determinism.ts';
+import { type SeedResult, seedResult } from '../seed-result.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../../run/plan/expand.ts';
 import { defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
 import { type Test, requiredNemesisNames } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
-import { type TrialRequest, type TrialResult, runTrial } from '../shrink/trial.ts';
+import { type TrialRequest, type TrialResult, runTrial } from '../trials/trial.ts';
 import { catalogue as own } from '../../catalogue/built-in.ts';
 import { loadSavedDefinitions } from '../../catalogue/configuration.ts';
-import { seedEnvironment, tuneCompiler } from './shortcuts.ts';
+import { seedEnvironment, tuneCompiler } from '../shortcuts.ts';
 
 export interface WorkerTask {
   readonly reason: string;

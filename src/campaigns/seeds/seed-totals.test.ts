@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { SeedResult } from './seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 import { mergeTotals } from './seed-totals.ts';
 import { addUp } from '../testing/add-up.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';

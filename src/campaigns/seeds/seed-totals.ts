@@ -9,7 +9,7 @@ import type { VerdictReason } from '../../report/reasons.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { Figures } from '../../report/run-summary.ts';
 import { identifyOldReason } from '../../run/history/old-wording.ts';
-import { type SeedResult, isConclusive, isFailing } from './seed-result.ts';
+import { type SeedResult, isConclusive, isFailing } from '../seed-result.ts';
 
 export interface Counts {
   readonly [name: string]: number;

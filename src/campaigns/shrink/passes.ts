@@ -22,7 +22,7 @@ import {
   replaceActions,
   permuteNodes,
   withScript,
-} from './edits.ts';
+} from '../trials/edits.ts';
 import type { Search } from './search.ts';
 
 export type Pass = (search: Search) => Promise<void>;

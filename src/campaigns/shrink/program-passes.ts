@@ -4,7 +4,7 @@
  */
 import { minTries } from '../../run/drive/liveness.ts';
 import { type Action, callsIn } from '../../run/plan/script.ts';
-import { type Candidate, removeDisturbances, withScript } from './edits.ts';
+import { type Candidate, removeDisturbances, withScript } from '../trials/edits.ts';
 import {
   type Parts,
   type Pass,

@@ -7,7 +7,7 @@ import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { mainPhaseStart, marksOf } from '../../run/history/marks.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize } from '../../report/shrinkage.ts';
-import { type Failure, showsFailure } from './failure.ts';
+import { type Failure, showsFailure } from '../trials/failure.ts';
 import type { Trial } from './schedule-search.ts';
 
 export interface CheckedRun {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { seeded } from '../../core/random.ts';
 import { inSeconds, instant, seconds } from '../../core/time.ts';
 import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
-import type { FaultSchedule } from './fault-schedule.ts';
+import type { FaultSchedule } from '../saved-runs/fault-schedule.ts';
 import { type Trial, shrinkSchedule } from './schedule-search.ts';
 
 /** The faults `a` to `h`. Each lasts 3 s, and `a` starts at 5 s, `b` at 15 s, and so on. */

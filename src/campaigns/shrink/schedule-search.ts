@@ -8,7 +8,13 @@
  */
 import { seconds } from '../../core/time.ts';
 import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
-import { type FaultSchedule, cutAfter, nearestFirst, shortenIdleTime, withoutFaults } from './fault-schedule.ts';
+import {
+  type FaultSchedule,
+  cutAfter,
+  nearestFirst,
+  shortenIdleTime,
+  withoutFaults,
+} from '../saved-runs/fault-schedule.ts';
 
 export type Trial<Run> =
   /** `failedAt` is in nanoseconds since the start of the main phase. */

@@ -3,9 +3,9 @@ import { nodeNames } from '../../core/ids.ts';
 import { instant, nanoseconds } from '../../core/time.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { scriptOf } from '../../run/testing/scripts.ts';
-import type { Candidate } from './edits.ts';
-import { type Problem, Search, Trials, scriptedPlan, withoutRepeats } from './search.ts';
-import type { FailedTrial, RunTrial, TrialRequest } from './trial.ts';
+import { type Candidate, scriptedPlan } from '../trials/edits.ts';
+import { type Problem, Search, Trials, withoutRepeats } from './search.ts';
+import type { FailedTrial, RunTrial, TrialRequest } from '../trials/trial.ts';
 import { scriptIn } from '../../run/plan/plan.ts';
 
 const { plan } = fakeTest();

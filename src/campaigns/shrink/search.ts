@@ -1,10 +1,9 @@
 /** The state of a search: the smallest failing candidate so far, and the means to try others. */
 import { createHash } from 'node:crypto';
-import { nanoseconds } from '../../core/time.ts';
-import { type RunPlan, paceIn } from '../../run/plan/plan.ts';
-import type { Candidate } from './edits.ts';
-import type { Failure } from './failure.ts';
-import type { FailedTrial, RunTrial, TrialRequest, TrialResult } from './trial.ts';
+import type { RunPlan } from '../../run/plan/plan.ts';
+import { type Candidate, scriptedPlan } from '../trials/edits.ts';
+import type { Failure } from '../trials/failure.ts';
+import type { FailedTrial, RunTrial, TrialRequest, TrialResult } from '../trials/trial.ts';
 
 /** Shrinking stops when it has used up its work or its time. */
 export interface Budget {
@@ -225,14 +224,6 @@ export class Search {
       index++;
     }
   }
-}
-
-/** Returns the plan that runs a candidate. The script replaces the settings of the nemesis and the phases. */
-export function scriptedPlan(plan: RunPlan, { nodes, concurrency, script }: Candidate): RunPlan {
-  const { stopsEarly: _stopsEarly, shrunk: _shrunk, ...rest } = plan;
-  const pattern = { kind: 'script', script, pace: paceIn(plan) } as const;
-  const { end, ending } = script;
-  return { ...rest, nodes, concurrency, pattern, timeLimit: nanoseconds(end.at), liveness: ending.kind === 'liveness' };
 }
 
 /** Like `scriptedPlan`. If the failure is a stall, the run also skips the final reads once it has stalled. */

@@ -5,8 +5,8 @@ import type { ShrunkSummary } from '../../report/run-summary.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { note } from '../events.ts';
 import { type Setup, formatRunCommand } from '../run-test.ts';
-import { type SeedResult, isRepeatedBy } from '../seeds/seed-result.ts';
-import { findFailure } from './failure.ts';
+import { type SeedResult, isRepeatedBy } from '../seed-result.ts';
+import { findFailure } from '../trials/failure.ts';
 import { type ShrinkSettings, describeScript, shrinkRun } from './shrink-run.ts';
 
 export interface FoundFailure extends Pick<ShrinkSettings, 'plan' | 'pool' | 'budget'> {

@@ -17,9 +17,9 @@ import { kindOf } from '../kinds/kind-of.ts';
 import type { ShrinkingCommand } from '../kinds/kind.ts';
 import { type Setup, formatRunCommand, savingSettings } from '../run-test.ts';
 import type { SeedPool } from '../seeds/seed-pool.ts';
-import { type Failure, requireShrinkable, showsFailure } from './failure.ts';
+import { type Failure, requireShrinkable, showsFailure } from '../trials/failure.ts';
 import { shrinkSimulation } from './shrink-simulation.ts';
-import type { RunTrial } from './trial.ts';
+import type { RunTrial } from '../trials/trial.ts';
 
 export interface ShrinkSettings extends Pick<Setup, 'catalogue' | 'store' | 'keepData' | 'observer'> {
   readonly plan: RunPlan;

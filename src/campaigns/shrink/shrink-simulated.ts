@@ -7,11 +7,11 @@ import { type Observer, note } from '../events.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { kindOf } from '../kinds/kind-of.ts';
 import type { ShrinkOptions } from '../options.ts';
-import { displayPath } from '../replay/real-runs.ts';
-import { type SavedRun, findOriginal, nameInStore, resolveSimulated } from '../replay/saved-run.ts';
+import { displayPath } from '../saved-runs/real-runs.ts';
+import { type SavedRun, findOriginal, nameInStore, resolveSimulated } from '../saved-runs/saved-run.ts';
 import { formatRunCommand, savingSettings } from '../run-test.ts';
 import { SeedPool } from '../seeds/seed-pool.ts';
-import { type Failure, describeFailure, findFailure } from './failure.ts';
+import { type Failure, describeFailure, findFailure } from '../trials/failure.ts';
 import { type ShrinkResult, giveUp } from './shrink-result.ts';
 import { describeScript, shrinkRun } from './shrink-run.ts';
 

@@ -4,7 +4,7 @@ import { type RunPlan, type Test, scriptIn } from '../../run/plan/plan.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, heal, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
 import { shrinkSimulation } from './shrink-simulation.ts';
-import type { FailedTrial, RunTrial } from './trial.ts';
+import type { FailedTrial, RunTrial } from '../trials/trial.ts';
 
 const ms = 1e6;
 

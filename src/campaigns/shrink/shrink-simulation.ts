@@ -13,8 +13,8 @@ import { type RunPlan, type Test, claimsOf, ownClaims, hasFixedFaults, paceIn } 
 import { markFailed } from '../../run/script/recorded-failure.ts';
 import { callsIn, faultsIn } from '../../run/plan/script.ts';
 import { kindOf } from '../kinds/kind-of.ts';
-import { type Candidate, filterDraws, withScript } from './edits.ts';
-import type { Failure } from './failure.ts';
+import { type Candidate, filterDraws, withScript } from '../trials/edits.ts';
+import type { Failure } from '../trials/failure.ts';
 import {
   type Pass,
   coarsePasses,
@@ -25,7 +25,7 @@ import {
 } from './passes.ts';
 import { programPasses } from './program-passes.ts';
 import { type Budget, type Problem, Search, Trials, candidatePlan, withoutRepeats } from './search.ts';
-import type { FailedTrial, RunTrial, TrialRequest } from './trial.ts';
+import type { FailedTrial, RunTrial, TrialRequest } from '../trials/trial.ts';
 
 export interface SimulationOptions {
   readonly test: Test;

@@ -11,9 +11,9 @@ import type { RunReport } from '../../report/run-report.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import type { ChosenEnvironment } from '../environments.ts';
 import { type Observer, note } from '../events.ts';
-import { rerun, scheduleFile } from '../replay/real-runs.ts';
-import type { FailedRun } from '../replay/saved-run.ts';
-import { type FaultSchedule, withSchedule } from './fault-schedule.ts';
+import { rerun, scheduleFile } from '../saved-runs/real-runs.ts';
+import type { FailedRun } from '../saved-runs/saved-run.ts';
+import { type FaultSchedule, withSchedule } from '../saved-runs/fault-schedule.ts';
 import { judgeTrial } from './real-trial.ts';
 import type { Purpose, Trial } from './schedule-search.ts';
 

@@ -5,8 +5,8 @@ import { quote } from '../../run/plan/command.ts';
 import type { Observer } from '../events.ts';
 import { programName } from '../installation.ts';
 import type { ShrinkOptions } from '../options.ts';
-import type { FailedRun, SavedRun } from '../replay/saved-run.ts';
-import { findFailure, requireShrinkable } from './failure.ts';
+import type { FailedRun, SavedRun } from '../saved-runs/saved-run.ts';
+import { findFailure, requireShrinkable } from '../trials/failure.ts';
 import type { ShrinkResult } from './shrink-result.ts';
 
 /** Aborting the signal saves the smallest failing run so far. */

@@ -12,7 +12,7 @@ import { type Test, supportsLargeValues } from '../../run/plan/plan.ts';
 import { mainPhaseStart, marksOf } from '../../run/history/marks.ts';
 import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
 import { note } from '../events.ts';
-import { userSettings } from '../explore/draw-options.ts';
+import { userSettings } from '../request.ts';
 import { type Setup, planTest } from '../run-test.ts';
 import { type Listing, runListing } from './listing.ts';
 

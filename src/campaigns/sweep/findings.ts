@@ -8,7 +8,7 @@ import type { RunFolder } from '../../run/results/run-folders.ts';
 import { planTest } from '../run-test.ts';
 import { type SavedRun, saveRuns } from '../seeds/campaign.ts';
 import type { SeedPool } from '../seeds/seed-pool.ts';
-import { type SeedResult, seedResult } from '../seeds/seed-result.ts';
+import { type SeedResult, seedResult } from '../seed-result.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import { type CaseResult, caseOutcomes, identifyFinding, isFinding } from './results.ts';
 import { type SweepSetup, reportShrunkCase, saveCase, saveOnlyPlan } from './save-case.ts';

@@ -9,7 +9,7 @@ import { runBaseline } from './baseline.ts';
 import { listCases } from './list-cases.ts';
 import { concurrentCalls } from './message-target.ts';
 import { planMessageCases, runNetworkBaseline } from './network.ts';
-import { planPackedCases } from './packed/cases.ts';
+import { planPackedCases } from './packed-cases.ts';
 import { type FirstBoot, hasListedSites, runFirstBoot } from './packed/first-boot.ts';
 import {
   type PlannedCase,

@@ -11,9 +11,8 @@ import { mainPhaseStart, marksOf } from '../../run/history/marks.ts';
 import { run } from '../../run/run.ts';
 import type { RunSettings } from '../../run/settings.ts';
 import { note } from '../events.ts';
-import { unsavedRun } from '../explore/calibration.ts';
 import { GracePeriod } from '../grace-period.ts';
-import { type Setup, planTest } from '../run-test.ts';
+import { type Setup, planTest, unsavedRun } from '../run-test.ts';
 import { withStartLogs } from '../start-logs.ts';
 
 export interface ListedCall extends DiskCall {

@@ -9,7 +9,7 @@ import type { RunOutcome } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
 import { formatShard } from '../../run/plan/shard.ts';
 import { minConclusiveFraction } from '../seeds/batch.ts';
-import { type SeedResult, isConclusive, isFailing } from '../seeds/seed-result.ts';
+import { type SeedResult, isConclusive, isFailing } from '../seed-result.ts';
 import type { Scope } from './cases.ts';
 import { type CaseEffect, concurrentCalls, placeOf } from './message-target.ts';
 import { type PlannedCase, type Stage, isMessageCase } from './stages.ts';

@@ -15,9 +15,8 @@ import { readStoredPlan } from '../../run/results/stored-plan.ts';
 import { run as runOnce } from '../../run/run.ts';
 import { savePlan } from '../../run/run-files.ts';
 import { type Observer, note } from '../events.ts';
-import { unsavedRun } from '../explore/calibration.ts';
 import { GracePeriod } from '../grace-period.ts';
-import { type Setup, planTest, runTest, savingSettings } from '../run-test.ts';
+import { type Setup, planTest, runTest, savingSettings, unsavedRun } from '../run-test.ts';
 import { collectDiskFacts, collectNetworkFacts } from './bug-facts.ts';
 import { listening } from './listing.ts';
 

@@ -3,9 +3,9 @@ import { messageOf } from '../../core/errors.ts';
 import { type Observer, note } from '../events.ts';
 import { runInOrder } from '../seeds/run-in-order.ts';
 import type { SeedPool } from '../seeds/seed-pool.ts';
-import type { SeedResult } from '../seeds/seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 import type { SavedFindings } from './findings.ts';
-import { isPackedCase } from './packed/cases.ts';
+import { isPackedCase } from './packed-cases.ts';
 import { type PackedEvent, PackedStage, type PackedStageOptions } from './packed/stage.ts';
 import {
   type CaseResult,

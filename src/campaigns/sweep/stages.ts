@@ -5,7 +5,7 @@ import { describeSite } from '../../core/messages.ts';
 import type { SweepOptions } from '../options.ts';
 import type { SweepCase } from './cases.ts';
 import { type MessageTarget, concurrentCalls } from './message-target.ts';
-import { type PackedCase, isPackedCase } from './packed/cases.ts';
+import { type PackedCase, isPackedCase } from './packed-cases.ts';
 
 /**
  * The stages of a disk sweep. Stage 1 covers every call site that is reached after the nodes' first start. Stage 2 has

@@ -1,4 +1,4 @@
-import type { SeedResult } from '../seeds/seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 import { type SeedTotals, mergeTotals, emptyTotals, toTotals } from '../seeds/seed-totals.ts';
 
 export const addUp = (results: readonly SeedResult[]): SeedTotals =>

@@ -1,4 +1,4 @@
-import type { SeedResult } from '../seeds/seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 
 /** Returns the result of a passing seed, with the given overrides. */
 export const fakeSeedResult = (seed: number, overrides: Partial<SeedResult> = {}): SeedResult => ({

@@ -2,7 +2,7 @@
 import { describeObservation } from '../../core/observation-text.ts';
 import { withEffect } from '../../run/judge/observation-effects.ts';
 import { outputLines } from '../../../reports/index.ts';
-import { type Step, describeFirstDifference } from '../../campaigns/explore/determinism.ts';
+import { type Step, describeFirstDifference } from '../../campaigns/seeds/determinism.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { buildRequest } from '../../campaigns/request.ts';
 import { planTest, savingSettings } from '../../campaigns/run-test.ts';

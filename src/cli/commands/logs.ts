@@ -2,7 +2,7 @@
 import { printable } from 'knossos-ts';
 import { type LogEntry, getIncidentFaults, getIncidents, mergeLog, withObservedEnds } from '../../../reports/index.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
-import { locateRun, readPlan, readReport } from '../../campaigns/replay/saved-run.ts';
+import { locateRun, readPlan, readReport } from '../../campaigns/saved-runs/saved-run.ts';
 import { UsageError } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import { logMessage } from '../../core/log-message.ts';

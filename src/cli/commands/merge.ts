@@ -2,14 +2,14 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { resumeCommand } from '../../campaigns/matrix/matrix.ts';
-import { type ShardGroup, describeGaps, groupShards } from '../../campaigns/matrix/shards.ts';
+import { type ShardGroup, describeGaps, groupShards } from '../../campaigns/merge/shards.ts';
 import {
   type JudgedExploration,
   type JudgedSweep,
   judgeExploreShards,
   judgeMatrixShards,
   readShards,
-} from '../../campaigns/merge.ts';
+} from '../../campaigns/merge/merge.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { formatRunCommand } from '../../campaigns/run-test.ts';
 import { campaignRow } from '../../campaigns/seeds/campaign-row.ts';

@@ -1,7 +1,7 @@
 /** Lists the planted bugs in the catalogue and builds the runs that search for them. */
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
-import { defaultSearch } from '../../campaigns/explore/searches.ts';
+import { defaultSearch } from '../../campaigns/searches.ts';
 import type { BugTarget } from '../../campaigns/measure/scoreboard.ts';
 import { repeatCommand } from '../../run/plan/command.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';

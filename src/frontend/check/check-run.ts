@@ -6,7 +6,7 @@ import { programName } from '../../campaigns/installation.ts';
 import { defaultResultsFolder } from '../../campaigns/options.ts';
 import { customResultsFolder } from '../../campaigns/run-test.ts';
 import { catalogue as own } from '../../catalogue/built-in.ts';
-import { readReport } from '../../campaigns/replay/saved-run.ts';
+import { readReport } from '../../campaigns/saved-runs/saved-run.ts';
 import { loadSavedDefinitions } from '../../catalogue/configuration.ts';
 import { resolveToCheck } from '../../catalogue/resolve-store.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';

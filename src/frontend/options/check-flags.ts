@@ -3,7 +3,7 @@
  * knossos-ts.
  */
 import { consistencyModels, fileModels, formatNames } from 'knossos-ts';
-import type { HistoryOptions } from '../check/check-options.ts';
+import type { HistoryOptions } from './check-options.ts';
 import { type Flags, type FlagsFor, inGroup, toggle, withValue, withPath, withReader } from './flag.ts';
 import { type SavedRunArguments, savedRunFlags } from './saved-run-flags.ts';
 import { asName, asNames, asSeconds, optionName } from './values.ts';

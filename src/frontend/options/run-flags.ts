@@ -1,6 +1,6 @@
 /** The flags of `test`, `explore`, `sweep` and `matrix`. */
 import { failOnChoices } from '../../core/fail-on.ts';
-import { type Search, searches } from '../../campaigns/explore/searches.ts';
+import { type Search, searches } from '../../campaigns/searches.ts';
 import {
   type DiskSweepOptions,
   type ExploreOptions,

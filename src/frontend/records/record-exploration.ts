@@ -1,6 +1,6 @@
 /** Records the result of `explore`: its row and, for a shard, the result that `merge` needs. */
 import type { ExploreResult } from '../../campaigns/explore/explore.ts';
-import { writeShardResult } from '../../campaigns/explore/shard-result.ts';
+import { writeShardResult } from '../../campaigns/merge/shard-result.ts';
 import { programName } from '../../campaigns/installation.ts';
 import type { ExploreOptions } from '../../campaigns/options.ts';
 import { identifyTest, planTest } from '../../campaigns/run-test.ts';

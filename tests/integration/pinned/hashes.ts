@@ -5,7 +5,7 @@
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import type { Search } from '../../../src/campaigns/explore/searches.ts';
+import type { Search } from '../../../src/campaigns/searches.ts';
 import { catalogue, programCatalogue } from '../../../src/catalogue/built-in.ts';
 import { createSwarm } from '../../../src/campaigns/explore/seed-draws.ts';
 import { simulation } from '../../../src/environments/simulation/simulation.ts';

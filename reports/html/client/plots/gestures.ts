@@ -4,7 +4,7 @@
  */
 import type { TimeSpan } from '../../../plots/plotted-run.ts';
 import type { PageElement, PageEvent } from '../dom.ts';
-import { type Grip, drag, pan, zoom } from './time-range.ts';
+import { type Grip, drag, pan, zoom } from '../time-range.ts';
 
 export interface Plots {
   readonly shown: TimeSpan;

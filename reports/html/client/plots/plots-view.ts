@@ -8,7 +8,7 @@ import type { Appearance } from '../../../plots/appearance.ts';
 import type { Outline, PlottedRun, TimeSpan } from '../../../plots/plotted-run.ts';
 import { quantilesPlot } from '../../../plots/quantiles-plot.ts';
 import { ratePlot } from '../../../plots/rate-plot.ts';
-import { sans } from '../../style/fonts.ts';
+import { sans } from '../../fonts.ts';
 import type { PageWindow, PageElement, PageEvent } from '../dom.ts';
 import { goTo } from '../go-to.ts';
 import { describeOperation } from '../operations/details.ts';
@@ -17,7 +17,7 @@ import { type ViewState, debounce } from '../view-state.ts';
 import { type PageChart, createChart, type NearestPoint, findNearestPoint } from './charts.ts';
 import { Gestures, type Plots, markRange } from './gestures.ts';
 import { describeTime, describeView } from './status-line.ts';
-import { padRange } from './time-range.ts';
+import { padRange } from '../time-range.ts';
 
 /** Draws the plots, if the page has any. */
 export function showPlots(page: PageWindow, state: ViewState): void {

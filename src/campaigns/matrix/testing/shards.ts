@@ -1,4 +1,4 @@
-import type { StoredShard } from '../shards.ts';
+import type { StoredShard } from '../../merge/shards.ts';
 
 /** Returns one of the three shards of an exploration. */
 export const shard = (store: string, index: number, more: Partial<StoredShard['record']> = {}): StoredShard => ({

@@ -11,7 +11,7 @@ import type { RunControls } from '../../../run/drive/director.ts';
 import { claimedProperty } from '../../../run/judge/models/model-reports.ts';
 import { pause } from '../baseline.ts';
 import { CaseFaults } from './case-faults.ts';
-import type { Moment, PackedCase, Occurrence } from './cases.ts';
+import type { Moment, PackedCase, Occurrence } from '../packed-cases.ts';
 import { type Steps, until } from './pacing.ts';
 import { type SentCall, SerialClients, type NextCall } from './serial-clients.ts';
 

@@ -16,7 +16,7 @@ import {
 } from '../testing/fake-service.ts';
 import type { BootPlan } from './boot-program.ts';
 import { type Boot, hasKeptClaims, runBoot } from './boot.ts';
-import type { PackedCase } from './cases.ts';
+import type { PackedCase } from '../packed-cases.ts';
 
 /** Boots the service with these cases. It is left idle for 6 s, and a hold lasts 10 s. */
 async function boot(

@@ -8,7 +8,7 @@ import { type Test, durationLimits } from '../../../run/plan/plan.ts';
 import { openEnd } from '../../../run/schedule/scripted-scheduler.ts';
 import { ScriptRecorder } from '../../../run/script/recorder.ts';
 import { faultsIn } from '../../../run/plan/script.ts';
-import { seedResult } from '../../seeds/seed-result.ts';
+import { seedResult } from '../../seed-result.ts';
 import { hasCheckedClaims } from '../results.ts';
 import { withFaults } from '../baseline.ts';
 import { runListing } from '../listing.ts';

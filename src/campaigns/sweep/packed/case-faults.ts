@@ -6,7 +6,7 @@ import type { Link } from '../../../environments/faults.ts';
 import type { RunControls } from '../../../run/drive/director.ts';
 import type { Action, Script } from '../../../run/plan/script.ts';
 import { lead, toMessageFault } from '../message-fault.ts';
-import { type PackedCase, hasNodeAsReceiver } from './cases.ts';
+import { type PackedCase, hasNodeAsReceiver } from '../packed-cases.ts';
 
 export class CaseFaults {
   /** The cases that wait for their messages. The first message that matches one of them disarms all. */

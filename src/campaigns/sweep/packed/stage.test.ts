@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { seconds } from '../../../core/time.ts';
 import type { CaseResult } from '../results.ts';
 import { type FakeService, caseAt, fakeSetup, site } from '../testing/fake-service.ts';
-import type { PackedCase } from './cases.ts';
+import type { PackedCase } from '../packed-cases.ts';
 import type { FirstBoot } from './first-boot.ts';
 import { type PackedEvent, PackedStage } from './stage.ts';
 

@@ -6,12 +6,12 @@ import { pluralize } from '../../../core/format.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
 import type { Observer } from '../../events.ts';
 import type { Setup } from '../../run-test.ts';
-import { type SeedResult, isFailing, seedResult } from '../../seeds/seed-result.ts';
+import { type SeedResult, isFailing, seedResult } from '../../seed-result.ts';
 import { placeOf } from '../message-target.ts';
 import { type CaseResult, isFinding, toCaseResult } from '../results.ts';
 import type { CaseRecord } from './boot-program.ts';
 import { type Boot, hasKeptClaims, runBoot } from './boot.ts';
-import type { PackedCase } from './cases.ts';
+import type { PackedCase } from '../packed-cases.ts';
 import type { FirstBoot } from './first-boot.ts';
 import { findSuspects } from './suspects.ts';
 

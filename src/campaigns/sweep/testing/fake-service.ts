@@ -23,7 +23,7 @@ import { FakeCluster } from '../../../run/testing/fake-cluster.ts';
 import { ledger } from '../../../run/testing/fake-test.ts';
 import { simulated } from '../../environments.ts';
 import type { Setup } from '../../run-test.ts';
-import type { Moment, PackedCase } from '../packed/cases.ts';
+import type { Moment, PackedCase } from '../packed-cases.ts';
 
 /** Returns a site whose id is its request. By default, it is a durable reply of the database. */
 export const site = (id: string, more: Partial<SeenSite> = {}): SeenSite => ({

@@ -17,7 +17,7 @@ import { type Observer, note, noteLogs } from '../events.ts';
 import { programName } from '../installation.ts';
 import type { PullOption } from '../options.ts';
 import { savingSettings } from '../run-test.ts';
-import type { FaultSchedule } from '../shrink/fault-schedule.ts';
+import type { FaultSchedule } from './fault-schedule.ts';
 import type { SavedRun } from './saved-run.ts';
 
 /** The path of a run's folder for messages and commands: relative if it is within the working directory. */

@@ -16,15 +16,11 @@ import type { Cluster, Environment, ObservedMessage } from '../../environments/e
 import { roundTime } from '../../protocol/store-timing.ts';
 import { type Failover, FailoverWatch } from '../../run/drive/failover-watch.ts';
 import { measureBestLatency } from '../../run/facts/latency.ts';
-import { defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';
 import type { RunSettings } from '../../run/settings.ts';
-import { type Setup, planTest } from '../run-test.ts';
-import type { FailoverFacts } from './draw-failovers.ts';
-import { rounded } from './draw-options.ts';
-import { defaultTimeout } from './draw-program.ts';
+import { type Setup, planTest, unsavedRun } from '../run-test.ts';
 
 export interface Measurements extends FailoverFacts {
   /** The time that the slowest function takes at best, in milliseconds. 0 if it is unknown. */
@@ -50,13 +46,6 @@ const isolations = 3;
 const isSlow = (failover: number): boolean => failover > milliseconds(timeoutLimits.max);
 /** In milliseconds. A slower system may miss the clients' default timeout, so its stalls are not findings. */
 export const maxLatency = 500;
-
-export const unsavedRun: Pick<RunSettings, 'resultsFolder' | 'version' | 'program' | 'limits'> = {
-  resultsFolder: null,
-  version: '',
-  program: '',
-  limits: { ...defaultCheckLimits, workers: 0, onlyClaims: true },
-};
 
 /** Plans the calibration run. Its seed is fixed, so that all shards of a campaign get the same result. */
 export function planCalibration(setup: Setup, nodeCount: number, timeLimit = 60): Test {
@@ -311,3 +300,19 @@ export function findFirstTimeout(messages: readonly ObservedMessage[], nodes: re
 /** Returns the lower median, or null for an empty list. */
 const median = (values: readonly number[]): number | null =>
   values.toSorted((one, other) => one - other)[(values.length - 1) >> 1] ?? null;
+
+/** What the calibration run has shown about the failovers of a system. */
+export interface FailoverFacts {
+  /** The estimated longest timeout, in milliseconds. */
+  readonly timeout: number;
+  /** Whether the nodes form one replication group, which replaced an isolated leader within 10 s. */
+  readonly replacesLeader: boolean;
+  /** Whether that happened more than once. The calibration tries a second time only if the leaders report terms. */
+  readonly failsOver: boolean;
+}
+
+/** Rounds to two significant digits, so that commands stay readable. */
+export const rounded = (number: number): number => Number(number.toPrecision(2));
+
+/** The timeout that is assumed if the system's is unknown, in milliseconds. */
+export const defaultTimeout = 1000;

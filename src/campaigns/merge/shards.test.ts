@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { groupShards, describeGaps } from './shards.ts';
-import { shard } from './testing/shards.ts';
+import { shard } from '../matrix/testing/shards.ts';
 
 it('groups shards by command, sorts them, and lists the missing ones', () => {
   const other = { ...shard('a', 2), groupKey: 'quorum' };

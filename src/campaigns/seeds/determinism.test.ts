@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { SeedResult } from '../seeds/seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
 import { type Step, describeFirstDifference, firstDifference, runTwice } from './determinism.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
 

@@ -8,7 +8,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import { parseNetwork } from '../../run/plan/network.ts';
 import { type Test, durationLimits } from '../../run/plan/plan.ts';
 import { type Measurements, type Remark, maxLatency } from './calibration.ts';
-import type { SearchPolicy } from './searches.ts';
+import type { SearchPolicy } from '../searches.ts';
 
 /** The probability that a minority stays down in the liveness phase. */
 const minorityDown = 0.3;

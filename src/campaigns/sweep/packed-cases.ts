@@ -3,8 +3,8 @@
  * one boot of the system, because a boot of a real application costs far more than a case.
  */
 import { createHash } from 'node:crypto';
-import { UsageError } from '../../../core/errors.ts';
-import { groupBy } from '../../../core/group-by.ts';
+import { UsageError } from '../../core/errors.ts';
+import { groupBy } from '../../core/group-by.ts';
 import {
   type MessageEffect,
   type MessageSite,
@@ -12,11 +12,11 @@ import {
   allConnections,
   testClients,
   toStoredSite,
-} from '../../../core/messages.ts';
-import type { SentMessage } from '../../../environments/environment.ts';
-import type { PlannedRepeat } from '../../../protocol/client.ts';
-import { type Test, survivalOf } from '../../../run/plan/plan.ts';
-import type { MessageTarget } from '../message-target.ts';
+} from '../../core/messages.ts';
+import type { SentMessage } from '../../environments/environment.ts';
+import type { PlannedRepeat } from '../../protocol/client.ts';
+import { type Test, survivalOf } from '../../run/plan/plan.ts';
+import type { MessageTarget } from './message-target.ts';
 
 /**
  * The situations through which each boot takes the system.

@@ -1,9 +1,9 @@
 /** The edits that make a candidate smaller. Each returns a new candidate, or null if it does not apply. */
 import type { NodeId } from '../../core/ids.ts';
 import { type Json, sameJson } from '../../core/json.ts';
-import { type Instant, instant } from '../../core/time.ts';
+import { type Instant, instant, nanoseconds } from '../../core/time.ts';
 import { renameFault } from '../../environments/faults.ts';
-import type { RunPlan } from '../../run/plan/plan.ts';
+import { type RunPlan, paceIn } from '../../run/plan/plan.ts';
 import type { Action, CallAction, InjectAction, Script, ScriptedDisturbance } from '../../run/plan/script.ts';
 
 /** The parts of a plan that shrinking changes. */
@@ -285,3 +285,11 @@ export function renameInjection(action: InjectAction, rename: Renaming): InjectA
 
 const renameNodes = (nodes: readonly string[], rename: Renaming): readonly NodeId[] =>
   nodes.flatMap((node) => rename(node as NodeId) ?? []);
+
+/** Returns the plan that runs a candidate. The script replaces the settings of the nemesis and the phases. */
+export function scriptedPlan(plan: RunPlan, { nodes, concurrency, script }: Candidate): RunPlan {
+  const { stopsEarly: _stopsEarly, shrunk: _shrunk, ...rest } = plan;
+  const pattern = { kind: 'script', script, pace: paceIn(plan) } as const;
+  const { end, ending } = script;
+  return { ...rest, nodes, concurrency, pattern, timeLimit: nanoseconds(end.at), liveness: ending.kind === 'liveness' };
+}

@@ -1,23 +1,23 @@
 /** `test`: one run, or several with consecutive seeds. */
-import type { Definitions } from '../catalogue/configuration.ts';
-import { traitsOf, type EnvironmentName } from '../core/environment-traits.ts';
-import { UsageError } from '../core/errors.ts';
-import { includesAll } from '../core/nemesis-list.ts';
-import { resolvePullPolicy } from '../environments/docker/images/pull-policy.ts';
-import { type PlanRequest, expand, listOmittedVariants } from '../run/plan/expand.ts';
-import { type RunPlan, type Test, defaultsOf, scheduleIn } from '../run/plan/plan.ts';
-import { timeLimitFor } from '../run/plan/scheduled-faults.ts';
-import { readSchedule } from '../run/results/schedule-file.ts';
-import type { FinishedRun } from '../run/finish.ts';
-import { chooseEnvironment, openEnvironment, rejectCustomProtocolOnRealNodes, unlessAborted } from './environments.ts';
-import { type Observer, note } from './events.ts';
-import { GracePeriod } from './grace-period.ts';
-import { type TestOptions, defaultResultsFolder } from './options.ts';
-import { buildRequest, requireProgram, requireSafeSeeds } from './request.ts';
-import { type Setup, planTest, runTest } from './run-test.ts';
-import { type BatchResult, runBatch } from './seeds/run-batch.ts';
-import { SeedPool } from './seeds/seed-pool.ts';
-import { requireFolder } from './writable.ts';
+import type { Definitions } from '../../catalogue/configuration.ts';
+import { traitsOf, type EnvironmentName } from '../../core/environment-traits.ts';
+import { UsageError } from '../../core/errors.ts';
+import { includesAll } from '../../core/nemesis-list.ts';
+import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
+import { type PlanRequest, expand, listOmittedVariants } from '../../run/plan/expand.ts';
+import { type RunPlan, type Test, defaultsOf, scheduleIn } from '../../run/plan/plan.ts';
+import { timeLimitFor } from '../../run/plan/scheduled-faults.ts';
+import { readSchedule } from '../../run/results/schedule-file.ts';
+import type { FinishedRun } from '../../run/finish.ts';
+import { chooseEnvironment, openEnvironment, rejectCustomProtocolOnRealNodes, unlessAborted } from '../environments.ts';
+import { type Observer, note } from '../events.ts';
+import { GracePeriod } from '../grace-period.ts';
+import { type TestOptions, defaultResultsFolder } from '../options.ts';
+import { buildRequest, requireProgram, requireSafeSeeds } from '../request.ts';
+import { type Setup, planTest, runTest } from '../run-test.ts';
+import { type BatchResult, runBatch } from '../seeds/run-batch.ts';
+import { SeedPool } from '../seeds/seed-pool.ts';
+import { requireFolder } from '../writable.ts';
 
 export type TestEvent =
   /** The options are valid. Opening the environment comes next, and may take long. */

@@ -1,5 +1,5 @@
 /** Pans and zooms the time range of the plots. */
-import type { TimeSpan } from '../../../plots/plotted-run.ts';
+import type { TimeSpan } from '../../plots/plotted-run.ts';
 
 /** Moves a range into `whole`, keeping its length if possible. */
 export function clampRange({ from, to }: TimeSpan, whole: TimeSpan, minLength: number): TimeSpan {

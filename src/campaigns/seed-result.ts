@@ -1,13 +1,13 @@
 /** The part of a run's report that a campaign keeps. It is plain data because it is sent between threads. */
-import type { NodeWarning } from '../../core/node-warnings.ts';
-import { computeFigures } from '../../report/figures.ts';
-import type { VerdictReason } from '../../report/reasons.ts';
-import type { RunOutcome, RunReport } from '../../report/run-report.ts';
-import type { Figures } from '../../report/run-summary.ts';
-import { mainPhaseStart, marksOf } from '../../run/history/marks.ts';
-import type { FinishedRun } from '../../run/finish.ts';
-import type { FaultEffect } from '../../core/fault-effects.ts';
-import { memoryItem } from '../../run/judge/coverage/coverage-item.ts';
+import type { NodeWarning } from '../core/node-warnings.ts';
+import { computeFigures } from '../report/figures.ts';
+import type { VerdictReason } from '../report/reasons.ts';
+import type { RunOutcome, RunReport } from '../report/run-report.ts';
+import type { Figures } from '../report/run-summary.ts';
+import { mainPhaseStart, marksOf } from '../run/history/marks.ts';
+import type { FinishedRun } from '../run/finish.ts';
+import type { FaultEffect } from '../core/fault-effects.ts';
+import { memoryItem } from '../run/judge/coverage/coverage-item.ts';
 
 export interface SeedResult {
   readonly seed: number;

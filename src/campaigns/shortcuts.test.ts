@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import type { Environment } from '../../environments/environment.ts';
-import { simulation } from '../../environments/simulation/simulation.ts';
-import { defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
-import { type PlanRequest, expand } from '../../run/plan/expand.ts';
-import type { Test } from '../../run/plan/plan.ts';
-import type { FinishedRun } from '../../run/finish.ts';
-import { run } from '../../run/run.ts';
+import type { Environment } from '../environments/environment.ts';
+import { simulation } from '../environments/simulation/simulation.ts';
+import { defaultCheckLimits } from '../run/judge/models/model-reports.ts';
+import { type PlanRequest, expand } from '../run/plan/expand.ts';
+import type { Test } from '../run/plan/plan.ts';
+import type { FinishedRun } from '../run/finish.ts';
+import { run } from '../run/run.ts';
 import { isRepeatedBy, seedResult } from './seed-result.ts';
-import { catalogue } from '../../catalogue/built-in.ts';
+import { catalogue } from '../catalogue/built-in.ts';
 import { seedEnvironment } from './shortcuts.ts';
 
 const plan = (request: Partial<PlanRequest>): Test =>

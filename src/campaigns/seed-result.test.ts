@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { crashed } from '../../../reports/testing/incident-runs.ts';
-import { violated } from '../../../reports/testing/runs.ts';
-import type { RunReport } from '../../report/run-report.ts';
+import { crashed } from '../../reports/testing/incident-runs.ts';
+import { violated } from '../../reports/testing/runs.ts';
+import type { RunReport } from '../report/run-report.ts';
 import { seedResult } from './seed-result.ts';
 
 const keptReasons = (run: RunReport, reasons: readonly string[]): readonly string[] => {

@@ -1,22 +1,21 @@
 /** Reads the shards of a command from results folders, and judges them as if one machine had run them all. */
-import { UsageError } from '../core/errors.ts';
-import { pluralize } from '../core/format.ts';
-import type { CommandRecord, RunSummary } from '../report/run-summary.ts';
-import { formatShard } from '../run/plan/shard.ts';
-import type { Moved } from '../run/results/merge.ts';
-import { readRecords } from '../run/results/records.ts';
-import { type Exploration, judgeExploration } from './explore/exploration.ts';
+import { UsageError } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
+import type { CommandRecord, RunSummary } from '../../report/run-summary.ts';
+import { formatShard } from '../../run/plan/shard.ts';
+import type { Moved } from '../../run/results/merge.ts';
+import { readRecords } from '../../run/results/records.ts';
+import { type Exploration, judgeExploration, judgeWithinBudget } from '../explore/exploration.ts';
 import {
   type MergedResults,
   type ShardResult,
   countRemainingSeeds,
   mergeShardResults,
   readShardResult,
-} from './explore/shard-result.ts';
-import { judgeWithinBudget } from './explore/time-budget.ts';
-import { Progress } from './matrix/progress.ts';
-import { type ShardGroup, type StoredShard, describeMissing, describeUnfinished } from './matrix/shards.ts';
-import { type CaseResult, mergeSweeps } from './sweep/results.ts';
+} from './shard-result.ts';
+import { Progress } from '../matrix/progress.ts';
+import { type ShardGroup, type StoredShard, describeMissing, describeUnfinished } from './shards.ts';
+import { type CaseResult, mergeSweeps } from '../sweep/results.ts';
 
 const isShard = (record: CommandRecord): record is StoredShard['record'] => record.shard !== undefined;
 

@@ -5,8 +5,8 @@
  * leaked in.
  */
 import { HarnessError } from '../../core/errors.ts';
-import { areRunaways, isFailing, type SeedResult } from '../seeds/seed-result.ts';
-import type { RunSeed } from '../seeds/run-seeds.ts';
+import { areRunaways, isFailing, type SeedResult } from '../seed-result.ts';
+import type { RunSeed } from './run-seeds.ts';
 
 /** One step of a simulation: machine `who` handled `input` at virtual time `at`, in nanoseconds. */
 export interface Step {

@@ -13,9 +13,8 @@ import { run } from '../../run/run.ts';
 import { listTiming } from '../../run/script/recorded-failure.ts';
 import { findScriptProblem } from '../../run/script/script-problems.ts';
 import type { Script } from '../../run/plan/script.ts';
-import { type Candidate, moveTimes, permuteNodes } from './edits.ts';
-import { scriptedPlan } from './search.ts';
-import { trialLimits } from './trial.ts';
+import { type Candidate, moveTimes, permuteNodes, scriptedPlan } from '../trials/edits.ts';
+import { trialLimits } from '../trials/trial.ts';
 
 export interface NearbySchedule {
   readonly plan: RunPlan;

@@ -21,7 +21,7 @@ import { resolveScript } from '../../run/plan/script-plan.ts';
 import { latestRun } from '../../run/results/run-folders.ts';
 import { type StoredPlan, readScriptFile, readStoredPlan, scriptFile } from '../../run/results/stored-plan.ts';
 import { type StoreOption, defaultResultsFolder } from '../options.ts';
-import type { Failure } from '../shrink/failure.ts';
+import type { Failure } from '../trials/failure.ts';
 import { requireFolder } from '../writable.ts';
 import * as v from 'valibot';
 

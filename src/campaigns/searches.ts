@@ -2,8 +2,8 @@
  * The searches that `--search` selects. A released search keeps its plans for the reference systems (see
  * tests/integration/pinned). Those of `deep` for programs and stores depend on measurements, and may change.
  */
-import type { Workload } from '../../generators/workload.ts';
-import type { ExploreOptions } from '../options.ts';
+import type { Workload } from '../generators/workload.ts';
+import type { ExploreOptions } from './options.ts';
 
 export interface SearchPolicy {
   readonly hasBursts: boolean;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { addUp } from '../testing/add-up.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
-import { judgeExploration } from './exploration.ts';
+import { judgeExploration } from '../explore/exploration.ts';
 import {
   type ShardResult,
   mergeShardResults,

@@ -3,10 +3,10 @@
  * verdict.
  */
 import { setFlagsFromString } from 'node:v8';
-import type { Environment } from '../../environments/environment.ts';
-import { simulation } from '../../environments/simulation/simulation.ts';
-import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import type { Test } from '../../run/plan/plan.ts';
+import type { Environment } from '../environments/environment.ts';
+import { simulation } from '../environments/simulation/simulation.ts';
+import { capabilitiesOf } from '../protocol/system-capabilities.ts';
+import type { Test } from '../run/plan/plan.ts';
 
 /** One in this many seeds runs without the shortcuts: its messages are serialized and its trace is hashed. */
 const samplingInterval = 100;

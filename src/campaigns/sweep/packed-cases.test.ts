@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { UsageError } from '../../../core/errors.ts';
-import { nodeId } from '../../../core/ids.ts';
-import type { SeenSite } from '../../../core/messages.ts';
-import { planTest } from '../../run-test.ts';
-import { type ServiceOptions, commit, fakeSetup, nameCase, select, site } from '../testing/fake-service.ts';
-import { type Moment, type Occurrence, type PackedCase, isPackedCase, planPackedCases } from './cases.ts';
+import { UsageError } from '../../core/errors.ts';
+import { nodeId } from '../../core/ids.ts';
+import type { SeenSite } from '../../core/messages.ts';
+import { planTest } from '../run-test.ts';
+import { type ServiceOptions, commit, fakeSetup, nameCase, select, site } from './testing/fake-service.ts';
+import { type Moment, type Occurrence, type PackedCase, isPackedCase, planPackedCases } from './packed-cases.ts';
 
 const n1 = nodeId('n1');
 
