@@ -14,7 +14,7 @@ import { type Inspection, hasLeadership, isLeading } from '../../core/inspection
 import { type Duration, inMilliseconds, milliseconds, seconds } from '../../core/time.ts';
 import type { Cluster, Environment, ObservedMessage } from '../../environments/environment.ts';
 import { roundTime } from '../../protocol/store-timing.ts';
-import { type Failover, FailoverWatch } from '../../run/drive/failover-watch.ts';
+import { type Failover, FailoverWatch } from '../../run/drive/watches/failover-watch.ts';
 import { measureBestLatency } from '../../run/facts/latency.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';

@@ -8,7 +8,7 @@ import { describeOmittedFaults } from './omitted-faults.ts';
 import { planTest } from '../run-test.ts';
 import { createSwarm } from './seed-draws.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
-import { healLimit } from '../../run/drive/phases.ts';
+import { healLimit } from '../../run/drive/time-limits.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { type Test, paceIn } from '../../run/plan/plan.ts';
 import { toDefinedStore } from '../../store-api/defined-store.ts';

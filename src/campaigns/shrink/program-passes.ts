@@ -2,7 +2,7 @@
  * The first passes for a node program or a store. Their trials are slow, so these passes use heuristics instead of
  * trying everything.
  */
-import { minTries } from '../../run/drive/liveness.ts';
+import { minTries } from '../../run/drive/checks/liveness.ts';
 import { type Action, callsIn } from '../../run/plan/script.ts';
 import { type Candidate, removeDisturbances, withScript } from '../trials/edits.ts';
 import {

@@ -3,7 +3,7 @@ import { nodeId } from '../../core/ids.ts';
 import { logReader } from '../../core/log-lines.ts';
 import { between } from '../../nemesis/grudge.ts';
 import { visibleRoles } from '../../report/timeline.ts';
-import { watchRoles } from '../drive/role-watch.ts';
+import { watchRoles } from '../drive/watches/role-watch.ts';
 import { type TimedEvent, call, fault, mark, timedHistory } from '../testing/timed-history.ts';
 import { buildTimeline } from './timeline.ts';
 

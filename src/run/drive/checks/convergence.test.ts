@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import type { NodeId } from '../../core/ids.ts';
-import type { Json } from '../../core/json.ts';
-import type { Instant } from '../../core/time.ts';
-import type { Done } from '../../environments/faults.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import type { Json } from '../../../core/json.ts';
+import type { Instant } from '../../../core/time.ts';
+import type { Done } from '../../../environments/faults.ts';
 import { pollReplicas } from './convergence.ts';
-import type { Mark } from '../history/marks.ts';
+import type { Mark } from '../../history/marks.ts';
 
 /** Polls nodes that return these values for x, one per round, repeating the last. `'silent'` stands for an error, and `'abstains'` for undefined. */
 function play(answers: { readonly [node: string]: readonly Json[] }, rounds: number, needsOwner = false) {

@@ -3,11 +3,11 @@
  * later events cannot undo a violation. Expensive checks time out here and are left to the final analysis.
  */
 import { HistoryError, type HistoryEvent, checkSync } from 'knossos-ts';
-import { traitsOf } from '../../core/environment-traits.ts';
-import { type Duration, type Instant, seconds, since } from '../../core/time.ts';
-import { keyType } from '../plan/checkable-claims.ts';
-import { type Test, claimsOf } from '../plan/plan.ts';
-import { checkTransactionModels } from '../judge/models/transactions.ts';
+import { traitsOf } from '../../../core/environment-traits.ts';
+import { type Duration, type Instant, seconds, since } from '../../../core/time.ts';
+import { keyType } from '../../plan/checkable-claims.ts';
+import { type Test, claimsOf } from '../../plan/plan.ts';
+import { checkTransactionModels } from '../../judge/models/transactions.ts';
 
 /** A key that has been idle for this long is checked, even if it has only a few new events. */
 const checkAfterIdle = seconds(1);

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { nodeId, nodeNames } from '../../core/ids.ts';
-import { instant } from '../../core/time.ts';
-import type { Fault } from '../../environments/faults.ts';
-import { leader, member } from '../../nemesis/testing/view.ts';
-import type { System } from '../../protocol/system.ts';
+import { nodeId, nodeNames } from '../../../core/ids.ts';
+import { instant } from '../../../core/time.ts';
+import type { Fault } from '../../../environments/faults.ts';
+import { leader, member } from '../../../nemesis/testing/view.ts';
+import type { System } from '../../../protocol/system.ts';
 import { TermWatch } from './term-watch.ts';
 
 /** Plays one step per second: `L2` leads term 2, `F2` follows, and `L2a` leads group a. n3 is Byzantine. */

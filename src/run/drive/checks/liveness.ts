@@ -16,8 +16,8 @@
  * their leader may serve, so a stall needs failed calls on every healthy node after that time.
  */
 import { type HistoryEvent, effectsOf, operationsIn } from 'knossos-ts';
-import type { NodeId } from '../../core/ids.ts';
-import { seeded, type Random } from '../../core/random.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { seeded, type Random } from '../../../core/random.ts';
 import {
   type Duration,
   type Instant,
@@ -27,23 +27,23 @@ import {
   plus,
   seconds,
   since,
-} from '../../core/time.ts';
-import type { Cluster, World } from '../../environments/environment.ts';
-import type { Faults, Fault, FaultKind, Link } from '../../environments/faults.ts';
-import { between, others } from '../../nemesis/grudge.ts';
-import type { Claim } from '../../protocol/claim.ts';
-import type { Call } from '../../protocol/client.ts';
-import type { Outcome } from '../../protocol/outcomes.ts';
-import { byzantineNodes } from '../plan/byzantine.ts';
-import { type RunPlan, type Test, claimsOf, paceIn, scriptIn } from '../plan/plan.ts';
-import { type Mark, type MarkOf, marksOf, tourVariant } from '../history/marks.ts';
-import type { Ending, LivenessPlan } from '../plan/script.ts';
-import { isLivenessClaimed } from '../plan/script-progress.ts';
-import { toMark } from './event-recorder.ts';
-import type { FaultInjector } from './fault-injector.ts';
-import type { EndedOperation, Operations } from './operations.ts';
-import type { LivenessProgress } from './step-budget.ts';
-import { type Recovery, recoveryGuarantee } from '../plan/recovery.ts';
+} from '../../../core/time.ts';
+import type { Cluster, World } from '../../../environments/environment.ts';
+import type { Faults, Fault, FaultKind, Link } from '../../../environments/faults.ts';
+import { between, others } from '../../../nemesis/grudge.ts';
+import type { Claim } from '../../../protocol/claim.ts';
+import type { Call } from '../../../protocol/client.ts';
+import type { Outcome } from '../../../protocol/outcomes.ts';
+import { byzantineNodes } from '../../plan/byzantine.ts';
+import { type RunPlan, type Test, claimsOf, paceIn, scriptIn } from '../../plan/plan.ts';
+import { type Mark, type MarkOf, marksOf, tourVariant } from '../../history/marks.ts';
+import type { Ending, LivenessPlan } from '../../plan/script.ts';
+import { isLivenessClaimed } from '../../plan/script-progress.ts';
+import { toMark } from '../event-recorder.ts';
+import type { FaultInjector } from '../fault-injector.ts';
+import type { EndedOperation, Operations } from '../operations.ts';
+import type { LivenessProgress } from '../step-budget.ts';
+import { type Recovery, recoveryGuarantee } from '../../plan/recovery.ts';
 import {
   hasLastingEffect,
   isUpdate,
@@ -51,7 +51,7 @@ import {
   nextCallsAt,
   pickRequiredFunctions,
   withRequiredProgress,
-} from './supervised-liveness.ts';
+} from '../supervised-liveness.ts';
 
 export interface LivenessOptions {
   readonly test: Test;

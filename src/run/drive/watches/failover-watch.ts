@@ -2,9 +2,9 @@
  * Measures a failover: the time from a fault that cuts off a leader until one of the remaining nodes leads. The `test`
  * command measures the first failover of a run. The `explore` command measures one in its calibration run.
  */
-import type { NodeId } from '../../core/ids.ts';
-import { type GroupStatus, type Inspection, hasLeadership, isLeading } from '../../core/inspection.ts';
-import type { Instant } from '../../core/time.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { type GroupStatus, type Inspection, hasLeadership, isLeading } from '../../../core/inspection.ts';
+import type { Instant } from '../../../core/time.ts';
 
 /** A node's claim to lead a group. A system without groups counts as a single group whose name is empty. */
 type Leadership = Pick<GroupStatus, 'name'> & { readonly term?: number | undefined };

@@ -4,16 +4,16 @@
  * the run would be inconclusive. Real time is not as cheap as virtual time, so there a given time limit is final.
  */
 import { type HistoryEvent, operationsIn } from 'knossos-ts';
-import { traitsOf } from '../../core/environment-traits.ts';
-import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import { checkOperationCoverage, wroteDuringChurn } from '../judge/coverage/coverage.ts';
-import { faultLog } from '../facts/fault-log.ts';
-import { type Test, isFaulty, paceIn } from '../plan/plan.ts';
-import { marksOf } from '../history/marks.ts';
-import type { FaultInjector } from './fault-injector.ts';
-import type { Instant } from '../../core/time.ts';
-import { openTimes } from '../plan/timing.ts';
-import type { TimingWatch } from './timing-watch.ts';
+import { traitsOf } from '../../../core/environment-traits.ts';
+import { capabilitiesOf } from '../../../protocol/system-capabilities.ts';
+import { checkOperationCoverage, wroteDuringChurn } from '../../judge/coverage/coverage.ts';
+import { faultLog } from '../../facts/fault-log.ts';
+import { type Test, isFaulty, paceIn } from '../../plan/plan.ts';
+import { marksOf } from '../../history/marks.ts';
+import type { FaultInjector } from '../fault-injector.ts';
+import type { Instant } from '../../../core/time.ts';
+import { openTimes } from '../../plan/timing.ts';
+import type { TimingWatch } from '../watches/timing-watch.ts';
 
 /** The maximum number of checks during an extension. Each check reads the whole history. */
 const maxChecks = 10;

@@ -1,7 +1,7 @@
 /** Records the version of each node at the start of a run with an upgrade, and again after the node's upgrade. */
-import type { NodeId } from '../../core/ids.ts';
-import { type FaultId, type Faults, upgradedNodes } from '../../environments/faults.ts';
-import type { Mark } from '../history/marks.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { type FaultId, type Faults, upgradedNodes } from '../../../environments/faults.ts';
+import type { Mark } from '../../history/marks.ts';
 
 export class VersionWatch {
   readonly #faults: Pick<Faults, 'version'>;

@@ -7,29 +7,29 @@
  * has fully recovered.
  */
 import { effectsOf } from 'knossos-ts';
-import { traitsOf } from '../../core/environment-traits.ts';
-import type { NodeId } from '../../core/ids.ts';
-import type { Inspection } from '../../core/inspection.ts';
-import { quantile } from '../../core/quantile.ts';
-import { type Duration, type Instant, instant, nanoseconds, seconds } from '../../core/time.ts';
-import { type FaultId, type FaultKind, isThreadStall } from '../../environments/faults.ts';
-import { keepsMajorities, largestConnectedGroup } from '../../nemesis/bounds.ts';
-import { isStateless } from '../../protocol/store-accessors.ts';
+import { traitsOf } from '../../../core/environment-traits.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import type { Inspection } from '../../../core/inspection.ts';
+import { quantile } from '../../../core/quantile.ts';
+import { type Duration, type Instant, instant, nanoseconds, seconds } from '../../../core/time.ts';
+import { type FaultId, type FaultKind, isThreadStall } from '../../../environments/faults.ts';
+import { keepsMajorities, largestConnectedGroup } from '../../../nemesis/bounds.ts';
+import { isStateless } from '../../../protocol/store-accessors.ts';
 import {
   type StoreTiming,
   deadlinesOf,
   maxFailoverWait,
   retryTimeout,
   roundTime,
-} from '../../protocol/store-timing.ts';
-import type { Call } from '../../protocol/client.ts';
-import { type RunPlan, type Test, faultNemesisNames, nodesByRole } from '../plan/plan.ts';
-import { openTimes, withTiming } from '../plan/timing.ts';
-import type { Mark } from '../history/marks.ts';
-import type { Pacing } from '../schedule/scheduler-context.ts';
+} from '../../../protocol/store-timing.ts';
+import type { Call } from '../../../protocol/client.ts';
+import { type RunPlan, type Test, faultNemesisNames, nodesByRole } from '../../plan/plan.ts';
+import { openTimes, withTiming } from '../../plan/timing.ts';
+import type { Mark } from '../../history/marks.ts';
+import type { Pacing } from '../../schedule/scheduler-context.ts';
 import { type Failover, FailoverWatch } from './failover-watch.ts';
-import type { CallTimeouts, EndedOperation } from './operations.ts';
-import { finalLimit, tick } from './phases.ts';
+import type { CallTimeouts, EndedOperation } from '../operations.ts';
+import { finalLimit, tick } from '../time-limits.ts';
 
 /** The number of calls of each kind from which the latency is estimated. */
 const samples = { min: 3, max: 100 };

@@ -4,18 +4,18 @@
  * never formed a cluster, or if they lead shards that the test did not declare. To rule out these cases, the watch
  * checks that each writer can read the writes of the others. Each replication group is considered separately.
  */
-import type { NodeId } from '../../core/ids.ts';
-import { type Inspection, findRivalLeaders } from '../../core/inspection.ts';
-import type { Json } from '../../core/json.ts';
-import { type Cancel, type Duration, milliseconds, seconds } from '../../core/time.ts';
-import type { ClientConnection, World } from '../../environments/environment.ts';
-import type { Attempt, Call } from '../../protocol/client.ts';
-import { answerOf, requestOf } from '../../protocol/key-value.ts';
-import { maxCallTimeout } from '../../protocol/store-timing.ts';
-import type { System } from '../../protocol/system.ts';
-import type { KeyDeletion } from '../../protocol/watches.ts';
-import type { ClientId, ResponseBody } from '../../protocol/wire.ts';
-import type { Mark } from '../history/marks.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { type Inspection, findRivalLeaders } from '../../../core/inspection.ts';
+import type { Json } from '../../../core/json.ts';
+import { type Cancel, type Duration, milliseconds, seconds } from '../../../core/time.ts';
+import type { ClientConnection, World } from '../../../environments/environment.ts';
+import type { Attempt, Call } from '../../../protocol/client.ts';
+import { answerOf, requestOf } from '../../../protocol/key-value.ts';
+import { maxCallTimeout } from '../../../protocol/store-timing.ts';
+import type { System } from '../../../protocol/system.ts';
+import type { KeyDeletion } from '../../../protocol/watches.ts';
+import type { ClientId, ResponseBody } from '../../../protocol/wire.ts';
+import type { Mark } from '../../history/marks.ts';
 
 /**
  * How long the same nodes must all claim to lead before they are probed. Even in a store with a single leader, the

@@ -1,15 +1,15 @@
 /** Tests the checks after all faults have healed: every key must be served, and all replicas must agree. */
 import { expect, it } from 'vitest';
-import { instant, seconds } from '../../core/time.ts';
-import { readAt } from '../../generators/final-reads.ts';
-import type { Claim } from '../../protocol/claim.ts';
-import type { Test } from '../plan/plan.ts';
-import { Journal } from '../history/journal.ts';
-import { marksOf } from '../history/marks.ts';
-import { type FakeBehaviour, FakeCluster, serve } from '../testing/fake-cluster.ts';
-import { fakeTest } from '../testing/fake-test.ts';
-import { drive } from './driver.ts';
-import { FinalPhase, type FinalPhaseOptions } from './final-phase.ts';
+import { instant, seconds } from '../../../core/time.ts';
+import { readAt } from '../../../generators/final-reads.ts';
+import type { Claim } from '../../../protocol/claim.ts';
+import type { Test } from '../../plan/plan.ts';
+import { Journal } from '../../history/journal.ts';
+import { marksOf } from '../../history/marks.ts';
+import { type FakeBehaviour, FakeCluster, serve } from '../../testing/fake-cluster.ts';
+import { fakeTest } from '../../testing/fake-test.ts';
+import { drive } from '../driver.ts';
+import { FinalReads, type FinalReadsOptions } from './final-reads.ts';
 
 const simulated = { events: 1, hash: 'x' };
 const within = seconds(9);
@@ -75,7 +75,7 @@ it('a run with many keys has more time to read them all', () => {
   const limitFor = (count: number): number => {
     const operations = { keys: Array.from({ length: count }, String) };
     return (
-      new FinalPhase({ test: fakeTest(), operations, requirement: null } as unknown as FinalPhaseOptions).limit / 1e9
+      new FinalReads({ test: fakeTest(), operations, requirement: null } as unknown as FinalReadsOptions).limit / 1e9
     );
   };
   expect([limitFor(1_000), limitFor(101_000)]).toEqual([30, 2_030]);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { nodeNames, type NodeId } from '../../core/ids.ts';
-import type { Inspection } from '../../core/inspection.ts';
-import type { Faults } from '../../environments/faults.ts';
+import { nodeNames, type NodeId } from '../../../core/ids.ts';
+import type { Inspection } from '../../../core/inspection.ts';
+import type { Faults } from '../../../environments/faults.ts';
 import { LeaderWatch, CounterTotals } from './leader-watch.ts';
 
 /** Polls once. A node whose inspection is null does not respond. */

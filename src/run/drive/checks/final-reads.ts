@@ -5,19 +5,19 @@
  * work.
  */
 import { effectsOf } from 'knossos-ts';
-import { pluralize } from '../../core/format.ts';
-import type { NodeId } from '../../core/ids.ts';
-import { type Cancel, type Duration, inSeconds, milliseconds, seconds } from '../../core/time.ts';
-import type { Cluster, World } from '../../environments/environment.ts';
-import { readAt } from '../../generators/final-reads.ts';
-import type { Call } from '../../protocol/client.ts';
-import { finalReadId } from '../judge/coverage/coverage.ts';
-import type { Test } from '../plan/plan.ts';
-import type { EndedOperation, Operations } from './operations.ts';
-import { finalLimit } from './phases.ts';
-import { type ServingRequirement, recoversWithin } from '../plan/recovery.ts';
+import { pluralize } from '../../../core/format.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { type Cancel, type Duration, inSeconds, milliseconds, seconds } from '../../../core/time.ts';
+import type { Cluster, World } from '../../../environments/environment.ts';
+import { readAt } from '../../../generators/final-reads.ts';
+import type { Call } from '../../../protocol/client.ts';
+import { finalReadId } from '../../judge/coverage/coverage.ts';
+import type { Test } from '../../plan/plan.ts';
+import type { EndedOperation, Operations } from '../operations.ts';
+import { finalLimit } from '../time-limits.ts';
+import { type ServingRequirement, recoversWithin } from '../../plan/recovery.ts';
 
-export interface FinalPhaseOptions {
+export interface FinalReadsOptions {
   readonly test: Test;
   readonly cluster: Pick<Cluster, 'virtualTime'>;
   readonly world: Pick<World, 'after'>;
@@ -41,8 +41,8 @@ const followerRetries = 2;
  */
 const [baseKeys, timePerKey] = [1_000, milliseconds(20)];
 
-export class FinalPhase {
-  readonly #options: FinalPhaseOptions;
+export class FinalReads {
+  readonly #options: FinalReadsOptions;
   readonly #servedKeys = new Set<string>();
   /** The last error for each key that no node has served. */
   readonly #failedKeys = new Map<string, string>();
@@ -55,7 +55,7 @@ export class FinalPhase {
   #cancelPause: Cancel | null = null;
   #stopped = false;
 
-  constructor(options: FinalPhaseOptions) {
+  constructor(options: FinalReadsOptions) {
     this.#options = options;
   }
 

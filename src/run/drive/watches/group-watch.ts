@@ -1,8 +1,8 @@
 /** Tracks the replication groups that the nodes report, and records every change in the history. */
 import { isDeepStrictEqual } from 'node:util';
-import type { NodeId } from '../../core/ids.ts';
-import { type Inspection, isLeading, splitByGroup } from '../../core/inspection.ts';
-import type { Mark } from '../history/marks.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { type Inspection, isLeading, splitByGroup } from '../../../core/inspection.ts';
+import type { Mark } from '../../history/marks.ts';
 
 export class GroupWatch {
   readonly #mark: (mark: Mark) => void;

@@ -2,9 +2,9 @@
  * Records in the history each change in the role that a store's node reports. Some environments do not log
  * roles, and none logs that a fault keeps a node from answering.
  */
-import type { NodeId } from '../../core/ids.ts';
-import { type Inspection, isLeading } from '../../core/inspection.ts';
-import type { Mark } from '../history/marks.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { type Inspection, isLeading } from '../../../core/inspection.ts';
+import type { Mark } from '../../history/marks.ts';
 
 /** Returns a function to call after every inspection, with null if the node did not respond. */
 export function watchRoles(record: (mark: Mark) => void): (node: NodeId, inspection: Inspection | null) => void {

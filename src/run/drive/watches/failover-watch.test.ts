@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { type NodeId, nodeNames } from '../../core/ids.ts';
-import type { Inspection } from '../../core/inspection.ts';
-import { instant } from '../../core/time.ts';
+import { type NodeId, nodeNames } from '../../../core/ids.ts';
+import type { Inspection } from '../../../core/inspection.ts';
+import { instant } from '../../../core/time.ts';
 import { FailoverWatch } from './failover-watch.ts';
 
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];

@@ -7,14 +7,14 @@
  *   term for two seconds.
  * - Terms below 1 usually mean that the node does not know its term yet.
  */
-import { type DurableTerm, type NodeWarning, NodeWarnings } from '../../core/node-warnings.ts';
-import { type SystemCapabilities, capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import type { NodeId } from '../../core/ids.ts';
-import { type Inspection, isLeading } from '../../core/inspection.ts';
-import { type Instant, seconds } from '../../core/time.ts';
-import type { Fault } from '../../environments/faults.ts';
-import type { System } from '../../protocol/system.ts';
-import type { Mark } from '../history/marks.ts';
+import { type DurableTerm, type NodeWarning, NodeWarnings } from '../../../core/node-warnings.ts';
+import { type SystemCapabilities, capabilitiesOf } from '../../../protocol/system-capabilities.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { type Inspection, isLeading } from '../../../core/inspection.ts';
+import { type Instant, seconds } from '../../../core/time.ts';
+import type { Fault } from '../../../environments/faults.ts';
+import type { System } from '../../../protocol/system.ts';
+import type { Mark } from '../../history/marks.ts';
 
 const minFollowerTime = seconds(2);
 

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
-import type { NodeId } from '../../core/ids.ts';
-import type { Inspection } from '../../core/inspection.ts';
-import type { Json } from '../../core/json.ts';
-import { milliseconds } from '../../core/time.ts';
-import type { World } from '../../environments/environment.ts';
-import { codes } from '../../protocol/outcomes.ts';
-import type { System } from '../../protocol/system.ts';
-import { type RequestBody, type ResponseBody, errorBody } from '../../protocol/wire.ts';
-import type { Mark } from '../history/marks.ts';
-import { FakeCluster } from '../testing/fake-cluster.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import type { Inspection } from '../../../core/inspection.ts';
+import type { Json } from '../../../core/json.ts';
+import { milliseconds } from '../../../core/time.ts';
+import type { World } from '../../../environments/environment.ts';
+import { codes } from '../../../protocol/outcomes.ts';
+import type { System } from '../../../protocol/system.ts';
+import { type RequestBody, type ResponseBody, errorBody } from '../../../protocol/wire.ts';
+import type { Mark } from '../../history/marks.ts';
+import { FakeCluster } from '../../testing/fake-cluster.ts';
 import { WriterWatch } from './writer-watch.ts';
 
 interface Store {

@@ -1,4 +1,4 @@
-/** The phases of a run, and their time limits. */
+/** The time limits of a run's phases, and the interval at which the driver polls. */
 import { type Duration, milliseconds, seconds } from '../../core/time.ts';
 import type { Phase } from '../history/phase.ts';
 

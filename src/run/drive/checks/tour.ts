@@ -10,23 +10,23 @@
  *
  * A script records only that it has a tour, because almost any edit changes who wins the elections.
  */
-import type { NodeId } from '../../core/ids.ts';
-import type { ObservationOf } from '../../core/observations.ts';
-import { type Duration, type Instant, plus, seconds } from '../../core/time.ts';
-import type { Faults } from '../../environments/faults.ts';
-import { others } from '../../nemesis/grudge.ts';
-import { joinNames } from '../../core/format.ts';
-import { countLeaderChanges } from '../facts/recording.ts';
-import { canPeek, paceIn, type RunPlan } from '../plan/plan.ts';
-import { type MarkOf, marksOf } from '../history/marks.ts';
-import type { Ending } from '../plan/script.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import type { ObservationOf } from '../../../core/observations.ts';
+import { type Duration, type Instant, plus, seconds } from '../../../core/time.ts';
+import type { Faults } from '../../../environments/faults.ts';
+import { others } from '../../../nemesis/grudge.ts';
+import { joinNames } from '../../../core/format.ts';
+import { countLeaderChanges } from '../../facts/recording.ts';
+import { canPeek, paceIn, type RunPlan } from '../../plan/plan.ts';
+import { type MarkOf, marksOf } from '../../history/marks.ts';
+import type { Ending } from '../../plan/script.ts';
 import { type Difference, findDifferences, listDissenters, readReplicas } from './convergence.ts';
 import { owesFullRecovery } from './durability.ts';
-import { toMark } from './event-recorder.ts';
-import type { LeaderWatch } from './leader-watch.ts';
+import { toMark } from '../event-recorder.ts';
+import type { LeaderWatch } from '../watches/leader-watch.ts';
 import { Liveness, type LivenessOptions, type LivenessState, cutOff } from './liveness.ts';
-import type { Operations } from './operations.ts';
-import type { ScriptPlayer } from './script-player.ts';
+import type { Operations } from '../operations.ts';
+import type { ScriptPlayer } from '../script-player.ts';
 
 export interface TourOptions extends LivenessOptions {
   readonly faults: Pick<Faults, 'inject' | 'heal' | 'peek'>;

@@ -4,11 +4,11 @@
  * is only a statistic in the report. A store's definition guarantees agreement with `converges`, within the time of
  * `--recovery-time`.
  */
-import type { Observation, ObservationOf } from '../../core/observations.ts';
+import type { Observation, ObservationOf } from '../../../core/observations.ts';
 import { CatchingUp } from 'knossos-ts';
-import { groupBy } from '../../core/group-by.ts';
-import type { NodeId } from '../../core/ids.ts';
-import { type Json, sameJson } from '../../core/json.ts';
+import { groupBy } from '../../../core/group-by.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { type Json, sameJson } from '../../../core/json.ts';
 import {
   type Duration,
   type Instant,
@@ -17,17 +17,17 @@ import {
   type Cancel,
   milliseconds,
   nanoseconds,
-} from '../../core/time.ts';
-import type { World } from '../../environments/environment.ts';
-import type { Faults } from '../../environments/faults.ts';
-import { formatElapsed } from '../../core/time-format.ts';
-import { joinNames, pluralize } from '../../core/format.ts';
-import { others } from '../../nemesis/grudge.ts';
-import { dissentingNodes } from '../judge/models/replicas.ts';
-import type { Test } from '../plan/plan.ts';
-import type { Mark, MarkOf } from '../history/marks.ts';
-import { agreesWithin, maxWait } from '../plan/recovery.ts';
-import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
+} from '../../../core/time.ts';
+import type { World } from '../../../environments/environment.ts';
+import type { Faults } from '../../../environments/faults.ts';
+import { formatElapsed } from '../../../core/time-format.ts';
+import { joinNames, pluralize } from '../../../core/format.ts';
+import { others } from '../../../nemesis/grudge.ts';
+import { dissentingNodes } from '../../judge/models/replicas.ts';
+import type { Test } from '../../plan/plan.ts';
+import type { Mark, MarkOf } from '../../history/marks.ts';
+import { agreesWithin, maxWait } from '../../plan/recovery.ts';
+import { capabilitiesOf } from '../../../protocol/system-capabilities.ts';
 
 export interface ConvergenceCheckOptions extends Pick<PollOptions, 'kept'> {
   readonly test: Test;

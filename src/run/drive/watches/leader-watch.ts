@@ -2,17 +2,17 @@
  * Inspects all nodes periodically to detect readiness, leader changes and periods with a stable majority, and to
  * collect the nodes' counters.
  */
-import type { NodeId } from '../../core/ids.ts';
-import { isLeading, splitByGroup, type Inspection } from '../../core/inspection.ts';
-import type { Duration, Instant } from '../../core/time.ts';
-import type { Faults } from '../../environments/faults.ts';
-import { largestConnectedGroup } from '../../nemesis/bounds.ts';
-import { joinNames } from '../../core/format.ts';
-import type { FaultRecord } from '../schedule/fault-record.ts';
-import type { Unsettled } from '../../protocol/system.ts';
-import { optionsWithByzantine } from '../plan/byzantine.ts';
-import type { Test } from '../plan/plan.ts';
-import type { Mark } from '../history/marks.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { isLeading, splitByGroup, type Inspection } from '../../../core/inspection.ts';
+import type { Duration, Instant } from '../../../core/time.ts';
+import type { Faults } from '../../../environments/faults.ts';
+import { largestConnectedGroup } from '../../../nemesis/bounds.ts';
+import { joinNames } from '../../../core/format.ts';
+import type { FaultRecord } from '../../schedule/fault-record.ts';
+import type { Unsettled } from '../../../protocol/system.ts';
+import { optionsWithByzantine } from '../../plan/byzantine.ts';
+import type { Test } from '../../plan/plan.ts';
+import type { Mark } from '../../history/marks.ts';
 import type { GroupWatch } from './group-watch.ts';
 
 export interface Leader {
@@ -31,7 +31,7 @@ interface Unready {
   readonly possibleLeaders?: readonly NodeId[];
 }
 
-type Readiness = { readonly ready: true } | ({ readonly ready: false; readonly unsettled?: Unsettled } & Unready);
+export type Readiness = { readonly ready: true } | ({ readonly ready: false; readonly unsettled?: Unsettled } & Unready);
 
 export class LeaderWatch {
   /**

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type HistoryEvent, RecordedHistory, type Value } from 'knossos-ts';
-import { instant, seconds } from '../../core/time.ts';
-import { fakeTest } from '../testing/fake-test.ts';
+import { instant, seconds } from '../../../core/time.ts';
+import { fakeTest } from '../../testing/fake-test.ts';
 import { ViolationWatch } from './violation-watch.ts';
 
 /** Records operations on one key at the given seconds, and returns whether a violation was known after each. */

@@ -3,26 +3,26 @@
  * must be readable. A store claims no recovery time, so both get a deadline far beyond its measured timing. Only the
  * simulation is judged, because a real machine may simply be slow.
  */
-import { type ObservationOf, ofKind } from '../../core/observations.ts';
+import { type ObservationOf, ofKind } from '../../../core/observations.ts';
 import { type Operation, effectsOf, operationsIn } from 'knossos-ts';
-import { groupBy } from '../../core/group-by.ts';
-import { pluralize } from '../../core/format.ts';
-import { formatElapsed } from '../../core/time-format.ts';
-import { type Cancel, type Instant, nanoseconds, seconds } from '../../core/time.ts';
-import type { Cluster, World } from '../../environments/environment.ts';
-import type { Fault } from '../../environments/faults.ts';
-import { readAt } from '../../generators/final-reads.ts';
-import type { Call } from '../../protocol/client.ts';
-import { noKey } from '../../core/ids.ts';
-import { exceedsSurvival, failsOnDown, whyMayStayDown } from '../judge/excuses/refused-starts.ts';
-import { findKeptKeys } from '../judge/models/replicas.ts';
-import type { Test } from '../plan/plan.ts';
-import type { Journal } from '../history/journal.ts';
-import type { FaultInjector } from './fault-injector.ts';
+import { groupBy } from '../../../core/group-by.ts';
+import { pluralize } from '../../../core/format.ts';
+import { formatElapsed } from '../../../core/time-format.ts';
+import { type Cancel, type Instant, nanoseconds, seconds } from '../../../core/time.ts';
+import type { Cluster, World } from '../../../environments/environment.ts';
+import type { Fault } from '../../../environments/faults.ts';
+import { readAt } from '../../../generators/final-reads.ts';
+import type { Call } from '../../../protocol/client.ts';
+import { noKey } from '../../../core/ids.ts';
+import { exceedsSurvival, failsOnDown, whyMayStayDown } from '../../judge/excuses/refused-starts.ts';
+import { findKeptKeys } from '../../judge/models/replicas.ts';
+import type { Test } from '../../plan/plan.ts';
+import type { Journal } from '../../history/journal.ts';
+import type { FaultInjector } from '../fault-injector.ts';
 import { type LivenessOptions, pastFaults } from './liveness.ts';
-import type { Operations } from './operations.ts';
-import { isUnobstructed } from '../plan/recovery.ts';
-import { hasLastingEffect } from './supervised-liveness.ts';
+import type { Operations } from '../operations.ts';
+import { isUnobstructed } from '../../plan/recovery.ts';
+import { hasLastingEffect } from '../supervised-liveness.ts';
 
 export interface DurabilityOptions {
   readonly test: Test;

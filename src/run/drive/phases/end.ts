@@ -1,0 +1,38 @@
+/** Closes the history of a run. */
+import { type Observation, ofKind } from '../../../core/observations.ts';
+import { scriptIn } from '../../plan/plan.ts';
+import { checkFailovers } from '../../script/recorded-failure.ts';
+import type { DriveOptions, RunState } from '../run-state.ts';
+
+/** Writes the last findings and the end mark. Call it after the cluster has stopped, when all node exits are known. */
+export function recordEnd(
+  run: RunState,
+  restarts: readonly Observation[],
+  { signal, remarks = [] }: DriveOptions,
+): void {
+  const { test, cluster, events, watches, journal, recorder, mark } = run;
+  // An interrupted simulation may stop before its next tick, so check for an interruption here too.
+  if (run.phase !== 'end') run.interrupted ||= events.reportInterruption(signal);
+  events.report();
+  const trace = cluster.virtualTime?.trace() ?? null;
+  const final = cluster.finalObservations();
+  const warnings = [...watches.terms.warnings, ...ofKind(final, 'node-warning').map(({ warning }) => warning)];
+  events.record([
+    ...restarts,
+    ...warnings
+      .toSorted((one, other) => one.at - other.at)
+      .map((warning) => ({ kind: 'node-warning', warning }) as const),
+    ...remarks.map((text) => ({ kind: 'store-remark', text }) as const),
+    ...final.filter(({ kind }) => kind !== 'node-warning'),
+  ]);
+  for (const member of watches.members.values()) mark(member);
+  if (watches.timing !== undefined) mark(watches.timing.toMark());
+  const counters = cluster.simulation?.counters() ?? watches.leaders.counters;
+  if (counters !== null) mark({ mark: 'counters', counters });
+  const roles = cluster.simulation?.roleChanges() ?? [];
+  if (recorder !== undefined) recorder.roles = roles;
+  const failover = checkFailovers(scriptIn(test.plan), roles);
+  mark({ mark: 'phase', phase: 'end', interrupted: run.interrupted, trace, ...failover, ...events.summarize() });
+  journal.flush();
+  if (journal.failure !== null) run.observe({ kind: 'unsaved-history', error: journal.failure });
+}

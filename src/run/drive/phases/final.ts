@@ -1,0 +1,51 @@
+/** The final phase makes the workload's final reads, and then checks that a store's acknowledged data is readable. */
+import { type Duration, instant, plus } from '../../../core/time.ts';
+import { scriptIn } from '../../plan/plan.ts';
+import { FinalReads } from '../checks/final-reads.ts';
+import { finalLimit } from '../time-limits.ts';
+import { servingRequirement } from '../../plan/recovery.ts';
+import { RunPhase } from './phase.ts';
+import type { QuiescePhase } from './quiesce.ts';
+
+type RecoveryResult = Pick<QuiescePhase, 'hasRecovered' | 'downFor' | 'durability'>;
+
+export class FinalPhase extends RunPhase {
+  /** Null before this phase, and again once the check of durability has taken over. */
+  reads: FinalReads | null = null;
+
+  start(recovery: RecoveryResult): void {
+    const { test, cluster, world, operations, injector, player, hasStalled, recoveryLimit } = this.run;
+    // Skip the final reads if a scripted run has stalled. They would take long and add nothing to a shrunk run.
+    if (hasStalled && player !== null && test.plan.stopsEarly === true) return this.go.end();
+    if (scriptIn(test.plan)?.ending.kind === 'stop') return this.go.end();
+    const requirement = servingRequirement(test, cluster, injector);
+    const done = (): void => this.#checkDurability(recovery);
+    this.reads = new FinalReads({ test, cluster, world, operations, requirement, corrupted: injector.corrupted, done });
+    const timeLeft = recovery.hasRecovered ? recoveryLimit - recovery.downFor : 0;
+    this.run.enter('final', Math.max(this.reads.limit, timeLeft) as Duration);
+    this.reads.start();
+  }
+
+  advance(): void {
+    const [{ run, reads }, { isLate }] = [this, this.run];
+    if (!run.interrupted && !isLate) return;
+    if (reads === null) return this.go.end();
+    const violation = isLate ? reads.describeViolation() : null;
+    if (violation !== null) {
+      run.addStall(violation);
+      return this.go.end();
+    }
+    // If only retries were left at the timeout, add no note: the coverage check reports the reads that never succeeded.
+    if (isLate && !reads.isRetrying) run.observe({ kind: 'late-final-reads', ...run.measuredLimit });
+    run.deadline = plus(run.world.now(), finalLimit);
+    reads.stop();
+  }
+
+  #checkDurability({ durability, hasRecovered }: RecoveryResult): void {
+    if (durability === null || this.run.interrupted) return this.go.next();
+    [this.reads, this.run.deadline] = [null, instant(Infinity)];
+    durability.checkReads(this.run.enteredAt, hasRecovered, (hasFailed) =>
+      hasFailed ? this.go.end() : this.go.next(),
+    );
+  }
+}

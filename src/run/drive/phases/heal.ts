@@ -1,0 +1,46 @@
+/** The heal phase stops the clients and ends all faults, and waits until both are done. */
+import { traitsOf } from '../../../core/environment-traits.ts';
+import { ofKind } from '../../../core/observations.ts';
+import { nanoseconds } from '../../../core/time.ts';
+import { maxPodRestart } from '../../../protocol/store-timing.ts';
+import { scriptIn } from '../../plan/plan.ts';
+import { Liveness } from '../checks/liveness.ts';
+import { healLimit } from '../time-limits.ts';
+import { RunPhase } from './phase.ts';
+
+export class HealPhase extends RunPhase {
+  #pending = 2;
+
+  /** `round` is the last round of the liveness phase. `violated` is set if a violation ended the main phase early. */
+  start(round: Liveness | null, violated?: true): void {
+    const {
+      test: { plan },
+      player,
+      operations,
+      injector,
+    } = this.run;
+    const limit = traitsOf(plan.environment).restartsKilledNodes
+      ? maxPodRestart
+      : nanoseconds(Math.max(healLimit, 1.5 * plan.operationTimeout));
+    this.run.enter('heal', limit, violated === undefined ? {} : { violated });
+    const stop = (): void => (player ?? operations).stop();
+    if (round !== null) return round.heal(() => (stop(), this.settle()));
+    stop();
+    injector.stop(() => this.settle());
+  }
+
+  advance(): void {
+    if (this.run.isLate) this.go.end({ kind: 'late-healing' });
+  }
+
+  /** Called twice: when the operations of the main phase have completed, and when its faults have ended. */
+  settle(): void {
+    const { test, cluster, phase, hasStalled } = this.run;
+    if (--this.#pending > 0 || phase !== 'heal') return;
+    // End the run after a stall of a program or a store, because a second wait for it would cost much CPU time.
+    const isOver = scriptIn(test.plan)?.ending.kind === 'stop' || (hasStalled && test.plan.recoveryTime !== undefined);
+    const unstarted = ofKind(cluster.store?.recoveringNodes() ?? [], 'unstarted');
+    if (isOver && !unstarted.some(({ exits }) => exits > 0)) this.go.end();
+    else this.go.next();
+  }
+}

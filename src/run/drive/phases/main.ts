@@ -1,0 +1,61 @@
+/** In the main phase, the clients run the workload while the nemeses inject and heal faults. */
+import { type Cancel, type Duration, type Instant, plus } from '../../../core/time.ts';
+import { mainPhaseLength } from '../../plan/scheduled-faults.ts';
+import { checkGroupTargets } from '../../schedule/named-targets.ts';
+import { MainExtension } from './main-extension.ts';
+import { RunPhase } from './phase.ts';
+
+interface MainTransitions {
+  /** Skips the liveness phase, after an interruption or an early violation. */
+  readonly heal: (violated?: true) => void;
+  /** Advances the run at once, instead of on the next tick. */
+  readonly advance: () => void;
+  /** Called when the clients have stopped, and their last operation has completed. */
+  readonly drained: () => void;
+}
+
+export class MainPhase extends RunPhase<MainTransitions> {
+  readonly #extension = new MainExtension(this.run.test, this.run.injector);
+  #cancelLimit: Cancel = () => {};
+
+  start(): void {
+    const { test, world, watches, operations, injector, journal, player, director } = this.run;
+    // Validate the groups that faults target only if the cluster is ready. Until then, it may not have reported all of
+    // its groups.
+    if (watches.leaders.ready().ready)
+      checkGroupTargets(
+        test.selections.flatMap(({ variants }) => variants),
+        watches.groups.names,
+      );
+    const length = mainPhaseLength(test.plan, world.now());
+    this.run.enter('main', length);
+    operations.start(this.go.drained);
+    injector.start();
+    if (player === null) this.endAfter(length);
+    const [poll, isOver] = [() => operations.poll(), () => this.run.phase !== 'main'];
+    director?.direct({ test, world, injector, journal, poll, isOver, endMain: this.go.next });
+  }
+
+  advance(): void {
+    const [{ run }, { world, watches }, { timeLimit }] = [this, this.run, this.run.test.plan];
+    // A store that has turned out to be slow gets a longer phase. The length is 0 if the phase must end at once.
+    const length = watches.timing?.mainLength(world.now()) ?? timeLimit;
+    if (length === 0 || length > timeLimit) run.deadline = plus(run.enteredAt, length);
+    if (run.interrupted) return this.go.heal();
+    if (watches.violations.isViolated(world.now())) return this.go.heal(true);
+    if (!run.isLate || run.player !== null) return;
+    if (!this.#extension.continues(world.now(), run.journal.events, watches.timing)) this.go.next();
+  }
+
+  endAfter(time: Duration): void {
+    const { run } = this;
+    this.#cancelLimit();
+    run.deadline = Math.min(run.deadline, plus(run.world.now(), time)) as Instant;
+    this.#cancelLimit = run.world.after(time, this.go.advance);
+  }
+
+  /** Cancels the timer of the time limit, because a pending timer would keep a real process alive. */
+  close(): void {
+    this.#cancelLimit();
+  }
+}

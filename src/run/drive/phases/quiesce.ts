@@ -1,0 +1,104 @@
+/** The quiesce phase waits until the healed cluster has recovered: its nodes have started, and it is ready again. */
+import { type Observation, type ObservationOf, ofKind } from '../../../core/observations.ts';
+import { formatElapsed } from '../../../core/time-format.ts';
+import { type Duration, instant, plus } from '../../../core/time.ts';
+import { DurabilityCheck } from '../checks/durability.ts';
+import { readyLimit } from '../time-limits.ts';
+import { recoversWithin, settlesWithin } from '../../plan/recovery.ts';
+import type { Readiness } from '../watches/leader-watch.ts';
+import { RunPhase } from './phase.ts';
+import { observeUnready } from './setup.ts';
+
+export class QuiescePhase extends RunPhase {
+  /** Whether the system claims a recovery time that applies to this run, so that missing it is a finding. */
+  mustRecover = false;
+  hasRecovered = false;
+  /** The recovery time that a real store has already used. It is subtracted from the deadline of the final reads. */
+  downFor = 0;
+  /** Set when this phase starts, if the system is a store. */
+  durability: DurabilityCheck | null = null;
+  /** The claimed time within which `System.atRest` must hold. Null if no such claim applies. */
+  #settlesWithin: Duration | null = null;
+  /** The recovery limit from which the deadline was last computed. */
+  #limit = Infinity;
+  /** Whether the store's `afterRestart` function missed the deadline. */
+  #hasLateRestart = false;
+
+  start(): void {
+    const { run } = this;
+    const { test, cluster, world, operations, injector, journal, watches } = run;
+    const within = recoversWithin(test, cluster);
+    this.mustRecover = within !== null && injector.isHealed;
+    this.#settlesWithin = injector.isHealed ? settlesWithin(test, cluster) : null;
+    // A store's recovery may have started long before the main phase ended.
+    const spent = Math.min(watches.timing?.recoveringFor(world.now()) ?? 0, run.recoveryLimit - readyLimit);
+    if (!cluster.virtualTime && watches.timing?.recoveryLeft(world.now()) !== Infinity) this.downFor = spent;
+    this.#limit = run.recoveryLimit;
+    run.enter('quiesce', Math.max(within ?? run.recoveryLimit - spent, this.#settlesWithin ?? 0) as Duration);
+    run.enteredAt = instant(run.enteredAt - spent);
+    watches.leaders.reset();
+    if (test.system.kind !== 'store') return;
+    const times = { recovery: run.recoveryLimit, startWithin: test.system.startWithin ?? 0 };
+    const report = run.addFinding.bind(run);
+    this.durability = new DurabilityCheck({ test, cluster, world, operations, injector, journal, ...times, report });
+  }
+
+  advance(): void {
+    this.#shortenAfterExit();
+    const { test, watches, injector, interrupted, isLate } = this.run;
+    if (interrupted) return this.go.end();
+    if (this.#awaitsStart(isLate) || this.#awaitsRestart(isLate)) return;
+    const state = watches.leaders.atRest(test, injector.corrupted);
+    this.hasRecovered = state.ready;
+    if (!state.ready && !isLate) return;
+    if (!state.ready) this.#reportUnready(state);
+    this.go.next();
+  }
+
+  /** Lists the calls of `afterRestart` that the run gave up on: they missed the deadline, or their node is corrupted. */
+  listAbandonedRestarts(): readonly Observation[] {
+    return this.#pendingRestarts().filter(({ node }) => this.#hasLateRestart || this.run.injector.corrupted.has(node));
+  }
+
+  /** Shortens the wait once a node has exited by itself, because more time would not bring it back. */
+  #shortenAfterExit(): void {
+    const { watches, recoveryLimit, enteredAt, deadline, world } = this.run;
+    if (watches.timing?.hasLostNode !== true || recoveryLimit >= this.#limit) return;
+    this.#limit = recoveryLimit;
+    this.run.deadline = instant(Math.min(deadline, Math.max(enteredAt + recoveryLimit, world.now() + readyLimit)));
+  }
+
+  #pendingRestarts(): readonly ObservationOf<'pending-restart'>[] {
+    return ofKind(this.run.cluster.store?.recoveringNodes() ?? [], 'pending-restart');
+  }
+
+  #awaitsStart(isLate: boolean): boolean {
+    const state = this.durability?.checkStarts(isLate) ?? 'proceed';
+    if (state === 'failed') this.go.end();
+    // The cluster still gets its time to recover once the node has started.
+    if (state === 'wait' && isLate) this.run.deadline = plus(this.run.world.now(), this.run.recoveryLimit);
+    return state !== 'proceed';
+  }
+
+  #awaitsRestart(isLate: boolean): boolean {
+    const isPending = this.#pendingRestarts().some(({ node }) => !this.run.injector.corrupted.has(node));
+    this.#hasLateRestart = isPending && isLate;
+    return isPending && !isLate;
+  }
+
+  #reportUnready(state: Readiness & { ready: false }): void {
+    const [{ run }, { unsettled, possibleLeaders, why }] = [this, state];
+    if (possibleLeaders !== undefined) {
+      // The store may be healthy, so it is not blamed.
+      const hint = ` The leader may be ${possibleLeaders.join(' or ')}, which gets only faults and is not polled. Give operations to every node that can lead.`;
+      return run.observe({ kind: 'not-ready', phase: 'quiesce', why, hint });
+    }
+    if (unsettled?.ring !== undefined)
+      run.mark({ mark: 'broken-ring', summary: unsettled.summary, nodes: unsettled.ring });
+    if (unsettled !== undefined && this.#settlesWithin !== null) {
+      const text = `The cluster did not stabilize within ${formatElapsed(this.#settlesWithin)} in the final phase: ${why}.`;
+      run.addFinding('unsettled', '', text);
+    } else if (this.mustRecover) run.addStall(`The cluster did not recover in time: ${why}.`, state.nodes);
+    else observeUnready(run, 'quiesce', state);
+  }
+}

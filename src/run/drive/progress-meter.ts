@@ -1,0 +1,40 @@
+/** Measures the progress of a running test, including how long an ongoing outage has lasted. */
+import { type Instant, inSeconds, instant, seconds, since } from '../../core/time.ts';
+import { renamePrimary } from '../../nemesis/target-label.ts';
+import type { EndedOperation } from './operations.ts';
+import type { RunState } from './run-state.ts';
+import { readyLimit } from './time-limits.ts';
+import type { Progress } from './progress.ts';
+
+export class ProgressMeter {
+  /** When the last successful operation completed. Before any success, it is the time of the first completion. */
+  #lastOk = Infinity;
+  #lastCompletion = 0;
+
+  ended(now: Instant, { outcome }: EndedOperation): void {
+    this.#lastCompletion = now;
+    if (outcome.type === 'ok' || this.#lastOk === Infinity) this.#lastOk = now;
+  }
+
+  measure(run: RunState): Progress {
+    const { phase, world } = run;
+    const active = run.injector.active.map(
+      ({ nemesis, targets }) => `${nemesis} ${renamePrimary(targets, run.test.system.vocabulary)}`,
+    );
+    const end = run.director === undefined ? run.deadline : instant(Infinity);
+    const left = phase === 'main' ? Math.max(0, inSeconds(since(world.now(), end))) : 0;
+    // The final phase retries only the reads that have failed. After one success, those failures do not show an outage.
+    const isRetrying = phase === 'final' && this.#lastOk > run.enteredAt;
+    const isDown = !isRetrying && this.#lastCompletion - this.#lastOk >= seconds(3);
+    const outage = isDown ? this.#describeOutage(run, world.now()) : undefined;
+    return { phase, counts: run.operations.counts, active, left, outage };
+  }
+
+  #describeOutage({ cluster, watches, phase, deadline }: RunState, now: Instant): Progress['outage'] {
+    const exited = new Set(cluster.findings().flatMap(({ kind, node }) => (kind === 'exit' ? node : [])));
+    const exits = exited.size === 0 ? '' : `; ${[...exited].join(', ')} exited`;
+    const text = `nothing has succeeded for ${Math.floor((now - this.#lastOk) / seconds(1))} s${exits}`;
+    const afterMain = readyLimit + Math.max(0, watches.timing?.recoveryLeft(now) ?? Infinity);
+    return { text, maxWait: (phase === 'main' ? afterMain : Math.max(0, deadline - now)) / seconds(1) };
+  }
+}

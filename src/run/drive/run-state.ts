@@ -1,0 +1,170 @@
+/** The state that all phases of a run share: the clients, the fault injector, the watches and the current deadline. */
+import type { Observation } from '../../core/observations.ts';
+import type { Choices } from '../../core/choices.ts';
+import { assertSimulation } from '../../core/errors.ts';
+import { type Duration, type Instant, plus } from '../../core/time.ts';
+import type { Cluster, World } from '../../environments/environment.ts';
+import type { Faults } from '../../environments/faults.ts';
+import { type Phase, phases } from '../history/phase.ts';
+import { type Test, scriptIn } from '../plan/plan.ts';
+import type { Journal } from '../history/journal.ts';
+import { type Mark, markEvent } from '../history/marks.ts';
+import type { ScriptRecorder } from '../script/recorder.ts';
+import type { Position } from '../plan/script.ts';
+import type { Director } from './director.ts';
+import { EventRecorder } from './event-recorder.ts';
+import { FaultInjector, createSchedule } from './fault-injector.ts';
+import { type Guard, guardedFaults, guardedWorld } from './guard.ts';
+import { type EndedOperation, type Operations, createOperations } from './operations.ts';
+import { readyLimit } from './time-limits.ts';
+import type { Progress } from './progress.ts';
+import { type PlayerTargets, ScriptPlayer } from './script-player.ts';
+import { Watches } from './watches/watches.ts';
+
+export interface DriveOptions {
+  readonly test: Test;
+  readonly cluster: Cluster;
+  readonly journal: Journal;
+  /** The source of the simulation's random choices. Must be the same object that the cluster was deployed with. */
+  readonly choices?: Choices | undefined;
+  readonly recorder?: ScriptRecorder | undefined;
+  readonly director?: Director | undefined;
+  /** Remarks that the store's client has made. The driver records them in the history. */
+  readonly remarks?: readonly string[] | undefined;
+  /** Aborting heals the faults and ends the run early. */
+  readonly signal: AbortSignal;
+  /** Called about every 100 ms of cluster time. */
+  readonly onProgress?: ((progress: Progress) => void) | undefined;
+}
+
+/** The callbacks through which a script, the schedule of faults and the clients reach the driver. */
+interface RunHooks extends Pick<PlayerTargets, 'startMain' | 'endMain'> {
+  readonly scheduleFinished: () => void;
+  readonly operationEnded: (operation: EndedOperation) => void;
+}
+
+export class RunState {
+  readonly test: Test;
+  readonly cluster: Cluster;
+  readonly world: World;
+  readonly faults: Faults;
+  readonly journal: Journal;
+  readonly recorder: ScriptRecorder | undefined;
+  readonly director: Director | undefined;
+  readonly events: EventRecorder;
+  readonly watches: Watches;
+  /** Null unless the run follows a script. */
+  readonly player: ScriptPlayer | null;
+  readonly operations: Operations;
+  readonly injector: FaultInjector;
+  phase: Phase = 'setup';
+  enteredAt: Instant;
+  deadline: Instant;
+  interrupted = false;
+  hasStalled = false;
+
+  constructor({ test, cluster, journal, choices, recorder, director }: DriveOptions, safe: Guard, hooks: RunHooks) {
+    const [faults, world, { mark }] = [guardedFaults(cluster, safe), guardedWorld(cluster, safe), this];
+    this.test = test;
+    this.cluster = cluster;
+    this.world = world;
+    this.faults = faults;
+    this.journal = journal;
+    this.recorder = recorder;
+    this.director = director;
+    this.events = new EventRecorder(cluster, mark);
+    this.watches = new Watches(this);
+    this.enteredAt = world.now();
+    this.deadline = plus(world.now(), this.recoveryLimit);
+    this.player = this.#createPlayer(safe, hooks);
+    this.operations = this.#createOperations(choices, hooks);
+    const [schedule, clients] = [createSchedule(test, cluster.nodes, this.watches.timing), this.operations];
+    this.injector = new FaultInjector({ schedule, world, faults, clients, finished: hooks.scheduleFinished, mark });
+  }
+
+  get isLate(): boolean {
+    return this.world.now() >= this.deadline;
+  }
+
+  /** How long the cluster may take to become ready, unless the system claims a recovery time. */
+  get recoveryLimit(): Duration {
+    return this.watches.timing?.deadlines.recovery ?? readyLimit;
+  }
+
+  /** The time limit of the current phase, as a field of an observation. Only a store has a measured limit. */
+  get measuredLimit(): { readonly limit?: number } {
+    return this.watches.timing === undefined ? {} : { limit: this.deadline - this.enteredAt };
+  }
+
+  /** Appends a mark to the history and returns its time. */
+  readonly mark = (mark: Mark): Instant => {
+    const now = this.world.now();
+    this.hasStalled ||= mark.mark === 'finding' && mark.kind === 'liveness';
+    this.watches.marked(now, mark);
+    this.recorder?.mark(this.#position(), mark);
+    this.journal.append(markEvent(now, mark));
+    return now;
+  };
+
+  enter(phase: Exclude<Phase, 'setup' | 'end'>, limit: Duration, more: { readonly violated?: true } = {}): void {
+    assertSimulation(
+      phases.indexOf(phase) > phases.indexOf(this.phase),
+      () => `the phase ${phase} follows ${this.phase}`,
+    );
+    // Stop dropping repair messages after the main phase, because the system cannot recover without them.
+    if (this.phase === 'main' && this.test.plan.network.repairLoss !== undefined)
+      this.cluster.simulation?.stabilizeNetwork();
+    this.phase = phase;
+    this.enteredAt = this.world.now();
+    this.deadline = plus(this.world.now(), limit);
+    this.mark({ mark: 'phase', phase, ...more });
+  }
+
+  observe(observation: Observation): void {
+    this.events.record([observation]);
+  }
+
+  addFinding(kind: string, node: string, text: string): void {
+    this.mark({ mark: 'finding', kind, node, at: this.world.now(), text });
+  }
+
+  addStall(text: string, nodes: readonly string[] = []): void {
+    this.mark({ mark: 'finding', kind: 'liveness', node: '', at: this.world.now(), text, nodes });
+  }
+
+  #createPlayer(safe: Guard, { startMain, endMain }: RunHooks): ScriptPlayer | null {
+    const script = scriptIn(this.test.plan);
+    if (script === undefined) return null;
+    const targets: PlayerTargets = {
+      poll: safe(() => this.operations.poll()),
+      order: safe((order) => this.injector.order(order)),
+      startMain: safe(startMain),
+      endMain: safe(endMain),
+    };
+    return new ScriptPlayer(script, this.cluster.virtualTime?.sequencer, targets, this.recorder?.adapter);
+  }
+
+  #createOperations(choices: Choices | undefined, { operationEnded }: RunHooks): Operations {
+    const [{ world }, { timing, violations }] = [this, this.watches];
+    const hooks: Parameters<typeof createOperations>[2] = {
+      world,
+      choices,
+      append: (entry) => violations.note(this.journal.append(entry), world.now()),
+      called: (process, call) => this.recorder?.call(this.#position(), process, call),
+      finding: (text) => this.addFinding('client', '', text),
+      observe: (observation) => this.observe(observation),
+      timeouts: timing?.timeouts.bind(timing),
+      ended: (operation) => {
+        timing?.ended(world.now(), operation);
+        this.injector.ended(operation);
+        operationEnded(operation);
+      },
+    };
+    return createOperations(this.test, this.cluster.nodes, hooks, this.player ?? this.director);
+  }
+
+  #position(): Position {
+    const order = this.cluster.virtualTime?.sequencer.order ?? 0;
+    return { at: this.world.now(), ...(order === 0 ? {} : { order }) };
+  }
+}
