@@ -18,6 +18,8 @@ export default {
   }),
   version: async (_client, { url }) => (await post(`${url}/v3/maintenance/status`)).version,
   async status(_client, { url }) {
+    // etcd reports the term of its last applied entry. A linearizable read waits for an entry of the current term.
+    await post(`${url}/v3/kv/range`, { key: encode('status') });
     const { header, leader, raftTerm } = await post(`${url}/v3/maintenance/status`);
     return { leader: leader === header.member_id, term: Number(raftTerm) };
   },
