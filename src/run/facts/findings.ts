@@ -18,7 +18,7 @@ export interface CrashIdentity {
   readonly message: string;
 }
 
-/** Whether the finding says that a store did not come back after its faults (drive/durability.ts). */
+/** Whether the finding says that a store did not come back after its faults (drive/checks/durability.ts). */
 export const isDurabilityKind = (kind: string): kind is 'no-restart' | 'unreadable' =>
   kind === 'no-restart' || kind === 'unreadable';
 

@@ -98,7 +98,7 @@ export interface RunPlan {
   readonly network: PlannedNetwork;
   /** The limits of each node, in bytes and CPUs. Null means unlimited. Containers only. */
   readonly nodeLimits: { readonly memory: number | null; readonly cpus: number | null };
-  /** Whether a liveness phase follows the main phase (see drive/liveness.ts). */
+  /** Whether a liveness phase follows the main phase (see drive/checks/liveness.ts). */
   readonly liveness: boolean;
   /**
    * `--recovery-time`: the time within which a node program or a store must serve again. If set, the run has a liveness

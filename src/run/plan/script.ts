@@ -89,7 +89,7 @@ export interface LivenessPlan {
   readonly required: readonly { readonly node: NodeId | null; readonly f: string }[];
   /** The faults that disable the other nodes. */
   readonly faults: readonly { readonly fault: Fault; readonly nodes: readonly NodeId[] }[];
-  /** Set if each leader of a store is then cut off in turn (see drive/tour.ts). */
+  /** Set if each leader of a store is then cut off in turn (see drive/checks/tour.ts). */
   readonly tour?: true | undefined;
 }
 
