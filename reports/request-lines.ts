@@ -4,7 +4,7 @@ import { pluralize } from '../src/core/format.ts';
 import { type MessageEffect, type SeenSite, nameMessage } from '../src/core/messages.ts';
 import { formatExactTime } from '../src/core/time-format.ts';
 import type { CallStep, MessageStep, RequestStep, RequestTrace } from '../src/report/request-trace.ts';
-import { hideCredentials } from './bug-report/hide-credentials.ts';
+import { hideCredentials } from './hide-credentials.ts';
 import { clip } from './wording.ts';
 
 export const requestCaveat =

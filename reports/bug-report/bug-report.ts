@@ -24,7 +24,7 @@ import type {
   NodeStart,
   TimedCall,
 } from '../../src/report/bug-facts.ts';
-import { hideCredentials } from './hide-credentials.ts';
+import { hideCredentials } from '../hide-credentials.ts';
 import { describeStrace } from './strace-recipe.ts';
 
 /** The name of the report in the folder of its run. */

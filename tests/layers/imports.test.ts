@@ -24,7 +24,7 @@ describe('the sources', () => {
   it('include every TypeScript file outside compat/ and examples/', () => {
     const seen = new Set(program.sources.map(({ path }) => path));
     const uncompiled = listFiles()
-      .filter((path) => path.endsWith('.ts') && !/(^|\/)(store|coverage)\/|^(compat|examples)\//.test(path))
+      .filter((path) => path.endsWith('.ts') && !/(^|\/)store\/|^(compat|coverage|examples)\//.test(path))
       .filter((path) => !seen.has(path));
     expect(uncompiled).toEqual([]);
   });

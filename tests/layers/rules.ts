@@ -273,7 +273,7 @@ function checkFileReference(layer: Layer, { from, kind }: Reference, target: str
   return kind === 'type' ? null : `${layer.path} may import only types of ${targetLayer.path}: ${target}`;
 }
 
-const resolveTarget = (from: string, specifier: string): string =>
+export const resolveTarget = (from: string, specifier: string): string =>
   posix.join(posix.dirname(from), specifier).replace(/\.js$/, '.ts');
 
 function isWithin(path: string, file: string): boolean {

@@ -4,7 +4,7 @@
  */
 import { flags, outcomes } from '../../operations/columns.ts';
 import type { PageWindow } from './dom.ts';
-import type { Outcome } from './operations/filter.ts';
+import type { Outcome } from './operation-filter.ts';
 import { type ViewState, debounce } from './view-state.ts';
 
 /** Applies the URL to the state, and then updates the URL whenever the state changes. */

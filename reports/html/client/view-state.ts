@@ -4,7 +4,7 @@
 import type { RunOperations } from '../../operations/run-operations.ts';
 import type { TimeSpan } from '../../plots/plotted-run.ts';
 import type { PageWindow } from './dom.ts';
-import { type Filter, applyFilter, noFilter } from './operations/filter.ts';
+import { type Filter, applyFilter, noFilter } from './operation-filter.ts';
 import { clampRange } from './time-range.ts';
 
 export type Change = 'range' | 'filter' | 'selection';

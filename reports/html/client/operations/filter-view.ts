@@ -1,6 +1,6 @@
 import type { OperationColumns } from '../../../operations/columns.ts';
 import type { PageDocument, PageElement } from '../dom.ts';
-import { type Filter, type Outcome, noFilter } from './filter.ts';
+import { type Filter, type Outcome, noFilter } from '../operation-filter.ts';
 
 /**
  * The maximum number of entries in a menu, because longer menus slow browsers down. Omitted entries can still be found

@@ -8,7 +8,7 @@ import { type Change, type ViewState, debounce } from '../view-state.ts';
 import { Clients, maxClients } from './clients.ts';
 import { describeOperation } from './details.ts';
 import { FilterView } from './filter-view.ts';
-import { inRange, relaxFilter } from './filter.ts';
+import { inRange, relaxFilter } from '../operation-filter.ts';
 import { ListView } from './list-view.ts';
 import { RowView } from './row-view.ts';
 import { type ClusterEvent, clusterEvents, type Row, Rows } from './rows.ts';

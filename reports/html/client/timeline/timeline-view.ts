@@ -8,7 +8,7 @@ import type { TimeSpan } from '../../../plots/plotted-run.ts';
 import { sans } from '../../fonts.ts';
 import type { PageElement, PageEvent, PageWindow } from '../dom.ts';
 import { describeOperation } from '../operations/details.ts';
-import { noFilter } from '../operations/filter.ts';
+import { noFilter } from '../operation-filter.ts';
 import { Gestures, type Plots, markRange } from '../plots/gestures.ts';
 import { describeTime } from '../plots/status-line.ts';
 import { zoom } from '../time-range.ts';

@@ -2,7 +2,7 @@
  * Removes credentials from a text that is meant to be published. It removes the secrets that harness knows, and guesses
  * others from their names and formats.
  */
-import { isSecretName, redact } from '../../src/core/secrets.ts';
+import { isSecretName, redact } from '../src/core/secrets.ts';
 
 const mask = '[redacted]';
 

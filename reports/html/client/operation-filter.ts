@@ -1,6 +1,6 @@
 /** Filters the list of operations. */
-import { type OperationColumns, flags, outcomes } from '../../../operations/columns.ts';
-import type { TimeSpan } from '../../../plots/plotted-run.ts';
+import { type OperationColumns, flags, outcomes } from '../../operations/columns.ts';
+import type { TimeSpan } from '../../plots/plotted-run.ts';
 
 /** The selected filters. Null or '' matches everything. */
 export interface Filter {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { toColumns } from '../../../operations/columns.ts';
-import { writtenHistory } from '../../../testing/written-history.ts';
-import { type Filter, noFilter, applyFilter, relaxFilter } from './filter.ts';
+import { toColumns } from '../../operations/columns.ts';
+import { writtenHistory } from '../../testing/written-history.ts';
+import { type Filter, noFilter, applyFilter, relaxFilter } from './operation-filter.ts';
 
 const { operations } = writtenHistory([
   { process: 1, f: 'write', key: 'x', input: 'Blue', from: 0, to: 1, node: 'n1' },
