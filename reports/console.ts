@@ -174,15 +174,13 @@ export const requestRows = ({ requestTrace }: RunReport): readonly Row[] =>
  * failure, so this advice would only distract from the cause. Also removes the reason that has a row of its own.
  */
 function withoutAdviceToTestMore(run: RunReport): RunReport {
-  const isLeftOut = (index: number): boolean => {
+  const isKept = (_: unknown, index: number): boolean => {
     const reason = run.reasonData?.[index];
-    if (reason?.kind === 'declarable') return true;
-    return reason !== undefined && 'advice' in reason && reason.advice.some(({ flag }) => flag !== undefined);
+    if (reason?.kind === 'declarable') return false;
+    return reason === undefined || !('advice' in reason) || reason.advice.every(({ flag }) => flag === undefined);
   };
-  return {
-    ...run,
-    outcome: { ...run.outcome, reasons: run.outcome.reasons.filter((_, index) => !isLeftOut(index)) },
-  };
+  const outcome = { ...run.outcome, reasons: run.outcome.reasons.filter(isKept) };
+  return { ...run, outcome, reasonData: (run.reasonData ?? []).filter(isKept) };
 }
 
 /** Describes the node with the clearest evidence, if one of its threads is blocked. */
@@ -345,11 +343,8 @@ const marks = {
 const reasonLines = (run: RunReport, limit: number): readonly string[] =>
   listFirst(getReasons(run), limit, (reason) => sanitize(condense(reason)), run);
 
-function foundLines(run: RunReport): readonly string[] {
-  const bug = run.plan.bug ?? '';
-  const isNamed = getReasons(run).some((reason) => reason.includes(bug));
-  return getVerdict(run) === 'found' && !isNamed ? [`The planted bug ${sanitize(bug)} was found.`] : [];
-}
+const foundLines = (run: RunReport): readonly string[] =>
+  getVerdict(run) === 'found' ? [`The planted bug ${sanitize(run.plan.bug ?? '')} was found.`] : [];
 
 function versionLines({ plan: { system }, versions: { store: version } }: RunReport): readonly string[] {
   if (version === undefined) return [];

@@ -18,5 +18,6 @@ test('omits reasons that repeat a finding', () => {
   const { run } = finding();
   const repeated = 'crash on n3: Invariant broken: commit index 811 beyond the last entry 809';
   const outcome = { ...run.outcome, reasons: [repeated, 'Only 3 of 9 operations succeeded.'] };
-  expect(getReasons({ ...run, outcome })).toEqual(['Only 3 of 9 operations succeeded.']);
+  const reasonData = [{ kind: 'finding', finding: 'crash', nodes: ['n3'], count: 1, error: '' }] as const;
+  expect(getReasons({ outcome, reasonData })).toEqual(['Only 3 of 9 operations succeeded.']);
 });

@@ -25,7 +25,9 @@ export function getVerdict({ outcome: { kind }, plan, planCommand }: Judged): Ve
  * Returns the outcome's reasons without those that repeat a finding, because findings are already shown as incidents.
  * The finding that availability was too low has no incident, so its reason is kept.
  */
-export function getReasons({ outcome, findings }: Pick<RunReport, 'outcome' | 'findings'>): readonly string[] {
-  const explained = findings.flatMap(({ kind, text }) => (kind === 'availability' ? [] : text.split('\n', 1)));
-  return outcome.reasons.filter((reason) => !explained.some((text) => reason.includes(text)));
+export function getReasons({ outcome, reasonData = [] }: Pick<RunReport, 'outcome' | 'reasonData'>): readonly string[] {
+  return outcome.reasons.filter((_, index) => {
+    const reason = reasonData[index];
+    return reason?.kind !== 'finding' || reason.finding === 'availability';
+  });
 }

@@ -118,9 +118,7 @@ export function older(): Fixture {
 /** Returns the `violated` run with a planted bug, so the violation is expected. */
 export function planted(): Fixture {
   const { run, history } = violated();
-  const reasons = [...run.outcome.reasons, 'The planted bug stale-read was found.'];
-  const outcome = { ...run.outcome, reasons };
-  return { run: { ...run, outcome, plan: { ...run.plan, bug: 'stale-read' } }, history };
+  return { run: { ...run, plan: { ...run.plan, bug: 'stale-read' } }, history };
 }
 
 /** Returns a run in which the planted bug was not detected. */

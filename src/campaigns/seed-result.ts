@@ -2,7 +2,7 @@
 import type { NodeWarning } from '../core/node-warnings.ts';
 import { computeFigures } from '../report/figures.ts';
 import type { VerdictReason } from '../report/reasons.ts';
-import type { RunOutcome, RunReport } from '../report/run-report.ts';
+import type { CoverageItem, RunOutcome, RunReport } from '../report/run-report.ts';
 import type { Figures } from '../report/run-summary.ts';
 import { mainPhaseStart, marksOf } from '../run/history/marks.ts';
 import type { FinishedRun } from '../run/finish.ts';
@@ -25,7 +25,7 @@ export interface SeedResult {
   readonly proven: { readonly [nemesis: string]: number };
   /** The number of confirmed faults, by variant such as `partition:ring`. */
   readonly provenVariants: { readonly [variant: string]: number };
-  readonly coverage: readonly { readonly name: string; readonly met: boolean }[];
+  readonly coverage: readonly Omit<CoverageItem, 'text'>[];
   /** The claimed models that no checker can decide. The run was still checked for everything else. */
   readonly undecidable: readonly string[];
   /** How often each kind of input reached a node in each role, as in `append > follower`. */
@@ -146,7 +146,7 @@ export function seedResult(
     nemeses,
     proven,
     provenVariants,
-    coverage: coverage.map(({ name, met }) => ({ name, met })),
+    coverage: coverage.map(({ text: _, ...item }) => item),
     undecidable: undecided.map(({ model }) => model),
     inputs: inputs ?? {},
     findings: findings.map(({ kind }) => kind),

@@ -69,7 +69,12 @@ export type VerdictReason =
   /** A finding that does not count against the system. `why` completes the sentence "Not a finding, because ...". */
   | { readonly kind: 'excused-finding'; readonly why: string; readonly error: string }
   /** An unmet `CoverageItem`, with the observations that caused it. */
-  | ({ readonly kind: 'coverage'; readonly name: string; readonly observations?: readonly Observation[] } & Statement)
+  | ({
+      readonly kind: 'coverage';
+      readonly name: string;
+      readonly f?: string;
+      readonly observations?: readonly Observation[];
+    } & Statement)
   /** A remark that does not affect the verdict. */
   | ({ readonly kind: 'remark' } & Statement)
   /**

@@ -467,6 +467,8 @@ export interface CoverageItem {
   /** A stable identifier. `coverageLabel` returns its display name. */
   readonly name: string;
   readonly met: boolean;
+  /** Set if the item is unmet because this function of the workload succeeded too rarely. */
+  readonly f?: string;
   /** What was observed (`cas swapped 312 times`), or what was missing and how to fix it. */
   readonly text: string;
 }

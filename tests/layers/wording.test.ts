@@ -36,7 +36,7 @@ describe("harness's own sentences", () => {
 });
 
 describe('the check for own sentences', () => {
-  const writer = 'export const text = (n: string) => `${n} lost its unsynced writes.`;';
+  const writer = 'export const text = (n: string) => `${n} lost its unsynced writes. ${n} ok`;';
   const canaries: readonly (readonly [code: string, ...phrases: string[]])[] = [
     ["export const a = (s: string) => s.includes('lost its');", 'lost its'],
     ['export const a = (s: string) => /^\\S+ lost (?:its|the)/.test(s);', ' lost '],
@@ -50,6 +50,11 @@ describe('the check for own sentences', () => {
     ["export const a = (title: string, bug: string) => title.replace(` (bug ${bug})`, '');", ' (bug '],
     ["export const a = ({ reason }: any) => reason.replaceAll(/\\d+/g, '#');", '/\\d+/g'],
     ["export const a = ({ headline }: any) => headline.split('\\n')[0].replace(/\\.$/, '');"],
+    ["export const a = (name: string) => name.endsWith(' ok');", ' ok'],
+    ["export const a = (verdict: any) => verdict.detail.replace(/;.*/, '');", '/;.*/'],
+    ['export const a = (reason: string, bug: string) => reason.includes(bug);', '${bug}'],
+    ['export const a = (message: string) => /^\\S+ (.*?)[.:]/.exec(message);', '/^\\S+ (.*?)[.:]/'],
+    ['export const a = (error: Error) => /ECONN(?:RESET|REFUSED)/.test(error.message);'],
   ];
   using program = openCanaries([writer, ...canaries.map(([code]) => code)].map((text) => ({ path: 'src/x.ts', text })));
   const found = canaries.map((_, index) =>

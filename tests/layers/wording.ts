@@ -59,7 +59,7 @@ function patternOf(node: Node): Node | undefined {
 }
 
 /** The fields that hold only harness's wording. A `text` may be another program's, except in a finding. */
-const wordedFields = new Set(['brief', 'findings', 'headline', 'reason', 'reasons', 'sentence', 'title']);
+const wordedFields = new Set(['brief', 'detail', 'findings', 'headline', 'reason', 'reasons', 'sentence', 'title']);
 
 /** Returns the text that a call such as `text.includes(x)` or `/x/.exec(text)` searches, and the pattern. */
 function searchOf(node: Node): { readonly subject: Node; readonly pattern: Node } | undefined {
@@ -75,6 +75,16 @@ const readsWordedField = (node: Node): boolean =>
     ? wordedFields.has(node.text)
     : node.forEachChild((one) => readsWordedField(one) || undefined) === true;
 
+/**
+ * Whether a pattern captures a part of a `message` by its position alone. A pattern for a library's message quotes some
+ * of its words, and those are checked like any other phrase.
+ */
+const takesMessageApart = ({ subject, pattern }: { readonly subject: Node; readonly pattern: Node }): boolean =>
+  isRegularExpressionLiteral(pattern) &&
+  /\bmessage$/.test(subject.getText()) &&
+  /(?<!\\)\((?!\?)/.test(pattern.text) &&
+  !/[a-z]{3}/i.test(pattern.text);
+
 /** Whether a pattern suits any wording, because it only finds a name, whitespace or a final period. */
 const suitsAnyWording = (pattern: string): boolean =>
   /^(?:[\w-]+|\.|(?:\s|\\[ns.]|[/?+*$]|(?<=\/)g)*)$/.test(pattern) || ignoresCase(pattern);
@@ -84,7 +94,7 @@ const phrasesIn = (pattern: string): readonly string[] =>
   pattern
     .replaceAll(/\\.|\[[^\]]*\]|\(\?(?:<\w+>|<?[:=!])/g, '|')
     .split(/[|()^$.*+?{}/]/)
-    .filter((run) => / [a-z]{3}/.test(run));
+    .filter((run) => / [a-z]{3}|^ [a-z]{2}$/.test(run));
 
 /** Whether a regular expression ignores case. It is then meant for another program's output, since ours is known. */
 const ignoresCase = (literal: string): boolean => /\/[a-z]*i[a-z]*$/.test(literal);
@@ -105,16 +115,17 @@ export function findOwnMatches(sources: readonly Source[], otherStrings: readonl
     const names = new Set<string>();
     const resolve = (node: Node): readonly string[] =>
       (isIdentifier(node) && names.has(node.text) ? constants.get(node.text) : textsOf(node)) ?? [];
+    const describePattern = (subject: Node, pattern: Node): readonly string[] => {
+      if (isRegularExpressionLiteral(pattern)) return [pattern.text];
+      const isVariable = isIdentifier(pattern) && !names.has(pattern.text);
+      return isVariable && isIdentifier(subject) ? [`\${${pattern.text}}`] : resolve(pattern);
+    };
     const add = (node: Node, texts: () => readonly string[], isOnWording = false): void =>
       void patterns.push({ path, line: lineNumberAt(tree, node.end), texts, isOnWording });
     const visit = (node: Node): void => {
       const search = searchOf(node);
-      if (search !== undefined && readsWordedField(search.subject))
-        add(
-          node,
-          () => (isRegularExpressionLiteral(search.pattern) ? [search.pattern.text] : resolve(search.pattern)),
-          true,
-        );
+      if (search !== undefined && (readsWordedField(search.subject) || takesMessageApart(search)))
+        add(node, () => describePattern(search.subject, search.pattern), true);
       const pattern = patternOf(node);
       if (pattern !== undefined) {
         searched.add(pattern);

@@ -132,9 +132,7 @@ export function identifyCase(one: PlannedCase): CaseIdentity {
  */
 export const hasCheckedClaims = ({ kind, undecidable, coverage, cause }: SeedResult): boolean =>
   kind === 'valid' ||
-  (cause?.kind === 'coverage' &&
-    undecidable.length === 0 &&
-    coverage.every(({ name, met }) => met || name.endsWith(' ok')));
+  (cause?.kind === 'coverage' && undecidable.length === 0 && coverage.every(({ met, f }) => met || f !== undefined));
 
 /**
  * Whether the node refused to start after a fault in its very first start. It then has no data to check, so the case

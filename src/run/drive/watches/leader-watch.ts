@@ -31,7 +31,9 @@ interface Unready {
   readonly possibleLeaders?: readonly NodeId[];
 }
 
-export type Readiness = { readonly ready: true } | ({ readonly ready: false; readonly unsettled?: Unsettled } & Unready);
+export type Readiness =
+  | { readonly ready: true }
+  | ({ readonly ready: false; readonly unsettled?: Unsettled } & Unready);
 
 export class LeaderWatch {
   /**

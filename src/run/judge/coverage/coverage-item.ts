@@ -3,7 +3,7 @@ import type { Observation } from '../../../core/observations.ts';
 import { type Advice, type Statement, describeStatement } from '../../../report/reasons.ts';
 import type { CoverageItem } from '../../../report/run-report.ts';
 
-export interface Coverage extends Statement, Pick<CoverageItem, 'name' | 'met'> {
+export interface Coverage extends Statement, Pick<CoverageItem, 'name' | 'met' | 'f'> {
   /** The observations that caused the item to be unmet. */
   readonly observations?: readonly Observation[];
 }
@@ -18,6 +18,7 @@ export const unmet = (name: string, text: string, ...advice: readonly Advice[]):
 export const toCoverageItem = (item: Coverage): CoverageItem => ({
   name: item.name,
   met: item.met,
+  ...(item.f !== undefined && { f: item.f }),
   text: describeStatement(item),
 });
 

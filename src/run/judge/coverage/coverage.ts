@@ -91,7 +91,10 @@ export function checkOperationCoverage(input: OperationsInput): readonly Coverag
   const hasEnough =
     input.mayFailOften === true && functions.reduce((sum, f) => sum + tallyFor(f).okInMainPhase, 0) >= minOkCount;
   return [
-    ...functions.map((f) => succeededOutsideFaults(f, tallyFor(f), hasEnough, input)),
+    ...functions.map((f) => {
+      const item = succeededOutsideFaults(f, tallyFor(f), hasEnough, input);
+      return item.met ? item : { ...item, f };
+    }),
     ...(input.hasProperty === true ? [] : checkResults(input, tallyFor)),
   ];
 }

@@ -198,7 +198,7 @@ const itemOf = (gap: VerdictReason): string => (gap.kind === 'coverage' ? gap.na
 function withUnserving(gaps: readonly VerdictReason[], unserving: UnservingNodes): readonly VerdictReason[] {
   const deadlines = gaps.filter((gap) => itemOf(gap) === 'every phase');
   const followsOn = (gap: VerdictReason): boolean =>
-    itemOf(gap) === 'served after healing' || (unserving.isSilent && itemOf(gap).endsWith(' ok'));
+    itemOf(gap) === 'served after healing' || (unserving.isSilent && gap.kind === 'coverage' && gap.f !== undefined);
   return [...deadlines, unserving, ...gaps.filter((gap) => !deadlines.includes(gap) && !followsOn(gap))];
 }
 

@@ -111,7 +111,7 @@ function planMoreTime({ test, operations, marks }: Inconclusive, unmet: readonly
   const timing = findTiming(test, marks);
   const [used, { recovery }] = [withTiming(test, timing), deadlinesOf(timing)];
   const lacksRecovery = unmet.some(({ name }) => recoveryItems.includes(name));
-  const lacksLength = unmet.some(({ name }) => lengthItems.includes(name) || name.endsWith(' ok'));
+  const lacksLength = unmet.some(({ name, f }) => lengthItems.includes(name) || f !== undefined);
   if (!lacksRecovery && !lacksLength) return null;
   const firstFault = marks.find(({ mark }) => mark.mark === 'begin')?.at ?? Infinity;
   const opening = operations.filter(({ invokedAt }) => invokedAt + used.attemptTimeout < firstFault);

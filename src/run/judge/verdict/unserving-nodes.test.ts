@@ -39,7 +39,7 @@ const read = (at: number, error?: HistoryEvent['error']) => {
 
 const refused = { code: null, text: 'connect ECONNREFUSED 10.213.192.11:5432' };
 const gaps: readonly Coverage[] = [
-  { name: 'read ok', met: false, text: 'read succeeded only 1 of 2 times.' },
+  { name: 'read ok', f: 'read', met: false, text: 'read succeeded only 1 of 2 times.' },
   { name: 'served after healing', met: false, text: 'Only 0 of 1 final reads succeeded.' },
 ];
 
