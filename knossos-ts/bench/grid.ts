@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { check, checkSync, formatJsonLine, parseJsonLines, type HistoryEvent } from '../src/index.ts';
 import { operationsOf } from '../src/check/key-history.ts';
 import { Router } from '../src/check/router.ts';
-import { searchFor } from '../src/engines/search.ts';
+import { searchFor } from '../src/search/search.ts';
 import { busyHistory, withStaleRead } from './histories.ts';
 
 interface GridCell {

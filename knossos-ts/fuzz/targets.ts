@@ -1,5 +1,5 @@
 /** The fuzz targets: each engine with suitable histories. A target throws if the engine and brute force disagree. */
-import { searchFor } from '../src/engines/search.ts';
+import { searchFor } from '../src/search/search.ts';
 import { hasLegalOrder } from '../src/explain/brute-force.ts';
 import { dataTypeNames, dataTypes, type DataTypeName } from '../src/data-types/catalogue.ts';
 import { tryFormats } from '../src/testing/format-trial.ts';

@@ -1,6 +1,6 @@
 /** Budgets and aborts are never overrun by more than a second, and the event loop stays responsive. */
 import { expect, test } from 'vitest';
-import { searchFor } from '../engines/search.ts';
+import { searchFor } from '../search/search.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { pairOperations } from '../history/pair-operations.ts';
 import { casRegister } from '../data-types/register.ts';

@@ -4,8 +4,8 @@
  * slices.
  */
 import { TooLarge, type DataType, inSteps, type Steps } from '../data-types/data-type.ts';
-import type { Search } from '../engines/resumable-search.ts';
-import { searchFor } from '../engines/search.ts';
+import type { Search } from '../search/resumable-search.ts';
+import { searchFor } from '../search/search.ts';
 import { explainShortage } from '../explain/counting/counterexample.ts';
 import { findShortage, type Shortage } from '../explain/counting/write-shortage.ts';
 import { findDirectViolation } from '../explain/direct/find-violation.ts';

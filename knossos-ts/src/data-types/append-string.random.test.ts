@@ -1,6 +1,6 @@
 /** KNOSSOS_SEED repeats a run. */
 import { expect, test } from 'vitest';
-import { searchFor } from '../engines/search.ts';
+import { searchFor } from '../search/search.ts';
 import { pairOperations } from '../history/pair-operations.ts';
 import { busyText } from '../testing/busy-text.ts';
 import { mustBeLegalOrder } from '../testing/legal-order.ts';

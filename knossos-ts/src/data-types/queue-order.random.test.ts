@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { tryGuessedOrder } from '../engines/guessed-order.ts';
+import { tryGuessedOrder } from '../search/guessed-order.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
 import { checkSync } from '../check/check.ts';
 import { findDirectViolation } from '../explain/direct/find-violation.ts';

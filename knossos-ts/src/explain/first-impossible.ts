@@ -3,8 +3,8 @@
  * order if the result is ignored, and none otherwise.
  */
 import { inSteps, type DataType } from '../data-types/data-type.ts';
-import { advanceInSlices, type Search } from '../engines/resumable-search.ts';
-import { searchFor } from '../engines/search.ts';
+import { advanceInSlices, type Search } from '../search/resumable-search.ts';
+import { searchFor } from '../search/search.ts';
 import type { Operation } from '../history/operation.ts';
 import { completed, pending, until } from '../history/prefix.ts';
 import { findDirectViolation } from './direct/find-violation.ts';

@@ -3,7 +3,7 @@
  * follow it, and why the alternatives fail.
  */
 import { Rejection, type DataType, type Words, inSteps } from '../data-types/data-type.ts';
-import { searchFor } from '../engines/search.ts';
+import { searchFor } from '../search/search.ts';
 import type { Operation } from '../history/operation.ts';
 import { pending, until } from '../history/prefix.ts';
 import { capitalize, duration, listed } from '../text/format.ts';

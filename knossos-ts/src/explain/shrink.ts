@@ -6,8 +6,8 @@
  */
 import type { DataType } from '../data-types/data-type.ts';
 import { seesAbsence, observedValue, producedValue } from '../data-types/register-values.ts';
-import { advanceInSlices } from '../engines/resumable-search.ts';
-import { searchFor } from '../engines/search.ts';
+import { advanceInSlices } from '../search/resumable-search.ts';
+import { searchFor } from '../search/search.ts';
 import { addToGroup } from '../grouping.ts';
 import type { Operation } from '../history/operation.ts';
 import { sameValue, valueKey, type ValueKey } from '../history/value.ts';

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { dataTypes } from '../data-types/catalogue.ts';
 import type { DataType } from '../data-types/data-type.ts';
 import { seesAbsence } from '../data-types/register-values.ts';
-import { searchFor } from '../engines/search.ts';
+import { searchFor } from '../search/search.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
 import { explainViolation } from '../explain/explain.ts';
 import type { Bounds } from '../explain/first-impossible.ts';

@@ -5,9 +5,9 @@
  */
 import { dataTypes, type DataTypeName } from '../data-types/catalogue.ts';
 import type { DataType } from '../data-types/data-type.ts';
-import { toRegisterSlice } from '../engines/chain-zone/register-slice.ts';
+import { toRegisterSlice } from '../engines/register-log/register-slice.ts';
 import { RegisterJudge } from '../engines/chain-zone/judge.ts';
-import { registerFunctions } from '../engines/chain-zone/register-columns.ts';
+import { registerFunctions } from '../engines/register-log/register-columns.ts';
 import type { Judgement } from '../engines/judgement.ts';
 import { toListSlice } from '../engines/list-append/list-slice.ts';
 import { judgeListAppend } from '../engines/list-append/judge.ts';

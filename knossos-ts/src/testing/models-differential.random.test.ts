@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { runToCompletion } from './run-to-completion.ts';
 import { dataTypeNames, dataTypes, type DataTypeName } from '../data-types/catalogue.ts';
 import type { DataType } from '../data-types/data-type.ts';
-import { searchFor } from '../engines/search.ts';
+import { searchFor } from '../search/search.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
 import { findDirectViolation } from '../explain/direct/find-violation.ts';
 import { explainViolation } from '../explain/explain.ts';

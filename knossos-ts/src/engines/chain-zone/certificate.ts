@@ -7,7 +7,7 @@
  * only add legal orders.
  */
 import type { RegisterViolation, ChainZone } from './chain-zone.ts';
-import { absent, never, before } from './register-log.ts';
+import { absent, never, before } from '../register-log/register-log.ts';
 
 /** A proof of a violation. Operations are identified by their indices in the `RegisterLog`. */
 export interface Certificate {

@@ -9,7 +9,7 @@ import { toEvents } from '../../testing/to-events.ts';
 import { mustBeLegalOrder } from '../../testing/legal-order.ts';
 import { Script } from '../../testing/script.ts';
 import type { Counterexample, KeyVerdict } from '../../verdict.ts';
-import { searchFor } from '../search.ts';
+import { searchFor } from '../../search/search.ts';
 
 const model = 'cas-register';
 const swapped = { swapped: true };

@@ -21,7 +21,7 @@
  * then looks for an order of all operations.
  */
 import { bytesOf, cellsOf, floatsOf, nextCapacity, larger } from '../../intake/columns.ts';
-import { absent, before, never, type RegisterLog } from './register-log.ts';
+import { absent, before, never, type RegisterLog } from '../register-log/register-log.ts';
 
 /** The number of items between two yields, about a millisecond of work. */
 const perPiece = 2 ** 16;

@@ -22,9 +22,9 @@ import { capitalize, count, listed } from '../../text/format.ts';
 import type { Counterexample } from '../../verdict.ts';
 import type { Certificate } from './certificate.ts';
 import type { RegisterViolation } from './chain-zone.ts';
-import { attemptOf, operationAt, type RegisterSlice } from './register-slice.ts';
-import { Kind } from './register-columns.ts';
-import { absent } from './register-log.ts';
+import { attemptOf, operationAt, type RegisterSlice } from '../register-log/register-slice.ts';
+import { Kind } from '../register-log/register-columns.ts';
+import { absent } from '../register-log/register-log.ts';
 import { verifyProof } from './verify.ts';
 import { type ViolationKind, pickWording } from '../../evidence.ts';
 

@@ -13,9 +13,9 @@ import type { Violation } from '../judgement.ts';
 import { buildCertificate, type Certificate } from './certificate.ts';
 import type { RegisterViolation, ChainZone } from './chain-zone.ts';
 import { explainCertificate } from './explanation.ts';
-import { operationAt, memoizeOperations, type RegisterSlice } from './register-slice.ts';
-import { LogPrefixes } from './log-prefixes.ts';
-import { absent } from './register-log.ts';
+import { operationAt, memoizeOperations, type RegisterSlice } from '../register-log/register-slice.ts';
+import { LogPrefixes } from '../register-log/log-prefixes.ts';
+import { absent } from '../register-log/register-log.ts';
 
 export class FirstViolation implements Violation {
   readonly kind = 'violated';

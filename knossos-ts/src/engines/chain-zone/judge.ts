@@ -4,8 +4,8 @@ import { refute } from '../greedy/refute.ts';
 import type { Judgement } from '../judgement.ts';
 import { ChainZone } from './chain-zone.ts';
 import { FirstViolation } from './first-violation.ts';
-import type { RegisterSlice } from './register-slice.ts';
-import { RegisterLog } from './register-log.ts';
+import type { RegisterSlice } from '../register-log/register-slice.ts';
+import { RegisterLog } from '../register-log/register-log.ts';
 import { buildWitness } from './witness.ts';
 
 /** The amount of work between two yields, about a millisecond. */

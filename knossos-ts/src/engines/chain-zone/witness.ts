@@ -4,7 +4,7 @@
  * linearization point, a block with a backward zone precedes a block with a forward zone (see chain-zone.ts).
  */
 import type { ChainZone } from './chain-zone.ts';
-import { absent } from './register-log.ts';
+import { absent } from '../register-log/register-log.ts';
 
 /** Returns the log's operations in linearization order, omitting unobserved indeterminate operations. */
 export function buildWitness(zone: ChainZone): Int32Array {

@@ -5,7 +5,7 @@
  * never accepts an illegal one.
  */
 import { larger } from '../../intake/columns.ts';
-import { absent, never } from '../chain-zone/register-log.ts';
+import { absent, never } from '../register-log/register-log.ts';
 import type { Linearization } from './linearization.ts';
 import { absenceOf } from './lookahead.ts';
 

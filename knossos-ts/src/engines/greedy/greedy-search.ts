@@ -8,8 +8,8 @@
  * incomplete: failing to find an order proves nothing.
  */
 import { cellsOf, larger } from '../../intake/columns.ts';
-import { absent, never, type RegisterLog } from '../chain-zone/register-log.ts';
-import { hashPair } from '../general/pair-map.ts';
+import { absent, never, type RegisterLog } from '../register-log/register-log.ts';
+import { hashPair } from '../../search/pair-map.ts';
 import { Choices, hiding, kindOf, unclear } from './choices.ts';
 import { Linearization } from './linearization.ts';
 import { Lookahead } from './lookahead.ts';

@@ -4,7 +4,7 @@
  * Such operations are grouped by the value that they expect.
  */
 import { cellsOf } from '../../intake/columns.ts';
-import { absent, never } from '../chain-zone/register-log.ts';
+import { absent, never } from '../register-log/register-log.ts';
 import type { Lookahead } from './lookahead.ts';
 
 /** The maximum number of classes, per value and in total. Beyond that, the general search takes over. */

@@ -1,13 +1,13 @@
 /**
  * The linearization under construction: the operations ordered so far, and the pending operations. An undo log supports
- * backtracking without copying. Three pruning rules of the general search (../general/moves.ts) apply here too:
+ * backtracking without copying. Three pruning rules of the general search (../../search/moves.ts) apply here too:
  * - R1: a read is linearized as early as possible.
  * - R3: equivalent indeterminate operations form a class, and only the number of used members is tracked.
  * - R6: a write may be hidden, that is, placed directly before a blind write that overwrites it.
  */
 import { cellsOf } from '../../intake/columns.ts';
-import { absent, before } from '../chain-zone/register-log.ts';
-import { hashPair } from '../general/pair-map.ts';
+import { absent, before } from '../register-log/register-log.ts';
+import { hashPair } from '../../search/pair-map.ts';
 import { InfoClasses } from './info-classes.ts';
 import { absenceOf, type Lookahead } from './lookahead.ts';
 

@@ -4,7 +4,7 @@
  * cas. Together they form a block (see ../chain-zone/chain-zone.ts).
  */
 import { cellsOf } from '../../intake/columns.ts';
-import { absent, before, never, type RegisterLog } from '../chain-zone/register-log.ts';
+import { absent, before, never, type RegisterLog } from '../register-log/register-log.ts';
 
 /** Entries of `writer`. */
 const repeated = -2;

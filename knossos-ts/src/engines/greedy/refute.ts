@@ -6,9 +6,9 @@ import { coreProof } from '../../explain/core.ts';
 import { explainProof } from '../../explain/explain.ts';
 import type { Operation } from '../../history/operation.ts';
 import { completed, until } from '../../history/prefix.ts';
-import { LogPrefixes } from '../chain-zone/log-prefixes.ts';
-import type { RegisterLog } from '../chain-zone/register-log.ts';
-import { operationAt, type RegisterSlice } from '../chain-zone/register-slice.ts';
+import { LogPrefixes } from '../register-log/log-prefixes.ts';
+import type { RegisterLog } from '../register-log/register-log.ts';
+import { operationAt, type RegisterSlice } from '../register-log/register-slice.ts';
 import type { Violation } from '../judgement.ts';
 import type { GreedySearch } from './greedy-search.ts';
 

@@ -7,7 +7,7 @@ import { mutexWords, type Lock } from '../../data-types/mutex.ts';
 import { ownedLockWords } from '../../data-types/owned-lock.ts';
 import { setWords, type Members } from '../../data-types/set.ts';
 import type { Possibilities } from '../../data-types/unordered-queue.ts';
-import { maxGuessedOperations } from '../../engines/guessed-order.ts';
+import { maxGuessedOperations } from '../../search/guessed-order.ts';
 import type { Operation } from '../../history/operation.ts';
 import { findCounterViolation } from './counter.ts';
 import type { DirectViolation, Suspected } from './violation.ts';

@@ -27,7 +27,7 @@
  * - R8, unread states. An operation that leads to a state that no read can observe is delayed until it returns or a
  *   blind operation hides it. This is safe because the mutators around it are legal in every state.
  */
-import type { DataType } from '../../data-types/data-type.ts';
+import type { DataType } from '../data-types/data-type.ts';
 import { busy, Configurations, exhausted, Field, hiding, skip, type Meter } from './configurations.ts';
 import { Hint, type Plan } from './plan.ts';
 import { States } from './states.ts';

@@ -4,9 +4,9 @@
  * wrong, so they are never used to prove a violation. They only help to find an order, which is then verified by
  * replaying it on the data type.
  */
-import type { DataType } from '../../data-types/data-type.ts';
-import type { Operation } from '../../history/operation.ts';
-import { checkOrder } from '../guessed-order.ts';
+import type { DataType } from '../data-types/data-type.ts';
+import type { Operation } from '../history/operation.ts';
+import { checkOrder } from './guessed-order.ts';
 import { searchFromStart } from './best-first.ts';
 import { sharedFor, type Shared } from './moves.ts';
 import { buildPlan } from './plan.ts';

@@ -4,10 +4,10 @@
  * configuration's bit sets while it is pending. The work is incremental, because sorting a million operations takes too
  * long for one time slice.
  */
-import type { Operation } from '../../history/operation.ts';
-import { valueKey, type ValueKey } from '../../history/value.ts';
-import type { DataType, Lookahead } from '../../data-types/data-type.ts';
-import type { Reached } from '../resumable-search.ts';
+import type { Operation } from '../history/operation.ts';
+import { valueKey, type ValueKey } from '../history/value.ts';
+import type { DataType, Lookahead } from '../data-types/data-type.ts';
+import type { Reached } from './resumable-search.ts';
 
 /** The bits of `Plan.hints`. Each stands for the member of `DataType` with the same name. */
 export const Hint = { readOnly: 1, total: 2, blind: 4 } as const;

@@ -3,19 +3,19 @@
  * others start. KNOSSOS_SEED repeats a run.
  */
 import { expect, test } from 'vitest';
-import { hasLegalOrder } from '../../explain/brute-force.ts';
-import { dataTypeNames, dataTypes } from '../../data-types/catalogue.ts';
-import type { DataType } from '../../data-types/data-type.ts';
-import { mustBeLegalOrder } from '../../testing/legal-order.ts';
-import { randomHistory } from '../../testing/random-history.ts';
-import { seeded } from '../../testing/seeded.ts';
-import type { Operation } from '../../history/operation.ts';
+import { hasLegalOrder } from '../explain/brute-force.ts';
+import { dataTypeNames, dataTypes } from '../data-types/catalogue.ts';
+import type { DataType } from '../data-types/data-type.ts';
+import { mustBeLegalOrder } from '../testing/legal-order.ts';
+import { randomHistory } from '../testing/random-history.ts';
+import { seeded } from '../testing/seeded.ts';
+import type { Operation } from '../history/operation.ts';
 import { searchFromStart, type Turns } from './best-first.ts';
 import { sharedFor, type Shared } from './moves.ts';
 import { PlainSearch } from './plain-search.ts';
 import { buildPlan } from './plan.ts';
 import { Windows } from './windows.ts';
-import { sampleSize } from '../../testing/sample-size.ts';
+import { sampleSize } from '../testing/sample-size.ts';
 
 const runs = sampleSize(300, 1_000, 3_000);
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);

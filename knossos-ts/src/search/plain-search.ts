@@ -6,9 +6,9 @@
  *
  * The visited configurations form a tree, in which each node linearizes one more operation than its parent.
  */
-import type { Operation } from '../../history/operation.ts';
-import { larger } from '../../intake/columns.ts';
-import type { Reached, Search, SearchResult } from '../resumable-search.ts';
+import type { Operation } from '../history/operation.ts';
+import { larger } from '../intake/columns.ts';
+import type { Reached, Search, SearchResult } from './resumable-search.ts';
 import type { Shared } from './moves.ts';
 import { hashPair } from './pair-map.ts';
 import { reachedAt } from './plan.ts';

@@ -1,7 +1,7 @@
 /** Interns the states of a data type as small integers and caches its transitions, so that the search handles only numbers. */
-import type { Operation } from '../../history/operation.ts';
-import type { ValueKey } from '../../history/value.ts';
-import { Rejection, type DataType } from '../../data-types/data-type.ts';
+import type { Operation } from '../history/operation.ts';
+import type { ValueKey } from '../history/value.ts';
+import { Rejection, type DataType } from '../data-types/data-type.ts';
 import type { Meter } from './configurations.ts';
 import { Hint, type Plan } from './plan.ts';
 

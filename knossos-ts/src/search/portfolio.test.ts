@@ -1,12 +1,12 @@
 /** Each history needs one of the searches. The others take far more than the limit on the work. */
 import { expect, test } from 'vitest';
-import { Rejection, type DataType } from '../../data-types/data-type.ts';
-import { unorderedQueue } from '../../data-types/unordered-queue.ts';
-import type { Operation, Value } from '../../history/operation.ts';
-import { pairOperations } from '../../history/pair-operations.ts';
-import { mustBeLegalOrder } from '../../testing/legal-order.ts';
-import { Script } from '../../testing/script.ts';
-import { searchFor } from '../search.ts';
+import { Rejection, type DataType } from '../data-types/data-type.ts';
+import { unorderedQueue } from '../data-types/unordered-queue.ts';
+import type { Operation, Value } from '../history/operation.ts';
+import { pairOperations } from '../history/pair-operations.ts';
+import { mustBeLegalOrder } from '../testing/legal-order.ts';
+import { Script } from '../testing/script.ts';
+import { searchFor } from './search.ts';
 
 const no = new Rejection(() => 'wrong result');
 

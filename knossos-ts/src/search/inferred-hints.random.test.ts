@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { dataTypes } from '../../data-types/catalogue.ts';
-import { hasLegalOrder } from '../../explain/brute-force.ts';
-import type { Operation } from '../../history/operation.ts';
-import { randomHistory } from '../../testing/random-history.ts';
-import { sampleSize } from '../../testing/sample-size.ts';
-import { pick, seeded } from '../../testing/seeded.ts';
+import { dataTypes } from '../data-types/catalogue.ts';
+import { hasLegalOrder } from '../explain/brute-force.ts';
+import type { Operation } from '../history/operation.ts';
+import { randomHistory } from '../testing/random-history.ts';
+import { sampleSize } from '../testing/sample-size.ts';
+import { pick, seeded } from '../testing/seeded.ts';
 import { SpeculativeSearch } from './inferred-hints.ts';
 
 const runs = sampleSize(2_000, 10_000, 200_000);

@@ -9,9 +9,9 @@
  * - Breadth first prunes the dominated configurations of an event before it advances any of them. Depth first may
  *   instead explore a subtree, reach its root again with fewer indeterminate operations used, and explore it again.
  */
-import { Heap } from '../../heap.ts';
-import type { Operation } from '../../history/operation.ts';
-import type { Reached, Search, SearchResult } from '../resumable-search.ts';
+import { Heap } from '../heap.ts';
+import type { Operation } from '../history/operation.ts';
+import type { Reached, Search, SearchResult } from './resumable-search.ts';
 import { exhausted, Field, skip } from './configurations.ts';
 import { Moves, type Shared } from './moves.ts';
 import { reachedAt } from './plan.ts';

@@ -7,7 +7,7 @@
  * The cost does not depend on the length of the history. The data type's mutators must overwrite the state, so that the
  * possible start states can be enumerated.
  */
-import type { SearchResult } from '../resumable-search.ts';
+import type { SearchResult } from './resumable-search.ts';
 import { BestFirst } from './best-first.ts';
 import { Moves, type Shared } from './moves.ts';
 import { Hint } from './plan.ts';

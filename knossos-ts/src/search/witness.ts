@@ -3,7 +3,7 @@
  * search's moves, so free operations are missing from it. Each is inserted at the first place where it changes nothing
  * (rule R1 in moves.ts), or where a blind operation hides its effect (rule R6).
  */
-import type { Operation } from '../../history/operation.ts';
+import type { Operation } from '../history/operation.ts';
 import { Field, skip } from './configurations.ts';
 import type { Moves } from './moves.ts';
 import { Hint } from './plan.ts';

@@ -5,9 +5,9 @@
  * - an incomplete search: windows (windows.ts) may prove a violation, and for a custom data type, a search with
  *   inferred hints (inferred-hints.ts) may find an order.
  */
-import type { Operation } from '../../history/operation.ts';
-import type { DataType } from '../../data-types/data-type.ts';
-import type { Reached, Search, SearchResult } from '../resumable-search.ts';
+import type { Operation } from '../history/operation.ts';
+import type { DataType } from '../data-types/data-type.ts';
+import type { Reached, Search, SearchResult } from './resumable-search.ts';
 import { searchFromStart, type BestFirst } from './best-first.ts';
 import { inferHints, SpeculativeSearch } from './inferred-hints.ts';
 import { sharedFor, type Shared } from './moves.ts';

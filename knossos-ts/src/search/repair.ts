@@ -6,8 +6,8 @@
  *
  * Repair only adds configurations to the search, so it can neither accept an illegal history nor reject a legal one.
  */
-import { findFirstIndex } from '../../binary-search.ts';
-import { Heap } from '../../heap.ts';
+import { findFirstIndex } from '../binary-search.ts';
+import { Heap } from '../heap.ts';
 import { exhausted, Field, skip } from './configurations.ts';
 import type { Moves } from './moves.ts';
 

@@ -8,8 +8,8 @@
  */
 import type { Operation } from '../history/operation.ts';
 import type { DataType } from '../data-types/data-type.ts';
-import { PortfolioSearch } from './general/portfolio.ts';
-import { buildPlan } from './general/plan.ts';
+import { PortfolioSearch } from './portfolio.ts';
+import { buildPlan } from './plan.ts';
 import { tryGuessedOrder } from './guessed-order.ts';
 import type { SearchResult, Search, Reached } from './resumable-search.ts';
 
