@@ -26,9 +26,8 @@ export {
   type WrittenFile as EdnFile,
 } from './file/written-file.ts';
 export { findFieldDoubt, type Rereading } from './file/rereadings.ts';
-export { mayMatter } from './formats/ignored-fields.ts';
+export { mayMatter, describeFields } from './formats/ignored-fields.ts';
 export { errorIn } from './history/results.ts';
-export { describeFields } from './text/analysis-text.ts';
 export { ignoredFieldsWarning } from './text/reading-notes.ts';
 export { parseFieldName } from './formats/edn-values.ts';
 export { fileModels, type FileModel } from './invariants/catalogue.ts';

@@ -11,7 +11,7 @@ import { findOtherInitial, withRecordingHint } from '../explain/recording-mistak
 import { needsRealTime } from '../history/markers.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
-import { count } from '../text/format.ts';
+import { count } from '../wording.ts';
 import type { Analysis, KeyVerdict, UnknownReason, Verdict } from '../verdict.ts';
 import { interpretOperations, type Interpretation, WrongType } from './interpret-operations.ts';
 import { withAnomaly } from './judge-register-transactions.ts';

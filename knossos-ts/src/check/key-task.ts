@@ -13,7 +13,7 @@ import type { DirectViolation } from '../explain/direct/violation.ts';
 import { explainViolation, bareCounterexample, explainDirectViolation } from '../explain/explain.ts';
 import { boundsOf, type Bounds } from '../explain/first-impossible.ts';
 import type { Operation, Value } from '../history/operation.ts';
-import { count, pluralize, duration } from '../text/format.ts';
+import { count, pluralize, duration } from '../wording.ts';
 import type { Counterexample, UnknownReason, Verdict } from '../verdict.ts';
 import { before, interpretOperations, type Doubt } from './interpret-operations.ts';
 

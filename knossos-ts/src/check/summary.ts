@@ -2,7 +2,7 @@
  * Merges the verdicts of the keys. The result is false if any key is violated, otherwise unknown if any key is
  * undecided, and otherwise true.
  */
-import { count, pluralize, listed } from '../text/format.ts';
+import { count, pluralize, listed } from '../wording.ts';
 import { showKey } from '../history/value.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Analysis, Counterexample, KeyVerdict, Verdict } from '../verdict.ts';

@@ -6,7 +6,7 @@ import { type DataType, type Steps, type Words, inSteps } from '../data-types/da
 import type { Operation, Value } from '../history/operation.ts';
 import { completed, until } from '../history/prefix.ts';
 import { showKey } from '../history/value.ts';
-import { count, pluralize } from '../text/format.ts';
+import { count, pluralize } from '../wording.ts';
 import type { Counterexample } from '../verdict.ts';
 import { bruteForceLimit, hasNoOrder, maxBruteForceOperations } from './brute-force.ts';
 import { coreProof } from './core.ts';

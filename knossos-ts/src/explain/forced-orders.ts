@@ -7,7 +7,7 @@ import type { ForcedOrder } from '../verdict.ts';
 import type { ValueIndex } from './value-index.ts';
 import { phrase } from '../data-types/phrase.ts';
 import { createNamer } from './phrases.ts';
-import { capitalize, duration, instant } from '../text/format.ts';
+import { capitalize, duration, instant } from '../wording.ts';
 
 /**
  * The maximum number of pairs to list, because a longer list would not help the reader. If a proof has more than this

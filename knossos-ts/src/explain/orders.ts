@@ -6,7 +6,7 @@ import { Rejection, type DataType, type Words, inSteps } from '../data-types/dat
 import { searchFor } from '../search/search.ts';
 import type { Operation } from '../history/operation.ts';
 import { pending, until } from '../history/prefix.ts';
-import { capitalize, duration, listed } from '../text/format.ts';
+import { capitalize, duration, listed } from '../wording.ts';
 import type { Counterexample, OrderStep } from '../verdict.ts';
 import { bruteForceLimit, hasNoOrder } from './brute-force.ts';
 import { nameWithProcess, createNamer } from './phrases.ts';

@@ -7,7 +7,7 @@ import { showValue } from '../history/value.ts';
 import { refusal } from '../data-types/register-values.ts';
 import type { Words } from '../data-types/data-type.ts';
 import { phrase } from '../data-types/phrase.ts';
-import { duration } from '../text/format.ts';
+import { duration } from '../wording.ts';
 
 export const nameWithProcess = (operation: Operation, words?: Words): string =>
   `process ${operation.process}'s ${phrase(operation, 'noun', { words })}`;

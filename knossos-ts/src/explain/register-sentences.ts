@@ -7,7 +7,7 @@ import type { Operation, Value } from '../history/operation.ts';
 import { isList, sameValue, showKey, showValue, valueKey } from '../history/value.ts';
 import { attemptedValue, observedValue, producedValue, refusal } from '../data-types/register-values.ts';
 import type { ValueIndex } from './value-index.ts';
-import { capitalize } from '../text/format.ts';
+import { capitalize } from '../wording.ts';
 import { phrase } from '../data-types/phrase.ts';
 import { describeGap, describeResult, describeNever, nameWithProcess } from './phrases.ts';
 import type { Statement } from '../evidence.ts';

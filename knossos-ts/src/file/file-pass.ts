@@ -1,7 +1,7 @@
 /** One pass over the ordered events of a file, and the facts about the file that every kind of check reports. */
 import type { Budget } from '../check/options.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
-import { count } from '../text/format.ts';
+import { count } from '../wording.ts';
 import type { UnknownReason, Verdict } from '../verdict.ts';
 import type { FileAnalysis } from './file-options.ts';
 import type { Reading } from './ordered-file.ts';

@@ -8,7 +8,7 @@ import { unreadableWithoutKey } from '../check/interpret-operations.ts';
 import { dataTypeNamed } from '../data-types/catalogue.ts';
 import type { DataType } from '../data-types/data-type.ts';
 import { partsOf, Ties } from '../data-types/parts.ts';
-import { count } from '../text/format.ts';
+import { count } from '../wording.ts';
 import { marksNoRealTime } from '../history/markers.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';

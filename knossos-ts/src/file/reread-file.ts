@@ -1,8 +1,7 @@
 /** Checks a file again under other interpretations of its ignored fields (see `Rereading`). */
-import { mayBeKeyOrOutcome } from '../formats/ignored-fields.ts';
+import { describeFields, mayBeKeyOrOutcome } from '../formats/ignored-fields.ts';
 import { isTransaction } from '../formats/transaction-values.ts';
 import { tokenIn, tookEffect } from '../history/results.ts';
-import { describeFields } from '../text/analysis-text.ts';
 import type { FileAnalysis } from './file-options.ts';
 import { type Rereading, findFieldDoubt, followField } from './rereadings.ts';
 import { type Rewrite, exclusiveHolds, indeterminate } from './variants.ts';

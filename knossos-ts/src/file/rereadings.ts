@@ -11,7 +11,7 @@ import { recordedProcess } from '../formats/well-formed.ts';
 import { groupBy } from '../grouping.ts';
 import type { EventType, Value } from '../history/operation.ts';
 import { isList, isRecord, showValue, valueKey } from '../history/value.ts';
-import { listed } from '../text/format.ts';
+import { listed } from '../wording.ts';
 import type { WrittenEvent } from './written-file.ts';
 
 /** Another way to read a history, in which ignored fields have a meaning. */

@@ -6,7 +6,7 @@
 import { withAliases } from '../data-types/function-names.ts';
 import type { Value } from '../history/operation.ts';
 import { isUsedPart, tokenFieldOf } from '../history/results.ts';
-import { isRecord, sameValue } from '../history/value.ts';
+import { abridged, isRecord, sameValue, showValue } from '../history/value.ts';
 import type { FormatOptions } from './format.ts';
 import { readers, updates } from './names.ts';
 
@@ -126,3 +126,6 @@ export function reportParts(f: string, input: Value, result: Value, line: number
       if (input[name] !== null && (isUnused || !transferParts.has(name)))
         reportField(`value.${name}`, line, options, input[name]);
 }
+
+export const describeFields = (names: readonly string[]): string =>
+  `the ${names.length === 1 ? 'field' : 'fields'} ${abridged(names, showValue)}`;

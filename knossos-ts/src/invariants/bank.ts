@@ -6,7 +6,7 @@
 import { sum, wholeNumber, type Count } from '../data-types/counter.ts';
 import { InvalidInitialValue, malformed } from '../data-types/malformed.ts';
 import { describeLocation } from '../data-types/phrase.ts';
-import { count, pluralize } from '../text/format.ts';
+import { count, pluralize } from '../wording.ts';
 import { reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { fieldOf, isList, sameValue, showKey, showValue } from '../history/value.ts';

@@ -7,7 +7,7 @@ import { amountOf, counter, countSeen, sum, type Count } from '../data-types/cou
 import { vocabularies } from '../data-types/function-names.ts';
 import { describeLocation } from '../data-types/phrase.ts';
 import type { Operation } from '../history/operation.ts';
-import { count } from '../text/format.ts';
+import { count } from '../wording.ts';
 import type { Verdict } from '../verdict.ts';
 import type { FinalPhase } from './final-phase.ts';
 import { undecided, violation, type Invariant, type InvariantOptions } from './invariant.ts';

@@ -6,7 +6,7 @@
 import { membersSeen, missingElement, set } from '../data-types/set.ts';
 import { growOnlySet } from '../data-types/function-names.ts';
 import { describeLocation } from '../data-types/phrase.ts';
-import { pluralize } from '../text/format.ts';
+import { pluralize } from '../wording.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, showValue, valueKey, type ValueKey } from '../history/value.ts';
 import type { Verdict } from '../verdict.ts';

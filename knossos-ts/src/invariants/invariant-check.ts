@@ -2,7 +2,7 @@
 import { buildAnalysis } from '../check/summary.ts';
 import { InvalidInitialValue, MalformedOperation, unknownFunction } from '../data-types/malformed.ts';
 import { renamer } from '../data-types/function-names.ts';
-import { listed } from '../text/format.ts';
+import { listed } from '../wording.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
 import { createOperation } from '../intake/packed-operations.ts';

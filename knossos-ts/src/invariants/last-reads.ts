@@ -5,7 +5,7 @@
 import { groupBy } from '../grouping.ts';
 import type { Operation } from '../history/operation.ts';
 import { reportsNoEffect } from '../history/results.ts';
-import { pluralize } from '../text/format.ts';
+import { pluralize } from '../wording.ts';
 import type { Verdict } from '../verdict.ts';
 import { minQuietPeriod, type FinalPhase } from './final-phase.ts';
 import { undecided, type KeyChecker } from './invariant.ts';

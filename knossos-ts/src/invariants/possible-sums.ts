@@ -1,6 +1,6 @@
 /** The values that a counter may hold if some of its adds are indeterminate. */
 import { sum, type Count } from '../data-types/counter.ts';
-import { count } from '../text/format.ts';
+import { count } from '../wording.ts';
 
 export type SumRange = readonly [min: Count, max: Count];
 

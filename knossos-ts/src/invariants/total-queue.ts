@@ -10,7 +10,7 @@ import { MalformedOperation } from '../data-types/malformed.ts';
 import { describeLocation } from '../data-types/phrase.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, showValue, valueKey, type ValueKey } from '../history/value.ts';
-import { formatTimes, pluralize } from '../text/format.ts';
+import { formatTimes, pluralize } from '../wording.ts';
 import type { Verdict } from '../verdict.ts';
 import type { FinalPhase } from './final-phase.ts';
 import { undecided, violation, type Invariant, type InvariantOptions, type KeyChecker } from './invariant.ts';

@@ -3,11 +3,12 @@
  * it.
  */
 import type { ModelsAnalysis } from '../consistency/verdict.ts';
-import { count, pluralize, formatElapsed, listed } from './format.ts';
+import { describeFields } from '../formats/ignored-fields.ts';
+import { count, pluralize, formatElapsed, listed } from '../wording.ts';
 import type { FileAnalysis } from '../file/file-options.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { printable, printableLines } from '../history/printable.ts';
-import { abridged, showKey, showValue } from '../history/value.ts';
+import { showKey, showValue } from '../history/value.ts';
 import { isInvariant } from '../invariants/catalogue.ts';
 import type { Analysis, Counterexample, KeyVerdict, WriteShortage } from '../verdict.ts';
 import { drawLanes, operationLabel } from './lanes.ts';
@@ -34,9 +35,6 @@ export function analysisText(analysis: Analysis | FileAnalysis, { model, width =
     .map(printable)
     .join('\n');
 }
-
-export const describeFields = (names: readonly string[]): string =>
-  `the ${names.length === 1 ? 'field' : 'fields'} ${abridged(names, showValue)}`;
 
 /** Strips the summary from the detail of a merged verdict, because the first line already shows it. */
 const withoutSummary = (detail: string, summary: string): string =>

@@ -6,11 +6,11 @@ import type { Edge, ModelCounterexample } from '../consistency/evidence/edges.ts
 import { notForTransactions } from '../consistency/transactional.ts';
 import type { ModelVerdict, IsolationVerdict, LevelCounterexample } from '../consistency/verdict.ts';
 import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
+import { describeFields } from '../formats/ignored-fields.ts';
 import { printable } from '../history/printable.ts';
 import type { TransactionEdge } from '../transactions/anomalies.ts';
 import { weakestAnomalies, type IsolationAnalysis, type IsolationLevel } from '../transactions/isolation/levels.ts';
-import { describeFields } from './analysis-text.ts';
-import { formatElapsed, listed, pluralize } from './format.ts';
+import { formatElapsed, listed, pluralize } from '../wording.ts';
 
 const maxEdges = 12;
 

@@ -1,6 +1,7 @@
 /** Builds the notes and warnings that accompany the verdict on a history file. */
 import type { ModelsAnalysis } from '../consistency/verdict.ts';
-import { pluralize, listed, count, duration } from './format.ts';
+import { describeFields } from '../formats/ignored-fields.ts';
+import { pluralize, listed, count, duration } from '../wording.ts';
 import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
 import type { Detection, FileAnalysis } from '../file/file-options.ts';
 import { typeName } from '../explain/recording-mistakes.ts';
@@ -10,7 +11,7 @@ import type { TieRule } from '../intake/time-ties.ts';
 import { invariants, isInvariant, type FileModel } from '../invariants/catalogue.ts';
 import { minQuietPeriod } from '../invariants/final-phase.ts';
 import { usesRealTime } from '../transactions/isolation/levels.ts';
-import { describeFields, initFlag } from './analysis-text.ts';
+import { initFlag } from './analysis-text.ts';
 
 type FileFacts = Pick<
   FileAnalysis,

@@ -11,7 +11,7 @@ import type { Edge } from './edges.ts';
 import { describeOperation } from './explainer.ts';
 import { writtenBy } from './verify.ts';
 import type { Statement } from '../../evidence.ts';
-import { capitalize } from '../../text/format.ts';
+import { capitalize } from '../../wording.ts';
 
 type OperationsById = ReadonlyMap<number, Operation>;
 

@@ -18,7 +18,7 @@ import type { Operation, Value } from '../../history/operation.ts';
 import { sameValue, showKey, showValue } from '../../history/value.ts';
 import { IntTable, none } from '../../intake/int-table.ts';
 import { noValue } from '../../intake/value-codes.ts';
-import { capitalize, count, listed } from '../../text/format.ts';
+import { capitalize, count, listed } from '../../wording.ts';
 import type { Counterexample } from '../../verdict.ts';
 import type { Certificate } from './certificate.ts';
 import type { RegisterViolation } from './chain-zone.ts';

@@ -6,7 +6,7 @@ import { describeGap, nameWithProcess } from '../../explain/phrases.ts';
 import { ValueIndex } from '../../explain/value-index.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue, showKey, showValue } from '../../history/value.ts';
-import { capitalize, count, pluralize, instant } from '../../text/format.ts';
+import { capitalize, count, pluralize, instant } from '../../wording.ts';
 import type { Counterexample, ForcedOrder } from '../../verdict.ts';
 import type { ListSlice, ResolvedViolation } from './list-slice.ts';
 import { findOffendingRead, type ListHistory, type ListViolation } from './list-append.ts';

@@ -2,7 +2,7 @@
 import type { DataType } from '../../data-types/data-type.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { showValue } from '../../history/value.ts';
-import { capitalize, count, pluralize } from '../../text/format.ts';
+import { capitalize, count, pluralize } from '../../wording.ts';
 import type { Counterexample, WriteShortage } from '../../verdict.ts';
 import { phrase } from '../../data-types/phrase.ts';
 import { nameWithProcess } from '../phrases.ts';

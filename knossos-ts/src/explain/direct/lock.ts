@@ -10,7 +10,7 @@ import type { Operation } from '../../history/operation.ts';
 import { type ValueKey, valueKey } from '../../history/value.ts';
 import { phrase } from '../../data-types/phrase.ts';
 import { describeGap } from '../phrases.ts';
-import { pluralize } from '../../text/format.ts';
+import { pluralize } from '../../wording.ts';
 import { isOk, mayComeBetween, mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
 
 export function findMutexViolation(

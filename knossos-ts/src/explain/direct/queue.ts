@@ -11,7 +11,7 @@ import type { Operation, Value } from '../../history/operation.ts';
 import { sameValue, showValue, valueKey, type ValueKey } from '../../history/value.ts';
 import { phrase } from '../../data-types/phrase.ts';
 import { describeGap, describeNever, nameWithProcess } from '../phrases.ts';
-import { count, formatTimes, listed, pluralize } from '../../text/format.ts';
+import { count, formatTimes, listed, pluralize } from '../../wording.ts';
 import { isOk, mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
 import { classifyUnwritten } from '../../evidence.ts';
 

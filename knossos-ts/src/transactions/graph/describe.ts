@@ -1,6 +1,6 @@
 /** Wording that the explanations of all transaction checkers share. */
 import type { Operation } from '../../history/operation.ts';
-import { capitalize, count, duration } from '../../text/format.ts';
+import { capitalize, count, duration } from '../../wording.ts';
 import type { TransactionEdge } from '../anomalies.ts';
 import type { Step } from './cycles.ts';
 import { Dependency } from './dependency-graph.ts';

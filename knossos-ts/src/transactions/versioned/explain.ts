@@ -1,7 +1,7 @@
 /** Explains anomalies of versioned transactions: direct anomalies, which need no cycle, and dependency cycles. */
 import type { Operation } from '../../history/operation.ts';
 import { sameValue, showValue, type ValueKey } from '../../history/value.ts';
-import { listed } from '../../text/format.ts';
+import { listed } from '../../wording.ts';
 import {
   type DirectAnomaly,
   type Anomaly,

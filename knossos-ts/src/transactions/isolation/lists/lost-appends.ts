@@ -3,7 +3,7 @@
  * ordered after all reads.
  */
 import { showKey, showValue } from '../../../history/value.ts';
-import { count, pluralize } from '../../../text/format.ts';
+import { count, pluralize } from '../../../wording.ts';
 import type { LostAppends } from '../../analysis.ts';
 import { missing, never } from '../../graph/dependency-graph.ts';
 import type { KnownHistory } from '../known-history.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { count, duration, instant, listed } from './format.ts';
+import { count, duration, instant, listed } from './wording.ts';
 
 test.each([
   [431_100_000, '431 ms'],
